@@ -1024,9 +1024,6 @@ importers:
       '@standard-schema/spec':
         specifier: 'catalog:'
         version: 1.1.0
-      sorted-btree:
-        specifier: 'catalog:'
-        version: 2.1.0
     devDependencies:
       '@mosaik/testing':
         specifier: workspace:*

@@ -1,4 +1,3 @@
-import { textCodec } from './codec/codec.ts';
 import { DecodeError } from './codec/errors.ts';
 import { invariant } from './invariant.ts';
 import { readVarint, VARINT_BYTES_MAX, writeVarint } from './varint.ts';
@@ -45,26 +44,6 @@ export class ByteWriter {
   sized(bytes: Uint8Array): void {
     this.varint(bytes.length);
     this.raw(bytes);
-  }
-
-  /**
-   * Writes a string in UTF-8, like `sized`. ASCII is written without an intermediate array, which would have to be collected for each key of
-   * a large state.
-   */
-  text(value: string): void {
-    const start = this.#length;
-    this.varint(value.length);
-    this.#reserve(value.length);
-    for (let at = 0; at < value.length; at++) {
-      const code = value.charCodeAt(at);
-      if (code < 0x80) {
-        this.#bytes[this.#length++] = code;
-        continue;
-      }
-      this.#length = start;
-      this.sized(textCodec.encode(value));
-      return;
-    }
   }
 
   /** Returns everything written from offset `start`, as a view that is valid until the next write. */

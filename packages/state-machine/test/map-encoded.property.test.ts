@@ -1,4 +1,4 @@
-import { DecodeError, decodeCbor, encodeCbor } from '@mosaik/primitives';
+import { DecodeError, decodeCbor, encodeCbor, textCodec } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
@@ -86,7 +86,7 @@ describe('the replicated map, applied to encoded commands', () => {
 
   it('recognizes an encoded put, and keeps no memory of the command', () => {
     const bytes = encodeCbor({ put: 'key-1', value: new Uint8Array(64).fill(7) });
-    expect(readPut(bytes)?.key).toBe('key-1');
+    expect(readPut(bytes)?.key).toEqual(textCodec.encode('key-1'));
     expect(decodeCbor(readPut(bytes)?.value as Uint8Array)).toEqual(new Uint8Array(64).fill(7));
     const map = keyValue<Uint8Array>().create();
     map.applyEncoded?.(bytes, contextAt(1));

@@ -1,105 +1,116 @@
 import { ByteReader, ByteWriter, SlabAllocator, textCodec } from '@mosaik/primitives';
-import sorted from 'sorted-btree';
+import { MapPage, type MapRecord } from './map-page.ts';
 
-/** The value of a key. */
-export interface Cell {
-  /** Sequence number of the command that wrote the value. */
-  readonly version: number;
-  /** The encoded value. Never modified. */
-  readonly bytes: Uint8Array;
-}
-
-/** A cell that is modified in place until a snapshot contains it. A put then only costs the lookup. */
-interface OwnCell extends Cell {
-  version: number;
-  bytes: Uint8Array;
-  /** Number of snapshots that had been taken when the cell was created. */
-  readonly snapshots: number;
-}
-
-// The package is CommonJS. Node returns the module, while bundlers may return its default export.
-const Tree: typeof sorted.default = 'default' in sorted ? sorted.default : sorted;
-
-/** Target size of a snapshot chunk, in bytes. A chunk ends with the cell that exceeds it. */
+/** Target size of a snapshot chunk, in bytes. A chunk ends with the record that exceeds it. */
 const CHUNK_BYTES = 64 * 1024;
-/** Memory for a chunk and a cell of usual size that exceeds it. */
+/** Memory for a chunk and a record of usual size that exceeds it. */
 const CHUNK_MEMORY_BYTES = CHUNK_BYTES + 4 * 1024;
 
 /**
- * The state of the replicated map: cells by key in ascending order, in a B+ tree with O(1) clones and copy-on-write. A snapshot is encoded
- * from a clone while the original changes.
+ * The state of the replicated map: records in the order of their keys, in pages. With objects for each key, garbage collections of a million
+ * keys paused the event loop for hundreds of milliseconds.
  *
- * Invariant: a cell that is part of a clone is replaced, never modified.
+ * Invariant: no page is empty, unless it is the only one. A page that a snapshot has to read is replaced, never modified.
  */
 export class MapState {
-  readonly #tree: sorted.default<string, OwnCell> = new Tree<string, OwnCell>(undefined, compareKeys);
-  readonly #small = new SlabAllocator();
-  #snapshots = 0;
+  readonly #pages: MapPage[] = [new MapPage()];
+  readonly #copies = new SlabAllocator();
 
-  get(key: string): Cell | undefined {
-    return this.#tree.get(key);
+  get(key: Uint8Array): MapRecord | undefined {
+    const page = this.#pageAt(this.#placeOf(key));
+    const found = page.find(key);
+    return found < 0 ? undefined : page.recordAt(found);
   }
 
-  /** Returns the cells from a key on, in ascending order. */
-  entries(from: string): Iterable<[string, Cell]> {
-    return this.#tree.entries(from);
+  /** Yields the records from a key on, in ascending order. The state must not change in the meantime. */
+  *records(from: Uint8Array): Generator<MapRecord, void, void> {
+    const first = this.#placeOf(from);
+    const found = this.#pageAt(first).find(from);
+    let index = found < 0 ? ~found : found;
+    for (let place = first; place < this.#pages.length; place++, index = 0)
+      for (const page = this.#pageAt(place); index < page.size; index++) yield page.recordAt(index);
   }
 
-  /** Stores a copy of an encoded value. Returns the previous value. */
-  put(key: string, value: Uint8Array, version: number): Uint8Array | undefined {
-    const bytes = this.#small.copyOf(value);
-    const cell = this.#tree.get(key);
-    const before = cell?.bytes;
-    if (cell !== undefined && cell.snapshots === this.#snapshots) {
-      cell.bytes = bytes;
-      cell.version = version;
-    } else {
-      this.#tree.set(key, { version, bytes, snapshots: this.#snapshots });
-    }
+  /** Stores a copy of a record. Returns a copy of the previous value. */
+  put(record: MapRecord): Uint8Array | undefined {
+    const place = this.#placeOf(record.key);
+    const page = this.#writable(place);
+    const found = page.find(record.key);
+    const before = found < 0 ? undefined : this.#copies.copyOf(page.valueAt(found));
+    page.write(found, record);
+    if (page.isTooLarge) this.#pages.splice(place, 1, ...page.divide());
     return before;
   }
 
-  delete(key: string): void {
-    this.#tree.delete(key);
+  /** Deletes a key. Returns a copy of its value. */
+  delete(key: Uint8Array): Uint8Array | undefined {
+    const place = this.#placeOf(key);
+    const found = this.#pageAt(place).find(key);
+    if (found < 0) return undefined;
+    const page = this.#writable(place);
+    const before = this.#copies.copyOf(page.valueAt(found));
+    page.remove(found);
+    if (page.size === 0 && this.#pages.length > 1) this.#pages.splice(place, 1);
+    return before;
   }
 
+  /** Captures the state. The chunks may be read while it changes. Equal states have equal chunks, however their pages are divided. */
   snapshot(): Iterable<Uint8Array> {
-    this.#snapshots++;
-    return chunksOf(this.#tree.clone());
+    for (const page of this.#pages) page.readers++;
+    return chunksOf(this.#pages.toReversed());
   }
 
-  /**
-   * The values stay in the memory of the chunks. Memory of their own would take half of the time, and cause long garbage collections.
-   *
-   * @throws {DecodeError}
-   */
+  /** @throws {DecodeError} */
   static async restore(chunks: AsyncIterable<Uint8Array>): Promise<MapState> {
     const state = new MapState();
     for await (const chunk of chunks) {
       const reader = new ByteReader(chunk);
       while (reader.remaining > 0) {
-        const key = textCodec.decode(reader.sized());
-        const version = reader.varint();
-        state.#tree.set(key, { version, bytes: reader.sized(), snapshots: 0 });
+        const key = reader.sized();
+        // Rejects keys that are not UTF-8.
+        textCodec.decode(key);
+        state.put({ key, version: reader.varint(), value: reader.sized() });
       }
     }
     return state;
   }
+
+  #pageAt(place: number): MapPage {
+    return this.#pages[place] as MapPage;
+  }
+
+  /** Returns the position of the page in which a key belongs: the last one that does not begin after it, or the first one. */
+  #placeOf(key: Uint8Array): number {
+    let low = 0;
+    let high = this.#pages.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (this.#pageAt(middle).compare(0, key) <= 0) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+
+  #writable(place: number): MapPage {
+    if (this.#pageAt(place).readers > 0) this.#pages[place] = this.#pageAt(place).slice();
+    return this.#pageAt(place);
+  }
 }
 
-function* chunksOf(tree: sorted.default<string, Cell>): Generator<Uint8Array, void, void> {
+/** Reads and releases pages, beginning with the last one in the list. */
+function* chunksOf(pages: MapPage[]): Generator<Uint8Array, void, void> {
   let writer = new ByteWriter(CHUNK_MEMORY_BYTES);
-  for (const [key, { version, bytes }] of tree.entries()) {
-    writer.text(key);
-    writer.varint(version);
-    writer.sized(bytes);
-    if (writer.length < CHUNK_BYTES) continue;
-    yield writer.finish();
-    writer = new ByteWriter(CHUNK_MEMORY_BYTES);
+  for (let page = pages.pop(); page !== undefined; page = pages.pop()) {
+    let from = 0;
+    for (let to = 1; to <= page.size; to++) {
+      if (writer.length + page.startOf(to) - page.startOf(from) < CHUNK_BYTES) continue;
+      writer.raw(page.bytesOf(from, to));
+      from = to;
+      yield writer.finish();
+      writer = new ByteWriter(CHUNK_MEMORY_BYTES);
+    }
+    writer.raw(page.bytesOf(from, page.size));
+    page.readers--;
   }
   if (writer.length > 0) yield writer.finish();
-}
-
-function compareKeys(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -4,13 +4,15 @@ import {
   encodeCbor,
   equalBytes,
   InvalidArgumentError,
+  textCodec,
   toError,
 } from '@mosaik/primitives';
 import { machine } from '../define.ts';
 import { CommandRejectedError } from '../errors.ts';
 import type { EncodedResult, StateMachine } from '../machine.ts';
+import type { MapRecord } from './map-page.ts';
 import { EncodedMapResult, type MapResult } from './map-result.ts';
-import { type Cell, MapState } from './map-state.ts';
+import { MapState } from './map-state.ts';
 import { readPut } from './put-bytes.ts';
 
 export type { MapResult };
@@ -83,7 +85,7 @@ function applyEncodedTo<Value>(
 ): EncodedResult<MapResult<Value>> {
   const put = readPut(command);
   if (put === undefined) return applyTo<Value>(state, decodeCbor(command) as MapCommand<Value>, version);
-  return new EncodedMapResult(true, state.put(put.key, put.value, version));
+  return new EncodedMapResult(true, state.put({ key: put.key, version, value: put.value }));
 }
 
 function applyTo<Value>(
@@ -91,15 +93,14 @@ function applyTo<Value>(
   command: MapCommand<Value>,
   version: number,
 ): EncodedMapResult<Value> {
-  const key = keyOf(command);
-  const cell = state.get(key);
-  const before = cell?.bytes;
-  if ('compareAndSet' in command && !holds(cell, command.expected))
-    return new EncodedMapResult(false, before);
-  const bytes = bytesOf(command);
-  if (bytes !== undefined) state.put(key, bytes, version);
-  else if (cell !== undefined) state.delete(key);
-  return new EncodedMapResult(!('delete' in command) || cell !== undefined, before);
+  const key = textCodec.encode(keyOf(command));
+  if ('compareAndSet' in command) {
+    const current = state.get(key);
+    if (!holds(current, command.expected)) return new EncodedMapResult(false, current?.value.slice());
+  }
+  const value = bytesOf(command);
+  const before = value === undefined ? state.delete(key) : state.put({ key, version, value });
+  return new EncodedMapResult(!('delete' in command) || before !== undefined, before);
 }
 
 function keyOf<Value>(command: MapCommand<Value>): string {
@@ -122,10 +123,10 @@ function bytesOf<Value>(command: MapCommand<Value>): Uint8Array | undefined {
   return undefined;
 }
 
-/** Whether a cell contains the expected value. `undefined` means that no cell exists. */
-function holds<Value>(cell: Cell | undefined, expected: Value | undefined): boolean {
-  if (cell === undefined || expected === undefined) return cell === undefined && expected === undefined;
-  return equalBytes(canonical(valueIn(cell)), canonical(expected));
+/** Whether a record contains the expected value. `undefined` means that no record exists. */
+function holds<Value>(record: MapRecord | undefined, expected: Value | undefined): boolean {
+  if (record === undefined || expected === undefined) return record === undefined && expected === undefined;
+  return equalBytes(canonical(decodeCbor(record.value)), canonical(expected));
 }
 
 /** Returns the canonical encoding of a value, which does not depend on the order of its keys. */
@@ -145,8 +146,8 @@ function answerFrom<Value>(state: MapState, query: MapQuery): MapAnswer<Value> {
         'must be well-formed Unicode, without half an emoji',
         JSON.stringify(query.get),
       );
-    const cell = state.get(query.get);
-    return { entries: cell === undefined ? [] : [entryOf<Value>(query.get, cell)], more: false };
+    const record = state.get(textCodec.encode(query.get));
+    return { entries: record === undefined ? [] : [entryOf<Value>(query.get, record)], more: false };
   }
   return rangeFrom<Value>(state, query);
 }
@@ -157,18 +158,18 @@ function rangeFrom<Value>(
 ): MapAnswer<Value> {
   const most = Math.min(limit ?? RANGE_LIMIT, RANGE_LIMIT);
   const entries: MapEntry<Value>[] = [];
-  for (const [key, cell] of state.entries(from)) {
+  // A lone surrogate has no UTF-8, so the search begins with the characters before it.
+  const [prefix = ''] = from.split(/\p{Surrogate}/u, 1);
+  for (const record of state.records(textCodec.encode(prefix))) {
+    const key = textCodec.decode(record.key);
+    if (key < from) continue;
     if (until !== undefined && key >= until) break;
     if (entries.length >= most) return { entries, more: true };
-    entries.push(entryOf<Value>(key, cell));
+    entries.push(entryOf<Value>(key, record));
   }
   return { entries, more: false };
 }
 
-function entryOf<Value>(key: string, cell: Cell): MapEntry<Value> {
-  return { key, value: valueIn<Value>(cell), version: cell.version };
-}
-
-function valueIn<Value>({ bytes }: Cell): Value {
-  return decodeCbor(bytes) as Value;
+function entryOf<Value>(key: string, { value, version }: MapRecord): MapEntry<Value> {
+  return { key, value: decodeCbor(value) as Value, version };
 }

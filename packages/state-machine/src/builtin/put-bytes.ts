@@ -14,10 +14,11 @@ const ARGUMENT_FOLLOWS = 24;
 const ARGUMENT_IS_8_BYTES = 27;
 const UNDEFINED = 0xf7;
 
-/** A put command whose value is still encoded. */
+/** A put command that is still encoded. The arrays are views of the command. */
 export interface EncodedPut {
-  readonly key: string;
-  /** The encoded value, as a view of the command. */
+  /** The key in UTF-8. */
+  readonly key: Uint8Array;
+  /** The encoded value. */
   readonly value: Uint8Array;
 }
 
@@ -31,13 +32,12 @@ export function readPut(command: Uint8Array): EncodedPut | undefined {
   const keyAt = PUT.length + 1;
   const keyLength = (command[PUT.length] ?? 0) - SHORT_TEXT;
   if (keyLength < 0 || keyLength >= ARGUMENT_FOLLOWS) return undefined;
-  const key = asciiAt(command, keyAt, keyLength);
-  if (key === undefined || !holds(command, keyAt + keyLength, VALUE)) return undefined;
+  if (!isAscii(command, keyAt, keyLength) || !holds(command, keyAt + keyLength, VALUE)) return undefined;
   const valueAt = keyAt + keyLength + VALUE.length;
   if (command[valueAt] === UNDEFINED) return undefined;
   // Integers and byte strings can be validated by their head. Other values are decoded for validation.
   if (!isPlain(command, valueAt)) decodeCbor(command);
-  return { key, value: command.subarray(valueAt) };
+  return { key: command.subarray(keyAt, keyAt + keyLength), value: command.subarray(valueAt) };
 }
 
 function holds(bytes: Uint8Array, at: number, expected: readonly number[]): boolean {
@@ -46,14 +46,9 @@ function holds(bytes: Uint8Array, at: number, expected: readonly number[]): bool
   return true;
 }
 
-function asciiAt(bytes: Uint8Array, from: number, length: number): string | undefined {
-  let text = '';
-  for (let at = from; at < from + length; at++) {
-    const code = bytes[at];
-    if (code === undefined || code >= 0x80) return undefined;
-    text += String.fromCharCode(code);
-  }
-  return text;
+function isAscii(bytes: Uint8Array, from: number, length: number): boolean {
+  for (let at = from; at < from + length; at++) if ((bytes[at] ?? 0x80) >= 0x80) return false;
+  return true;
 }
 
 /** Whether the bytes from `at` on are exactly one integer or byte string. */

@@ -1,0 +1,161 @@
+import { freeMemory, readVarint, varintBytes, writeVarint } from '@mosaik/primitives';
+
+/** A page is divided when it exceeds one of these limits, because a write that changes the size of a record moves all later ones. */
+const PAGE_BYTES_MAX = 32 * 1024;
+const PAGE_RECORDS_MAX = 256;
+
+/** An entry of the replicated map. The arrays are views, which are valid until the map changes. */
+export interface MapRecord {
+  /** The key in UTF-8. */
+  readonly key: Uint8Array;
+  /** Sequence number of the command that wrote the value. */
+  readonly version: number;
+  /** The encoded value. */
+  readonly value: Uint8Array;
+}
+
+/**
+ * Consecutive records of the replicated map in one buffer, in the order of their keys and in the format of snapshots:
+ *
+ *     length of the key | key | version | length of the value | value      (numbers as varints)
+ */
+export class MapPage {
+  /** Number of snapshots that have not read this page yet. It must not change while there are any. */
+  readers = 0;
+  /** The memory, and the position at which varints are read. */
+  readonly #cursor: { bytes: Uint8Array<ArrayBuffer>; offset: number };
+  /** Offset of each record, followed by the end of the last one. */
+  readonly #starts: number[];
+
+  constructor(bytes: Uint8Array<ArrayBuffer> = new Uint8Array(0), starts: number[] = [0]) {
+    this.#cursor = { bytes, offset: 0 };
+    this.#starts = starts;
+  }
+
+  /** Number of records. */
+  get size(): number {
+    return this.#starts.length - 1;
+  }
+
+  get isTooLarge(): boolean {
+    return this.size > PAGE_RECORDS_MAX || (this.size > 1 && this.startOf(this.size) > PAGE_BYTES_MAX);
+  }
+
+  /** Returns the offset of a record. For `size`, it is the end of the last one. */
+  startOf(index: number): number {
+    return this.#starts[index] as number;
+  }
+
+  /** Returns a view of the records from `from` up to but excluding `to`. */
+  bytesOf(from: number, to: number): Uint8Array {
+    return this.#cursor.bytes.subarray(this.startOf(from), this.startOf(to));
+  }
+
+  /** Returns the index of a key. If the page does not have it, returns the complement (`~`) of the index where it belongs. */
+  find(key: Uint8Array): number {
+    let low = 0;
+    let high = this.size;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const order = this.compare(middle, key);
+      if (order === 0) return middle;
+      if (order < 0) low = middle + 1;
+      else high = middle;
+    }
+    return ~low;
+  }
+
+  /** Negative if the key of a record comes before `key`, in the order of UTF-16 code units. */
+  compare(index: number, key: Uint8Array): number {
+    const length = this.#enter(index);
+    const { bytes, offset } = this.#cursor;
+    const shared = Math.min(length, key.length);
+    for (let at = 0; at < shared; at++) {
+      const stored = bytes[offset + at] as number;
+      if (stored !== key[at]) return rankOf(stored) - rankOf(key[at] as number);
+    }
+    return length - key.length;
+  }
+
+  recordAt(index: number): MapRecord {
+    const cursor = this.#cursor;
+    const keyEnd = this.#enter(index) + cursor.offset;
+    const key = cursor.bytes.subarray(cursor.offset, keyEnd);
+    cursor.offset = keyEnd;
+    return { key, version: readVarint(cursor), value: this.valueAt(index) };
+  }
+
+  /** Returns a view of the value of a record. */
+  valueAt(index: number): Uint8Array {
+    const cursor = this.#cursor;
+    cursor.offset = this.#enter(index) + cursor.offset;
+    readVarint(cursor);
+    const length = readVarint(cursor);
+    return new Uint8Array(cursor.bytes.buffer, cursor.offset, length);
+  }
+
+  /** Replaces or inserts a record. `found` is the result of {@link MapPage.find} for its key. */
+  write(found: number, { key, version, value }: MapRecord): void {
+    const index = found < 0 ? ~found : found;
+    if (found < 0) this.#starts.splice(index, 0, this.startOf(index));
+    const varints = varintBytes(key.length) + varintBytes(version) + varintBytes(value.length);
+    this.#resize(index, varints + key.length + value.length);
+    const { bytes } = this.#cursor;
+    const keyAt = writeVarint(bytes, this.startOf(index), key.length);
+    if (found < 0) bytes.set(key, keyAt);
+    bytes.set(value, writeVarint(bytes, writeVarint(bytes, keyAt + key.length, version), value.length));
+  }
+
+  remove(index: number): void {
+    this.#resize(index, 0);
+    this.#starts.splice(index, 1);
+  }
+
+  /** Returns a page with copies of the records from `from` up to but excluding `to`. */
+  slice(from = 0, to: number = this.size): MapPage {
+    const offset = this.startOf(from);
+    const starts = this.#starts.slice(from, to + 1).map((start) => start - offset);
+    return new MapPage(this.#cursor.bytes.slice(offset, this.startOf(to)), starts);
+  }
+
+  /** Moves the records to pages that are not too large. This page must not be used afterwards. */
+  divide(): MapPage[] {
+    const middle = this.size >>> 1;
+    const halves = [this.slice(0, middle), this.slice(middle)];
+    freeMemory(this.#cursor.bytes);
+    return halves.flatMap((half) => (half.isTooLarge ? half.divide() : half));
+  }
+
+  /** Moves the cursor to the key of a record, and returns the length of the key. */
+  #enter(index: number): number {
+    this.#cursor.offset = this.startOf(index);
+    return readVarint(this.#cursor);
+  }
+
+  /** Changes the length of a record, and moves the later ones. */
+  #resize(index: number, length: number): void {
+    const next = this.startOf(index + 1);
+    const growth = length - (next - this.startOf(index));
+    if (growth === 0) return;
+    const end = this.startOf(this.size);
+    const needed = end + growth;
+    if (needed > this.#cursor.bytes.length) this.#reallocate(needed);
+    this.#cursor.bytes.copyWithin(next + growth, next, end);
+    if (2 * needed < this.#cursor.bytes.length) this.#reallocate(needed);
+    for (let later = index + 1; later <= this.size; later++) this.#starts[later] = this.startOf(later) + growth;
+  }
+
+  /** Frees the old memory at once, which would otherwise cause garbage collections. */
+  #reallocate(needed: number): void {
+    const spare = Math.min(needed, PAGE_BYTES_MAX) >>> 2;
+    this.#cursor.bytes = new Uint8Array(this.#cursor.bytes.buffer.transfer(needed + spare));
+  }
+}
+
+/**
+ * Returns the rank of the first byte in which two keys differ. UTF-8 has the order of UTF-16, except that the characters from U+E000 to U+FFFF,
+ * which begin with 0xee or 0xef, come after those with surrogates.
+ */
+function rankOf(byte: number): number {
+  return byte === 0xee || byte === 0xef ? byte + 0x10 : byte;
+}

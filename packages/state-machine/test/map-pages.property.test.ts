@@ -1,0 +1,90 @@
+import { ByteWriter, encodeCbor, textCodec } from '@mosaik/primitives';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { keyValue } from '../src/builtin/map.ts';
+import type { ApplyContext } from '../src/machine.ts';
+
+interface Stored {
+  readonly value: string;
+  readonly version: number;
+}
+type Model = Map<string, Stored>;
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
+const AT = { index: 0 as never };
+const contextOf = (sequence: number): ApplyContext => ({ ...AT, sequence, term: 1 as never, now: 0, random: () => 0 });
+const sorted = (model: Model) => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
+
+/** The bytes of a snapshot, as earlier releases wrote them. */
+function snapshotOf(model: Model): Buffer {
+  const writer = new ByteWriter();
+  for (const [key, { value, version }] of sorted(model)) {
+    writer.sized(textCodec.encode(key));
+    writer.varint(version);
+    writer.sized(encodeCbor(value));
+  }
+  return Buffer.from(writer.finish());
+}
+
+const read = (chunks: Chunks): Promise<Uint8Array[]> => Array.fromAsync(chunks);
+
+/** The order of the last three differs between UTF-8 and UTF-16. */
+const prefix = fc.constantFrom('', 'a', 'é', 'k'.repeat(200), '\ue000', '\uffff', '😀');
+const keys = fc.record({ prefix, first: fc.nat(400), count: fc.nat(400), step: fc.constantFrom(1, -1, 7) });
+const change = fc.oneof(
+  { weight: 3, arbitrary: fc.record({ keys, length: fc.constantFrom(0, 1, 130, 700) }) },
+  fc.record({ keys: keys.map((some) => ({ ...some, count: some.count % 4 })), length: fc.constant(70_000) }),
+  { weight: 2, arbitrary: fc.record({ keys, length: fc.constant(undefined) }) },
+);
+
+describe('the replicated map with many pages', () => {
+  it('behaves like a sorted Map, and each snapshot keeps the state of its moment', async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(change, { maxLength: 10, size: 'max' }), async (changes) => {
+        const map = keyValue<string>().create();
+        const model: Model = new Map();
+        const snapshots: [Chunks, Buffer][] = [];
+        let version = 0;
+        for (const { keys: some, length } of changes) {
+          for (let index = 0; index < some.count; index++) {
+            const key = `${some.prefix}${some.first + index * some.step}`;
+            const value = length === undefined ? undefined : `${++version % 10}`.repeat(length);
+            const command = value === undefined ? { delete: key } : { put: key, value };
+            const { before } = map.apply(command, contextOf(version));
+            if (before !== model.get(key)?.value) expect(before).toBe(model.get(key)?.value);
+            if (value === undefined) model.delete(key);
+            else model.set(key, { value, version });
+          }
+          if (some.first % 2 === 0) snapshots.push([map.snapshot(), snapshotOf(model)]);
+        }
+        for (const [chunks, expected] of snapshots) expect(Buffer.concat(await read(chunks)).equals(expected)).toBe(true);
+
+        const chunks = await read(map.snapshot());
+        expect(Buffer.concat(chunks).equals(snapshotOf(model))).toBe(true);
+        const restored = keyValue<string>().create();
+        await restored.restore(ReadableStream.from(chunks));
+        expect((await read(restored.snapshot())).map(({ length }) => length)).toEqual(chunks.map(({ length }) => length));
+        for (const from of ['', 'a2', 'b', '\ud83d', '\ud83e', '\ue000', '\uffff5']) {
+          const expected = sorted(model).filter(([key]) => key >= from).slice(0, 300);
+          const { entries } = restored.query({ from, limit: 300 }, AT);
+          expect(entries.map(({ key }) => key)).toEqual(expected.map(([key]) => key));
+        }
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  it('keeps the previous value in a result while later commands overwrite it', () => {
+    const { codecs, create } = keyValue<string>();
+    const map = create();
+    const results = [
+      { put: 'key', value: 'one' },
+      { put: 'key', value: 'two' },
+      { compareAndSet: 'key', expected: 'one', value: 'six' },
+      { put: 'key', value: 'ten' },
+      { delete: 'key' },
+      { put: 'key', value: 'end' },
+    ].map((command, index) => map.applyEncoded?.(codecs.command.encode(command), contextOf(index + 1)));
+    expect(results.map((result) => result?.value().before)).toEqual([undefined, 'one', 'two', 'two', 'ten', undefined]);
+  });
+});

@@ -118,6 +118,7 @@ export {
   OfflineError,
   type Producer,
   ProducerClosedError,
+  SendManyError,
   type ProducerOptions,
   type StreamDefinition,
   type Streams,

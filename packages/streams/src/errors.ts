@@ -68,6 +68,19 @@ export class DatumRefusedError<T = unknown> extends UnsentError<T> {
   }
 }
 
+/** `sendMany` has stopped. `cause` is the error with which `send` would have failed. */
+export class SendManyError<T = unknown> extends MosaikError {
+  override readonly name = 'SendManyError';
+  /** The data that the producer did not accept, in order. All earlier data was accepted. */
+  readonly unsent: readonly T[];
+
+  constructor(datums: readonly T[], accepted: number, cause: Error) {
+    const message = `sendMany stopped after ${accepted} of ${datums.length} datums: ${cause.message}`;
+    super('ERR_SEND_MANY', message, { cause });
+    this.unsent = datums.slice(accepted);
+  }
+}
+
 /** Invalid criteria: an unknown operator, a value that cannot be compared, or more than {@link CRITERIA_LIMITS} allows. */
 export class CriteriaError extends MosaikError {
   override readonly name = 'CriteriaError';

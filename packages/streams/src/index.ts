@@ -35,6 +35,7 @@ export {
   JournalFailedError,
   OfflineError,
   ProducerClosedError,
+  SendManyError,
   UnsentError,
 } from './errors.ts';
 export type { Journal } from './producer/journal.ts';

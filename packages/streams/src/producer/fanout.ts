@@ -115,6 +115,11 @@ export class Fanout {
     return this.#isHeld;
   }
 
+  /** Pending from a full block until the next turn of the event loop. */
+  get nextTurn(): Promise<void> | undefined {
+    return this.#turn;
+  }
+
   /** Sets whether senders wait for room. A slow consumer is only charged for a wait while this is true. */
   setWanted(isWanted: boolean): void {
     this.#backpressure.setWanted(isWanted);

@@ -1,6 +1,6 @@
-import { Closable, type WaitOptions } from '@mosaik/primitives';
+import { Closable, InvalidArgumentError, requireWaitOptions, type WaitOptions } from '@mosaik/primitives';
 import type { When } from '../conditions/when.ts';
-import { ProducerClosedError } from '../errors.ts';
+import { ProducerClosedError, SendManyError } from '../errors.ts';
 import type { ChannelView } from '../stats.ts';
 import type { Why } from '../why.ts';
 import type { Producer, ProducerPosition, ProducerStats } from './producer.ts';
@@ -34,6 +34,15 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
   send(datum: In, options?: WaitOptions): Promise<void> {
     if (this.isClosing) return Promise.reject(new ProducerClosedError(this.name, datum));
     return this.#node.sendQueue.send(datum, options);
+  }
+
+  async sendMany(datums: readonly In[], options: WaitOptions = {}): Promise<void> {
+    if (!Array.isArray(datums))
+      throw new InvalidArgumentError('datums', 'must be an array', `a value of type ${typeof datums}`);
+    requireWaitOptions(options);
+    if (datums.length === 0) return;
+    if (this.isClosing) throw new SendManyError(datums, 0, new ProducerClosedError(this.name, datums[0]));
+    await this.#node.sendQueue.sendMany(datums, options);
   }
 
   trySend(datum: In): void {

@@ -249,6 +249,9 @@ export class ProducerNode<In> {
       get hasJournal() {
         return node.journal !== undefined;
       },
+      get nextTurn() {
+        return node.#fanout.nextTurn ?? node.#turnLimiter.nextTurn;
+      },
       put: (encoded, datum, trace) => {
         this.#fanout.append(encoded, trace);
         return this.#onTaken(datum, encoded.length);

@@ -72,6 +72,14 @@ export interface Producer<In> extends AsyncDisposable {
    */
   send(datum: In, options?: WaitOptions): Promise<void>;
   /**
+   * Sends several datums in order, before those of later calls. Consumers receive them one by one. Needs less CPU time than `send` in a loop,
+   * and in a retained stream, the datums share their writes to the disk. Do not change the array or its data until the promise has settled.
+   *
+   * @throws {SendManyError} at the first datum for which `send` would fail. `unsent` contains this datum and all later ones.
+   * @throws {InvalidArgumentError} when `datums` is not an array.
+   */
+  sendMany(datums: readonly In[], options?: WaitOptions): Promise<void>;
+  /**
    * Sends a datum immediately, or throws. All errors carry the datum.
    *
    * @throws {OfflineError} when the `onlineWhen` condition does not hold.

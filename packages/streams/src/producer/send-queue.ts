@@ -4,13 +4,14 @@ import {
   DecodeError,
   type MosaikError,
   requireWaitOptions,
+  throwIfAborted,
   toError,
   validateSync,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '../definition.ts';
-import { DatumRefusedError, UnsentError } from '../errors.ts';
+import { DatumRefusedError, SendManyError, UnsentError } from '../errors.ts';
 import { checkDatumSize, encodeApart } from '../wire/block.ts';
 
 /** Returned for all data that was accepted immediately, so that a datum costs no promise of its own. */
@@ -29,6 +30,8 @@ export interface SendTarget<In> {
   readonly isOver: boolean;
   /** Whether the promises that `put` and `taken` return wait for a journal, which may take long. */
   readonly hasJournal: boolean;
+  /** Pending while enough data was accepted in this turn of the event loop. */
+  readonly nextTurn: Promise<void> | undefined;
   /** Adds an encoded datum, with the trace context in which it was sent. Callers that can wait should await the returned promise. */
   readonly put: (encoded: Uint8Array, datum: In, trace: Uint8Array | undefined) => Promise<void> | undefined;
   /** Encodes a datum directly into the current block and returns its length in bytes. Throws what the codec throws. */
@@ -43,10 +46,22 @@ interface AdmittedDatum {
   readonly taken: Promise<void> | undefined;
 }
 
+/** A call of `sendMany`. */
+interface Batch<In> {
+  readonly datums: readonly In[];
+  /** Number of datums that were accepted. */
+  accepted: number;
+  /** The promise for the last of them. */
+  taken: Promise<void> | undefined;
+  /** Continues the call if it waits for room. */
+  resume: () => void;
+}
+
 /** Validates and encodes data. Sends that find no room wait in the order of the calls. */
 export class SendQueue<In> {
   readonly #definition: StreamDefinition<In, unknown>;
   readonly #target: SendTarget<In>;
+  /** Functions that resume the waiting calls. Each removes itself when later calls may continue. */
   readonly #waiting = new Set<() => void>();
   #isOpen = false;
   /** Size of the last datum that had to wait. Successive data often has about the same size. */
@@ -69,6 +84,19 @@ export class SendQueue<In> {
     }
   }
 
+  async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
+    const batch: Batch<In> = { datums, accepted: 0, taken: undefined, resume: () => {} };
+    let failure: Error | undefined;
+    await this.#takeAll(batch, options).catch((thrown) => {
+      failure = toError(thrown);
+    });
+    // Also after a failure, so that the accepted data is stored when the caller learns of it.
+    await this.#persisted(batch.taken, options).catch((thrown) => {
+      failure = toError(thrown);
+    });
+    if (failure !== undefined) throw new SendManyError(datums, batch.accepted, failure);
+  }
+
   trySend(datum: In): void {
     const obstacle = this.#target.obstacle(datum);
     if (obstacle === undefined) {
@@ -87,9 +115,48 @@ export class SendQueue<In> {
     for (const wake of this.#waiting) {
       if (!this.#isOpen && !this.#target.isOver) break;
       wake();
+      if (this.#waiting.has(wake)) break;
     }
     if (this.#waiting.size > 0) this.#target.setWanted(true);
     else if (this.#isOpen) this.#target.setWanted(false);
+  }
+
+  /** Adds the data of a batch. It keeps its place among the waiting calls until the end, also while it lets other events run. */
+  async #takeAll(batch: Batch<In>, { signal }: WaitOptions): Promise<void> {
+    const { datums } = batch;
+    if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(datums[0]);
+    const wake = (): void => batch.resume();
+    this.#waiting.add(wake);
+    try {
+      while (batch.accepted < datums.length) {
+        throwIfAborted(signal, 'sending to a stream');
+        if (this.#target.isOver) throw this.#target.obstacle(datums[batch.accepted]);
+        const isFirst = this.#waiting.values().next().value === wake;
+        const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch, signal);
+        if (pause !== undefined) await pause;
+      }
+    } finally {
+      this.#waiting.delete(wake);
+      this.update();
+    }
+  }
+
+  /** Adds data until there is no room. Returns a promise if other events have to run before the rest. */
+  #takeSome(batch: Batch<In>): Promise<void> | undefined {
+    const { datums } = batch;
+    do {
+      batch.taken = this.#take(datums[batch.accepted] as In);
+      if (++batch.accepted === datums.length) return undefined;
+    } while (this.#isOpen && this.#target.nextTurn === undefined);
+    return this.#target.nextTurn;
+  }
+
+  #room(batch: Batch<In>, signal: AbortSignal | undefined): Promise<void> {
+    return waitFor<void>('sending to a stream', signal, (resolve) => {
+      batch.resume = resolve;
+      this.#target.setWanted(true);
+      return () => {};
+    });
   }
 
   #wait(encoded: Uint8Array, datum: In, { signal }: WaitOptions = {}): Promise<void> {

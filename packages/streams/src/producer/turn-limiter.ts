@@ -16,6 +16,11 @@ export class TurnLimiter {
     this.#runtime = runtime;
   }
 
+  /** Pending from the moment when the limit is reached until the next turn. */
+  get nextTurn(): Promise<void> | undefined {
+    return this.#nextTurn;
+  }
+
   /** Counts an accepted datum. Callers that can wait should await the returned promise, which resolves in the next turn. */
   taken(): Promise<void> | undefined {
     if (++this.#datums < DATUMS_PER_TURN) return undefined;

@@ -6,13 +6,15 @@ const SLAB_BYTES = 2_048;
 /** Copies bytes into shared memory. Allocating memory for each small copy would take several times as long, as would freeing it. */
 export class SlabAllocator {
   #slab = new Uint8Array(0);
+  /** The buffer of the slab. Reading the property of a typed array is a call into the engine. */
+  #buffer = this.#slab.buffer;
   #end = 0;
 
   copyOf(bytes: Uint8Array): Uint8Array {
     const { slab, start } = this.place(bytes);
     if (start === 0 && slab.length === bytes.length) return slab;
     // Faster than `subarray`.
-    return new Uint8Array(slab.buffer, start, bytes.length);
+    return new Uint8Array(this.#buffer, start, bytes.length);
   }
 
   /**
@@ -23,6 +25,7 @@ export class SlabAllocator {
     if (length > SMALL_BYTES) return { slab: new Uint8Array(bytes), start: 0 };
     if (this.#slab.length - this.#end < length) {
       this.#slab = new Uint8Array(SLAB_BYTES);
+      this.#buffer = this.#slab.buffer;
       this.#end = 0;
     }
     const start = this.#end;

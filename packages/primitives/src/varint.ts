@@ -11,7 +11,7 @@ const BELOW_32_BITS = 0x8000_0000;
 /** Encoded size of a number, in bytes. */
 export function varintBytes(value: number): number {
   let bytes = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 128)) bytes++;
+  for (let end = 0x80; value >= end; end *= 0x80) bytes++;
   return bytes;
 }
 

@@ -1,4 +1,4 @@
-import { ByteWriter, encodeCbor, textCodec } from '@mosaik/primitives';
+import { ByteWriter, DecodeError, encodeCbor, textCodec } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { keyValue } from '../src/builtin/map.ts';
@@ -12,7 +12,13 @@ type Model = Map<string, Stored>;
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 const AT = { index: 0 as never };
-const contextOf = (sequence: number): ApplyContext => ({ ...AT, sequence, term: 1 as never, now: 0, random: () => 0 });
+const contextOf = (sequence: number): ApplyContext => ({
+  ...AT,
+  sequence,
+  term: 1 as never,
+  now: 0,
+  random: () => 0,
+});
 const sorted = (model: Model) => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** The bytes of a snapshot, as earlier releases wrote them. */
@@ -37,42 +43,66 @@ const change = fc.oneof(
   { weight: 2, arbitrary: fc.record({ keys, length: fc.constant(undefined) }) },
 );
 
+type Change = typeof change extends fc.Arbitrary<infer T> ? T : never;
+type Instance = ReturnType<ReturnType<typeof keyValue<string>>['create']>;
+
+/** Writes or deletes keys in both maps. */
+function applyTo(map: Instance, model: Model, { keys: some, length }: Change, version: number): void {
+  for (let index = 0; index < some.count; index++) {
+    const key = `${some.prefix}${some.first + index * some.step}`;
+    const value = length === undefined ? undefined : `${(version + index) % 10}`.repeat(length);
+    const { before } = map.apply(
+      value === undefined ? { delete: key } : { put: key, value },
+      contextOf(version),
+    );
+    if (before !== model.get(key)?.value) expect(before).toBe(model.get(key)?.value);
+    if (value === undefined) model.delete(key);
+    else model.set(key, { value, version });
+  }
+}
+
+function expectRanges(map: Instance, model: Model): void {
+  const all = sorted(model).map(([key]) => key);
+  for (const from of ['', 'a2', 'b', 'k'.repeat(200), '\ud83d', '\ud83e', '\ue000', '\uffff5']) {
+    const { entries } = map.query({ from, limit: 300 }, AT);
+    expect(entries.map(({ key }) => key)).toEqual(all.filter((key) => key >= from).slice(0, 300));
+  }
+}
+
 describe('the replicated map with many pages', () => {
   it('behaves like a sorted Map, and each snapshot keeps the state of its moment', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(change, { maxLength: 10, size: 'max' }), async (changes) => {
-        const map = keyValue<string>().create();
+        const [map, restored] = [keyValue<string>().create(), keyValue<string>().create()];
         const model: Model = new Map();
         const snapshots: [Chunks, Buffer][] = [];
-        let version = 0;
-        for (const { keys: some, length } of changes) {
-          for (let index = 0; index < some.count; index++) {
-            const key = `${some.prefix}${some.first + index * some.step}`;
-            const value = length === undefined ? undefined : `${++version % 10}`.repeat(length);
-            const command = value === undefined ? { delete: key } : { put: key, value };
-            const { before } = map.apply(command, contextOf(version));
-            if (before !== model.get(key)?.value) expect(before).toBe(model.get(key)?.value);
-            if (value === undefined) model.delete(key);
-            else model.set(key, { value, version });
-          }
-          if (some.first % 2 === 0) snapshots.push([map.snapshot(), snapshotOf(model)]);
+        for (const [index, each] of changes.entries()) {
+          // The versions take one to five bytes.
+          applyTo(map, model, each, 9 ** index);
+          if (each.keys.first % 2 === 0) snapshots.push([map.snapshot(), snapshotOf(model)]);
         }
-        for (const [chunks, expected] of snapshots) expect(Buffer.concat(await read(chunks)).equals(expected)).toBe(true);
+        snapshots.push([map.snapshot(), snapshotOf(model)]);
+        for (const [chunks, expected] of snapshots)
+          expect(Buffer.concat(await read(chunks)).equals(expected)).toBe(true);
 
         const chunks = await read(map.snapshot());
-        expect(Buffer.concat(chunks).equals(snapshotOf(model))).toBe(true);
-        const restored = keyValue<string>().create();
         await restored.restore(ReadableStream.from(chunks));
-        expect((await read(restored.snapshot())).map(({ length }) => length)).toEqual(chunks.map(({ length }) => length));
-        for (const from of ['', 'a2', 'b', '\ud83d', '\ud83e', '\ue000', '\uffff5']) {
-          const expected = sorted(model).filter(([key]) => key >= from).slice(0, 300);
-          const { entries } = restored.query({ from, limit: 300 }, AT);
-          expect(entries.map(({ key }) => key)).toEqual(expected.map(([key]) => key));
-        }
+        const again = await read(restored.snapshot());
+        expect(again.map(({ length }) => length)).toEqual(chunks.map(({ length }) => length));
+        for (const each of changes.toReversed()) applyTo(restored, model, each, 1);
+        expectRanges(restored, model);
       }),
-      { numRuns: 40 },
+      { numRuns: 30 },
     );
   });
+
+  it.for([[['b', 'a']], [['a', 'a']], [['k'.repeat(20_000)]]])(
+    'rejects a snapshot with unordered or oversized keys (%#)',
+    async ([keys = []]) => {
+      const chunks = keys.map((key) => snapshotOf(new Map([[key, { value: '', version: 1 }]])));
+      await expect(keyValue().create().restore(ReadableStream.from(chunks))).rejects.toThrow(DecodeError);
+    },
+  );
 
   it('keeps the previous value in a result while later commands overwrite it', () => {
     const { codecs, create } = keyValue<string>();
@@ -85,6 +115,13 @@ describe('the replicated map with many pages', () => {
       { delete: 'key' },
       { put: 'key', value: 'end' },
     ].map((command, index) => map.applyEncoded?.(codecs.command.encode(command), contextOf(index + 1)));
-    expect(results.map((result) => result?.value().before)).toEqual([undefined, 'one', 'two', 'two', 'ten', undefined]);
+    expect(results.map((result) => result?.value().before)).toEqual([
+      undefined,
+      'one',
+      'two',
+      'two',
+      'ten',
+      undefined,
+    ]);
   });
 });

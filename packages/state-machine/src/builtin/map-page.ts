@@ -1,8 +1,11 @@
 import { freeMemory, readVarint, varintBytes, writeVarint } from '@mosaik/primitives';
 
 /** A page is divided when it exceeds one of these limits, because a write that changes the size of a record moves all later ones. */
-const PAGE_BYTES_MAX = 32 * 1024;
+const PAGE_BYTES_MAX = 40 * 1024;
 const PAGE_RECORDS_MAX = 256;
+
+/** Maximum length of a key in bytes. Its varint then has one or two bytes. */
+export const KEY_BYTES_MAX: number = 2 ** 14 - 1;
 
 /** An entry of the replicated map. The arrays are views, which are valid until the map changes. */
 export interface MapRecord {
@@ -23,11 +26,11 @@ export class MapPage {
   /** Number of snapshots that have not read this page yet. It must not change while there are any. */
   readers = 0;
   /** The memory, and the position at which varints are read. */
-  readonly #cursor: { bytes: Uint8Array<ArrayBuffer>; offset: number };
+  readonly #cursor: { bytes: Uint8Array; offset: number };
   /** Offset of each record, followed by the end of the last one. */
   readonly #starts: number[];
 
-  constructor(bytes: Uint8Array<ArrayBuffer> = new Uint8Array(0), starts: number[] = [0]) {
+  constructor(bytes: Uint8Array = new Uint8Array(0), starts: number[] = [0]) {
     this.#cursor = { bytes, offset: 0 };
     this.#starts = starts;
   }
@@ -38,7 +41,7 @@ export class MapPage {
   }
 
   get isTooLarge(): boolean {
-    return this.size > PAGE_RECORDS_MAX || (this.size > 1 && this.startOf(this.size) > PAGE_BYTES_MAX);
+    return !this.#fits(0, this.size);
   }
 
   /** Returns the offset of a record. For `size`, it is the end of the last one. */
@@ -67,8 +70,11 @@ export class MapPage {
 
   /** Negative if the key of a record comes before `key`, in the order of UTF-16 code units. */
   compare(index: number, key: Uint8Array): number {
-    const length = this.#enter(index);
-    const { bytes, offset } = this.#cursor;
+    const { bytes } = this.#cursor;
+    let offset = this.startOf(index);
+    let length = bytes[offset++] as number;
+    // Faster than `readVarint`. See KEY_BYTES_MAX.
+    if (length >= 0x80) length += ((bytes[offset++] as number) - 1) * 0x80;
     const shared = Math.min(length, key.length);
     for (let at = 0; at < shared; at++) {
       const stored = bytes[offset + at] as number;
@@ -91,7 +97,7 @@ export class MapPage {
     cursor.offset = this.#enter(index) + cursor.offset;
     readVarint(cursor);
     const length = readVarint(cursor);
-    return new Uint8Array(cursor.bytes.buffer, cursor.offset, length);
+    return cursor.bytes.subarray(cursor.offset, cursor.offset + length);
   }
 
   /** Replaces or inserts a record. `found` is the result of {@link MapPage.find} for its key. */
@@ -115,15 +121,29 @@ export class MapPage {
   slice(from = 0, to: number = this.size): MapPage {
     const offset = this.startOf(from);
     const starts = this.#starts.slice(from, to + 1).map((start) => start - offset);
-    return new MapPage(this.#cursor.bytes.slice(offset, this.startOf(to)), starts);
+    return new MapPage(new Uint8Array(this.bytesOf(from, to)), starts);
   }
 
-  /** Moves the records to pages that are not too large. This page must not be used afterwards. */
+  /** Returns copies of the records in pages that are not too large. */
+  parts(from = 0, to: number = this.size): MapPage[] {
+    if (from === to) return [];
+    if (this.#fits(from, to)) return [this.slice(from, to)];
+    const middle = (from + to) >>> 1;
+    return [...this.parts(from, middle), ...this.parts(middle, to)];
+  }
+
+  /** Like {@link MapPage.parts}, and frees the memory of this page. */
   divide(): MapPage[] {
-    const middle = this.size >>> 1;
-    const halves = [this.slice(0, middle), this.slice(middle)];
+    const parts = this.parts();
     freeMemory(this.#cursor.bytes);
-    return halves.flatMap((half) => (half.isTooLarge ? half.divide() : half));
+    return parts;
+  }
+
+  #fits(from: number, to: number): boolean {
+    const count = to - from;
+    return (
+      count <= 1 || (count <= PAGE_RECORDS_MAX && this.startOf(to) - this.startOf(from) <= PAGE_BYTES_MAX)
+    );
   }
 
   /** Moves the cursor to the key of a record, and returns the length of the key. */
@@ -142,13 +162,14 @@ export class MapPage {
     if (needed > this.#cursor.bytes.length) this.#reallocate(needed);
     this.#cursor.bytes.copyWithin(next + growth, next, end);
     if (2 * needed < this.#cursor.bytes.length) this.#reallocate(needed);
-    for (let later = index + 1; later <= this.size; later++) this.#starts[later] = this.startOf(later) + growth;
+    for (let later = index + 1; later <= this.size; later++)
+      this.#starts[later] = this.startOf(later) + growth;
   }
 
   /** Frees the old memory at once, which would otherwise cause garbage collections. */
   #reallocate(needed: number): void {
     const spare = Math.min(needed, PAGE_BYTES_MAX) >>> 2;
-    this.#cursor.bytes = new Uint8Array(this.#cursor.bytes.buffer.transfer(needed + spare));
+    this.#cursor.bytes = new Uint8Array((this.#cursor.bytes.buffer as ArrayBuffer).transfer(needed + spare));
   }
 }
 

@@ -1,5 +1,5 @@
-import { ByteReader, ByteWriter, SlabAllocator, textCodec } from '@mosaik/primitives';
-import { MapPage, type MapRecord } from './map-page.ts';
+import { ByteReader, ByteWriter, DecodeError, SlabAllocator, textCodec } from '@mosaik/primitives';
+import { KEY_BYTES_MAX, MapPage, type MapRecord } from './map-page.ts';
 
 /** Target size of a snapshot chunk, in bytes. A chunk ends with the record that exceeds it. */
 const CHUNK_BYTES = 64 * 1024;
@@ -13,8 +13,12 @@ const CHUNK_MEMORY_BYTES = CHUNK_BYTES + 4 * 1024;
  * Invariant: no page is empty, unless it is the only one. A page that a snapshot has to read is replaced, never modified.
  */
 export class MapState {
-  readonly #pages: MapPage[] = [new MapPage()];
+  readonly #pages: MapPage[];
   readonly #copies = new SlabAllocator();
+
+  constructor(pages: MapPage[] = []) {
+    this.#pages = pages.length > 0 ? pages : [new MapPage()];
+  }
 
   get(key: Uint8Array): MapRecord | undefined {
     const page = this.#pageAt(this.#placeOf(key));
@@ -62,17 +66,18 @@ export class MapState {
 
   /** @throws {DecodeError} */
   static async restore(chunks: AsyncIterable<Uint8Array>): Promise<MapState> {
-    const state = new MapState();
+    const pages: MapPage[] = [];
+    let previous: string | undefined;
     for await (const chunk of chunks) {
-      const reader = new ByteReader(chunk);
-      while (reader.remaining > 0) {
-        const key = reader.sized();
-        // Rejects keys that are not UTF-8.
-        textCodec.decode(key);
-        state.put({ key, version: reader.varint(), value: reader.sized() });
+      const starts = [0];
+      for (const reader = new ByteReader(chunk); reader.remaining > 0; starts.push(reader.offset)) {
+        previous = readKeyAfter(previous, reader);
+        reader.varint();
+        reader.sized();
       }
+      pages.push(...new MapPage(chunk, starts).parts());
     }
-    return state;
+    return new MapState(pages);
   }
 
   #pageAt(place: number): MapPage {
@@ -95,6 +100,17 @@ export class MapState {
     if (this.#pageAt(place).readers > 0) this.#pages[place] = this.#pageAt(place).slice();
     return this.#pageAt(place);
   }
+}
+
+/** @throws {DecodeError} when the key is invalid or does not come after the previous one. */
+function readKeyAfter(previous: string | undefined, reader: ByteReader): string {
+  const bytes = reader.sized();
+  if (bytes.length > KEY_BYTES_MAX)
+    throw new DecodeError('limit', `a key of a map has ${bytes.length} bytes`);
+  const key = textCodec.decode(bytes);
+  if (previous !== undefined && key <= previous)
+    throw new DecodeError('malformed', 'the keys of a map are not in order');
+  return key;
 }
 
 /** Reads and releases pages, beginning with the last one in the list. */

@@ -199,7 +199,7 @@ export interface SnapshotStage extends AsyncDisposable {
   readonly meta: SnapshotMeta;
   /**
    * Writes the next chunk, or with a manifest the chunk at `position` (from 0). A chunk that was already written is
-   * ignored. The buffer may be transferred to another thread, so do not use it afterwards.
+   * ignored. The storage may keep the chunk. If it fills its whole buffer, that may be transferred to another thread, so do not use it afterwards.
    *
    * @throws {SnapshotMismatchError} if the chunk does not match the manifest. Nothing is written, and the correct chunk
    *   can still be written.

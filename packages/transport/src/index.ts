@@ -19,7 +19,7 @@ export {
   type UnreachableReason,
   WrongPeerError,
 } from './errors.ts';
-export { type BufferLease, leaseBuffer } from './link/buffer-lease.ts';
+export { type BufferLease, freeWhenSent, leaseBuffer } from './link/buffer-lease.ts';
 export { describeLinkEnd, isCleanEnd, type LinkEnd } from './link/close-reason.ts';
 export type { Direction, Link, LinkStats } from './link/link.ts';
 export {

@@ -70,8 +70,7 @@ export class SnapshotFetch {
     if (chunk === undefined) return 'unreachable';
     if (chunk.length === 0) return 'unfit';
     try {
-      // The chunk is a view of a received frame, and the storage may transfer its buffer. So pass a copy.
-      await this.#stage.write(chunk.slice(), position);
+      await this.#stage.write(chunk, position);
       return 'complete';
     } catch (thrown) {
       if (!(thrown instanceof SnapshotMismatchError)) throw thrown;

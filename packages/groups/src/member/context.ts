@@ -1,6 +1,7 @@
 import type { GroupId, Runtime } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
+import { freeWhenSent } from '@mosaik/transport';
 import type { GroupBonds } from '../bonds/bond.ts';
 import type { ConsensusSettings } from '../options.ts';
 import { encodeGroupMessage, type GroupMessage } from '../wire/messages.ts';
@@ -10,6 +11,9 @@ import { isBulk, isOfReader } from './message-kinds.ts';
 import type { MemberOptions, MemberState } from './options.ts';
 import { Peers } from './peers.ts';
 import { Timestamped } from './timestamped.ts';
+
+/** Messages of this size are freed when they were sent. Otherwise sending a large state causes several garbage collections a second. */
+const FREED_BYTES_MIN = 16 * 1024;
 
 /** A state hash of another member that differs from this member's hash. */
 interface Divergence {
@@ -96,6 +100,7 @@ export abstract class MemberContext {
     if (bond === undefined || from === undefined || this.bonds === undefined) return false;
     if (!this.options.mayWrite() && !isOfReader(message)) return false;
     const frame = encodeGroupMessage(this.bonds.channel, { from, to }, message);
+    if (frame.length >= FREED_BYTES_MIN) freeWhenSent(frame);
     return isBulk(message) ? bond.sendBulk(frame) : bond.send(frame);
   }
 }

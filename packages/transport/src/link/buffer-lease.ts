@@ -1,3 +1,5 @@
+import { freeMemory } from '@mosaik/primitives';
+
 /** Leases by their memory. The references are weak: a lease that never ends is collected together with its memory. */
 const leases = new WeakMap<ArrayBufferLike, BufferLease>();
 
@@ -42,6 +44,13 @@ export function leaseBuffer(memory: Uint8Array, onEnd: () => void): BufferLease 
   };
   leases.set(memory.buffer, lease);
   return lease;
+}
+
+/** Frees the memory of a message when it has been sent. Pass it to only one link, and do not use any part of its buffer afterwards. */
+export function freeWhenSent(message: Uint8Array): void {
+  const lease = leaseBuffer(message, () => freeMemory(message));
+  lease.give(message.length);
+  lease.close();
 }
 
 /** Whether the bytes belong to leased memory. */

@@ -10,6 +10,7 @@ import (
 	"os"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 	"mosaik/bench/worker"
 )
 
@@ -22,7 +23,8 @@ func keyOf(index int) string { return fmt.Sprintf("key-%d", index%keys) }
 
 func main() {
 	url := os.Args[1]
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{url}})
+	// The client would log each request that an overloaded server refuses.
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()})
 	worker.Check(err)
 	put := func(index int) error {
 		_, err := client.Put(context.Background(), keyOf(index), value)
@@ -38,7 +40,7 @@ func main() {
 	worker.Serve(url, worker.Requests{
 		"pipelined":     func(numbers []int) (any, error) { return worker.Pipelined(numbers[0], numbers[1], put) },
 		"oneAtATime":    func(numbers []int) (any, error) { return worker.OneByOne(numbers[0], put) },
-		"atRate":        func(numbers []int) (any, error) { return worker.AtRate(numbers[0], numbers[1], put) },
+		"atRate":        func(numbers []int) (any, error) { return worker.AtRate(numbers[0], numbers[1], put), nil },
 		"strongQueries": func(numbers []int) (any, error) { return worker.OneByOne(numbers[0], strong) },
 		"weakQueries":   func(numbers []int) (any, error) { return worker.OneByOne(numbers[0], weak) },
 	})

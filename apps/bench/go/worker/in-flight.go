@@ -42,22 +42,22 @@ func OneByOne(count int, work func(index int) error) ([]float64, error) {
 }
 
 // AtRate calls work at a fixed rate, whether or not earlier calls have ended. It returns the latency of each call in ms, from the
-// time at which it was due.
-func AtRate(perSecond, seconds int, work func(index int) error) ([]float64, error) {
-	times := make([]float64, perSecond*seconds)
-	failures := make([]error, len(times))
+// time at which it was due. The latency of a failed call is nil, because JSON cannot express infinity.
+func AtRate(perSecond, seconds int, work func(index int) error) []*float64 {
+	times := make([]*float64, perSecond*seconds)
 	var calls sync.WaitGroup
 	startedAt := time.Now()
 	for index := range times {
 		dueAt := startedAt.Add(time.Duration(index) * time.Second / time.Duration(perSecond))
 		time.Sleep(time.Until(dueAt))
 		calls.Go(func() {
-			failures[index] = work(index)
-			times[index] = millisecondsSince(dueAt)
+			if work(index) == nil {
+				times[index] = new(millisecondsSince(dueAt))
+			}
 		})
 	}
 	calls.Wait()
-	return times, errors.Join(failures...)
+	return times
 }
 
 func millisecondsSince(start time.Time) float64 {

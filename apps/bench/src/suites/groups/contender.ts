@@ -35,7 +35,11 @@ export function clientIn(child: Child): GroupClient {
     pipelined: async (count, inFlight) =>
       count / ((await child.request('pipelined', count, inFlight)) as number),
     oneAtATime: (count) => child.request('oneAtATime', count) as Promise<number[]>,
-    atRate: (perSecond, seconds) => child.request('atRate', perSecond, seconds) as Promise<number[]>,
+    async atRate(perSecond, seconds) {
+      // Go programs report failed commands as null.
+      const times = (await child.request('atRate', perSecond, seconds)) as (number | null)[];
+      return times.map((time) => time ?? Number.POSITIVE_INFINITY);
+    },
     queries: (consistency, count) => child.request(`${consistency}Queries`, count) as Promise<number[]>,
   };
 }

@@ -430,6 +430,9 @@ importers:
       bullmq:
         specifier: 'catalog:'
         version: 6.9.0(ioredis@6.2.0(supports-color@10.2.2))
+      cbor-x:
+        specifier: 'catalog:'
+        version: 1.6.9
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5

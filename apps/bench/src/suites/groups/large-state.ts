@@ -1,11 +1,28 @@
+import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
 import { type Child, startChild } from '../../child.ts';
+import { createFolder } from '../../peers/folder.ts';
 import { type Result, type ResultName, resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
 
-/** Numbers of keys, by the name of the state. Each key takes 1 KiB. */
-const STATES = { 'large-state': 100_000, '1GB-state': 1_000_000 } as const;
+/** What holds the state: the built-in `keyValue`, a map of the collections, or a user's state machine with a `Map`. */
+export type StateKind = 'keyValue' | 'map' | 'machine';
+
+interface Setup {
+  readonly kind: StateKind;
+  /** Number of keys. Each value has 1 KiB. */
+  readonly keys: number;
+  readonly storage: 'memory' | 'sqlite';
+}
+
+const STATES = {
+  'large-state': { kind: 'keyValue', keys: 100_000, storage: 'memory' },
+  'large-machine': { kind: 'machine', keys: 100_000, storage: 'memory' },
+  '1GB-state': { kind: 'keyValue', keys: 1_000_000, storage: 'memory' },
+  '1GB-sqlite': { kind: 'keyValue', keys: 1_000_000, storage: 'sqlite' },
+  '1GB-map': { kind: 'map', keys: 1_000_000, storage: 'memory' },
+} as const satisfies Record<string, Setup>;
 const SMALL_KEYS = 100;
 /** Number of writes to the small state, enough for several snapshots. */
 const SMALL_WRITES = 100_000;
@@ -54,9 +71,10 @@ export async function measureLargeStates(context: SuiteContext): Promise<void> {
 async function measureLargeState(context: SuiteContext, state: State): Promise<Result[]> {
   const runs: { readonly large: Figures; readonly small: Figures }[] = [];
   for (let run = 0; run < context.runs; run++) {
-    context.progress(`groups/${state}: ${STATES[state]} keys of 1 KiB`);
-    const large = await measureJoin(STATES[state], STATES[state]);
-    runs.push({ large, small: await measureJoin(SMALL_KEYS, SMALL_WRITES) });
+    const setup = STATES[state];
+    context.progress(`groups/${state}: ${setup.keys} keys of 1 KiB`);
+    const large = await measureJoin(setup, setup.keys);
+    runs.push({ large, small: await measureJoin({ ...setup, keys: SMALL_KEYS }, SMALL_WRITES) });
   }
   return measurementsOf(state).map(({ about, ours, peer }) =>
     resultOf(
@@ -69,10 +87,15 @@ async function measureLargeState(context: SuiteContext, state: State): Promise<R
   );
 }
 
-async function measureJoin(keys: number, writes: number): Promise<Figures> {
+async function measureJoin({ kind, keys, storage }: Setup, writes: number): Promise<Figures> {
   await using stack = new AsyncDisposableStack();
-  const start = async (name: string, bootstrap: string): Promise<Child> =>
-    stack.use(await startChild(new URL('./large-state-member.ts', import.meta.url), [name, bootstrap]));
+  const folder = stack.use(await createFolder());
+  const start = async (name: string, bootstrap: string): Promise<Child> => {
+    const file = storage === 'sqlite' ? join(folder.path, `${name}.db`) : '';
+    return stack.use(
+      await startChild(new URL('./large-state-member.ts', import.meta.url), [name, bootstrap, kind, file]),
+    );
+  };
   /** Returns the longest pause since the last call. */
   const pauseOf = async (child: Child): Promise<number> => {
     await child.cpuSeconds();

@@ -25,6 +25,11 @@ reportReady(address, {
   /** Returns whether this member leads, and the number of voters. */
   role: async () => ({ isLeader: group.stats.role === 'leader', voters: group.stats.voters.length }),
   pipelined: (count, inFlight) => pipelined(count, inFlight, put),
+  /** Executes arrays of commands, one array after the other. Returns the time in seconds. */
+  arrays: (count, length) =>
+    pipelined(count, 1, () =>
+      group.executeMany(Array.from({ length }, (_, index) => ({ put: keyOf(index), value: VALUE }))),
+    ),
   oneAtATime: (count) => oneByOne(count, put),
   atRate: (perSecond, seconds) => atRate(perSecond, seconds, put),
   strongQueries: (count) => oneByOne(count, (index) => get(index, 'strong')),

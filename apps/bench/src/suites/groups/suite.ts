@@ -1,6 +1,7 @@
 import { percentile, type ResultName } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { takeTurns } from '../../turns.ts';
+import { ARRAYS_NAME, measureArrays } from './arrays.ts';
 import type { Consistency, GroupContender, Place } from './contender.ts';
 import { crowdGrowth, crowdNames, measureCrowds } from './crowd.ts';
 import { largeStateNames, measureLargeStates } from './large-state.ts';
@@ -83,7 +84,7 @@ function isExtra(name: string): boolean {
 }
 
 /** Results that are measured with their own processes. */
-const apart: readonly string[] = [...membersNames, ...crowdNames, ...largeStateNames];
+const apart: readonly string[] = [ARRAYS_NAME, ...membersNames, ...crowdNames, ...largeStateNames];
 
 /** Failover depends only on the servers, so it is measured with one client. */
 function namesOf({ about: { name } }: Measurement): string[] {
@@ -108,6 +109,7 @@ export const groupsSuite: Suite = {
       const sides = await startSides(context, { storage: 'sqlite', names: rateNames }, stack);
       return await measureRates(context, sides);
     });
+    await context.measure([ARRAYS_NAME], () => measureArrays(context));
     await context.measure(membersNames, () => measureMembers(context));
     await context.measure(crowdNames, () => measureCrowds(context));
     await measureLargeStates(context);

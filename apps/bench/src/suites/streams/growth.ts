@@ -1,7 +1,7 @@
 import type { Growth } from '../../growth.ts';
 import { type Result, resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
-import { type Delivery, openSession, type Session } from './session.ts';
+import { costOfRun, openSession, type RunCost } from './session.ts';
 import type { Contender } from './stage.ts';
 
 /** Up to 16 consumers have a process each. Further ones are distributed among 16 processes. */
@@ -19,12 +19,6 @@ export const consumersGrowth: Growth = {
   ],
 };
 
-interface Figures {
-  readonly perSecond: number;
-  readonly cpuMicros: number;
-  readonly producerMicros: number;
-}
-
 /** Measures one producer with one consumer, and then with each requested number of them. CPU time is compared with that of one consumer, so 1 means linear growth. */
 export async function measureGrowth(context: SuiteContext, ours: Contender): Promise<Result[]> {
   const workload = { name: 'growth', payload: '75B', producers: 1, consumers: 1 } as const;
@@ -32,30 +26,20 @@ export async function measureGrowth(context: SuiteContext, ours: Contender): Pro
   const isWanted = (consumers: number): boolean =>
     context.wants(...consumersGrowth.columns.map((column) => column.nameOf(consumers)));
   const sizes = CONSUMERS.filter((consumers) => consumers === 1 || isWanted(consumers));
-  const taken: Figures[][] = [];
+  const taken: RunCost[][] = [];
   for (const consumers of sizes) {
     context.progress(`${nameOf(consumers)}: 75 bytes to ${consumers}`);
     await session.grow(consumers);
     await session.warmUp();
-    const runs: Figures[] = [];
-    for (let run = 0; run < context.runs; run++) runs.push(await measure(session));
+    const runs: RunCost[] = [];
+    for (let run = 0; run < context.runs; run++) runs.push(await costOfRun(session));
     taken.push(runs);
   }
   return sizes.flatMap((consumers, index) => resultsOf(consumers, taken[index] ?? [], taken[0] ?? []));
 }
 
-async function measure(session: Session): Promise<Figures> {
-  const before = await session.cpu();
-  const { delivered, perSecond }: Delivery = await session.run();
-  const after = await session.cpu();
-  const micros = (seconds: number): number => (seconds * 1_000_000) / delivered;
-  const producers = after.producers - before.producers;
-  const all = producers + after.consumers - before.consumers;
-  return { perSecond, cpuMicros: micros(all), producerMicros: micros(producers) };
-}
-
-function resultsOf(consumers: number, runs: readonly Figures[], alone: readonly Figures[]): Result[] {
-  const beside = (figure: keyof Figures) =>
+function resultsOf(consumers: number, runs: readonly RunCost[], alone: readonly RunCost[]): Result[] {
+  const beside = (figure: keyof RunCost) =>
     runs.map((run, index) => ({ ours: run[figure], peer: alone[index]?.[figure] }));
   const about = { unit: 'µs/datum', peerName: 'with one consumer', isTime: true };
   const name = nameOf(consumers);

@@ -3,7 +3,7 @@ import { type Consumer, createStreams, type Streams, stream } from '@mosaik/stre
 import { startMosaikNode } from '../../mosaik-node.ts';
 import { countArrivals } from './arrivals.ts';
 import { flowOf } from './flow.ts';
-import { type Datum, datumCodec, payloads } from './payload.ts';
+import { arraysFor, type Datum, datumCodec, payloads } from './payload.ts';
 import type { PartyOptions, System } from './system.ts';
 
 const Datums = stream<Datum>('bench.datums', { codec: datumCodec });
@@ -96,6 +96,24 @@ export const mosaikSystem: System = {
       address,
       async connected() {
         await Promise.all([there.when().online(), back.when().online()]);
+      },
+    };
+  },
+};
+
+/** The same for a program that has its data in arrays. */
+export const mosaikArraysSystem: Partial<System> = {
+  consumer: mosaikSystem.consumer,
+  async producer(options) {
+    const { address, streams } = await startNode(options);
+    const producer = streams.producer(Datums, PACED);
+    const arraysOf = arraysFor(payloads[options.payload]);
+    return {
+      address,
+      connected: (others) => producer.when().subscribed().minimumOf(others),
+      async send(count) {
+        for (const datums of arraysOf(count)) await producer.sendMany(datums);
+        await producer.flushed();
       },
     };
   },

@@ -96,6 +96,6 @@ export const natsSystem: System = {
 };
 
 /** Subscriptions are active when the server has answered a flush, so there is no other process to wait for. */
-function partyOf(connection: NatsConnection): { address: string; connected: () => Promise<void> } {
+export function partyOf(connection: NatsConnection): { address: string; connected: () => Promise<void> } {
   return { address: connection.getServer(), connected: () => connection.flush() };
 }

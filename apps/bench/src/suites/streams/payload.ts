@@ -102,3 +102,19 @@ export const payloads: Readonly<Record<PayloadName, Payload>> = {
   event: { name: 'event', bytes: 254, create: event },
   order: { name: 'order', bytes: 1_029, create: order },
 };
+
+/** Size of the data in an array, in bytes. */
+const ARRAY_BYTES = 64 * 1024;
+
+/** Returns a function that creates the next `count` datums in arrays. */
+export function arraysFor({ bytes, create }: Payload): (count: number) => Iterable<Datum[]> {
+  const length = Math.ceil(ARRAY_BYTES / bytes);
+  let sequence = 0;
+  return function* (count) {
+    for (let left = count; left > 0; left -= length) {
+      const datums: Datum[] = [];
+      while (datums.length < Math.min(left, length)) datums.push(create(sequence++));
+      yield datums;
+    }
+  };
+}

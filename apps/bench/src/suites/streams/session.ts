@@ -34,6 +34,13 @@ export interface Cpu {
   readonly consumers: number;
 }
 
+/** The rate of a run, and its CPU time for each delivered datum in µs: in all processes, and in the producers. */
+export interface RunCost {
+  readonly perSecond: number;
+  readonly cpuMicros: number;
+  readonly producerMicros: number;
+}
+
 /** Two processes that measure round trips on one system. */
 export interface RoundTripSession extends AsyncDisposable {
   roundTrips(count: number): Promise<number[]>;
@@ -102,6 +109,17 @@ export async function openSession(contender: Contender, workload: Workload): Pro
     cpu: async () => ({ producers: await cpuOf(producers), consumers: await cpuOf(consumers) }),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
+}
+
+/** Runs a workload once, and measures its CPU time. */
+export async function costOfRun(session: Session): Promise<RunCost> {
+  const before = await session.cpu();
+  const { delivered, perSecond } = await session.run();
+  const after = await session.cpu();
+  const micros = (seconds: number): number => (seconds * 1_000_000) / delivered;
+  const producers = after.producers - before.producers;
+  const all = producers + after.consumers - before.consumers;
+  return { perSecond, cpuMicros: micros(all), producerMicros: micros(producers) };
 }
 
 export async function openRoundTrips(contender: Contender, payload: PayloadName): Promise<RoundTripSession> {

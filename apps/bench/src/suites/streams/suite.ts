@@ -2,6 +2,7 @@ import { startNats } from '../../peers/nats.ts';
 import { type Result, resultOf, roundTripNames, roundTripResults } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { pairsWith, takeTurns } from '../../turns.ts';
+import { arraysNames, measureArrays } from './arrays.ts';
 import { consumersGrowth, measureGrowth } from './growth.ts';
 import { laggingNames, measureLagging } from './lagging.ts';
 import { manyGrowth, manyNames, measureMany } from './many.ts';
@@ -95,13 +96,21 @@ export const streamsSuite: Suite = {
   name: 'streams',
   about:
     'typed streams, compared with core NATS and plain libp2p streams; one process for each producer and consumer',
-  results: [...workloads.flatMap(namesOf), ...roundTripsNames, ...laggingNames, ...growthNames, ...manyNames],
+  results: [
+    ...workloads.flatMap(namesOf),
+    ...roundTripsNames,
+    ...laggingNames,
+    ...growthNames,
+    ...manyNames,
+    ...arraysNames,
+  ],
   extras: [
     ...workloads.flatMap(namesOf).filter((name) => !core.includes(name)),
     ...roundTripNamesOf(bare),
     ...laggingNames.filter((name) => name.startsWith('streams/stopped') || name.startsWith('streams/beside')),
     ...growthNames,
     ...manyNames,
+    ...arraysNames,
   ],
   growth: [consumersGrowth, manyGrowth],
   async run(context) {
@@ -116,6 +125,7 @@ export const streamsSuite: Suite = {
     };
     for (const workload of workloads)
       await context.measure(namesOf(workload), () => throughput(context, workload, present));
+    await measureArrays(context, server?.url);
     await context.measure(roundTripsNames, () => roundTrips(context, present));
     await context.measure(laggingNames, () => measureLagging(context, ours, present(nats)));
     await context.measure(growthNames, () => measureGrowth(context, ours));

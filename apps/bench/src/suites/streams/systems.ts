@@ -4,6 +4,8 @@ import type { System } from './system.ts';
 export const systems = {
   mosaik: async (): Promise<Partial<System>> => (await import('./mosaik.ts')).mosaikSystem,
   nats: async (): Promise<Partial<System>> => (await import('./nats.ts')).natsSystem,
+  mosaikArrays: async (): Promise<Partial<System>> => (await import('./mosaik.ts')).mosaikArraysSystem,
+  natsArrays: async (): Promise<Partial<System>> => (await import('./nats-arrays.ts')).natsArraysSystem,
   bare: async (): Promise<Partial<System>> => (await import('./bare.ts')).bareSystem,
   bytes: async (): Promise<Partial<System>> => (await import('./bytes.ts')).bytesSystem,
 } as const;

@@ -13,32 +13,45 @@ import { type Item, Items, KILOBYTE, numbersOf, range, readAll } from '../suppor
 const small = (from: number, to: number): Item[] => range(from, to).map((n) => ({ n }));
 const heavy = (from: number, to: number): Item[] => range(from, to).map((n) => ({ n, weight: KILOBYTE }));
 const failureOf = (sent: Promise<void>): Promise<SendManyError<Item>> =>
-  sent.then(() => expect.unreachable('sendMany has succeeded'), (error) => error);
-const journalWith = (append: Journal['append']): Journal => ({ epoch: '00000000000000aa' as Epoch, next: 0, append });
+  sent.then(
+    () => expect.unreachable('sendMany has succeeded'),
+    (error) => error,
+  );
+const journalWith = (append: Journal['append']): Journal => ({
+  epoch: '00000000000000aa' as Epoch,
+  next: 0,
+  append,
+});
 
 describe('sendMany', () => {
-  it.for([1, 2, 3])('keeps the order of concurrent calls while the queue fills repeatedly (seed %i)', async (seed) => {
-    await inWorld({ seed }, async (world) => {
-      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-      const producer = producerNode.streams.producer(Items, { bufferBytes: 64 * 1024, disconnectLagging: false });
-      const sent: Promise<void>[] = [];
-      let next = 0;
-      const sendSome = (): void => {
-        for (let call = 0; call < 8; call++) {
-          const count = Math.floor(world.runtime.random() * 400);
-          sent.push(producer.sendMany(heavy(next, next + count)), producer.send({ n: next + count }));
-          next += count + 1;
-        }
-      };
-      sendSome();
-      const seen = readAll(consumerNode.streams.consumer(Items));
-      await Promise.all(sent);
-      sendSome();
-      await Promise.all(sent);
-      await world.until(() => seen.length >= next);
-      expect(numbersOf(seen)).toEqual(range(0, next));
-    });
-  });
+  it.for([1, 2, 3])(
+    'keeps the order of concurrent calls while the queue fills repeatedly (seed %i)',
+    async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+        const producer = producerNode.streams.producer(Items, {
+          bufferBytes: 64 * 1024,
+          disconnectLagging: false,
+        });
+        const sent: Promise<void>[] = [];
+        let next = 0;
+        const sendSome = (): void => {
+          for (let call = 0; call < 8; call++) {
+            const count = Math.floor(world.runtime.random() * 400);
+            sent.push(producer.sendMany(heavy(next, next + count)), producer.send({ n: next + count }));
+            next += count + 1;
+          }
+        };
+        sendSome();
+        const seen = readAll(consumerNode.streams.consumer(Items));
+        await Promise.all(sent);
+        sendSome();
+        await Promise.all(sent);
+        await world.until(() => seen.length >= next);
+        expect(numbersOf(seen)).toEqual(range(0, next));
+      });
+    },
+  );
 
   it('stops at a refused datum, returns the rest, and lets later calls continue', async () => {
     await inWorld({ seed: 1 }, async (world) => {
@@ -50,7 +63,11 @@ describe('sendMany', () => {
       const seen = readAll(consumerNode.streams.consumer(Items));
       const error = await failed;
       expect(error).toBeInstanceOf(SendManyError);
-      expect(error).toMatchObject({ code: 'ERR_SEND_MANY', unsent: rest, cause: expect.any(DatumRefusedError) });
+      expect(error).toMatchObject({
+        code: 'ERR_SEND_MANY',
+        unsent: rest,
+        cause: expect.any(DatumRefusedError),
+      });
       expect(error.message).toContain('stopped after 2 of 4 datums');
       await later;
       await world.until(() => seen.length >= 3);
@@ -58,34 +75,46 @@ describe('sendMany', () => {
     });
   });
 
-  it.for(['aborted', 'closed'] as const)('returns exactly the undelivered data when it is %s halfway', async (how) => {
-    await inWorld({ seed: 1 }, async (world) => {
-      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-      const producer = producerNode.streams.producer(Items, { bufferBytes: 1_024, disconnectLagging: false });
-      const consumer = consumerNode.streams.consumer(Items, { bufferBytes: 1 });
-      const controller = new AbortController();
-      const failed = failureOf(producer.sendMany(heavy(0, 20_000), { signal: controller.signal }));
-      await world.sleep(1_000);
-      if (how === 'aborted') controller.abort();
-      else void producer.close();
-      const { cause, unsent } = await failed;
-      expect(cause).toBeInstanceOf(how === 'aborted' ? AbortedError : ProducerClosedError);
-      const seen = readAll(consumer);
-      await world.sleep(4_000);
-      expect(seen.length).toBeGreaterThan(0);
-      expect([...numbersOf(seen), ...unsent.map(({ n }) => n)]).toEqual(range(0, 20_000));
-    });
-  });
+  it.for(['aborted', 'closed'] as const)(
+    'returns exactly the undelivered data when it is %s halfway',
+    async (how) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+        const producer = producerNode.streams.producer(Items, {
+          bufferBytes: 1_024,
+          disconnectLagging: false,
+        });
+        const consumer = consumerNode.streams.consumer(Items, { bufferBytes: 1 });
+        const controller = new AbortController();
+        const failed = failureOf(producer.sendMany(heavy(0, 20_000), { signal: controller.signal }));
+        await world.sleep(1_000);
+        if (how === 'aborted') controller.abort();
+        else void producer.close();
+        const { cause, unsent } = await failed;
+        expect(cause).toBeInstanceOf(how === 'aborted' ? AbortedError : ProducerClosedError);
+        const seen = readAll(consumer);
+        await world.sleep(4_000);
+        expect(seen.length).toBeGreaterThan(0);
+        expect([...numbersOf(seen), ...unsent.map(({ n }) => n)]).toEqual(range(0, 20_000));
+      });
+    },
+  );
 
   it('resolves in a retained stream only when the last datum is stored', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
       const stores: (() => void)[] = [];
-      producerNode.streams.journal(Items, journalWith(() => new Promise((resolve) => stores.push(resolve))));
+      producerNode.streams.journal(
+        Items,
+        journalWith(() => new Promise((resolve) => stores.push(resolve))),
+      );
       let isSent = false;
-      const sent = producerNode.streams.producer(Items).sendMany(heavy(0, 150)).then(() => {
-        isSent = true;
-      });
+      const sent = producerNode.streams
+        .producer(Items)
+        .sendMany(heavy(0, 150))
+        .then(() => {
+          isSent = true;
+        });
       await world.sleep(100);
       expect(stores.length).toBe(3);
       for (const store of stores.slice(0, -1)) store();
@@ -99,7 +128,10 @@ describe('sendMany', () => {
   it('reports that accepted data could not be stored', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
-      producerNode.streams.journal(Items, journalWith(() => Promise.reject(new Error('the disk is full'))));
+      producerNode.streams.journal(
+        Items,
+        journalWith(() => Promise.reject(new Error('the disk is full'))),
+      );
       const error = await failureOf(producerNode.streams.producer(Items).sendMany(small(0, 3)));
       expect(error.message).toContain('the disk is full');
     });
@@ -108,7 +140,10 @@ describe('sendMany', () => {
   it('lets other events run during a large array, even if no queue fills', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
-      producerNode.streams.journal(Items, journalWith(() => undefined));
+      producerNode.streams.journal(
+        Items,
+        journalWith(() => undefined),
+      );
       const producer = producerNode.streams.producer(Items);
       const sent = producer.sendMany(small(0, 50_000));
       await yieldNow(producerNode.host.runtime);

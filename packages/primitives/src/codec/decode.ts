@@ -305,7 +305,16 @@ function readRecord(): Record<string, unknown> {
   items += 2;
   enter(length);
   const object: Record<string, unknown> = {};
-  for (let index = 0; index < length; index++) object[keys[index] as string] = readItem();
+  // Engines optimise an assignment that always has the same key. The first fields therefore have one each.
+  if (length > 0) object[keys[0] as string] = readItem();
+  if (length > 1) object[keys[1] as string] = readItem();
+  if (length > 2) object[keys[2] as string] = readItem();
+  if (length > 3) object[keys[3] as string] = readItem();
+  if (length > 4) object[keys[4] as string] = readItem();
+  if (length > 5) object[keys[5] as string] = readItem();
+  if (length > 6) object[keys[6] as string] = readItem();
+  if (length > 7) object[keys[7] as string] = readItem();
+  for (let index = 8; index < length; index++) object[keys[index] as string] = readItem();
   depth--;
   return object;
 }

@@ -237,21 +237,14 @@ export class ProducerNode<In> {
   }
 
   #target(): SendTarget<In> {
-    const node = this;
+    const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
+    // Functions instead of getters, with which each access to the object would be slow.
     return {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
-      get isOpen() {
-        return node.#isOnline && !node.#fanout.isHeld && !this.isOver;
-      },
-      get isOver() {
-        return node.#isClosed || node.#failure !== undefined;
-      },
-      get hasJournal() {
-        return node.journal !== undefined;
-      },
-      get nextTurn() {
-        return node.#fanout.nextTurn ?? node.#turnLimiter.nextTurn;
-      },
+      isOpen: () => this.#isOnline && !this.#fanout.isHeld && !isOver(),
+      isOver,
+      hasJournal: () => this.journal !== undefined,
+      nextTurn: () => this.#fanout.nextTurn ?? this.#turnLimiter.nextTurn,
       put: (encoded, datum, trace) => {
         this.#fanout.append(encoded, trace);
         return this.#onTaken(datum, encoded.length);

@@ -25,13 +25,13 @@ export interface SendTarget<In> {
   /** Returns the error with which a datum is rejected, or undefined while data can be accepted. */
   readonly obstacle: <T>(datum: T) => (MosaikError & { readonly datum: T }) | undefined;
   /** Whether data can be accepted. Cheaper than `obstacle`. */
-  readonly isOpen: boolean;
+  readonly isOpen: () => boolean;
   /** Whether the obstacle is permanent. */
-  readonly isOver: boolean;
+  readonly isOver: () => boolean;
   /** Whether the promises that `put` and `taken` return wait for a journal, which may take long. */
-  readonly hasJournal: boolean;
+  readonly hasJournal: () => boolean;
   /** Pending while enough data was accepted in this turn of the event loop. */
-  readonly nextTurn: Promise<void> | undefined;
+  readonly nextTurn: () => Promise<void> | undefined;
   /** Adds an encoded datum, with the trace context in which it was sent. Callers that can wait should await the returned promise. */
   readonly put: (encoded: Uint8Array, datum: In, trace: Uint8Array | undefined) => Promise<void> | undefined;
   /** Encodes a datum directly into the current block and returns its length in bytes. Throws what the codec throws. */
@@ -105,15 +105,15 @@ export class SendQueue<In> {
     }
     // An invalid datum is reported as such, even if the producer is offline or full.
     this.#encode(datum);
-    if (!this.#target.isOver) this.#target.setWanted(true);
+    if (!this.#target.isOver()) this.#target.setWanted(true);
     throw obstacle;
   }
 
   /** Checks whether data can be accepted now, and resumes waiting sends. */
   update(): void {
-    this.#isOpen = this.#target.isOpen;
+    this.#isOpen = this.#target.isOpen();
     for (const wake of this.#waiting) {
-      if (!this.#isOpen && !this.#target.isOver) break;
+      if (!this.#isOpen && !this.#target.isOver()) break;
       wake();
       if (this.#waiting.has(wake)) break;
     }
@@ -130,7 +130,7 @@ export class SendQueue<In> {
     try {
       while (batch.accepted < datums.length) {
         throwIfAborted(signal, 'sending to a stream');
-        if (this.#target.isOver) throw this.#target.obstacle(datums[batch.accepted]);
+        if (this.#target.isOver()) throw this.#target.obstacle(datums[batch.accepted]);
         const isFirst = this.#waiting.values().next().value === wake;
         const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch, signal);
         if (pause !== undefined) await pause;
@@ -147,8 +147,8 @@ export class SendQueue<In> {
     do {
       batch.taken = this.#take(datums[batch.accepted] as In);
       if (++batch.accepted === datums.length) return undefined;
-    } while (this.#isOpen && this.#target.nextTurn === undefined);
-    return this.#target.nextTurn;
+    } while (this.#isOpen && this.#target.nextTurn() === undefined);
+    return this.#target.nextTurn();
   }
 
   #room(batch: Batch<In>, signal: AbortSignal | undefined): Promise<void> {
@@ -161,13 +161,13 @@ export class SendQueue<In> {
 
   #wait(encoded: Uint8Array, datum: In, { signal }: WaitOptions = {}): Promise<void> {
     const { isOver, obstacle, setWanted, put } = this.#target;
-    if (isOver) return Promise.reject(obstacle(datum) as Error);
+    if (isOver()) return Promise.reject(obstacle(datum) as Error);
     if (this.#waiting.size >= WAITING_MAX) return Promise.reject(tooManyWaiting(datum));
     const trace = activeTrace();
     const accepted = waitFor<AdmittedDatum>('sending to a stream', signal, (resolve, reject) => {
       const wake = (): void => {
         this.#waiting.delete(wake);
-        if (this.#target.isOver) {
+        if (this.#target.isOver()) {
           reject(obstacle(datum) as Error);
           return;
         }
@@ -183,7 +183,7 @@ export class SendQueue<In> {
   /** Waits for the journal until the signal is aborted. Without a journal, an accepted datum was sent, and no abort is reported. */
   #persisted(taken: Promise<void> | undefined, options: WaitOptions | undefined): Promise<void> {
     if (taken === undefined) return TAKEN;
-    if (!this.#target.hasJournal) return taken;
+    if (!this.#target.hasJournal()) return taken;
     return abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
   }
 

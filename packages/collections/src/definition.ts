@@ -8,7 +8,7 @@ import {
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { CollectionReason } from './collection.ts';
-import type { ChangeSubscription } from './replica/change-feed.ts';
+import type { ChangeSubscription } from './replica/change-subscription.ts';
 import type { EncodedEntry, StateChange } from './state/change.ts';
 import type {
   CollectionKind,

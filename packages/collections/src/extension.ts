@@ -6,6 +6,7 @@ export { define } from './definition.ts';
 export { printable } from './kinds/results.ts';
 export type * from './migration.ts';
 export type * from './replica/change-feed.ts';
+export type * from './replica/change-subscription.ts';
 export type * from './state/change.ts';
 export type * from './state/command.ts';
 export type * from './state/conversion.ts';

@@ -131,7 +131,12 @@ describe('a stored list', () => {
         const contents = valuesOf(before);
         applyAll(store, later, limits, 1_000);
         expect(valuesOf(before)).toEqual(contents);
-        expect(replay(contents, store.differencesFrom(before))).toEqual(valuesOf(store));
+        expect(
+          replay(
+            contents,
+            store.differencesFrom(before).filter((change) => change !== undefined),
+          ),
+        ).toEqual(valuesOf(store));
         expect(store.size).toBeLessThanOrEqual(LIMITS.maxEntries);
       }),
     );

@@ -71,9 +71,9 @@ const commands = fc.array(
 function applyAll(state: GroupState, all: readonly Command[], onRejected = (_: Command): void => {}): Replay {
   const replay = new Replay();
   const run = (command: Command): void => {
-    state.apply(commandCodec.decode(commandCodec.encode(command)), state.at + 1, (change) =>
-      replay.take(change),
-    );
+    state.apply(commandCodec.decode(commandCodec.encode(command)), state.at + 1, (change) => {
+      for (const each of 'count' in change ? change.changes() : [change]) replay.take(each);
+    });
   };
   for (const command of all) {
     try {

@@ -13,7 +13,7 @@ import { createStore } from '../state/create-store.ts';
 import { type GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
-import type { ChangeSubscription } from './change-feed.ts';
+import type { ChangeSubscription } from './change-subscription.ts';
 import { conditionEndingLater, endLater, rejectLater } from './end-later.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
 

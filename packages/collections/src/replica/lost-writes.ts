@@ -55,8 +55,9 @@ function* ownEntries(
 ): Generator<WrittenEntry, void, void> {
   // A lock cannot be held in another lineage, as its token is a position.
   if (kind === 'lock' || kind === 'leader') return;
-  for (const { key, after: entry } of store.differencesFrom(undefined))
-    if (entry?.by === by && entry.at >= from) yield { kind, key, entry };
+  for (const change of store.differencesFrom(undefined))
+    if (change?.after?.by === by && change.after.at >= from)
+      yield { kind, key: change.key, entry: change.after };
 }
 
 /** The entry that the surviving state has for the same key. Elements of lists have none, because ids of different lineages can be the same. */

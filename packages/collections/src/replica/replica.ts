@@ -55,7 +55,7 @@ const EMPTY = new GroupState();
  * partially loaded state.
  */
 export class CollectionsReplica {
-  readonly feed: ChangeFeed = new ChangeFeed();
+  readonly feed: ChangeFeed;
   /** Peer id of this node. */
   readonly by: PeerId;
   readonly runtime: Runtime;
@@ -89,6 +89,7 @@ export class CollectionsReplica {
     readonly name: string;
   }) {
     this.#name = options.name;
+    this.feed = new ChangeFeed(options.runtime);
     this.by = options.by;
     this.#dataVersion = options.dataVersion;
     this.runtime = options.runtime;

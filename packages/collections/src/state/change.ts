@@ -27,3 +27,12 @@ export interface StateChange {
   /** Version of the definition in which `before` and `after` are encoded. */
   readonly dataVersion: number;
 }
+
+/** The removal of all entries of a collection. Its changes are created when they are read, so clearing takes constant time. */
+export interface Clearing {
+  readonly in: string;
+  readonly at: number;
+  /** Number of removed entries. */
+  readonly count: number;
+  changes(): Generator<StateChange, void, void>;
+}

@@ -1,6 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import { decodeCbor, encodeCanonical } from '@mosaik/primitives';
-import type { StateChange } from './change.ts';
+import type { Clearing, StateChange } from './change.ts';
 import type {
   CollectionKind,
   Command,
@@ -14,7 +14,7 @@ import type {
 import { type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { type Leases, leaseKey } from './lease.ts';
+import { deleteLeasesOf, type Leases, leaseKey } from './lease.ts';
 import { compareBytes, copyKey, type SortKey } from './sort-key.ts';
 import type { EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
@@ -43,7 +43,7 @@ export function lastWriteOf(
 const WRITERS_MAX = 1_000;
 
 /** Called with each change that a command makes. */
-export type OnChange = (change: StateChange) => void;
+export type OnChange = (change: StateChange | Clearing) => void;
 
 /** The replicated state of one group: its collections by name. */
 export class GroupState {
@@ -166,7 +166,7 @@ export class GroupState {
     const { lineage, do: operations } = command;
     const by = this.#writerOf(command);
     const undo = isSingle(operations) ? undefined : this.#savepoint(operations);
-    const changes: StateChange[] = [];
+    const changes: (StateChange | Clearing)[] = [];
     try {
       const context = { at, by, lineage, changes, isObserved: onChange !== undefined };
       const results = operations.map((operation) => this.#applyOne(operation, context));
@@ -201,7 +201,7 @@ export class GroupState {
     operation: CommandOperation,
     command: Pick<Command, 'by' | 'lineage'> & {
       readonly at: number;
-      readonly changes: StateChange[];
+      readonly changes: (StateChange | Clearing)[];
       readonly isObserved: boolean;
     },
   ): OperationResult {
@@ -220,6 +220,8 @@ export class GroupState {
     const needsChanges = command.isObserved || hasLeases;
     let hasChanged = false;
     this.tokenOffset = Math.max(this.tokenOffset, earliestToken(this.#now) - at);
+    if (operation.type === 'clear' && collection.kind !== 'queue')
+      return this.#clear(name, collection, command);
     const context: OperationContext = {
       at,
       by,
@@ -250,7 +252,7 @@ export class GroupState {
     if (hasChanged) Object.assign(collection, { changedAt: at, changedBy: by });
     if (hasLeases)
       this.#setLeases(
-        leasedKeys(operation, { kind: collection.kind, changes: changes.slice(first) }),
+        leasedKeys(operation, { kind: collection.kind, changes: changes.slice(first) as StateChange[] }),
         operation,
         {
           at,
@@ -258,6 +260,32 @@ export class GroupState {
         },
       );
     return result;
+  }
+
+  #clear(
+    name: string,
+    collection: StoredCollection,
+    {
+      at,
+      by,
+      changes,
+    }: { readonly at: number; readonly by: string; readonly changes: (StateChange | Clearing)[] },
+  ): OperationResult {
+    const { kind, store: former } = collection;
+    const { lineage, dataVersion } = this;
+    if (former.size === 0) return { changed: 0 };
+    Object.assign(collection, { store: createStore(kind), changedAt: at, changedBy: by });
+    deleteLeasesOf(this.leases, name);
+    changes.push({
+      in: name,
+      at,
+      count: former.size,
+      *changes() {
+        for (const change of createStore(kind).differencesFrom(former))
+          if (change !== undefined) yield { in: name, lineage, at, dataVersion, ...change };
+      },
+    });
+    return { changed: former.size };
   }
 
   /** Whether a lease has not been renewed since the given position. */

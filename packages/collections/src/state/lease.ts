@@ -36,6 +36,12 @@ export function leaseKey(entry: { readonly in: string; readonly key: SortKey }):
   return [entry.in, entry.key as CollectionKey];
 }
 
+/** Deletes the leases of all entries of a collection. */
+export function deleteLeasesOf(leases: Leases, name: string): void {
+  // No other name is between a name and this one.
+  leases.deleteRange([name], [`${name}\0`], false);
+}
+
 const duration = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 
 export const leaseTerms: v.GenericSchema<unknown, LeaseTerms> = v.strictObject({

@@ -97,8 +97,6 @@ export class ListStore implements EntryStore {
         return { before: this.#delete(0, context)?.value };
       case 'truncate':
         return this.#truncate(operation.length, context);
-      case 'clear':
-        return this.#truncate(0, context);
       default:
         throw new CommandRejectedError('other-kind', 'a list has no such operation');
     }
@@ -109,18 +107,19 @@ export class ListStore implements EntryStore {
   }
 
   /** Yields deletions first, then the other changes from the start of the list. Each index is valid when the change is replayed in this order. */
-  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange, void, void> {
+  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof ListStore ? earlier : new ListStore();
     let index = 0;
     for (const before of old.elements()) {
-      if (this.get(idOf(before)) === undefined) yield { key: idOf(before), index, before, after: undefined };
-      else index++;
+      const isKept = this.get(idOf(before)) !== undefined;
+      yield isKept ? undefined : { key: idOf(before), index, before, after: undefined };
+      if (isKept) index++;
     }
     index = 0;
     for (const after of this.elements()) {
       const before = old.get(idOf(after));
-      if (before === undefined || !isSameValue(before, after))
-        yield { key: idOf(after), index, before, after };
+      const isSame = before !== undefined && isSameValue(before, after);
+      yield isSame ? undefined : { key: idOf(after), index, before, after };
       index++;
     }
   }

@@ -1,14 +1,15 @@
 import type { ApplyContext, MachineInstance, StateMachine } from '@mosaik/groups';
 import { cborCodec } from '@mosaik/primitives';
-import type { StateChange } from './change.ts';
+import type { Clearing, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import type { Conversions } from './conversion.ts';
-import { GroupState } from './group-state.ts';
+import { GroupState, type OnChange } from './group-state.ts';
 import { captureState, restoreState } from './snapshot.ts';
 
 /** A change to the state of a member. */
 export type StateEvent =
   | { readonly type: 'change'; readonly change: StateChange }
+  | { readonly type: 'cleared'; readonly clearing: Clearing }
   /** The member received its first state, or was too far behind in the log and received a snapshot. */
   | { readonly type: 'replaced'; readonly before: GroupState | undefined; readonly after: GroupState };
 
@@ -28,7 +29,7 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
 
   apply(command: Command, context: ApplyContext): CommandResult {
     const { onEvent } = this;
-    const onChange = onEvent && ((change: StateChange): void => onEvent({ type: 'change', change }));
+    const onChange: OnChange | undefined = onEvent && ((change) => onEvent(eventOf(change)));
     return this.state.apply(command, context.sequence, onChange, context.now);
   }
 
@@ -47,6 +48,10 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
     this.state = restored;
     this.onEvent?.({ type: 'replaced', before, after: restored.clone() });
   }
+}
+
+function eventOf(change: StateChange | Clearing): StateEvent {
+  return 'count' in change ? { type: 'cleared', clearing: change } : { type: 'change', change };
 }
 
 /** Options of a group's state machine. */

@@ -89,8 +89,6 @@ export class QueueStore implements EntryStore {
         return { before: this.#delete(operation.key, context)?.value };
       case 'deleteRange':
         return { changed: this.#take(this.entries(operation), context).length };
-      case 'clear':
-        return { changed: this.#take(this.entries(), context).length };
       default:
         throw new CommandRejectedError('other-kind', 'a priority queue has no such operation');
     }
@@ -100,14 +98,14 @@ export class QueueStore implements EntryStore {
     return new QueueStore(this.#table.clone(), this.#places.clone());
   }
 
-  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange, void, void> {
+  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof QueueStore ? earlier : new QueueStore();
     for (const before of old.entries())
-      if (this.get(before.key) === undefined) yield { key: before.key, before, after: undefined };
+      yield this.get(before.key) === undefined ? { key: before.key, before, after: undefined } : undefined;
     for (const after of this.entries()) {
       const before = old.get(after.key);
-      if (before === undefined || before.since !== after.since || !isSameEntry(before, after))
-        yield { key: after.key, before, after };
+      const isSame = before?.since === after.since && isSameEntry(before, after);
+      yield isSame ? undefined : { key: after.key, before, after };
     }
   }
 

@@ -43,8 +43,11 @@ export interface EntryStore {
   apply(operation: StoreOperation, context: OperationContext): OperationResult;
   /** Returns an independent copy, in O(1). */
   clone(): EntryStore;
-  /** Returns the changes from an earlier state to this one. Without an earlier state, starts from an empty one. */
-  differencesFrom(earlier: EntryStore | undefined): Iterable<EntryChange>;
+  /**
+   * Yields the changes from an earlier state to this one. Without an earlier state, starts from an empty one. Yields undefined for entries
+   * that are unchanged, so that the caller can let other events run.
+   */
+  differencesFrom(earlier: EntryStore | undefined): Iterable<EntryChange | undefined>;
   /** All entries in order, for a snapshot. */
   rows(): Iterable<Row>;
   /** @throws {DecodeError} when the row is not valid for this store. */

@@ -43,8 +43,6 @@ export class TableStore implements EntryStore {
         return {
           changed: operation.keys.filter((key) => this.#delete(key, context) !== undefined).length,
         };
-      case 'clear':
-        return this.#clear(context);
       default:
         throw new CommandRejectedError('other-kind', 'the collection has no such operation');
     }
@@ -54,13 +52,13 @@ export class TableStore implements EntryStore {
     return new TableStore(this.table.clone());
   }
 
-  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange, void, void> {
+  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const [old, now] = [earlier instanceof TableStore ? earlier.table : Table.create(), this.table];
     for (const [key, before] of old.entries())
-      if (now.get(key) === undefined) yield { key, before, after: undefined };
+      yield now.get(key) === undefined ? { key, before, after: undefined } : undefined;
     for (const [key, after] of now.entries()) {
       const before = old.get(key);
-      if (before === undefined || !isSameEntry(before, after)) yield { key, before, after };
+      yield before === undefined || !isSameEntry(before, after) ? { key, before, after } : undefined;
     }
   }
 
@@ -94,14 +92,6 @@ export class TableStore implements EntryStore {
     const before = this.table.delete(key);
     if (before !== undefined) changed({ key, before, after: undefined });
     return before;
-  }
-
-  #clear({ changed }: OperationContext): OperationResult {
-    const { size } = this.table;
-    const entries = this.table.entries();
-    this.table.clear();
-    for (const [key, before] of entries) changed({ key, before, after: undefined });
-    return { changed: size };
   }
 }
 

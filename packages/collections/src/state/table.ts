@@ -164,15 +164,6 @@ export class Table {
     return before;
   }
 
-  clear(): void {
-    this.#pages.clear();
-    this.#forgetRecent();
-    this.#places = undefined;
-    this.#last = undefined;
-    this.#size = 0;
-    this.#bytes = 0;
-  }
-
   /** Returns an independent copy, in O(1). */
   clone(): Table {
     // From now on, both copy the pages that they change.

@@ -64,13 +64,15 @@ export class JobStore implements EntryStore {
     return new JobStore(this.table.clone(), this.isPaused);
   }
 
-  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange, void, void> {
+  *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof JobStore ? earlier.table : new JobTable();
     for (const before of old.jobs())
-      if (this.table.job(before.id) === undefined) yield { key: before.id, before, after: undefined };
+      yield this.table.job(before.id) === undefined
+        ? { key: before.id, before, after: undefined }
+        : undefined;
     for (const after of this.table.jobs()) {
       const before = old.job(after.id);
-      if (before?.at !== after.at || before.by !== after.by) yield { key: after.id, before, after };
+      yield before?.at === after.at && before.by === after.by ? undefined : { key: after.id, before, after };
     }
   }
 

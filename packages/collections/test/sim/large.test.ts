@@ -1,0 +1,77 @@
+import { yieldNow } from '@mosaik/primitives';
+import { describe, expect, it, vi } from 'vitest';
+import { list, map } from '../../src/index.ts';
+import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
+import { Page } from '../../src/state/page.ts';
+import { createTree } from '../../src/state/tree.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+/** More than the backlog of a subscriber may have. */
+const COUNT = 5_000;
+const Scores = map<number>('scores');
+const entries = Array.from({ length: COUNT }, (_, index) => [`key ${index}`, index] as const);
+
+async function take<T>(items: AsyncIterator<T>, count: number): Promise<T[]> {
+  const taken: T[] = [];
+  while (taken.length < count) taken.push((await items.next()).value);
+  return taken;
+}
+
+describe('a large collection', () => {
+  it('is cleared without reading its entries, and a subscriber still receives each deletion', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const scores = await (await startNode(world, 'node')).collections.open(Scores);
+      await scores.setAll(entries);
+      const changes = scores.changes();
+      using reads = vi.spyOn(Page.prototype, 'entryAt');
+      expect(await scores.clear()).toMatchObject({ changed: COUNT });
+      expect(reads).not.toHaveBeenCalled();
+      await scores.set('later', 1);
+      const deleted = await take(changes, COUNT);
+      expect(
+        new Map(deleted.map((item) => (item.type === 'delete' ? [item.key, item.before] : ['', 0]))),
+      ).toEqual(new Map(entries));
+      expect(await take(changes, 2)).toMatchObject([
+        { type: 'reset', includesAll: false },
+        { type: 'set', key: 'later' },
+      ]);
+    }));
+
+  it('sends all entries to a subscriber that continues from the middle of a clearing', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const numbers = await (await startNode(world, 'node')).collections.open(list<number>('numbers'));
+      await numbers.pushAll(entries.map(([, index]) => index));
+      const changes = numbers.changes();
+      await numbers.clear();
+      const [first] = await take(changes, 1);
+      const from = first !== undefined && 'version' in first ? first.version : undefined;
+      expect(await take(numbers.changes({ from }), 1)).toEqual([{ type: 'reset', includesAll: true }]);
+    }));
+
+  it('lets other events run while it looks for the differences that a slow subscriber has missed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const node = await startNode(world, 'node');
+      const scores = await node.collections.open(Scores);
+      const changes = scores.changes();
+      await scores.setAll(entries);
+      await scores.set('later', 1);
+      expect((await take(changes, COUNT + 1)).at(-1)).toMatchObject({ type: 'reset' });
+      const difference = changes.next();
+      expect(await Promise.race([difference, yieldNow(node.host.runtime).then(() => 'another event')])).toBe(
+        'another event',
+      );
+      expect((await difference).value).toMatchObject({ type: 'set', key: 'later' });
+    }));
+
+  it('removes only the leases of the collection that is cleared', () => {
+    const leases = createTree<{ at: number; by: string }>();
+    for (const name of ['a', 'a\0', 'ab', ''])
+      for (const key of [1, 'key', [2], { encoded: new Uint8Array(1) }])
+        leases.set(leaseKey({ in: name, key }), { at: 1, by: name });
+    deleteLeasesOf(leases, 'a');
+    expect([leases.size, new Set(leases.toArray().map(([, { by }]) => by))]).toEqual([
+      12,
+      new Set(['', 'a\0', 'ab']),
+    ]);
+  });
+});

@@ -23,10 +23,8 @@ export function isOfGrowth(name: string, growths: readonly Growth[]): boolean {
 }
 
 /** Formats the sizes that were measured. Each median is followed by its ratio to the first one. Undefined if nothing was measured. */
-export function formatGrowth(
-  { title, sizes, columns }: Growth,
-  results: readonly Result[],
-): string | undefined {
+export function formatGrowth(growth: Growth, results: readonly Result[]): string | undefined {
+  const { title, sizes, columns } = growth;
   const medians = new Map(results.map(({ name, ours }) => [name, ours]));
   const rows = sizes.map((size) => ({
     size,
@@ -42,7 +40,10 @@ export function formatGrowth(
   });
   for (const { size, values } of measured)
     table.push([size, ...values.map((value, column) => formatCell(value, first.values[column]))]);
-  return `${title}\n${table.toString()}`;
+  const pauses = results.flatMap(({ name, pauseMs }) => (isOfGrowth(name, [growth]) ? (pauseMs ?? []) : []));
+  const pause =
+    pauses.length === 0 ? '' : `\nLongest pause of an event loop: ${formatNumber(Math.max(...pauses))} ms`;
+  return `${title}\n${table.toString()}${pause}`;
 }
 
 function formatCell(value: number | undefined, first: number | undefined): string {

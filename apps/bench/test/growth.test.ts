@@ -25,6 +25,14 @@ describe('a growth table', () => {
     expect(lines).toHaveLength(7);
   });
 
+  it('ends with the longest pause of its own results', () => {
+    const results = Object.entries({ 'a/1': 12, 'a/2': 345, 'b/1': 999 }).map(([name, pauseMs]) => ({
+      ...result(name, 1),
+      pauseMs,
+    }));
+    expect(formatGrowth(growth, results)?.split('\n').at(-1)).toBe('Longest pause of an event loop: 345 ms');
+  });
+
   it('is omitted when none of its results was measured', () => {
     expect(formatGrowth(growth, [result('b/1', 1)])).toBeUndefined();
   });

@@ -60,7 +60,7 @@ export class Receiver<M> {
     this.bytes += chunk.length;
     const isCopied = this.#inbox.push(chunk);
     if (!this.#isFull && this.#inbox.bytes > this.#options.receiveBufferBytes) this.#setFull(true);
-    if (this.#inbox.bytes > 0) this.#wake?.();
+    if (this.#inbox.bytes > 0) this.#wakeReader();
     return isCopied;
   }
 
@@ -69,7 +69,7 @@ export class Receiver<M> {
     this.#end ??= end;
     this.#isDiscarding = true;
     this.#inbox.dropPartial();
-    this.#wake?.();
+    this.#wakeReader();
   }
 
   /** Stops receiving and drops unread messages. Readers see the end at once. */
@@ -87,16 +87,18 @@ export class Receiver<M> {
     this.#options.onUndecodable(error);
   }
 
-  async receive(options: WaitOptions = {}): Promise<M | undefined> {
-    if (this.#next < this.#batch.length || (await this.#refill(options.signal))) return this.#takeOne();
-    return undefined;
+  async receive(options?: WaitOptions): Promise<M | undefined> {
+    while (!this.#isReady()) await this.#arrival(options?.signal);
+    return this.#hasDecoded ? this.#takeOne() : undefined;
   }
 
   batches(options: WaitOptions = {}): AsyncIterableIterator<M[], void, void> {
     const iterator: AsyncIterableIterator<M[], void, void> = {
       next: async () => {
-        const isMore = this.#next < this.#batch.length || (await this.#refill(options.signal));
-        return isMore ? { done: false, value: this.#takeBatch() } : { done: true, value: undefined };
+        while (!this.#isReady()) await this.#arrival(options.signal);
+        return this.#hasDecoded
+          ? { done: false, value: this.#takeBatch() }
+          : { done: true, value: undefined };
       },
       return: () => Promise.resolve({ done: true, value: undefined }),
       [Symbol.asyncIterator]: () => iterator,
@@ -106,19 +108,21 @@ export class Receiver<M> {
 
   /** Written without a generator, so that a message that has already arrived costs only one settled promise. */
   iterate(): AsyncIterator<M, void, void> {
-    const more = async (): Promise<IteratorResult<M, void>> =>
-      (await this.#refill(undefined))
-        ? { done: false, value: this.#takeOne() }
-        : { done: true, value: undefined };
     return {
-      next: () =>
-        this.#next < this.#batch.length ? Promise.resolve({ done: false, value: this.#takeOne() }) : more(),
+      next: async () => {
+        while (!this.#isReady()) await this.#arrival(undefined);
+        return this.#hasDecoded ? { done: false, value: this.#takeOne() } : { done: true, value: undefined };
+      },
       return: () => Promise.resolve({ done: true, value: undefined }),
     };
   }
 
+  get #hasDecoded(): boolean {
+    return this.#next < this.#batch.length;
+  }
+
   #takeOne(): M {
-    invariant(this.#next < this.#batch.length, 'taking from a batch that is used up');
+    invariant(this.#hasDecoded, 'taking from a batch that is used up');
     return this.#batch[this.#next++] as M;
   }
 
@@ -129,17 +133,16 @@ export class Receiver<M> {
     return batch;
   }
 
-  /** Decodes received messages, after waiting for the first one. Resolves with false at a clean end. */
-  async #refill(signal: AbortSignal | undefined): Promise<boolean> {
-    while (true) {
-      this.#decodeBatch();
-      if (this.#batch.length > 0) return true;
-      if (this.#end) {
-        if (isCleanEnd(this.#end)) return false;
-        throw new LinkEndedError(this.#end);
-      }
-      await this.#arrival(signal);
-    }
+  /**
+   * Decodes received messages. Returns whether a reader can continue, with a message or at a clean end.
+   *
+   * @throws {LinkEndedError} when no message is left and the link has failed.
+   */
+  #isReady(): boolean {
+    if (!this.#hasDecoded) this.#decodeBatch();
+    if (this.#hasDecoded) return true;
+    if (this.#end && !isCleanEnd(this.#end)) throw new LinkEndedError(this.#end);
+    return this.#end !== undefined;
   }
 
   #decodeBatch(): void {
@@ -168,12 +171,23 @@ export class Receiver<M> {
 
   #arrival(signal: AbortSignal | undefined): Promise<void> {
     if (this.#wake) throw new InvariantError('a link has one reader at a time');
+    // Idle links wait for a long time, and a plain promise takes a quarter of the memory.
+    if (signal === undefined)
+      return new Promise((resolve) => {
+        this.#wake = resolve;
+      });
     return waitFor<void>('receiving from a link', signal, (resolve) => {
       this.#wake = resolve;
       return () => {
         this.#wake = undefined;
       };
     });
+  }
+
+  #wakeReader(): void {
+    const wake = this.#wake;
+    this.#wake = undefined;
+    wake?.();
   }
 
   #setFull(isFull: boolean): void {

@@ -57,6 +57,9 @@ export class Probes {
   start(): void {
     const accepted = this.#transport.accept(probeProtocol, (link) => this.#serve(link));
     this.#scope.onClose(() => accepted[Symbol.dispose]());
+    this.#scope.signal.addEventListener('abort', () => {
+      for (const { link } of this.#probers.values()) void link.close();
+    });
   }
 
   /** Probes a peer, and connects to it if necessary. Resolves when it has answered. */
@@ -92,8 +95,7 @@ export class Probes {
   }
 
   async #listen(peer: PeerId, { link, waiting }: Prober): Promise<void> {
-    const { signal } = this.#scope;
-    for (let message = await next(link, signal); message; message = await next(link, signal)) {
+    for (let message = await next(link); message; message = await next(link)) {
       if (message.kind !== 'answer') continue;
       this.#options.clocks.read(peer, message.wallMs);
       const answered = waiting.get(message.sequence);
@@ -120,7 +122,7 @@ export class Probes {
 
   async #serve(link: Link<ProbeMessage>): Promise<void> {
     const { signal } = this.#scope;
-    for (let message = await next(link, signal); message; message = await next(link, signal)) {
+    for (let message = await next(link); message && !signal.aborted; message = await next(link)) {
       if (message.kind === 'prune') this.#options.onPrune(link.peer);
       if (message.kind === 'ask') await this.#answer(link, message);
     }
@@ -166,7 +168,10 @@ export class Probes {
   }
 }
 
-/** Returns the next message, or undefined when the link has ended for any reason. */
-function next(link: Link<ProbeMessage>, signal: AbortSignal): Promise<ProbeMessage | undefined> {
-  return link.receive({ signal }).catch(() => undefined);
+/**
+ * Returns the next message, or undefined when the link has ended for any reason. It takes no signal, because a listener for each message would cost
+ * more than the message.
+ */
+function next(link: Link<ProbeMessage>): Promise<ProbeMessage | undefined> {
+  return link.receive().catch(() => undefined);
 }

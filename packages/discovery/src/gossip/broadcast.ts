@@ -93,6 +93,10 @@ export class Broadcast {
       maxOpensPerSecond: 1,
     });
     scope.onClose(() => accepted[Symbol.dispose]());
+    // Ends the readers. A listener for each message would cost more than the message.
+    scope.signal.addEventListener('abort', () => {
+      for (const link of this.#links) void link.close();
+    });
     scope.onClose(transport.connections.subscribe(() => this.#onConnections()));
     this.#onConnections();
   }
@@ -159,9 +163,11 @@ export class Broadcast {
   async #read(link: Link<Uint8Array>): Promise<void> {
     const { signal } = this.#options.scope;
     this.#links.add(link);
-    const next = (): Promise<Uint8Array | undefined> => link.receive({ signal }).catch(() => undefined);
-    for (let message = await next(); message !== undefined; message = await next())
+    while (!signal.aborted) {
+      const message = await link.receive().catch(() => undefined);
+      if (message === undefined) break;
       await this.#receive(message, link);
+    }
     this.#links.delete(link);
     void link.close();
     this.#connectSoon();

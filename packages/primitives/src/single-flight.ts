@@ -1,4 +1,8 @@
+import { AbortedError } from './errors.ts';
 import { abortable, type WaitOptions } from './runtime/index.ts';
+
+/** Created only once, because `abort()` without a reason captures a stack trace for each call. */
+const UNWANTED = new AbortedError('no caller waits for the result any more');
 
 interface SharedCall<T> {
   readonly result: Promise<T>;
@@ -31,7 +35,7 @@ export class SingleFlight<T> {
   }
 
   #end(key: string, call: SharedCall<T>): void {
-    call.ending.abort();
+    call.ending.abort(UNWANTED);
     if (this.#calls.get(key) === call) this.#calls.delete(key);
   }
 }

@@ -1,11 +1,4 @@
-import {
-  compareIds,
-  createWatch,
-  invariant,
-  type PeerId,
-  type Watch,
-  type WatchSource,
-} from '@mosaik/primitives';
+import { createWatch, invariant, type PeerId, type Watch, type WatchSource } from '@mosaik/primitives';
 import {
   compareVersions,
   type EntryVersion,
@@ -88,11 +81,9 @@ export class CatalogState {
   }
 
   #makeItems(): readonly SyncItem[] {
-    const own = this.#own;
-    const items = this.#records.values().map(({ item }) => item);
-    if (own === undefined) return items;
-    const place = items.findIndex((item) => compareIds(item.peer, own.item.peer) > 0);
-    return items.toSpliced(place < 0 ? items.length : place, 0, own.item);
+    const records = this.#records.clone();
+    if (this.#own !== undefined) records.set(this.#own);
+    return records.values().map(({ item }) => item);
   }
 
   /** Returns the signed entry of a peer or of this node. For a peer that has left, returns its last entry. */

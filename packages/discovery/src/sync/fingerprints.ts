@@ -10,6 +10,8 @@ export type Fingerprint = SyncItem['fingerprint'];
 export type Salt = readonly [number, number];
 
 const WORDS = 4;
+/** Number of items between two stored prefixes. With all prefixes, each session would allocate 160 KB for 10,000 peers. */
+const STRIDE = 16;
 export const FINGERPRINT_BYTES = 16;
 
 /**
@@ -57,17 +59,19 @@ export interface Span {
  * A snapshot of items that computes the fingerprint of any range in O(log n).
  *
  * The fingerprint of a range is the XOR of the fingerprints of its items, each mixed with the salt of the session. The index stores the
- * XORs of all prefixes. Without a salt, a peer that invents entries could choose them so that their fingerprints cancel out, and thereby
+ * XORs of some prefixes. Without a salt, a peer that invents entries could choose them so that their fingerprints cancel out, and thereby
  * hide differences between two honest catalogs. This takes only linear algebra over a few more than 128 items (Bellare, Micciancio: "A New
  * Paradigm for Collision-Free Hashing", EUROCRYPT 1997, appendix A).
  */
 export class SyncIndex {
   /** Invariant: strictly ascending by peer id. */
   readonly items: readonly SyncItem[];
-  readonly #prefixes: Uint32Array;
+  readonly #salt: Salt;
+  readonly #prefixes: Int32Array;
 
   constructor(items: readonly SyncItem[], salt: Salt) {
     this.items = items;
+    this.#salt = salt;
     this.#prefixes = prefixesOf(items, salt);
   }
 
@@ -78,10 +82,18 @@ export class SyncIndex {
 
   /** Computes the fingerprint of a range. */
   fingerprint({ start, end }: Span): Fingerprint {
-    const xor = (word: number): number =>
-      ((this.#prefixes[WORDS * start + word] as number) ^ (this.#prefixes[WORDS * end + word] as number)) >>>
-      0;
+    const [before, until] = [this.#prefix(start), this.#prefix(end)];
+    const xor = (word: number): number => ((before[word] as number) ^ (until[word] as number)) >>> 0;
     return [xor(0), xor(1), xor(2), xor(3)];
+  }
+
+  /** Returns the XOR of the mixed fingerprints of all items before a position. */
+  #prefix(position: number): Int32Array {
+    const stored = Math.floor(position / STRIDE);
+    const sum = this.#prefixes.slice(WORDS * stored, WORDS * (stored + 1));
+    for (const { fingerprint } of this.items.slice(STRIDE * stored, position))
+      add(sum, fingerprint, this.#salt);
+    return sum;
   }
 
   /** Returns the item of a peer, if any. */
@@ -103,20 +115,28 @@ export class SyncIndex {
   }
 }
 
-/** Returns the XOR of the mixed fingerprints of all items before each position. Both sides of each session compute this for the whole catalog. */
-function prefixesOf(items: readonly SyncItem[], salt: Salt): Uint32Array {
-  const prefixes = new Uint32Array(WORDS * (items.length + 1));
-  const inputs = new Int32Array(WORDS);
+/** Returns the prefixes at all multiples of {@link STRIDE}. Both sides of each session compute them for the whole catalog. */
+function prefixesOf(items: readonly SyncItem[], salt: Salt): Int32Array {
+  const prefixes = new Int32Array(WORDS * (Math.floor(items.length / STRIDE) + 1));
+  const sum = new Int32Array(WORDS);
   let previous = '';
-  let before = 0;
+  let count = 0;
   for (const { peer, fingerprint } of items) {
     invariant(previous < peer, 'the items of a catalog ascend by peer id');
     previous = peer;
-    for (let word = 0; word < WORDS; word++) inputs[word] = scramble(fingerprint[word] as number);
-    for (let word = 0; word < WORDS; word++, before++)
-      prefixes[before + WORDS] = (prefixes[before] as number) ^ mix(inputs, salt, word);
+    add(sum, fingerprint, salt);
+    if (++count % STRIDE === 0) prefixes.set(sum, (WORDS * count) / STRIDE);
   }
   return prefixes;
+}
+
+/** Working memory of {@link add}. */
+const scrambled = new Int32Array(WORDS);
+
+/** Mixes a fingerprint with the salt, and adds it to a sum by XOR. */
+function add(sum: Int32Array, fingerprint: Fingerprint, salt: Salt): void {
+  for (let word = 0; word < WORDS; word++) scrambled[word] = scramble(fingerprint[word] as number);
+  for (let word = 0; word < WORDS; word++) sum[word] = (sum[word] as number) ^ mix(scrambled, salt, word);
 }
 
 /**

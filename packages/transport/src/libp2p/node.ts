@@ -39,7 +39,7 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
   const listen = (options.listen ?? defaultListen()).map(parseListenAddress);
   const announced = options.announce?.map(parseAddress);
   const { runtime = systemRuntime, certificate } = options;
-  return createLibp2p<Services>({
+  const node = await createLibp2p<Services>({
     // Started only after the protocol handlers are registered. Otherwise early connections would find none.
     start: false,
     ...(LOGGER === undefined ? {} : { logger: LOGGER }),
@@ -79,4 +79,18 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
       identify: identify(),
     },
   } satisfies Libp2pOptions<Services>);
+  skipProtocolsOfPeers(node);
+  return node;
+}
+
+/**
+ * Stops libp2p from recording the protocol of each stream in its peer store. For each stream, both sides would lock, decode and encode the record of
+ * the peer. mosaik never reads these protocols, and libp2p ignores the result.
+ */
+function skipProtocolsOfPeers({ peerStore, peerId }: Libp2pNode): void {
+  const merge = peerStore.merge.bind(peerStore);
+  peerStore.merge = async (peer, data, options) =>
+    data.protocols === undefined || peer.equals(peerId)
+      ? merge(peer, data, options)
+      : { id: peer, addresses: [], protocols: data.protocols, metadata: new Map(), tags: new Map() };
 }

@@ -1,4 +1,4 @@
-import { type PeerId, type Runtime, sample, sleep } from '@mosaik/primitives';
+import { compareIds, type PeerId, type Runtime, sample, sleep } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import { CatalogState } from '../../src/catalog/catalog-state.ts';
 import { DiscoveryWiring } from '../../src/node/wiring.ts';
@@ -6,6 +6,8 @@ import { degreeFor } from '../../src/overlay/overlay.ts';
 
 /** Time in which nodes open their links for gossip. */
 const SETTLE_MS = 2_000;
+/** Interval between the rounds in which each node dials one other. 10,000 nodes need nine rounds. */
+const ROUND_MS = 5;
 
 /**
  * Starts a node on each transport. All of them know each other, as if they had joined long ago, and share the memory of their catalogs: a node copies only what
@@ -21,9 +23,12 @@ export async function startAcquaintedNodes(
     dialFrom(catalog, transport);
     const node = new DiscoveryWiring({ transport, mayArbitrate: false });
     await node.start();
-    catalog.put(node.announcer.current, transports[0]?.local.peerId);
     nodes.push(node);
   }
+  // Records that are created together and in order are close in memory, as after a sync. Reading all of them is then several times as fast.
+  const entries = nodes.map(({ announcer }) => announcer.current);
+  for (const signed of entries.sort((a, b) => compareIds(a.entry.peer, b.entry.peer)))
+    catalog.put(signed, transports[0]?.local.peerId);
   // The catalogs are equal, so the nodes need not compare them at each new connection. This would take minutes.
   for (const { state } of nodes) {
     state.share(catalog);
@@ -34,8 +39,8 @@ export async function startAcquaintedNodes(
 }
 
 /**
- * Connects the nodes to a random graph in which each node has the number of connections that it maintains. They all connect at once, before they begin to
- * dial peers by themselves.
+ * Connects the nodes to a random graph in which each node has the number of connections that it maintains. They connect within 50 ms, before they begin to
+ * dial peers by themselves. The rounds follow each other, because a handshake takes much more memory than a connection.
  */
 async function connect(nodes: readonly DiscoveryWiring[], runtime: Runtime): Promise<void> {
   for (let round = 0; round < degreeFor(nodes.length - 1) / 2; round++) {
@@ -45,6 +50,7 @@ async function connect(nodes: readonly DiscoveryWiring[], runtime: Runtime): Pro
       if (peerId !== transport.local.peerId)
         scope.spawn('connect', async (signal) => void (await probes.ping(peerId, signal)));
     }
+    await sleep(runtime, ROUND_MS);
   }
   await sleep(runtime, SETTLE_MS);
 }

@@ -26,10 +26,13 @@ export interface Established {
   readonly joinBytes: number;
   /** Size of the signed entries of all other nodes. */
   readonly catalogBytes: number;
+  /** Real time for the whole simulation. */
+  readonly realSeconds: number;
 }
 
 /** Measures a network of `count` simulated nodes while it is idle, and then while further nodes join. */
 export async function measureEstablished(count: number, seed: number): Promise<Established> {
+  const beganAtMs = performance.now();
   const world = createWorld({ seed });
   const options = { maxEvents: Number.POSITIVE_INFINITY };
   const transports = Array.from({ length: count }, (_, index) => world.host(`n${index}`).transport());
@@ -48,7 +51,7 @@ export async function measureEstablished(count: number, seed: number): Promise<E
     cpuPercent: (100 * (user + system)) / 1_000_000 / nodeSeconds,
   };
   const joined = await world.run(() => join(world, count), options);
-  return { ...idle, ...joined };
+  return { ...idle, ...joined, realSeconds: (performance.now() - beganAtMs) / 1_000 };
 }
 
 /** Lets nodes join, and returns the averages. */

@@ -11,7 +11,7 @@ import { type Measured, measureNetwork } from './network.ts';
 /** Sizes of networks whose nodes join one after the other. */
 const joinedSizes = [10, 100, 1_000] as const;
 /** Sizes of networks that exist already. The nodes share the memory of their catalogs, so there can be more of them. */
-const establishedSizes = [10, 100, 1_000, 3_000] as const;
+const establishedSizes = [10, 100, 1_000, 10_000] as const;
 
 const ENTRIES = 1_000;
 const DIFFERENCES = 10;
@@ -19,6 +19,8 @@ const DIFFERENCES = 10;
 const SEED = 1;
 /** Maximum heap for a simulated network. */
 const HEAP_MIB = 6_000;
+/** Size of the young generation. Timers and promises of thousands of nodes would outlive a smaller one, and be copied. */
+const YOUNG_MIB = 384;
 
 /** A result for each size: last part of the name, unit, title of the column, and how to compute it. */
 type Measure<T> = readonly [string, string, string, (measured: T) => number];
@@ -40,6 +42,7 @@ const establishedMeasures: readonly Measure<Established>[] = [
   ['newcomer', 'virtual ms', 'a node joins, virtual ms', ({ joinMs }) => joinMs],
   ['newcomer-bytes', 'bytes', 'it receives, bytes', ({ joinBytes }) => joinBytes],
   ['catalog-bytes', 'bytes', 'the catalog has, bytes', ({ catalogBytes }) => catalogBytes],
+  ['simulation-real', 's', 'real, s', ({ realSeconds }) => realSeconds],
 ];
 
 const growth: readonly Growth[] = [
@@ -89,15 +92,16 @@ export const discoverySuite: Suite = {
       const ours = await measureMemoryPerPeer(ENTRIES);
       return [resultOf(peerMemory, [{ ours, peer: PEER_MEMORY_MAX_BYTES }])];
     });
-    for (const nodes of joinedSizes)
-      await context.measure(namesOf(measures, nodes), async () => {
-        context.progress(`discovery: ${nodes} nodes join`);
-        return resultsOf(measures, nodes, await measureNetwork(nodes, SEED));
-      });
+    // These are first, because their threads release all memory when they end.
     for (const nodes of establishedSizes)
       await context.measure(namesOf(establishedMeasures, nodes), async () => {
         context.progress(`discovery: a network of ${nodes} nodes`);
         return resultsOf(establishedMeasures, nodes, await runEstablished(nodes, SEED));
+      });
+    for (const nodes of joinedSizes)
+      await context.measure(namesOf(measures, nodes), async () => {
+        context.progress(`discovery: ${nodes} nodes join`);
+        return resultsOf(measures, nodes, await measureNetwork(nodes, SEED));
       });
   },
 };
@@ -106,10 +110,10 @@ export const discoverySuite: Suite = {
 async function runEstablished(nodes: number, seed: number): Promise<Established> {
   const worker = new Worker(new URL('./established-worker.ts', import.meta.url), {
     workerData: { nodes, seed },
-    resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
+    resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB, maxYoungGenerationSizeMb: YOUNG_MIB },
   });
-  const [measured] = (await once(worker, 'message')) as [Established];
-  return measured;
+  const [[measured]] = await Promise.all([once(worker, 'message'), once(worker, 'exit')]);
+  return measured as Established;
 }
 
 function nameOf(what: string, nodes: number): string {

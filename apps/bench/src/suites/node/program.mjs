@@ -1,9 +1,10 @@
-// An idle node, as the program of a user would start it: `program.mjs SYSTEM BOOTSTRAP`, with mosaik or plain libp2p. It is JavaScript, as
+// An idle node, as the program of a user would start it: `program.mjs SYSTEM BOOTSTRAP`, with mosaik, plain libp2p or nothing. It is JavaScript, as
 // it runs in a folder with the published packages. It uses the same messages as `reportReady` in child.ts.
 
-import { performance } from 'node:perf_hooks';
-
 const MIB = 1024 * 1024;
+
+/** Resolves when the node knows another one. */
+let joined;
 
 /** Functions that start a node. Each imports only what it needs. */
 const start = {
@@ -11,6 +12,7 @@ const start = {
     const { Network } = await import('mosaik');
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const node = await Network.create('bench', { listen, bootstrap: bootstrap === '' ? [] : [bootstrap] });
+    joined = () => node.when().joined();
     return node.local.addresses.value[0];
   },
   /** Starts libp2p as its README shows: TCP, Noise and Yamux with default options. */
@@ -29,6 +31,7 @@ const start = {
     });
     return node.getMultiaddrs()[0]?.toString();
   },
+  empty: () => '',
 };
 
 /** Waits for a while. Returns the CPU usage during this time, in percent of a core, and the memory at its end, in MiB. */
@@ -40,9 +43,19 @@ async function idle(durationMs) {
   return { cpuPercent: (user + system) / 10 / elapsedMs, rssMib: process.memoryUsage().rss / MIB };
 }
 
+/** Returns the CPU time of all threads until the node has joined, in ms. */
+async function startCpu() {
+  await joined?.();
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
+
+const requests = { idle, startCpu };
 const [system, bootstrap = ''] = process.argv.slice(2);
 process.on('disconnect', () => process.exit(0));
-process.on('message', async ({ numbers }) => process.send?.({ result: await idle(...numbers) }));
+process.on('message', async ({ what, numbers }) =>
+  process.send?.({ result: await requests[what](...numbers), pauseMs: 0 }),
+);
 process.send?.(await start[system](bootstrap), undefined, undefined, (error) => {
   // The parent may have ended before this process was ready.
   if (error !== null) process.exit(0);

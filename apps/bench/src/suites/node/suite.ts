@@ -1,17 +1,20 @@
 import { performance } from 'node:perf_hooks';
+import { fileURLToPath } from 'node:url';
 import { type Child, startChild } from '../../child.ts';
 import { resultOf } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
-import { inTurns } from '../../turns.ts';
+import { inTurns, pairsWith, takeTurns } from '../../turns.ts';
 import { publish } from './published.ts';
 
 /** Number of other nodes in the network, so that the measured node has neighbours to probe. */
 const OTHERS = 4;
+/** Number of nodes in a larger network, in which a node is not connected to all others. */
+const LARGER = 20;
 /** Time after the start until a node counts as idle. Catalogs and connections have to settle, and V8 compiles code that runs for the first time. */
 const SETTLE_MS = 60_000;
 const IDLE_MS = 15_000;
 
-type System = 'ours' | 'bare';
+type System = 'ours' | 'bare' | 'empty';
 
 /** Starts a process with a node that joins the network. */
 type StartNode = (system: System) => Promise<Child>;
@@ -22,18 +25,24 @@ interface Idle {
 }
 
 const start = { name: 'node/start-ms', unit: 'ms' };
+const startCpu = { name: 'node/start-cpu', unit: 'ms of CPU' };
+const startCpuEmpty = { ...startCpu, name: 'node/start-cpu-empty', peerName: 'empty Node process' };
 const cpu = { name: 'node/idle-cpu', unit: '% of a core' };
+const cpuLarger = { ...cpu, name: `node/idle-cpu-${LARGER}` };
 const rss = { name: 'node/rss', unit: 'MiB' };
 const about = { peerName: 'plain libp2p node', isTime: true };
 
 export const nodeSuite: Suite = {
   name: 'node',
   about: `an idle node in a network of ${OTHERS + 1}, compared with a plain libp2p node without connections`,
-  results: [start.name, cpu.name, rss.name],
+  results: [start.name, startCpu.name, startCpuEmpty.name, cpu.name, rss.name, cpuLarger.name],
+  extras: [cpuLarger.name],
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
-    const startNode: StartNode = (system) => startChild(program, [system, bootstrap]);
+    // Started without the loader of other children, which would compile TypeScript.
+    const startNode: StartNode = (system) =>
+      startChild(process.execPath, [fileURLToPath(program), system, bootstrap]);
     let bootstrap = '';
     for (let other = 0; other < OTHERS; other++) {
       const child = stack.use(await startNode('ours'));
@@ -45,7 +54,30 @@ export const nodeSuite: Suite = {
       const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
       return [resultOf({ ...start, ...about }, runs)];
     });
-    await context.measure([cpu.name, rss.name], () => measureIdle(context, startNode));
+    await context.measure([startCpu.name, startCpuEmpty.name], async () => {
+      const take = (system: System): Promise<number> => cpuOfStart(startNode, system);
+      const rounds = await takeTurns<System, number>(['ours', 'bare', 'empty'], {
+        runs: context.runs,
+        take,
+        warmUp: take,
+      });
+      return [
+        resultOf({ ...about, ...startCpu }, pairsWith(rounds, 0)),
+        resultOf({ ...about, ...startCpuEmpty }, pairsWith(rounds, 1)),
+      ];
+    });
+    await context.measure([cpu.name, rss.name], async () => {
+      const figures = await measureIdle(context, startNode);
+      return [
+        resultOf({ ...cpu, ...about }, figures('cpuPercent')),
+        resultOf({ ...rss, ...about }, figures('rssMib')),
+      ];
+    });
+    await context.measure([cpuLarger.name], async () => {
+      for (let other = OTHERS; other < LARGER - 1; other++) stack.use(await startNode('ours'));
+      const figures = await measureIdle(context, startNode);
+      return [resultOf({ ...cpuLarger, ...about }, figures('cpuPercent'))];
+    });
   },
 };
 
@@ -54,6 +86,12 @@ async function timeOfStart(startNode: StartNode, system: System): Promise<number
   const startedAt = performance.now();
   await using _child = await startNode(system);
   return performance.now() - startedAt;
+}
+
+/** Returns the CPU time from starting the process until its node has joined the network. */
+async function cpuOfStart(startNode: StartNode, system: System): Promise<number> {
+  await using child = await startNode(system);
+  return (await child.request('startCpu')) as number;
 }
 
 async function measureIdle(context: SuiteContext, startNode: StartNode) {
@@ -65,10 +103,6 @@ async function measureIdle(context: SuiteContext, startNode: StartNode) {
   await idle(SETTLE_MS);
   const runs: Idle[][] = [];
   for (let run = 0; run < context.runs; run++) runs.push(await idle(IDLE_MS));
-  const figures = (field: keyof Idle) =>
+  return (field: keyof Idle) =>
     runs.map(([taken, ofPeer]) => ({ ours: taken?.[field], peer: ofPeer?.[field] }));
-  return [
-    resultOf({ ...cpu, ...about }, figures('cpuPercent')),
-    resultOf({ ...rss, ...about }, figures('rssMib')),
-  ];
 }

@@ -71,13 +71,24 @@ export class DatumRefusedError<T = unknown> extends UnsentError<T> {
 /** `sendMany` has stopped. `cause` is the error with which `send` would have failed. */
 export class SendManyError<T = unknown> extends MosaikError {
   override readonly name = 'SendManyError';
-  /** The data that the producer did not accept, in order. All earlier data was accepted. */
+  /** The first datum that has failed, and all later ones. All earlier datums were sent. */
   readonly unsent: readonly T[];
+  /** Number of datums at the start of `unsent` that may be stored and delivered nevertheless. Only above 0 in a retained stream. */
+  readonly uncertain: number;
 
-  constructor(datums: readonly T[], accepted: number, cause: Error) {
-    const message = `sendMany stopped after ${accepted} of ${datums.length} datums: ${cause.message}`;
-    super('ERR_SEND_MANY', message, { cause });
-    this.unsent = datums.slice(accepted);
+  constructor(
+    datums: readonly T[],
+    { sent, accepted }: { readonly sent: number; readonly accepted: number },
+    cause: Error,
+  ) {
+    const uncertain = accepted > sent ? `, and ${accepted - sent} more may be stored` : '';
+    super(
+      'ERR_SEND_MANY',
+      `sendMany has sent ${sent} of ${datums.length} datums${uncertain}: ${cause.message}`,
+      { cause },
+    );
+    this.unsent = datums.slice(sent);
+    this.uncertain = accepted - sent;
   }
 }
 

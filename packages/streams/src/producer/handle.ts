@@ -41,7 +41,12 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
       throw new InvalidArgumentError('datums', 'must be an array', `a value of type ${typeof datums}`);
     requireWaitOptions(options);
     if (datums.length === 0) return;
-    if (this.isClosing) throw new SendManyError(datums, 0, new ProducerClosedError(this.name, datums[0]));
+    if (this.isClosing)
+      throw new SendManyError(
+        datums,
+        { sent: 0, accepted: 0 },
+        new ProducerClosedError(this.name, datums[0]),
+      );
     await this.#node.sendQueue.sendMany(datums, options);
   }
 

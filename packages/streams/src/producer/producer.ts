@@ -75,7 +75,8 @@ export interface Producer<In> extends AsyncDisposable {
    * Sends several datums in order, before those of later calls. Consumers receive them one by one. Needs less CPU time than `send` in a loop,
    * and in a retained stream, the datums share their writes to the disk. Do not change the array or its data until the promise has settled.
    *
-   * @throws {SendManyError} at the first datum for which `send` would fail. `unsent` contains this datum and all later ones.
+   * @throws {SendManyError} at the first datum for which `send` would fail. `unsent` contains this datum and all later ones. In a
+   *   retained stream, the first `uncertain` of them may be stored nevertheless.
    * @throws {InvalidArgumentError} when `datums` is not an array.
    */
   sendMany(datums: readonly In[], options?: WaitOptions): Promise<void>;
@@ -83,12 +84,12 @@ export interface Producer<In> extends AsyncDisposable {
    * Sends a datum immediately, or throws. All errors carry the datum.
    *
    * @throws {OfflineError} when the `onlineWhen` condition does not hold.
-   * @throws {FullError} when the queues to the consumers are full.
+   * @throws {FullError} when the queues to the consumers are full, or `sendMany` is running.
    * @throws {ProducerClosedError} when the producer is closed.
    * @throws {DatumRefusedError} when the schema rejects the datum, or it cannot be encoded.
    */
   trySend(datum: In): void;
-  /** Resolves when all data accepted so far was handed to the connections of the consumers. */
+  /** Resolves when all data accepted so far was handed to the connections of the consumers. Await `send` and `sendMany` first. */
   flushed(options?: WaitOptions): Promise<void>;
   /** The producer as a Web Stream. Closing the stream closes this handle. */
   readonly writable: WritableStream<In>;

@@ -11,14 +11,18 @@ import {
   waitFor,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '../definition.ts';
-import { DatumRefusedError, SendManyError, UnsentError } from '../errors.ts';
+import { DatumRefusedError, FullError, UnsentError } from '../errors.ts';
 import { checkDatumSize, encodeApart } from '../wire/block.ts';
+import { Batch } from './batch.ts';
 
 /** Returned for all data that was accepted immediately, so that a datum costs no promise of its own. */
 const TAKEN: Promise<void> = Promise.resolve();
 
 /** Maximum number of waiting sends. More indicate a caller that does not await them. */
 const WAITING_MAX = 16_384;
+
+/** Number of datums after which `sendMany` lets the other producers of the node take their share of the turn. */
+const SLICE_DATUMS = 128;
 
 /** Receives the data that the queue lets through. */
 export interface SendTarget<In> {
@@ -44,17 +48,6 @@ export interface SendTarget<In> {
 /** A datum that no longer waits for room. The promise is wrapped, as the wait for room would otherwise include it. */
 interface AdmittedDatum {
   readonly taken: Promise<void> | undefined;
-}
-
-/** A call of `sendMany`. */
-interface Batch<In> {
-  readonly datums: readonly In[];
-  /** Number of datums that were accepted. */
-  accepted: number;
-  /** The promise for the last of them. */
-  taken: Promise<void> | undefined;
-  /** Continues the call if it waits for room. */
-  resume: () => void;
 }
 
 /** Validates and encodes data. Sends that find no room wait in the order of the calls. */
@@ -85,20 +78,18 @@ export class SendQueue<In> {
   }
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
-    const batch: Batch<In> = { datums, accepted: 0, taken: undefined, resume: () => {} };
+    const batch = new Batch(datums);
     let failure: Error | undefined;
     await this.#takeAll(batch, options).catch((thrown) => {
       failure = toError(thrown);
     });
-    // Also after a failure, so that the accepted data is stored when the caller learns of it.
-    await this.#persisted(batch.taken, options).catch((thrown) => {
-      failure = toError(thrown);
-    });
-    if (failure !== undefined) throw new SendManyError(datums, batch.accepted, failure);
+    await batch.end(failure, options);
   }
 
   trySend(datum: In): void {
-    const obstacle = this.#target.obstacle(datum);
+    // The datum must not overtake a call of `sendMany` that lets other events run.
+    const obstacle =
+      this.#target.obstacle(datum) ?? (this.#waiting.size > 0 ? new FullError(datum) : undefined);
     if (obstacle === undefined) {
       void this.#take(datum);
       return;
@@ -123,14 +114,13 @@ export class SendQueue<In> {
 
   /** Adds the data of a batch. It keeps its place among the waiting calls until the end, also while it lets other events run. */
   async #takeAll(batch: Batch<In>, { signal }: WaitOptions): Promise<void> {
-    const { datums } = batch;
-    if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(datums[0]);
+    if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(batch.next);
     const wake = (): void => batch.resume();
     this.#waiting.add(wake);
     try {
-      while (batch.accepted < datums.length) {
+      while (!batch.isAccepted) {
         throwIfAborted(signal, 'sending to a stream');
-        if (this.#target.isOver()) throw this.#target.obstacle(datums[batch.accepted]);
+        if (this.#target.isOver()) throw this.#target.obstacle(batch.next);
         const isFirst = this.#waiting.values().next().value === wake;
         const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch, signal);
         if (pause !== undefined) await pause;
@@ -141,14 +131,15 @@ export class SendQueue<In> {
     }
   }
 
-  /** Adds data until there is no room. Returns a promise if other events have to run before the rest. */
+  /** Adds a slice of data, as far as there is room. Returns a promise if the rest has to wait. */
   #takeSome(batch: Batch<In>): Promise<void> | undefined {
-    const { datums } = batch;
+    const { hasJournal, nextTurn } = this.#target;
     do {
-      batch.taken = this.#take(datums[batch.accepted] as In);
-      if (++batch.accepted === datums.length) return undefined;
-    } while (this.#isOpen && this.#target.nextTurn() === undefined);
-    return this.#target.nextTurn();
+      const taken = this.#take(batch.next);
+      batch.advance(hasJournal() ? taken : undefined);
+      if (batch.isAccepted) return undefined;
+    } while (this.#isOpen && nextTurn() === undefined && batch.accepted % SLICE_DATUMS !== 0);
+    return nextTurn() ?? TAKEN;
   }
 
   #room(batch: Batch<In>, signal: AbortSignal | undefined): Promise<void> {

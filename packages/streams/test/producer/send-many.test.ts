@@ -3,9 +3,11 @@ import { describe, expect, it } from 'vitest';
 import {
   DatumRefusedError,
   type Epoch,
+  FullError,
   type Journal,
   ProducerClosedError,
   SendManyError,
+  stream,
 } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { type Item, Items, KILOBYTE, numbersOf, range, readAll } from '../support/traffic.ts';
@@ -68,7 +70,7 @@ describe('sendMany', () => {
         unsent: rest,
         cause: expect.any(DatumRefusedError),
       });
-      expect(error.message).toContain('stopped after 2 of 4 datums');
+      expect(error.message).toContain('has sent 2 of 4 datums');
       await later;
       await world.until(() => seen.length >= 3);
       expect(numbersOf(seen)).toEqual([0, 1, 4]);
@@ -125,15 +127,56 @@ describe('sendMany', () => {
     });
   });
 
-  it('reports that accepted data could not be stored', async () => {
+  it('returns all data from the first block that could not be stored, even if later ones were', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode } = await startNodes(world, 'producerNode');
+      const blocks: number[] = [];
+      const append: Journal['append'] = async ({ first }) => {
+        const isSecond = blocks.push(first) === 2;
+        await world.sleep(10);
+        if (isSecond) throw new Error('the disk is full');
+      };
+      producerNode.streams.journal(Items, journalWith(append));
+      const { unsent, uncertain, message } = await failureOf(
+        producerNode.streams.producer(Items).sendMany(heavy(0, 150)),
+      );
+      expect(blocks.length).toBeGreaterThan(2);
+      expect(unsent.map(({ n }) => n)).toEqual(range(blocks[1] as number, 150));
+      expect(uncertain).toBe(unsent.length);
+      expect(message).toContain(`${uncertain} more may be stored: the disk is full`);
+    });
+  });
+
+  it('is not overtaken by trySend', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
       producerNode.streams.journal(
         Items,
-        journalWith(() => Promise.reject(new Error('the disk is full'))),
+        journalWith(() => undefined),
       );
-      const error = await failureOf(producerNode.streams.producer(Items).sendMany(small(0, 3)));
-      expect(error.message).toContain('the disk is full');
+      const producer = producerNode.streams.producer(Items);
+      const sent = producer.sendMany(small(0, 5_000));
+      expect(() => producer.trySend({ n: 5_000 })).toThrow(FullError);
+      await sent;
+      producer.trySend({ n: 5_000 });
+    });
+  });
+
+  it('shares each turn of the event loop with the other producers of the node', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode } = await startNodes(world, 'producerNode');
+      const producers = ['first', 'second'].map((name) => {
+        const Numbers = stream<number>(name);
+        producerNode.streams.journal(
+          Numbers,
+          journalWith(() => undefined),
+        );
+        return producerNode.streams.producer(Numbers);
+      });
+      const sent = producers.map((producer) => producer.sendMany(range(0, 30_000)));
+      await Promise.race(sent);
+      for (const { stats } of producers) expect(stats.datums).toBeGreaterThan(25_000);
+      await Promise.all(sent);
     });
   });
 

@@ -1,0 +1,65 @@
+import { abortable, toError, type WaitOptions } from '@mosaik/primitives';
+import { SendManyError } from '../errors.ts';
+
+/** The progress of a call of `sendMany`. */
+export class Batch<In> {
+  /** Continues the call if it waits for room. */
+  resume: () => void = () => {};
+  readonly #datums: readonly In[];
+  #accepted = 0;
+  /** Number of datums before the first one that a journal has not confirmed. */
+  #confirmed = 0;
+  /** The promise of the journal for the block with the last datum. */
+  #block: Promise<void> | undefined;
+  /** Resolves when all blocks so far are stored. Undefined without a journal. */
+  #stored: Promise<void> | undefined;
+
+  constructor(datums: readonly In[]) {
+    this.#datums = datums;
+  }
+
+  /** Number of datums that the producer has accepted. */
+  get accepted(): number {
+    return this.#accepted;
+  }
+
+  get isAccepted(): boolean {
+    return this.#accepted >= this.#datums.length;
+  }
+
+  /** The first datum that was not accepted. */
+  get next(): In {
+    return this.#datums[this.#accepted] as In;
+  }
+
+  /** Records that the next datum was accepted. With a journal, `block` resolves when it is stored. */
+  advance(block: Promise<void> | undefined): void {
+    const position = this.#accepted++;
+    if (block === undefined || block === this.#block) return;
+    this.#block = block;
+    if (this.#stored === undefined) this.#confirmed = position;
+    // Each block counts. After the journal was replaced, a later one may succeed although an earlier one fails.
+    this.#stored = (this.#stored ?? Promise.resolve()).then(() => {
+      this.#confirmed = position;
+      return block;
+    });
+    // `end` reports the error.
+    this.#stored.catch(() => {});
+  }
+
+  /**
+   * Waits until the accepted data is stored. `failure` is the reason why the rest was not accepted.
+   *
+   * @throws {SendManyError} for the first datum that has failed.
+   */
+  async end(failure: Error | undefined, options: WaitOptions): Promise<void> {
+    const accepted = this.#accepted;
+    try {
+      if (this.#stored !== undefined)
+        await abortable(this.#stored, 'waiting until data is stored, which may still happen,', options);
+    } catch (thrown) {
+      throw new SendManyError(this.#datums, { sent: this.#confirmed, accepted }, toError(thrown));
+    }
+    if (failure !== undefined) throw new SendManyError(this.#datums, { sent: accepted, accepted }, failure);
+  }
+}

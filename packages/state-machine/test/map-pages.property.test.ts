@@ -63,7 +63,18 @@ function applyTo(map: Instance, model: Model, { keys: some, length }: Change, ve
 
 function expectRanges(map: Instance, model: Model): void {
   const all = sorted(model).map(([key]) => key);
-  for (const from of ['', 'a2', 'b', 'k'.repeat(200), '\ud83d', '\ud83e', '\ue000', '\uffff5']) {
+  for (const from of [
+    '',
+    'a2',
+    'b',
+    'k'.repeat(200),
+    '\ud83d',
+    '\ud83d\uffff',
+    '\ud83e',
+    '\udc00',
+    '\ue000',
+    '\uffff5',
+  ]) {
     const { entries } = map.query({ from, limit: 300 }, AT);
     expect(entries.map(({ key }) => key)).toEqual(all.filter((key) => key >= from).slice(0, 300));
   }

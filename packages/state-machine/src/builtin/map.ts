@@ -158,9 +158,7 @@ function rangeFrom<Value>(
 ): MapAnswer<Value> {
   const most = Math.min(limit ?? RANGE_LIMIT, RANGE_LIMIT);
   const entries: MapEntry<Value>[] = [];
-  // A lone surrogate has no UTF-8, so the search begins with the characters before it.
-  const [prefix = ''] = from.split(/\p{Surrogate}/u, 1);
-  for (const record of state.records(textCodec.encode(prefix))) {
+  for (const record of state.records(firstKeyFor(from))) {
     const key = textCodec.decode(record.key);
     if (key < from) continue;
     if (until !== undefined && key >= until) break;
@@ -168,6 +166,12 @@ function rangeFrom<Value>(
     entries.push(entryOf<Value>(key, record));
   }
   return { entries, more: false };
+}
+
+/** Encodes the key at which a search begins. A lone surrogate has no UTF-8, so it is replaced by the next character that has. */
+function firstKeyFor(from: string): Uint8Array {
+  const next = ([half = '']: string): string => (half < '\udc00' ? `${half}\udc00` : '\ue000');
+  return textCodec.encode(from.replace(/\p{Surrogate}.*/su, next));
 }
 
 function entryOf<Value>(key: string, { value, version }: MapRecord): MapEntry<Value> {

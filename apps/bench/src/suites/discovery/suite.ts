@@ -82,6 +82,7 @@ export const discoverySuite: Suite = {
     syncBytes.name,
     peerMemory.name,
   ],
+  extras: namesOf(establishedMeasures, 10_000),
   growth,
   async run(context) {
     await context.measure([syncBytes.name], async () => {

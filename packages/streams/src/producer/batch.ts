@@ -1,10 +1,11 @@
-import { abortable, toError, type WaitOptions } from '@mosaik/primitives';
+import { abortable, toError } from '@mosaik/primitives';
 import { SendManyError } from '../errors.ts';
 
 /** The progress of a call of `sendMany`. */
 export class Batch<In> {
   /** Continues the call if it waits for room. */
   resume: () => void = () => {};
+  readonly signal: AbortSignal | undefined;
   readonly #datums: readonly In[];
   #accepted = 0;
   /** Number of datums before the first one that a journal has not confirmed. */
@@ -14,7 +15,8 @@ export class Batch<In> {
   /** Resolves when all blocks so far are stored. Undefined without a journal. */
   #stored: Promise<void> | undefined;
 
-  constructor(datums: readonly In[]) {
+  constructor(datums: readonly In[], signal: AbortSignal | undefined) {
+    this.signal = signal;
     this.#datums = datums;
   }
 
@@ -52,11 +54,13 @@ export class Batch<In> {
    *
    * @throws {SendManyError} for the first datum that has failed.
    */
-  async end(failure: Error | undefined, options: WaitOptions): Promise<void> {
+  async end(failure: Error | undefined): Promise<void> {
     const accepted = this.#accepted;
     try {
       if (this.#stored !== undefined)
-        await abortable(this.#stored, 'waiting until data is stored, which may still happen,', options);
+        await abortable(this.#stored, 'waiting until data is stored, which may still happen,', {
+          signal: this.signal,
+        });
     } catch (thrown) {
       throw new SendManyError(this.#datums, { sent: this.#confirmed, accepted }, toError(thrown));
     }

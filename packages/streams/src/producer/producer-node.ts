@@ -203,6 +203,7 @@ export class ProducerNode<In> {
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
+    this.sendQueue.drain();
     this.#isClosed = true;
     this.sendQueue.update();
     await this.#fanout.finish(FINISH_MS);

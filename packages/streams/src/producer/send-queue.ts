@@ -54,9 +54,11 @@ interface AdmittedDatum {
 export class SendQueue<In> {
   readonly #definition: StreamDefinition<In, unknown>;
   readonly #target: SendTarget<In>;
-  /** Functions that resume the waiting calls. Each removes itself when later calls may continue. */
-  readonly #waiting = new Set<() => void>();
+  /** Functions that resume the waiting calls, with their batches. Each removes itself when later calls may continue. */
+  readonly #waiting = new Map<() => void, Batch<In> | undefined>();
   #isOpen = false;
+  /** Set while a batch adds data, which may call user code. */
+  #isInBatch = false;
   /** Size of the last datum that had to wait. Successive data often has about the same size. */
   #lastBytes = 0;
 
@@ -78,12 +80,12 @@ export class SendQueue<In> {
   }
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
-    const batch = new Batch(datums);
+    const batch = new Batch(datums, options.signal);
     let failure: Error | undefined;
-    await this.#takeAll(batch, options).catch((thrown) => {
+    await this.#takeAll(batch).catch((thrown) => {
       failure = toError(thrown);
     });
-    await batch.end(failure, options);
+    await batch.end(failure);
   }
 
   trySend(datum: In): void {
@@ -103,7 +105,7 @@ export class SendQueue<In> {
   /** Checks whether data can be accepted now, and resumes waiting sends. */
   update(): void {
     this.#isOpen = this.#target.isOpen();
-    for (const wake of this.#waiting) {
+    for (const wake of this.#waiting.keys()) {
       if (!this.#isOpen && !this.#target.isOver()) break;
       wake();
       if (this.#waiting.has(wake)) break;
@@ -112,17 +114,37 @@ export class SendQueue<In> {
     else if (this.#isOpen) this.#target.setWanted(false);
   }
 
+  /** Accepts the data of all running calls at once, as far as there is room. A producer calls it before it closes. */
+  drain(): void {
+    for (const [wake, batch] of this.#waiting) {
+      if (!this.#isOpen || this.#isInBatch) return;
+      if (batch !== undefined && !this.#takeRest(batch)) return;
+      this.#waiting.delete(wake);
+      wake();
+    }
+  }
+
+  /** Adds all data of a batch for which there is room. Returns whether that was all. */
+  #takeRest(batch: Batch<In>): boolean {
+    try {
+      while (this.#isOpen && !batch.isAccepted && batch.signal?.aborted !== true) void this.#takeSome(batch);
+    } catch {
+      // The call reports this datum as unsent.
+    }
+    return batch.isAccepted;
+  }
+
   /** Adds the data of a batch. It keeps its place among the waiting calls until the end, also while it lets other events run. */
-  async #takeAll(batch: Batch<In>, { signal }: WaitOptions): Promise<void> {
+  async #takeAll(batch: Batch<In>): Promise<void> {
     if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(batch.next);
     const wake = (): void => batch.resume();
-    this.#waiting.add(wake);
+    this.#waiting.set(wake, batch);
     try {
       while (!batch.isAccepted) {
-        throwIfAborted(signal, 'sending to a stream');
+        throwIfAborted(batch.signal, 'sending to a stream');
         if (this.#target.isOver()) throw this.#target.obstacle(batch.next);
-        const isFirst = this.#waiting.values().next().value === wake;
-        const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch, signal);
+        const isFirst = this.#waiting.keys().next().value === wake;
+        const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch);
         if (pause !== undefined) await pause;
       }
     } finally {
@@ -134,16 +156,21 @@ export class SendQueue<In> {
   /** Adds a slice of data, as far as there is room. Returns a promise if the rest has to wait. */
   #takeSome(batch: Batch<In>): Promise<void> | undefined {
     const { hasJournal, nextTurn } = this.#target;
-    do {
-      const taken = this.#take(batch.next);
-      batch.advance(hasJournal() ? taken : undefined);
-      if (batch.isAccepted) return undefined;
-    } while (this.#isOpen && nextTurn() === undefined && batch.accepted % SLICE_DATUMS !== 0);
+    this.#isInBatch = true;
+    try {
+      do {
+        const taken = this.#take(batch.next);
+        batch.advance(hasJournal() ? taken : undefined);
+        if (batch.isAccepted) return undefined;
+      } while (this.#isOpen && nextTurn() === undefined && batch.accepted % SLICE_DATUMS !== 0);
+    } finally {
+      this.#isInBatch = false;
+    }
     return nextTurn() ?? TAKEN;
   }
 
-  #room(batch: Batch<In>, signal: AbortSignal | undefined): Promise<void> {
-    return waitFor<void>('sending to a stream', signal, (resolve) => {
+  #room(batch: Batch<In>): Promise<void> {
+    return waitFor<void>('sending to a stream', batch.signal, (resolve) => {
       batch.resume = resolve;
       this.#target.setWanted(true);
       return () => {};
@@ -164,7 +191,7 @@ export class SendQueue<In> {
         }
         resolve({ taken: put(encoded, datum, trace) });
       };
-      this.#waiting.add(wake);
+      this.#waiting.set(wake, undefined);
       return () => void this.#waiting.delete(wake);
     });
     setWanted(true);

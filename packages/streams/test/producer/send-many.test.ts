@@ -147,6 +147,23 @@ describe('sendMany', () => {
     });
   });
 
+  it('is completed by close, together with later calls, if there is room for the data', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items);
+      const seen = readAll(consumerNode.streams.consumer(Items));
+      await producer.when().online();
+      const sent = [
+        producer.sendMany(small(0, 6_000)),
+        producer.send({ n: 6_000 }),
+        producer.sendMany(small(6_001, 7_000)),
+      ];
+      await Promise.all([producer.close(), ...sent]);
+      await world.until(() => seen.length >= 7_000);
+      expect(numbersOf(seen)).toEqual(range(0, 7_000));
+    });
+  });
+
   it('is not overtaken by trySend', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');

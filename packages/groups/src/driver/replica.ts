@@ -56,6 +56,8 @@ export interface ReplicaOptions {
   readonly bytesUntilPause: () => number;
   /** Calls back after other events were processed. Used between runs of entries. */
   readonly yieldTo: (callback: () => void) => void;
+  /** Returns the monotonic time in ms. */
+  readonly now: () => number;
 }
 
 /**
@@ -72,6 +74,8 @@ const ENTRIES_PER_TURN = 512;
  * connections of the whole process. One turn of the event loop costs about as much as one command.
  */
 const OUTPUTS_PER_YIELD = 128;
+/** The same for the time that applying takes, in ms, because a single command may change thousands of entries. */
+const APPLY_MS_PER_YIELD = 5;
 
 /**
  * Connects the core with the log and the state machine: sends messages, persists, applies entries.
@@ -89,6 +93,8 @@ export class Replica {
   #isTurnDue = false;
   /** Number of outputs since other events were last processed on purpose. */
   #outputs = 0;
+  /** Time spent on applying entries since then, in ms. */
+  #applyMs = 0;
   #isRestoring = false;
   /** Set while other events are processed, before more entries are applied. */
   #isYielding = false;
@@ -207,11 +213,12 @@ export class Replica {
   poke(): void {
     if (this.#isTurnDue || this.#isOver) return;
     this.#isTurnDue = true;
-    if (++this.#outputs < OUTPUTS_PER_YIELD) {
+    if (++this.#outputs < OUTPUTS_PER_YIELD && this.#applyMs < APPLY_MS_PER_YIELD) {
       queueMicrotask(() => this.#turn());
       return;
     }
     this.#outputs = 0;
+    this.#applyMs = 0;
     this.#options.yieldTo(() => this.#turn());
   }
 
@@ -291,13 +298,15 @@ export class Replica {
 
   #apply(): void {
     if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
-    const { raft, applier, observer } = this.#options;
+    const { raft, applier, observer, now } = this.#options;
     if (applier.isCapturing) {
       this.#yield();
       return;
     }
     const entries = this.#nextEntries();
+    const beganAtMs = now();
     applier.apply(entries);
+    this.#applyMs += now() - beganAtMs;
     for (const { data } of entries) this.#appliedBytes += data.length;
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);

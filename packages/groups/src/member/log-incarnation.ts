@@ -332,6 +332,7 @@ export class LogIncarnation {
       applier,
       pauseEvery: settings.snapshotEvery,
       yieldTo: (callback) => runtime.yieldTo(callback),
+      now: () => runtime.now(),
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,
       restore: async () => {
         this.#restoredBytes = await restoreFrom(this.opened.log, applier, runtime);

@@ -40,3 +40,31 @@ describe.each(offers)('%s from other members', (_, offer) => {
     expect(count).toBe(0);
   });
 });
+
+describe('a replica that works without waiting for other members or a disk', () => {
+  it.for([
+    { applyMs: 0, expected: 127 },
+    { applyMs: 2, expected: 3 },
+  ])(
+    'lets other events run after $expected entries if applying each takes $applyMs ms',
+    async ({ applyMs, expected }) => {
+      const applied = { index: 0, term: 0 };
+      const yielded = Promise.withResolvers<number>();
+      const takeOutput = () => {
+        const committed = [{ index: applied.index + 1, data: new Uint8Array(1) }];
+        return { committed, messages: [], reads: [], refusedReads: [] };
+      };
+      const options = {
+        raft: { takeOutput, appliedTo: () => {} },
+        applier: { applied, apply: () => applied.index++ },
+        observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: yielded.reject },
+        pauseEvery: 1_000,
+        bytesUntilPause: () => 0,
+        now: () => applied.index * applyMs,
+        yieldTo: () => yielded.resolve(applied.index),
+      };
+      new Replica(options as unknown as ReplicaOptions).poke();
+      expect(await yielded.promise).toBe(expected);
+    },
+  );
+});

@@ -1,6 +1,6 @@
 import type { Source } from '../definition.ts';
-import { isSameValue } from '../state/group-state.ts';
 import { type Element, idOf, type ListStore } from '../state/list-store.ts';
+import { sameValueAs } from '../state/same-value.ts';
 import type { Values } from '../values.ts';
 import { versionOf } from '../version.ts';
 import type { CollectionEntry } from './map-reads.ts';
@@ -69,10 +69,10 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
       return store().elements(first).take(count).map(decode).toArray();
     },
     indexOf(value) {
-      const wanted = values.encode(value);
+      const isWanted = sameValueAs(values.encode(value));
       let index = 0;
       for (const element of store().elements()) {
-        if (isSameValue(element.value, wanted)) return index;
+        if (isWanted(element.value)) return index;
         index++;
       }
       return -1;

@@ -3,7 +3,7 @@ import type { PeerId, Timer } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
-import type { Lease } from '../state/lease.ts';
+import { LEASES_AT_ONCE, type Lease } from '../state/lease.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { addAgain } from './lost-writes.ts';
 import type { CollectionsReplica } from './replica.ts';
@@ -12,8 +12,8 @@ import type { CollectionsReplica } from './replica.ts';
 const CHECK_MS = 200;
 /** Default time for which a peer may be missing from the catalog before entries tied to it are removed. */
 const GRACE_MS = 5_000;
-/** Maximum number of leases that one command ends. */
-const BATCH = 1_000;
+/** Interval between the slices of one check, in ms. A check of 100,000 leases takes a second. */
+const SLICE_MS = 10;
 
 /**
  * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
@@ -31,6 +31,8 @@ export class LeaseKeeper {
   readonly #missingSince = new WeakMap<Lease, number>();
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
+  /** The lease with which the current check continues. */
+  #next: SortKey | undefined;
   #isClosed = false;
   #isEnding = false;
   /** Entries of this process to write again. */
@@ -61,7 +63,7 @@ export class LeaseKeeper {
   #schedule(): void {
     const { runtime, state } = this.#replica;
     if (this.#isClosed || this.#timer !== undefined || state.leases.size === 0) return;
-    this.#timer = runtime.setTimer(CHECK_MS, () => {
+    this.#timer = runtime.setTimer(this.#next === undefined ? CHECK_MS : SLICE_MS, () => {
       this.#timer = undefined;
       void this.#check();
       this.#schedule();
@@ -87,19 +89,24 @@ export class LeaseKeeper {
     if (ended.length === 0 || this.#isEnding || replica.group.stats.role !== 'leader') return;
     this.#isEnding = true;
     // If this fails, the next check tries again.
-    await replica.execute({ if: [], do: ended.slice(0, BATCH) }).catch(() => {});
+    await replica.execute({ if: [], do: ended }).catch(() => {});
     this.#isEnding = false;
   }
 
+  /** Checks the next slice of the leases. */
   #endedLeases({ leases }: GroupState): CommandOperation[] {
     const now = this.#replica.runtime.now();
     const ended: CommandOperation[] = [];
-    leases.forEachPair((place, lease) => {
+    const slice = Iterator.from(leases.entries(this.#next))
+      .take(LEASES_AT_ONCE + 1)
+      .toArray();
+    this.#next = slice.splice(LEASES_AT_ONCE)[0]?.[0];
+    for (const [place, lease] of slice) {
       const [name, key] = place as readonly [string, SortKey];
       // Both must be called, because each starts its measurement with the first call.
       const [isExpired, isOrphaned] = [this.#isExpired(lease, now), this.#isOrphaned(lease, now)];
       if (isExpired || isOrphaned) ended.push({ in: name, type: 'endLease', key, at: lease.at });
-    });
+    }
     return ended;
   }
 

@@ -1,9 +1,10 @@
 import type { EncodedEntry } from '../state/change.ts';
 import type { CollectionKind, CommandCondition, CommandOperation, StoreOperation } from '../state/command.ts';
-import { type GroupState, isSameValue, type StoredCollection } from '../state/group-state.ts';
+import type { GroupState, StoredCollection } from '../state/group-state.ts';
 import { type Lease, type LeaseTerms, leaseKey } from '../state/lease.ts';
 import type { Element } from '../state/list-store.ts';
 import type { QueueEntry } from '../state/queue-store.ts';
+import { sameValueAs } from '../state/same-value.ts';
 import type { SortKey } from '../state/sort-key.ts';
 
 /** The states of a discarded log lineage, and of the one that replaces it. */
@@ -37,7 +38,7 @@ export function lostWritesOf(states: DiscardedState): LostWrites {
       const current = counterpartOf(own, states.surviving.collections.get(name));
       const command = current === undefined ? repetitionOf(own, { ...states, in: name }) : undefined;
       if (command !== undefined) repeated.push(command);
-      else if (current === undefined || !isSameValue(current.value, own.entry.value)) lost.push(own.key);
+      else if (current === undefined || !sameValueAs(own.entry.value)(current.value)) lost.push(own.key);
     }
   }
   return { repeated, lost };

@@ -17,7 +17,7 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import { VersionRevertedError } from '../errors.ts';
 import type { Command, CommandOperation, CommandResult, Creation } from '../state/command.ts';
 import { GroupState } from '../state/group-state.ts';
-import type { Lease } from '../state/lease.ts';
+import { LEASES_AT_ONCE, type Lease, type Leases } from '../state/lease.ts';
 import type { CollectionsInstance } from '../state/machine.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
@@ -33,6 +33,20 @@ export type UnsentCommand = Omit<Command, 'by' | 'lineage'>;
 
 function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
   return conditions.length > 0 || operations.some(({ type }) => type === 'endLease');
+}
+
+/** Yields the commands that end some of the leases. */
+function* endingsOf(
+  leases: Leases,
+  isWanted: (lease: Lease) => boolean,
+): Generator<UnsentCommand, void, void> {
+  const ended: CommandOperation[] = [];
+  for (const [place, lease] of leases.entries()) {
+    const [name, key] = place as readonly [string, SortKey];
+    if (isWanted(lease)) ended.push({ in: name, type: 'endLease', key, at: lease.at });
+    if (ended.length === LEASES_AT_ONCE) yield { if: [], do: ended.splice(0) };
+  }
+  if (ended.length > 0) yield { if: [], do: ended };
 }
 
 function rootOf({ id, recovery }: Lineage): string {
@@ -240,15 +254,15 @@ export class CollectionsReplica {
    */
   async endLeases([, id, handle]: NonNullable<Lease['process']>): Promise<void> {
     this.#openHandles.delete(handle);
-    const ended: CommandOperation[] = [];
-    this.state.leases.forEachPair((place, { at, by, process }) => {
-      const [name, key] = place as readonly [string, SortKey];
-      if (by === this.by && process?.[1] === id && process[2] === handle)
-        ended.push({ in: name, type: 'endLease', key, at });
-    });
-    if (ended.length === 0) return;
-    const isDone = this.execute({ if: [], do: ended }).catch(() => {});
-    await Promise.race([isDone, sleep(this.runtime, END_LEASES_MS)]);
+    const isOwn = ({ by, process }: Lease): boolean =>
+      by === this.by && process?.[1] === id && process[2] === handle;
+    const commands = endingsOf(this.state.leases.clone(), isOwn);
+    let next = commands.next();
+    if (next.done === true) return;
+    const endAll = async (): Promise<void> => {
+      for (; next.done !== true; next = commands.next()) await this.execute(next.value);
+    };
+    await Promise.race([endAll().catch(() => {}), sleep(this.runtime, END_LEASES_MS)]);
   }
 
   /** Whether the entries of a lease are tied to an open handle of this process. */

@@ -1,5 +1,4 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { decodeCbor, encodeCanonical } from '@mosaik/primitives';
 import type { Clearing, StateChange } from './change.ts';
 import type {
   CollectionKind,
@@ -15,7 +14,8 @@ import { type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
 import { deleteLeasesOf, type Leases, leaseKey } from './lease.ts';
-import { compareBytes, copyKey, type SortKey } from './sort-key.ts';
+import { sameValueAs } from './same-value.ts';
+import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
 import { createTree } from './tree.ts';
@@ -351,7 +351,7 @@ export class GroupState {
     if (at === 0) return entry === undefined;
     if (at !== undefined) return entry !== undefined && entry.at <= at;
     if (entry === undefined || value === undefined) return entry === undefined && value === undefined;
-    return isSameValue(entry.value, value);
+    return sameValueAs(value)(entry.value);
   }
 
   #entryOf(condition: CommandCondition): ReturnType<EntryStore['get']> {
@@ -380,20 +380,4 @@ const PARTIAL: ReadonlySet<CommandOperation['type']> = new Set(['putAll', 'addAl
 /** Whether rejected operations leave the state unchanged without an undo. */
 function isSingle([first, ...others]: readonly CommandOperation[]): boolean {
   return first === undefined || (others.length === 0 && !PARTIAL.has(first.type));
-}
-
-/** Whether two encoded values are equal. The order of an object's keys does not matter. */
-export function isSameValue(a: Uint8Array, b: Uint8Array): boolean {
-  if (compareBytes(a, b) === 0) return true;
-  const [first, second] = [canonical(a), canonical(b)];
-  return first !== undefined && second !== undefined && compareBytes(first, second) === 0;
-}
-
-/** Returns the canonical encoding of a value. Undefined if there is none or if another codec was used; then the bytes are compared. */
-function canonical(encoded: Uint8Array): Uint8Array | undefined {
-  try {
-    return encodeCanonical(decodeCbor(encoded));
-  } catch {
-    return undefined;
-  }
 }

@@ -25,6 +25,9 @@ export interface Lease extends LeaseTerms {
   readonly by: string;
 }
 
+/** Maximum number of leases that are checked in one turn of the event loop, or ended by one command. */
+export const LEASES_AT_ONCE = 1_000;
+
 /** The leases of a group; see {@link leaseKey}. */
 export type Leases = Tree<Lease>;
 

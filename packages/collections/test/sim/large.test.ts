@@ -63,6 +63,27 @@ describe('a large collection', () => {
       expect((await difference).value).toMatchObject({ type: 'set', key: 'later' });
     }));
 
+  it('removes thousands of expired entries soon after they expire, and none before', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const scores = await (await startNode(world, 'node')).collections.open(Scores);
+      await Promise.all(entries.map(([key, value]) => scores.set(key, value, { forMs: 1_000 })));
+      await world.sleep(990);
+      expect(scores.size).toBe(COUNT);
+      await world.sleep(800);
+      expect(scores.size).toBe(0);
+    }));
+
+  it('removes thousands of entries that are tied to a handle when it is closed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections } = await startNode(world, 'node');
+      const [tied, other] = [await collections.open(Scores), await collections.open(Scores)];
+      await Promise.all(
+        entries.slice(0, 2_500).map(([key, value]) => tied.set(key, value, { whileAlive: true })),
+      );
+      await tied.close();
+      expect(other.size).toBe(0);
+    }));
+
   it('removes only the leases of the collection that is cleared', () => {
     const leases = createTree<{ at: number; by: string }>();
     for (const name of ['a', 'a\0', 'ab', ''])

@@ -94,6 +94,7 @@ function applyAll(
         token: first + number,
         limits,
         changed: (change) => own.push(change),
+        removed: (_, changes) => own.push(...[...changes()].filter((change) => change !== undefined)),
       });
       changes.push(...own);
     } catch (thrown) {
@@ -114,6 +115,8 @@ describe('a stored list', () => {
           array = applyToArray(array, next) ?? array;
           expect(valuesOf(store)).toEqual(array);
           expect(store.size).toBe(array.length);
+          const sizes = store.elements().map(({ value, place }) => value.length + 8 * place.length);
+          expect(store.bytes).toBe(sizes.reduce((sum, size) => sum + size, 0));
         }
         expect(array.map((_, at) => store.at(at)?.value[0])).toEqual(array);
       }),

@@ -31,14 +31,14 @@ export class ChangeFeed {
 
   /** Adds an event. Runs inside `apply`, so subscribers are only notified by {@link ChangeFeed.flush}. */
   push(event: StateEvent): void {
-    if (event.type === 'cleared' && event.clearing.count <= BACKLOG_MAX) {
-      for (const change of event.clearing.changes()) this.push({ type: 'change', change });
+    if (event.type === 'removed' && event.removal.count <= BACKLOG_MAX) {
+      for (const change of event.removal.changes()) this.push({ type: 'change', change });
       return;
     }
     if (event.type === 'change') {
       this.#keep(event.change);
       if (event.change.leaseEnded !== undefined) this.onLeaseEnded?.(event.change);
-    } else this.#restart(event.type === 'cleared' ? event.clearing : event.after);
+    } else this.#restart(event.type === 'removed' ? event.removal : event.after);
     for (const subscription of this.#subscriptions) subscription.push(event);
   }
 

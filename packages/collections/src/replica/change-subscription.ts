@@ -20,8 +20,8 @@ export type FeedItem =
   /** The log lineage of this node was discarded. The differences to the surviving state follow. */
   | { readonly type: 'reverted' };
 
-type SingleEvent = Exclude<StateEvent, { type: 'cleared' }>;
-type QueuedEvent = SingleEvent | { readonly type: 'cleared'; readonly changes: Iterator<StateChange, void> };
+type SingleEvent = Exclude<StateEvent, { type: 'removed' }>;
+type QueuedEvent = SingleEvent | { readonly type: 'removed'; readonly changes: Iterator<StateChange, void> };
 
 interface ChangeSubscriptionOptions {
   readonly runtime: Runtime;
@@ -37,8 +37,8 @@ export class ChangeSubscription {
   #next = 0;
   /** The next event, if it was already taken from the queue. */
   #ahead: SingleEvent | undefined;
-  /** Whether the queue has got a clearing since the last flush. It stands for more changes than the backlog may have. */
-  #hasClearing = false;
+  /** Whether the queue has got a removal since the last flush. It stands for more changes than the backlog may have. */
+  #hasRemoval = false;
   /** The command of the last event, and how many of its changes were returned. */
   #last = { at: -1, seen: 0 };
   /** Items that come before the queue. */
@@ -70,17 +70,17 @@ export class ChangeSubscription {
 
   push(event: StateEvent): void {
     if (this.#overflow !== undefined) return;
-    if (event.type !== 'cleared') {
+    if (event.type !== 'removed') {
       if (event.type === 'replaced' || event.change.in === this.#name) this.#queue.push(event);
-    } else if (event.clearing.in === this.#name) {
-      this.#queue.push({ type: 'cleared', changes: event.clearing.changes() });
-      this.#hasClearing = true;
+    } else if (event.removal.in === this.#name) {
+      this.#queue.push({ type: 'removed', changes: event.removal.changes() });
+      this.#hasRemoval = true;
     }
   }
 
   flush(state: GroupState): void {
-    if (this.#hasClearing || this.#queue.length - this.#next > BACKLOG_MAX) this.#overflow ??= state.clone();
-    this.#hasClearing = false;
+    if (this.#hasRemoval || this.#queue.length - this.#next > BACKLOG_MAX) this.#overflow ??= state.clone();
+    this.#hasRemoval = false;
     if (this.#queue.length > this.#next) this.#wake();
   }
 
@@ -147,10 +147,10 @@ export class ChangeSubscription {
   #peek(): SingleEvent | undefined {
     while (this.#ahead === undefined && this.#next < this.#queue.length) {
       const event = this.#queue[this.#next] as QueuedEvent;
-      const change = event.type === 'cleared' ? event.changes.next().value : undefined;
+      const change = event.type === 'removed' ? event.changes.next().value : undefined;
       if (change !== undefined) this.#ahead = { type: 'change', change };
       else this.#next++;
-      if (event.type !== 'cleared') this.#ahead = event;
+      if (event.type !== 'removed') this.#ahead = event;
     }
     if (this.#ahead === undefined) {
       this.#queue = [];

@@ -28,8 +28,8 @@ export interface StateChange {
   readonly dataVersion: number;
 }
 
-/** The removal of all entries of a collection. Its changes are created when they are read, so clearing takes constant time. */
-export interface Clearing {
+/** The removal of any number of entries by one operation. Its changes are created only when they are read. */
+export interface Removal {
   readonly in: string;
   readonly at: number;
   /** Number of removed entries. */

@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import type { Clearing, StateChange } from './change.ts';
+import type { Removal, StateChange } from './change.ts';
 import type {
   CollectionKind,
   Command,
@@ -16,7 +16,7 @@ import { workerKey } from './jobs/job.ts';
 import { deleteLeasesOf, type Leases, leaseKey } from './lease.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
-import type { EntryStore, OperationContext } from './store.ts';
+import type { EntryChange, EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
 import { createTree } from './tree.ts';
 
@@ -43,7 +43,7 @@ export function lastWriteOf(
 const WRITERS_MAX = 1_000;
 
 /** Called with each change that a command makes. */
-export type OnChange = (change: StateChange | Clearing) => void;
+export type OnChange = (change: StateChange | Removal) => void;
 
 /** The replicated state of one group: its collections by name. */
 export class GroupState {
@@ -166,7 +166,7 @@ export class GroupState {
     const { lineage, do: operations } = command;
     const by = this.#writerOf(command);
     const undo = isSingle(operations) ? undefined : this.#savepoint(operations);
-    const changes: (StateChange | Clearing)[] = [];
+    const changes: (StateChange | Removal)[] = [];
     try {
       const context = { at, by, lineage, changes, isObserved: onChange !== undefined };
       const results = operations.map((operation) => this.#applyOne(operation, context));
@@ -201,7 +201,7 @@ export class GroupState {
     operation: CommandOperation,
     command: Pick<Command, 'by' | 'lineage'> & {
       readonly at: number;
-      readonly changes: (StateChange | Clearing)[];
+      readonly changes: (StateChange | Removal)[];
       readonly isObserved: boolean;
     },
   ): OperationResult {
@@ -220,8 +220,6 @@ export class GroupState {
     const needsChanges = command.isObserved || hasLeases;
     let hasChanged = false;
     this.tokenOffset = Math.max(this.tokenOffset, earliestToken(this.#now) - at);
-    if (operation.type === 'clear' && collection.kind !== 'queue')
-      return this.#clear(name, collection, command);
     const context: OperationContext = {
       at,
       by,
@@ -244,15 +242,23 @@ export class GroupState {
           leaseEnded,
         });
       },
+      removed: (count, entries) => {
+        if (count === 0) return;
+        hasChanged = true;
+        changes.push(this.#removalOf(name, count, entries));
+      },
     };
-    const result = collection.store.apply(
-      isEnd ? { type: 'delete', key: operation.key } : operation,
-      context,
-    );
+    const result =
+      operation.type === 'clear' && collection.kind !== 'queue'
+        ? this.#clear(name, collection, context)
+        : collection.store.apply(isEnd ? { type: 'delete', key: operation.key } : operation, context);
     if (hasChanged) Object.assign(collection, { changedAt: at, changedBy: by });
     if (hasLeases)
       this.#setLeases(
-        leasedKeys(operation, { kind: collection.kind, changes: changes.slice(first) as StateChange[] }),
+        leasedKeys(operation, {
+          kind: collection.kind,
+          changes: changes.slice(first).filter((change) => 'key' in change),
+        }),
         operation,
         {
           at,
@@ -262,30 +268,21 @@ export class GroupState {
     return result;
   }
 
-  #clear(
-    name: string,
-    collection: StoredCollection,
-    {
-      at,
-      by,
-      changes,
-    }: { readonly at: number; readonly by: string; readonly changes: (StateChange | Clearing)[] },
-  ): OperationResult {
+  #clear(name: string, collection: StoredCollection, { removed }: OperationContext): OperationResult {
     const { kind, store: former } = collection;
-    const { lineage, dataVersion } = this;
-    if (former.size === 0) return { changed: 0 };
-    Object.assign(collection, { store: createStore(kind), changedAt: at, changedBy: by });
+    collection.store = createStore(kind);
     deleteLeasesOf(this.leases, name);
-    changes.push({
-      in: name,
-      at,
-      count: former.size,
-      *changes() {
-        for (const change of createStore(kind).differencesFrom(former))
-          if (change !== undefined) yield { in: name, lineage, at, dataVersion, ...change };
-      },
-    });
+    removed(former.size, () => createStore(kind).differencesFrom(former));
     return { changed: former.size };
+  }
+
+  #removalOf(name: string, count: number, entries: () => Iterable<EntryChange | undefined>): Removal {
+    const { lineage, at, dataVersion } = this;
+    function* changes(): Generator<StateChange, void, void> {
+      for (const change of entries())
+        if (change !== undefined) yield { in: name, lineage, at, dataVersion, ...change };
+    }
+    return { in: name, at, count, changes };
   }
 
   /** Whether a lease has not been renewed since the given position. */

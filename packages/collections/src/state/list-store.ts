@@ -183,10 +183,19 @@ export class ListStore implements EntryStore {
     return before;
   }
 
-  #truncate(length: number, context: OperationContext): OperationResult {
-    const { size } = this;
-    while (this.size > length) this.#delete(this.size - 1, context);
-    return { changed: size - this.size };
+  #truncate(length: number, { removed }: OperationContext): OperationResult {
+    const former = this.#elements.clone();
+    const count = Math.max(0, this.size - length);
+    this.#elements.delete(length, count);
+    // Reads the removed elements or the remaining ones, whichever are fewer.
+    this.#bytes = count < length ? this.#bytes - bytesOf(former.items(length)) : bytesOf(this.elements());
+    removed(count, function* () {
+      for (let index = former.size - 1; index >= length; index--) {
+        const before = former.get(index) as Element;
+        yield { key: idOf(before), index, before, after: undefined };
+      }
+    });
+    return { changed: count };
   }
 
   #put(index: number, element: Element): void {
@@ -243,6 +252,10 @@ function isPlace(value: unknown): value is Place {
 
 function sizeOf({ value, place }: Element): number {
   return value.length + PLACE_DIGIT_BYTES * place.length;
+}
+
+function bytesOf(elements: IteratorObject<Element>): number {
+  return elements.reduce((sum, element) => sum + sizeOf(element), 0);
 }
 
 function isSameValue(a: Element, b: Element): boolean {

@@ -1,6 +1,6 @@
 import type { ApplyContext, MachineInstance, StateMachine } from '@mosaik/groups';
 import { cborCodec } from '@mosaik/primitives';
-import type { Clearing, StateChange } from './change.ts';
+import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import type { Conversions } from './conversion.ts';
 import { GroupState, type OnChange } from './group-state.ts';
@@ -9,7 +9,7 @@ import { captureState, restoreState } from './snapshot.ts';
 /** A change to the state of a member. */
 export type StateEvent =
   | { readonly type: 'change'; readonly change: StateChange }
-  | { readonly type: 'cleared'; readonly clearing: Clearing }
+  | { readonly type: 'removed'; readonly removal: Removal }
   /** The member received its first state, or was too far behind in the log and received a snapshot. */
   | { readonly type: 'replaced'; readonly before: GroupState | undefined; readonly after: GroupState };
 
@@ -50,8 +50,8 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
   }
 }
 
-function eventOf(change: StateChange | Clearing): StateEvent {
-  return 'count' in change ? { type: 'cleared', clearing: change } : { type: 'change', change };
+function eventOf(change: StateChange | Removal): StateEvent {
+  return 'count' in change ? { type: 'removed', removal: change } : { type: 'change', change };
 }
 
 /** Options of a group's state machine. */

@@ -18,6 +18,8 @@ export interface OperationContext {
    */
   readonly token: number;
   changed(change: EntryChange): void;
+  /** Reports the removal of entries without leases. `changes` may be called later, and several times. */
+  removed(count: number, changes: () => Iterable<EntryChange | undefined>): void;
 }
 
 /** How one entry differs between two states. */

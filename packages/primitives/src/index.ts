@@ -60,6 +60,7 @@ export { safeText } from './safe-text.ts';
 export { createScope, type ErrorHandler, type Scope, type Task } from './scope.ts';
 export { SingleFlight } from './single-flight.ts';
 export { SlabAllocator } from './slab-allocator.ts';
+export { concatInSlices, runAtOnce, runInSlices, type Sliced } from './slices.ts';
 export { TokenBuckets, type TokenBucketsOptions } from './token-buckets.ts';
 export {
   activeTrace,

@@ -1,3 +1,4 @@
+import { concatInSlices, runAtOnce, type Sliced } from '../slices.ts';
 import { CborWriter } from './cbor-writer.ts';
 import { requireDistinctHashes } from './colliding-keys.ts';
 import { EncodeError } from './errors.ts';
@@ -9,6 +10,10 @@ const FALSE = 20;
 const TRUE = 21;
 const NULL = 22;
 const UINT64_END = 1n << 64n;
+/** Number of values in a slice. Strings and byte arrays count as one more value for each 64 characters or bytes. */
+const SLICE_VALUES = 4_096;
+/** Maximum number of keys that are sorted without a pause. */
+const SORTED_AT_ONCE = 1_024;
 
 /**
  * Encodes a value deterministically. Use it for data that is signed, hashed or compared.
@@ -25,26 +30,62 @@ const UINT64_END = 1n << 64n;
  */
 export function encodeCanonical(value: unknown): Uint8Array {
   const encoder = new CanonicalEncoder();
-  encoder.write(value);
+  if (isContainer(value)) runAtOnce(encoder.writeContainer(value));
+  else encoder.writeScalar(value);
   return encoder.writer.take();
+}
+
+/** Returns the same bytes as {@link encodeCanonical}, in slices. The value must not change before the last slice. */
+export function* encodeCanonicalInSlices(value: unknown): Sliced<Uint8Array> {
+  if (!isContainer(value)) return encodeCanonical(value);
+  const encoder = new CanonicalEncoder();
+  const parts: Uint8Array[] = [];
+  for (const _ of encoder.writeContainer(value)) {
+    // A writer that grows copies all its bytes at once.
+    if (encoder.unsortedMaps === 0) parts.push(encoder.writer.take());
+    yield;
+  }
+  return yield* concatInSlices([...parts, encoder.writer.take()]);
+}
+
+/** The entries of a map, in their original order. */
+interface MapEntries {
+  readonly keys: readonly unknown[];
+  readonly values: readonly unknown[];
+  /** The encoded keys. The key with index `i` lies between `bounds[i]` and `bounds[i + 1]`. */
+  readonly keyBytes: Uint8Array;
+  readonly bounds: readonly number[];
 }
 
 class CanonicalEncoder {
   readonly writer = new CborWriter();
+  /** Number of maps whose keys are in the writer only until they are sorted. */
+  unsortedMaps = 0;
   readonly #path: (string | number)[] = [];
+  /** Number of values in the current slice. */
+  #values = 0;
 
-  write(value: unknown): void {
+  writeScalar(value: unknown): void {
     if (typeof value === 'string') this.#writeText(value);
     else if (typeof value === 'number') this.#writeNumber(value);
     else if (typeof value === 'bigint') this.#writeBigint(value);
     else if (typeof value === 'boolean') this.writer.head(SIMPLE, value ? TRUE : FALSE);
     else if (value === null) this.writer.head(SIMPLE, NULL);
     else if (value instanceof Uint8Array) this.#writeBytes(value);
-    else if (typeof value === 'object') this.#writeContainer(value);
     else throw this.#error(`${typeof value} has no canonical encoding`);
   }
 
+  writeContainer(value: object): Sliced<void> {
+    if (this.#path.length >= DEFAULT_MAX_DEPTH) throw this.#error(`nested deeper than ${DEFAULT_MAX_DEPTH}`);
+    if (Array.isArray(value)) return this.#writeArray(value);
+    if (value instanceof Map) requireDistinctHashes(value.keys(), value.size);
+    else if (!isPlain(value))
+      throw this.#error(`${value.constructor?.name ?? 'this object'} has no canonical encoding`);
+    return this.#writeMap(value);
+  }
+
   #writeText(text: string): void {
+    this.#values += text.length >>> 6;
     if (!this.writer.text(text)) throw this.#error('text with a lone surrogate has no UTF-8');
   }
 
@@ -67,56 +108,99 @@ class CanonicalEncoder {
   }
 
   #writeBytes(bytes: Uint8Array): void {
+    this.#values += bytes.length >>> 6;
     this.writer.head(BYTES, bytes.length);
     this.writer.raw(bytes);
   }
 
-  #writeContainer(value: object): void {
-    if (this.#path.length >= DEFAULT_MAX_DEPTH) throw this.#error(`nested deeper than ${DEFAULT_MAX_DEPTH}`);
-    if (Array.isArray(value)) this.#writeArray(value);
-    else if (value instanceof Map) this.#writeEntries(value);
-    else if (isPlain(value)) this.#writeMap(fieldsOf(value));
-    else throw this.#error(`${value.constructor?.name ?? 'this object'} has no canonical encoding`);
-  }
-
-  #writeEntries(map: ReadonlyMap<unknown, unknown>): void {
-    requireDistinctHashes(map.keys(), map.size);
-    this.#writeMap([...map]);
-  }
-
-  #writeArray(items: readonly unknown[]): void {
+  *#writeArray(items: readonly unknown[]): Sliced<void> {
     this.writer.head(ARRAY, items.length);
     for (let index = 0; index < items.length; index++) {
+      const item = items[index];
       this.#path.push(index);
-      this.write(items[index]);
+      if (isContainer(item)) yield* this.writeContainer(item);
+      else this.writeScalar(item);
       this.#path.pop();
+      if (this.#endsSlice()) yield;
     }
   }
 
-  #writeMap(entries: readonly (readonly [unknown, unknown])[]): void {
-    const encoded = entries.map(([key, value]) => ({ key, value, keyBytes: this.#encodeKey(key) }));
-    encoded.sort((a, b) => compareBytes(a.keyBytes, b.keyBytes));
-    this.writer.head(MAP, encoded.length);
-    let previous: Uint8Array | undefined;
-    for (const { key, value, keyBytes } of encoded) {
-      this.#path.push(String(key));
-      if (previous !== undefined && compareBytes(previous, keyBytes) === 0) throw this.#error('a key twice');
-      this.writer.raw(keyBytes);
-      this.write(value);
+  *#writeMap(map: object): Sliced<void> {
+    const entries = yield* this.#entriesOf(map);
+    const { keys, values, keyBytes, bounds } = entries;
+    const compare = (a: number, b: number): number => compareKeys(entries, a, b);
+    this.writer.head(MAP, keys.length);
+    let previous: number | undefined;
+    for (const index of yield* this.#sorted(0, keys.length, compare)) {
+      const value = values[index];
+      this.#path.push(String(keys[index]));
+      if (previous !== undefined && compare(previous, index) === 0) throw this.#error('a key twice');
+      this.writer.raw(keyBytes.subarray(bounds[index], bounds[index + 1]));
+      if (isContainer(value)) yield* this.writeContainer(value);
+      else this.writeScalar(value);
       this.#path.pop();
-      previous = keyBytes;
+      previous = index;
+      if (this.#endsSlice()) yield;
     }
   }
 
-  #encodeKey(key: unknown): Uint8Array {
+  /** Encodes all keys into one array, because an array for each key would cause long garbage collections. */
+  *#entriesOf(map: object): Sliced<MapEntries> {
+    const isMap = map instanceof Map;
+    const start = this.writer.end;
+    const keys: unknown[] = [];
+    const values: unknown[] = [];
+    const bounds = [0];
+    this.unsortedMaps++;
+    for (const key of isMap ? map.keys() : Object.keys(map)) {
+      if (this.#endsSlice()) yield;
+      const value: unknown = isMap ? map.get(key) : (map as Record<string, unknown>)[key];
+      if (value === undefined && !isMap) continue;
+      this.#writeKey(key);
+      keys.push(key);
+      values.push(value);
+      bounds.push(this.writer.end - start);
+    }
+    const keyBytes = this.writer.slice(start);
+    this.writer.truncate(start);
+    this.unsortedMaps--;
+    return { keys, values, keyBytes, bounds };
+  }
+
+  #writeKey(key: unknown): void {
     this.#path.push(String(key));
     if (key === '__proto__') throw this.#error('the key __proto__ is refused by decoders');
-    const start = this.writer.end;
-    this.write(key);
-    const bytes = this.writer.slice(start);
-    this.writer.truncate(start);
+    if (isContainer(key)) runAtOnce(this.writeContainer(key));
+    else this.writeScalar(key);
     this.#path.pop();
-    return bytes;
+  }
+
+  /** Sorts the indexes from `from` up to, but not including, `to`, with a merge sort. */
+  *#sorted(from: number, to: number, compare: (a: number, b: number) => number): Sliced<number[]> {
+    const order: number[] = [];
+    if (to - from <= SORTED_AT_ONCE) {
+      for (let index = from; index < to; index++) order.push(index);
+      this.#values += order.length;
+      return order.sort(compare);
+    }
+    const middle = (from + to) >>> 1;
+    const left = yield* this.#sorted(from, middle, compare);
+    const right = yield* this.#sorted(middle, to, compare);
+    for (let inLeft = 0, inRight = 0; order.length < to - from; ) {
+      const a = left[inLeft];
+      const b = right[inRight];
+      const isLeft = b === undefined || (a !== undefined && compare(a, b) <= 0);
+      order.push((isLeft ? left[inLeft++] : right[inRight++]) as number);
+      if (this.#endsSlice()) yield;
+    }
+    return order;
+  }
+
+  /** Counts a value, and returns whether it is the last one of its slice. */
+  #endsSlice(): boolean {
+    if (++this.#values < SLICE_VALUES) return false;
+    this.#values = 0;
+    return true;
   }
 
   #error(message: string): EncodeError {
@@ -124,8 +208,8 @@ class CanonicalEncoder {
   }
 }
 
-function fieldsOf(value: object): [string, unknown][] {
-  return Object.entries(value).filter(([, field]) => field !== undefined);
+function isContainer(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !(value instanceof Uint8Array);
 }
 
 function isPlain(value: object): boolean {
@@ -133,12 +217,12 @@ function isPlain(value: object): boolean {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Compares bytewise. A prefix comes first. */
-function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  const shared = Math.min(a.length, b.length);
-  for (let index = 0; index < shared; index++) {
-    const difference = (a[index] as number) - (b[index] as number);
+/** Compares the encoded keys with two indexes bytewise. No CBOR item is a prefix of another one. */
+function compareKeys({ keyBytes, bounds }: MapEntries, a: number, b: number): number {
+  const end = bounds[a + 1] as number;
+  for (let inA = bounds[a] as number, inB = bounds[b] as number; inA < end; inA++, inB++) {
+    const difference = (keyBytes[inA] as number) - (keyBytes[inB] as number);
     if (difference !== 0) return difference;
   }
-  return a.length - b.length;
+  return 0;
 }

@@ -1,7 +1,8 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { cborDecoder, type DecodeOptions } from './decode.ts';
+import { cborDecoder } from './decode.ts';
 import { cborEncoder } from './encode.ts';
 import { DecodeError, EncodeError } from './errors.ts';
+import type { DecodeOptions } from './limits.ts';
 import type { KeyRecords, RecordDefinitions } from './records.ts';
 import { validateSync } from './validate.ts';
 

@@ -1,4 +1,5 @@
 import { EncodeError } from './errors.ts';
+import { overLimit } from './head.ts';
 
 /**
  * Detects numbers and bigints whose hashes collide in a V8 `Map` or `Set`.
@@ -42,6 +43,11 @@ export function requireDistinctHashes(keys: Iterable<unknown>, count: number): v
       `cannot be encoded: the hashes of ${count} numbers in a Map or Set collide; use strings as keys`,
     );
   }
+}
+
+/** Rejects colliding keys before a `Map` or `Set` is built, which would take quadratic time. */
+export function requireSpread(keys: readonly unknown[], from: number): void {
+  if (areColliding(keys, keys.length)) throw overLimit(`${keys.length} keys whose hashes collide`, from);
 }
 
 const bits = new DataView(new ArrayBuffer(8));

@@ -1,4 +1,5 @@
-import { areColliding, CHECKED_SIZE_MIN } from './colliding-keys.ts';
+import type { Sliced } from '../slices.ts';
+import { CHECKED_SIZE_MIN, requireSpread } from './colliding-keys.ts';
 import type { DecodeError } from './errors.ts';
 import {
   ARGUMENT_FOLLOWS,
@@ -10,10 +11,12 @@ import {
   FLOAT32,
   FLOAT64,
   INDEFINITE,
+  isContainerAt,
   MAP,
   malformed,
   NEGATIVE,
   NULL,
+  ofHalf,
   overLimit,
   SIMPLE,
   TAG,
@@ -23,34 +26,18 @@ import {
   UNDEFINED,
   UNSIGNED,
 } from './head.ts';
-import { type CheckedLimits, type CodecLimits, checkedLimits } from './limits.ts';
+import { type DecodeOptions, type DecodeSettings, limitsOf } from './limits.ts';
 import type { KeyRecords } from './records.ts';
 import { bigintOf, dateOf, isDateHead, isTypedArrayTag, RECORD_TAG, Tag, typedArrayOf } from './tags.ts';
 import { readKeyText, readText } from './text.ts';
-
-/** Limits of a decoder. They are checked before memory is allocated. */
-export interface DecodeLimits extends CodecLimits {
-  /**
-   * Type of decoded 64-bit integers. With `bigint`, all of them become bigints, even small ones. With `number`, values beyond 2^53 - 1 are
-   * rejected; use it for the output of `encodeCanonical`, and for peers that encode all integers with 64 bits. Default `bigint`.
-   */
-  readonly int64?: 'bigint' | 'number' | undefined;
-}
-
-/** Options of {@link decodeCbor}. */
-export interface DecodeOptions extends DecodeLimits {
-  /**
-   * Whether byte strings and typed arrays are copied. With false they are views of the input where possible, which is faster. The input
-   * must then never be written again, and stays in memory as long as any of the views. Default true.
-   */
-  readonly copyBytes?: boolean | undefined;
-}
 
 const BREAK = 0xff;
 const PROTO = '__proto__';
 const TEXT_HEAD = TEXT << 5;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
+/** Number of bytes that {@link decodeCborInSlices} decodes in a slice. */
+const SLICE_BYTES = 32 * 1024;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
 let bytes: Uint8Array = NO_BYTES;
@@ -121,18 +108,43 @@ export function cborDecoder(
 
 const decodeWithDefaults = cborDecoder();
 
-/** Options with their defaults. All objects have the same shape, whatever options were given. */
-interface DecodeSettings extends CheckedLimits {
-  readonly isSafe: boolean;
-  readonly copies: boolean;
+/** Returns the same value as {@link decodeCbor}, in slices. Only untagged arrays and maps are divided. */
+export function* decodeCborInSlices(input: Uint8Array, options: DecodeOptions = {}): Sliced<unknown> {
+  const own = limitsOf(options);
+  if (!isContainerAt(input, 0) || input.length > own.maxBytes) return decodeCbor(input, options);
+  const reading = readInSlices({ endsAt: SLICE_BYTES });
+  for (let progress = { at: 0, items: 0, depth: 0 }; ; ) {
+    // Other decodings use the shared state between two slices.
+    ({ at, items, depth } = progress);
+    [bytes, end, limits] = [input, input.length, own];
+    try {
+      const step = reading.next();
+      if (step.done === true && at < end) throw malformed(`${end - at} bytes too many`, at);
+      if (step.done === true) return step.value;
+    } finally {
+      bytes = NO_BYTES;
+    }
+    progress = { at, items, depth };
+    yield;
+  }
 }
 
-function limitsOf(options: DecodeOptions): DecodeSettings {
-  return {
-    ...checkedLimits(options),
-    isSafe: options.int64 === 'number',
-    copies: options.copyBytes !== false,
-  };
+/** Reads an array or an object. Yields when it passes the offset at which the slice ends. */
+function* readInSlices(slice: { endsAt: number }): Sliced<unknown> {
+  const head = readHead();
+  const isArray = head >> 5 === ARRAY;
+  const container = (isArray ? [] : {}) as Record<string | number, unknown>;
+  const count = open(head & 31, isArray ? 1 : 2);
+  for (let index = 0; index !== count; index++) {
+    if (count < 0 && isAtBreak()) break;
+    const key = isArray ? index : readKey();
+    container[key] = isContainerAt(bytes, at) ? yield* readInSlices(slice) : readItem();
+    if (at < slice.endsAt) continue;
+    slice.endsAt = at + SLICE_BYTES;
+    yield;
+  }
+  depth--;
+  return container;
 }
 
 /** Reads the first byte of an item, and counts the item. */
@@ -224,16 +236,6 @@ function readSimple(head: number): unknown {
     default:
       throw malformed('an unsupported simple value', at - 1);
   }
-}
-
-/** Returns the value of a 16-bit float (IEEE 754 binary16). */
-function ofHalf(bits: number): number {
-  const sign = bits & 0x8000 ? -1 : 1;
-  const exponent = (bits >> 10) & 31;
-  const fraction = bits & 0x3ff;
-  if (exponent === 0) return sign * fraction * 2 ** -24;
-  if (exponent === 31) return fraction === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN;
-  return sign * (0x400 | fraction) * 2 ** (exponent - 25);
 }
 
 function readInt64(major: typeof UNSIGNED | typeof NEGATIVE): number | bigint {
@@ -332,10 +334,8 @@ function readMap(low: number): Map<unknown, unknown> {
   }
   depth--;
   if (entries.length > CHECKED_SIZE_MIN) {
-    requireSpread(
-      entries.map(([key]) => key),
-      from,
-    );
+    const keys = entries.map(([key]) => key);
+    requireSpread(keys, from);
   }
   return new Map(entries);
 }
@@ -345,11 +345,6 @@ function readSet(low: number): Set<unknown> {
   const items = readArray(low);
   requireSpread(items, from);
   return new Set(items);
-}
-
-/** Rejects colliding keys before a `Map` or `Set` is built, which would take quadratic time. */
-function requireSpread(keys: readonly unknown[], from: number): void {
-  if (areColliding(keys, keys.length)) throw overLimit(`${keys.length} keys whose hashes collide`, from);
 }
 
 /** Enters a container of entries with `itemsEach` items. Returns the number of entries, or -1 if a break ends it. */

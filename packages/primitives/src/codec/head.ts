@@ -51,3 +51,19 @@ export function malformed(what: string, offset: number): DecodeError {
 export function overLimit(what: string, offset: number): DecodeError {
   return new DecodeError('limit', `CBOR beyond a limit: ${what}, at byte ${offset}`, { offset });
 }
+
+/** Whether an untagged array or map begins at this offset. */
+export function isContainerAt(input: Uint8Array, offset: number): boolean {
+  const major = (input[offset] ?? 0) >> 5;
+  return major === ARRAY || major === MAP;
+}
+
+/** Returns the value of a 16-bit float (IEEE 754 binary16). */
+export function ofHalf(bits: number): number {
+  const sign = bits & 0x8000 ? -1 : 1;
+  const exponent = (bits >> 10) & 31;
+  const fraction = bits & 0x3ff;
+  if (exponent === 0) return sign * fraction * 2 ** -24;
+  if (exponent === 31) return fraction === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN;
+  return sign * (0x400 | fraction) * 2 ** (exponent - 25);
+}

@@ -1,4 +1,4 @@
-export { encodeCanonical } from './canonical.ts';
+export { encodeCanonical, encodeCanonicalInSlices } from './canonical.ts';
 export {
   bytesCodec,
   type CborCodecOptions,
@@ -11,14 +11,13 @@ export {
 } from './codec.ts';
 export {
   cborDecoder,
-  type DecodeLimits,
-  type DecodeOptions,
   decodeCbor,
+  decodeCborInSlices,
 } from './decode.ts';
 export { type CborEncoder, cborEncoder, type EncodeOptions, encodeCbor } from './encode.ts';
 export { DecodeError, type DecodeErrorDetails, type DecodeFailure, EncodeError } from './errors.ts';
 export { readId, readInteger } from './fields.ts';
-export type { CodecLimits } from './limits.ts';
+export type { CodecLimits, DecodeLimits, DecodeOptions } from './limits.ts';
 export { RestorableParts, requireLossless, requireRestorable } from './lossless.ts';
 export { decodeRecords, encodeRecords } from './record-codec.ts';
 export { type KeyRecords, RecordDefinitions } from './records.ts';

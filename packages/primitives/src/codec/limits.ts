@@ -30,3 +30,35 @@ export function checkedLimits({ maxBytes, maxDepth, maxItems }: CodecLimits): Ch
     maxItems: maxItems ?? DEFAULT_MAX_ITEMS,
   };
 }
+
+/** Limits of a decoder. They are checked before memory is allocated. */
+export interface DecodeLimits extends CodecLimits {
+  /**
+   * Type of decoded 64-bit integers. With `bigint`, all of them become bigints, even small ones. With `number`, values beyond 2^53 - 1 are
+   * rejected; use it for the output of `encodeCanonical`, and for peers that encode all integers with 64 bits. Default `bigint`.
+   */
+  readonly int64?: 'bigint' | 'number' | undefined;
+}
+
+/** Options of {@link decodeCbor}. */
+export interface DecodeOptions extends DecodeLimits {
+  /**
+   * Whether byte strings and typed arrays are copied. With false they are views of the input where possible, which is faster. The input
+   * must then never be written again, and stays in memory as long as any of the views. Default true.
+   */
+  readonly copyBytes?: boolean | undefined;
+}
+
+/** Options with their defaults. All objects have the same shape, whatever options were given. */
+export interface DecodeSettings extends CheckedLimits {
+  readonly isSafe: boolean;
+  readonly copies: boolean;
+}
+
+export function limitsOf(options: DecodeOptions): DecodeSettings {
+  return {
+    ...checkedLimits(options),
+    isSafe: options.int64 === 'number',
+    copies: options.copyBytes !== false,
+  };
+}

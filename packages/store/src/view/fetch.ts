@@ -2,13 +2,14 @@ import {
   DecodeError,
   equalBytes,
   type PeerId,
+  runInSlices,
+  type Sliced,
   type StoreId,
   shortId,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
-import { blake3 } from '@noble/hashes/blake3.js';
 import { ANSWER_MS, type Reach, unanswered, withLink } from '../fetch/requests.ts';
 import {
   CHUNK_BYTES,
@@ -17,7 +18,7 @@ import {
   encodeAskSnapshot,
   type SnapshotHead,
 } from '../wire/snapshots.ts';
-import { coveredBy } from './snapshot.ts';
+import { coveredBy, hashOf } from './snapshot.ts';
 
 /** The newest snapshot of a node. */
 export interface HeldViewSnapshot {
@@ -86,10 +87,14 @@ export async function fetchSnapshot(
         const answer = await askHead(asked, { view, hash: head.hash, from: next, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
           throw new Error('the node has replaced its snapshot');
-        for (; next < to; next++)
-          data.set(verified(head, next, decodeChunk(await nextMessage(asked))), next * CHUNK_BYTES);
+        for (; next < to; next++) {
+          const chunk = decodeChunk(await nextMessage(asked));
+          await runInSlices(reach.runtime, verify(head, next, chunk), { signal });
+          data.set(chunk, next * CHUNK_BYTES);
+        }
       });
-      return equalBytes(blake3(data), head.hash) ? data : undefined;
+      const hash = await runInSlices(reach.runtime, hashOf(data), { signal });
+      return equalBytes(hash, head.hash) ? data : undefined;
     } catch (thrown) {
       if (signal.aborted) return undefined;
       onRefused(peer, toError(thrown));
@@ -98,11 +103,10 @@ export async function fetchSnapshot(
   return undefined;
 }
 
-function verified({ bytes, chunks }: SnapshotHead, index: number, chunk: Uint8Array): Uint8Array {
+function* verify({ bytes, chunks }: SnapshotHead, index: number, chunk: Uint8Array): Sliced<void> {
   const length = Math.min(CHUNK_BYTES, bytes - index * CHUNK_BYTES);
-  if (chunk.length !== length || !equalBytes(blake3(chunk), chunks[index] as Uint8Array))
+  if (chunk.length !== length || !equalBytes(yield* hashOf(chunk), chunks[index] as Uint8Array))
     throw new DecodeError('malformed', `the hash of chunk ${index} is wrong`);
-  return chunk;
 }
 
 interface AskedPeer {

@@ -2,15 +2,21 @@ import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discov
 import {
   type Codec,
   checkedPredicate,
-  decodeCbor,
-  encodeCanonical,
+  decodeCborInSlices,
+  encodeCanonicalInSlices,
   InvalidArgumentError,
   requireKnownOptions,
+  type Sliced,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore } from '../log/log-storage.ts';
 import { SNAPSHOT_BYTES_MAX } from './snapshot.ts';
 import type { ViewContext, ViewOptions } from './view.ts';
+
+interface SlicedCodec<State> {
+  encode(state: State): Sliced<Uint8Array>;
+  decode(bytes: Uint8Array): Sliced<State>;
+}
 
 /** The options of a view with defaults applied. */
 export interface ViewSettings<State, Out> {
@@ -20,7 +26,7 @@ export interface ViewSettings<State, Out> {
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
   readonly snapshotEvery: number;
   readonly storage: LogStore | undefined;
-  readonly codec: Codec<State>;
+  readonly codec: SlicedCodec<State>;
   readonly acceptIf: (peer: PeerInfo) => boolean;
   /** Rules for the tickets of peers that fetch snapshots. */
   readonly ticketRules: readonly TicketRules[];
@@ -46,7 +52,7 @@ export function viewSettings<State, Out>(
     apply,
     snapshotEvery,
     storage,
-    codec: codec ?? canonicalCodec<State>(),
+    codec: codec ? inOneSlice(codec) : canonicalCodec<State>(),
     acceptIf: checkedPredicate('acceptIf', acceptIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', consumersNeed, options.ticketRules),
   };
@@ -55,11 +61,25 @@ export function viewSettings<State, Out>(
 }
 
 /** Encodes equal states as equal bytes, regardless of the order of their keys. */
-function canonicalCodec<State>(): Codec<State> {
+function canonicalCodec<State>(): SlicedCodec<State> {
+  const limits = { int64: 'number', maxBytes: SNAPSHOT_BYTES_MAX, maxItems: 200_000_000 } as const;
   return {
-    name: 'canonical cbor',
-    encode: encodeCanonical,
-    decode: (bytes) =>
-      decodeCbor(bytes, { int64: 'number', maxBytes: SNAPSHOT_BYTES_MAX, maxItems: 200_000_000 }) as State,
+    encode: encodeCanonicalInSlices,
+    decode: (bytes) => decodeCborInSlices(bytes, limits) as Sliced<State>,
+  };
+}
+
+/** The codec of an application is synchronous. Each call begins a new slice. */
+function inOneSlice<State>(codec: Codec<State>): SlicedCodec<State> {
+  return {
+    *encode(state) {
+      yield;
+      // The codec may reuse its memory while the later slices read the result.
+      return new Uint8Array(codec.encode(state));
+    },
+    *decode(bytes) {
+      yield;
+      return codec.decode(bytes);
+    },
   };
 }

@@ -1,4 +1,12 @@
-import { cborEncoder, compareIds, decodeCbor, equalBytes, MosaikError } from '@mosaik/primitives';
+import {
+  cborEncoder,
+  compareIds,
+  concatInSlices,
+  decodeCbor,
+  equalBytes,
+  MosaikError,
+  type Sliced,
+} from '@mosaik/primitives';
 import { blake3 } from '@noble/hashes/blake3.js';
 import { malformed, readArray, readBytes } from '../wire/fields.ts';
 import {
@@ -13,6 +21,10 @@ import {
 export const SNAPSHOT_BYTES_MAX: number = 1024 * 1024 * 1024;
 const LIMITS = { maxBytes: SNAPSHOT_BYTES_MAX, maxDepth: 4, maxItems: 100_000, int64: 'number' } as const;
 const snapshotEncoder = cborEncoder(LIMITS);
+/** Number of bytes that are hashed in a slice. */
+const SLICE_BYTES = 64 * 1024;
+/** Major type 2 in the first byte of a CBOR item (RFC 8949 §3.1). */
+const BYTE_STRING = 2 << 5;
 
 /** The state of a view is too large for a snapshot. */
 export class SnapshotTooLargeError extends MosaikError {
@@ -33,14 +45,39 @@ export interface Snapshot {
 }
 
 /** Prepares a snapshot for other nodes. Equal snapshots give equal bytes. */
-export function offerOf({ positions, state }: Snapshot): ViewSnapshot {
+export function* offerOf({ positions, state }: Snapshot): Sliced<ViewSnapshot> {
   const sorted = sortPositions(positions);
   if (state.length > SNAPSHOT_BYTES_MAX - 1024 * 1024) throw new SnapshotTooLargeError(state.length);
-  const data = snapshotEncoder.encode([writePositions(sorted), state]);
+  const data = yield* encodeList([writePositions(sorted)], state);
+  const hash = yield* hashOf(data);
+  return { head: { positions: sorted, bytes: data.length, hash, chunks: yield* chunkHashesOf(data) }, data };
+}
+
+/** Encodes the CBOR list `[...fields, bytes]`. */
+function encodeList(fields: readonly unknown[], bytes: Uint8Array): Sliced<Uint8Array> {
+  // The head of a byte string differs from the encoding of its length only in the major type.
+  const start = snapshotEncoder.encode([...fields, bytes.length]);
+  const headAt = start.length - snapshotEncoder.encode(bytes.length).length;
+  start[headAt] = (start[headAt] as number) | BYTE_STRING;
+  return concatInSlices([start, bytes]);
+}
+
+/** Computes the BLAKE3 hash. */
+export function* hashOf(bytes: Uint8Array): Sliced<Uint8Array> {
+  const hash = blake3.create();
+  for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
+    yield;
+    hash.update(bytes.subarray(at, at + SLICE_BYTES));
+  }
+  return hash.digest();
+}
+
+/** Computes the hash of each chunk of a snapshot. */
+export function* chunkHashesOf(data: Uint8Array): Sliced<Uint8Array[]> {
   const chunks: Uint8Array[] = [];
   for (let at = 0; at < data.length; at += CHUNK_BYTES)
-    chunks.push(blake3(data.subarray(at, at + CHUNK_BYTES)));
-  return { head: { positions: sorted, bytes: data.length, hash: blake3(data), chunks }, data };
+    chunks.push(yield* hashOf(data.subarray(at, at + CHUNK_BYTES)));
+  return chunks;
 }
 
 /**
@@ -53,22 +90,32 @@ export function readSnapshot(data: Uint8Array): Snapshot {
   return { positions: readPositions(positions), state: readBytes(state) };
 }
 
-/** Encodes a snapshot for storage, with its version and a hash that detects damage. */
-export function encodeSaved(version: string, data: Uint8Array): Uint8Array {
-  return snapshotEncoder.encode([1, version, blake3(data), data]);
+/** A snapshot in a storage. */
+interface Saved {
+  /** Version of the view. */
+  readonly version: string;
+  /** Hash of `data`, which detects damage. */
+  readonly hash: Uint8Array;
+  readonly data: Uint8Array;
+}
+
+/** Encodes a snapshot for storage. */
+export function encodeSaved({ version, hash, data }: Saved): Sliced<Uint8Array> {
+  return encodeList([1, version, hash], data);
 }
 
 /**
- * Decodes the result of {@link encodeSaved}. Returns the version and the data.
+ * Decodes the result of {@link encodeSaved}.
  *
  * @throws {DecodeError} when the snapshot is damaged.
  */
-export function decodeSaved(saved: Uint8Array): { readonly version: string; readonly data: Uint8Array } {
-  const [format, version, hash, data] = readArray(decodeCbor(saved, { ...LIMITS, copyBytes: false }), 4);
+export function* decodeSaved(saved: Uint8Array): Sliced<Saved> {
+  const [format, version, expected, bytes] = readArray(decodeCbor(saved, { ...LIMITS, copyBytes: false }), 4);
   if (format !== 1 || typeof version !== 'string') throw malformed('a snapshot of another format');
-  const bytes = readBytes(data);
-  if (!equalBytes(readBytes(hash, 32), blake3(bytes))) throw malformed('a snapshot that is damaged');
-  return { version, data: bytes };
+  const data = readBytes(bytes);
+  const hash = yield* hashOf(data);
+  if (!equalBytes(readBytes(expected, 32), hash)) throw malformed('a snapshot that is damaged');
+  return { version, hash, data };
 }
 
 /** Sum of the next offsets. */

@@ -8,6 +8,7 @@ import {
   type EventSource,
   equalBytes,
   type PeerId,
+  runInSlices,
   type Scope,
   type StoreId,
   sample,
@@ -27,12 +28,11 @@ import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
 import type { ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
 import { askHeads, fetchSnapshot, newestOf } from './fetch.ts';
 import type { ViewSettings } from './settings.ts';
-import { coveredBy, decodeSaved, encodeSaved, isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
+import { coveredBy, isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
+import { SnapshotHistory } from './snapshot-history.ts';
+import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 
-/** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served. */
-const REMEMBERED = 16;
-const SERVED = 2;
 /** Interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
@@ -59,8 +59,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly events: EventSource<ViewEvent> = createEventStream<ViewEvent>();
   readonly #versions: WatchSource<number> = createWatch(0);
   readonly #options: ViewNodeOptions<State, Out>;
-  readonly #key: string;
-  readonly #offers: ViewSnapshot[] = [];
+  readonly #slot: SnapshotSlot;
+  readonly #history = new SnapshotHistory();
   /** Checks the tickets of nodes that send snapshots. */
   readonly #tickets: TicketCheck;
   #state: State;
@@ -69,7 +69,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #nextSnapshotAt: number;
   #isCaughtUp = false;
   #replay: Replay<Out> | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
+  #making: Promise<void> | undefined;
+  /** The snapshot of the current state, if one exists. */
+  #current: ViewSnapshot | undefined;
   #failure: Error | undefined;
   readonly #stats = { applied: 0, snapshots: 0, gaps: 0, invalid: 0, divergences: 0, restored: 0 };
 
@@ -79,7 +82,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#options = options;
     this.settings = settings;
     this.id = viewIdOf(definition.id, settings.name, settings.version);
-    this.#key = deriveId(definition.id, 'saved view', settings.name);
+    const key = deriveId(definition.id, 'saved view', settings.name);
+    this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
     this.#state = settings.initial();
     this.#nextSnapshotAt = settings.snapshotEvery;
     this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
@@ -156,22 +160,21 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   servedSnapshot(hash?: Uint8Array): ViewSnapshot | undefined {
-    const served = this.#offers.slice(0, SERVED);
-    return hash === undefined
-      ? served[0]
-      : (served.find(({ head }) => equalBytes(head.hash, hash)) ?? served[0]);
+    return this.#history.served(hash);
   }
 
   async snapshot(): Promise<void> {
-    this.#makeSnapshot();
-    await this.#saving;
+    await this.#makeSnapshot();
+    await this.#slot.saving;
   }
 
   protected override async onClose(): Promise<void> {
     this.#options.onClosing();
     await this.#replay?.close();
+    await this.#making?.catch(() => {});
     if (this.settings.storage !== undefined && this.#stats.applied > 0 && this.#failure === undefined)
-      await this.snapshot().catch(() => {});
+      await this.#makeSnapshot().catch(() => {});
+    await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
     this.events.close();
     this.#versions.close();
@@ -179,7 +182,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   async #run(signal: AbortSignal): Promise<void> {
     try {
-      await this.#restoreSaved();
+      await this.#restoreSaved(signal);
       await this.#replicaKnown(signal);
       await this.#restoreFromPeers(signal);
       const { context, scope } = this.#options;
@@ -210,14 +213,15 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       );
   }
 
-  async #restoreSaved(): Promise<void> {
-    const saved = await this.settings.storage?.loadSnapshot(this.#key);
+  async #restoreSaved(signal: AbortSignal): Promise<void> {
+    const saved = await this.#slot.load();
     if (saved === undefined) return;
     try {
-      const { version, data } = decodeSaved(saved);
-      if (version === this.settings.version) this.#restore(data, 'storage');
-      else this.events.emit({ type: 'rebuilt', version });
+      const found = await this.#slot.verify(saved, signal);
+      if (typeof found === 'string') this.events.emit({ type: 'rebuilt', version: found });
+      else await this.#restore(found, 'storage', signal);
     } catch (error) {
+      if (signal.aborted) throw error;
       // The view can still be computed from the log.
       this.#options.context.log.error('the saved snapshot of %s is damaged: %o', this.settings.name, error);
       this.events.emit({ type: 'rebuilt', version: undefined });
@@ -231,29 +235,30 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       const newest = newestOf(rest);
       if (newest === undefined || coveredBy(newest.head.positions) <= this.#offset) return;
       const data = await fetchSnapshot(fetching, newest);
-      if (data !== undefined && this.#tryRestore(data, newest.peers[0] as PeerId)) return;
+      const from = newest.peers[0] as PeerId;
+      try {
+        if (data !== undefined) return await this.#restore({ head: newest.head, data }, from, signal);
+      } catch (thrown) {
+        if (signal.aborted) throw thrown;
+        this.events.emit({ type: 'refused', peer: from, error: toError(thrown) });
+      }
       rest = rest.filter(({ head }) => !equalBytes(head.hash, newest.head.hash));
     }
   }
 
-  #tryRestore(data: Uint8Array, peer: PeerId): boolean {
-    try {
-      this.#restore(data, peer);
-      return true;
-    } catch (thrown) {
-      this.events.emit({ type: 'refused', peer, error: toError(thrown) });
-      return false;
-    }
-  }
-
-  #restore(data: Uint8Array, from: PeerId | 'storage'): void {
+  /** Decodes a snapshot, and then replaces the state and the positions in one step. */
+  async #restore({ head, data }: ViewSnapshot, from: PeerId | 'storage', signal: AbortSignal): Promise<void> {
     const { positions, state } = readSnapshot(data);
-    this.#state = this.settings.codec.decode(state);
+    const decoding = this.settings.codec.decode(state);
+    const decoded = await runInSlices(this.#options.scope.runtime, decoding, { signal });
+    while (this.#making !== undefined) await this.#making.catch(() => {});
+    this.#state = decoded;
     this.#positions = new Map(positions.map((position) => [keyOf(position), position]));
     this.#offset = coveredBy(positions);
     this.#nextSnapshotAt =
       this.#offset - (this.#offset % this.settings.snapshotEvery) + this.settings.snapshotEvery;
-    this.#offers.unshift(offerOf({ positions, state }));
+    this.#current = { head: { ...head, positions }, data };
+    this.#history.add(this.#current);
     this.#stats.restored = this.#offset;
     this.events.emit({ type: 'restored', from, offset: this.#offset });
     this.#changed();
@@ -282,21 +287,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#replay = replay;
     try {
       for await (const run of replay.recordBatches({ signal, maxRecords: RUN_DATA })) {
-        for (const record of run) this.#take(record);
-        this.#changed();
+        await this.#takeAll(run);
         if (run.length === RUN_DATA) await yieldNow(this.#options.scope.runtime);
       }
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;
       // The state keeps the data of a log that no longer exists. The end of the log may be missing in it, so a gap is reported.
-      const { identity, offset } = error;
-      this.#take({
-        type: 'gap',
-        producer: identity.producer,
-        log: identity.log,
-        from: offset,
-        to: undefined,
-      });
+      const { producer, log } = error.identity;
+      await this.#takeAll([{ type: 'gap', producer, log, from: error.offset, to: undefined }]);
     }
   }
 
@@ -310,63 +308,66 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.events.emit({ type: 'missing', gap });
   }
 
-  #take(record: ReplayRecord<Out>): void {
-    if (record.type === 'datum') {
-      this.#apply(record);
-    } else if (record.type === 'caughtUp') {
-      this.#isCaughtUp = true;
-      this.#makeSnapshot();
-    } else {
-      const { producer, log, from, to } = record;
-      this.#position({ producer, log, next: to ?? from, isOver: to === undefined });
-      this.#missing(record);
+  async #takeAll(records: readonly ReplayRecord<Out>[]): Promise<void> {
+    for (const record of records) {
+      while (this.#making !== undefined) await this.#making.catch(() => {});
+      if (this.isClosing) break;
+      if (record.type === 'datum') {
+        this.#apply(record);
+        // Snapshots are made at the same offsets on all nodes, so that they can be compared.
+        if (this.#offset >= this.#nextSnapshotAt) await this.#makeSnapshot();
+      } else if (record.type === 'caughtUp') {
+        await this.#makeSnapshot();
+        this.#isCaughtUp = true;
+      } else {
+        const { producer, log, from, to } = record;
+        this.#position({ producer, log, next: to ?? from, isOver: to === undefined });
+        this.#missing(record);
+      }
     }
+    this.#changed();
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
     this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
     this.#position({ producer, log, next: offset + 1, isOver: false });
     this.#stats.applied++;
-    // Snapshots are made at the same offsets on all nodes, so that they can be compared.
-    if (this.#offset >= this.#nextSnapshotAt) this.#makeSnapshot();
   }
 
   #position(position: ViewPosition): void {
     const key = keyOf(position);
     this.#offset += position.next - (this.#positions.get(key)?.next ?? 0);
     this.#positions.set(key, position);
+    this.#current = undefined;
   }
 
-  #makeSnapshot(): void {
+  /** Makes a snapshot unless the current state has one, and begins to store it. */
+  async #makeSnapshot(): Promise<void> {
+    if (this.#current !== undefined) return this.#slot.save(this.#current);
+    this.#making ??= this.#encode().finally(() => {
+      this.#making = undefined;
+    });
+    await this.#making;
+  }
+
+  async #encode(): Promise<void> {
     const { codec, snapshotEvery } = this.settings;
+    const { runtime } = this.#options.scope;
     this.#nextSnapshotAt = this.#offset - (this.#offset % snapshotEvery) + snapshotEvery;
-    const offer = offerOf({ positions: [...this.#positions.values()], state: codec.encode(this.#state) });
-    this.#offers.unshift(offer);
-    this.#offers.length = Math.min(this.#offers.length, REMEMBERED);
-    // Of older snapshots only the hashes are needed.
-    for (let index = SERVED; index < this.#offers.length; index++) {
-      const { head } = this.#offers[index] as ViewSnapshot;
-      this.#offers[index] = { head, data: new Uint8Array(0) };
-    }
+    const state = await runInSlices(runtime, codec.encode(this.#state));
+    const offer = await runInSlices(runtime, offerOf({ positions: [...this.#positions.values()], state }));
+    this.#current = offer;
+    this.#history.add(offer);
     this.#stats.snapshots++;
     this.events.emit({ type: 'snapshot', offset: this.#offset, bytes: offer.data.length });
-    this.#save(offer);
-  }
-
-  /** Stores snapshots one after the other, so that the newest one remains. */
-  #save({ data }: ViewSnapshot): void {
-    const { storage, version } = this.settings;
-    if (storage === undefined) return;
-    const saved = encodeSaved(version, data);
-    this.#saving = this.#saving.catch(() => {}).then(() => storage.saveSnapshot(this.#key, saved));
-    this.#saving.catch((error) => this.#options.context.log.error('a snapshot cannot be saved: %o', error));
+    this.#slot.save(offer);
   }
 
   /** Compares snapshots with those of other nodes, to detect different states for the same data. */
   async #compare(signal: AbortSignal): Promise<void> {
     const { context, definition } = this.#options;
     const held = await askHeads(this.#fetching(signal), this.#peers(COMPARE_PEERS));
-    const known = this.#offers.map(({ head }) => ({ peer: context.reach.self, head }));
+    const known = this.#history.heads.map((head) => ({ peer: context.reach.self, head }));
     for (const { peer, head } of held) {
       const { hash, positions } = head;
       const other = known.find(

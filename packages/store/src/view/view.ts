@@ -34,7 +34,7 @@ export interface ViewOptions<State, Out> {
   readonly storage?: LogStore | undefined;
   /**
    * Encodes the state. Equal states must give equal bytes. Default: canonical CBOR, for null, booleans, numbers, strings, byte arrays,
-   * lists and plain objects.
+   * lists and plain objects. The default works in slices. A custom codec is synchronous, and blocks the event loop while it runs.
    */
   readonly codec?: Codec<State> | undefined;
   /** Whether a peer may fetch snapshots. Default: all peers may. */
@@ -96,7 +96,7 @@ export interface View<State> extends AsyncDisposable {
   when(): ViewWhen;
   /** Explains the current state of the view and what it waits for. */
   why(): Why;
-  /** Makes a snapshot now, and stores it if the view has a storage. */
+  /** Makes a snapshot now, unless the current state has one, and stores it if the view has a storage. */
   snapshot(): Promise<void>;
   /** Closes the view. With a storage, it stores a last snapshot first. */
   close(): Promise<void>;

@@ -1,7 +1,27 @@
+import { encodeCbor, equalBytes, runAtOnce } from '@mosaik/primitives';
+import { blake3 } from '@noble/hashes/blake3.js';
 import { expect, it } from 'vitest';
-import { decodeSaved, encodeSaved } from '../../src/view/snapshot.ts';
+import { decodeSaved, encodeSaved, hashOf } from '../../src/view/snapshot.ts';
 
 it('saves the snapshot of a view that is larger than a message', () => {
   const data = new Uint8Array(17 * 1024 * 1024);
-  expect(decodeSaved(encodeSaved('1', data)).data.length).toBe(data.length);
+  const saved = runAtOnce(encodeSaved({ version: '1', hash: blake3(data), data }));
+  expect(runAtOnce(decodeSaved(saved)).data.length).toBe(data.length);
 }, 120_000);
+
+it('hashes a snapshot in slices of 64 KiB', () => {
+  const data = new Uint8Array(200 * 1024).map((_, index) => index % 251);
+  expect([...hashOf(data)]).toHaveLength(4);
+  expect(runAtOnce(hashOf(data))).toEqual(blake3(data));
+});
+
+it.each([0, 23, 24, 256, 65_536, 2_500_000])(
+  'saves %i bytes as a plain CBOR list, one MiB in each slice',
+  (length) => {
+    const saved = { version: '1', hash: new Uint8Array(32), data: new Uint8Array(length).fill(7, 1) };
+    expect(equalBytes(runAtOnce(encodeSaved(saved)), encodeCbor([1, '1', saved.hash, saved.data]))).toBe(
+      true,
+    );
+    expect([...encodeSaved(saved)]).toHaveLength(length >> 20);
+  },
+);

@@ -1,6 +1,8 @@
+import { decodeCbor, deriveId, runAtOnce, yieldNow } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { describe, expect, it } from 'vitest';
 import { type LogStore, memory, type View, type ViewEvent, type ViewOptions } from '../../src/index.ts';
+import { decodeSaved, readSnapshot } from '../../src/view/snapshot.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { addressOf, inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
 
@@ -270,5 +272,110 @@ describe('a view', () => {
       expect(late.stats).toMatchObject({ restored: 1_000, applied: 0 });
       expect(late.state).toEqual(one.state);
     });
+  });
+});
+
+describe('a view with a large state', () => {
+  const ACCOUNTS = 5_000;
+  const large: typeof balances = {
+    ...balances,
+    initial: () => Object.fromEntries(range(0, ACCOUNTS).map((n) => [`a${n}`, 0])),
+  };
+  const totalOf = (state: Balances): number => Object.values(state).reduce((sum, amount) => sum + amount, 0);
+
+  /** Calls `observe` in each turn of the event loop, until the work has finished or 100 turns have passed. */
+  async function during(node: Node, work: PromiseLike<unknown>, observe: () => void): Promise<void> {
+    let isDone = false;
+    const done = work.then(() => {
+      isDone = true;
+    });
+    for (let turn = 0; turn < 100 && !isDone; turn++) {
+      observe();
+      await yieldNow(node.host.runtime);
+    }
+    await done;
+  }
+
+  it('lets other events run while it encodes, and applies no data until the snapshot is complete', async () => {
+    await inWorld({ seed: 10 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Deposits, { storage: memory() });
+      const storage = memory();
+      let reads = 0;
+      const counter = {
+        get value() {
+          reads++;
+          return 0;
+        },
+      };
+      const view = node.store.view(Deposits, {
+        name: 'list',
+        version: 1,
+        initial: () => ({ padding: range(0, ACCOUNTS).map(() => counter), trailing: [] as string[] }),
+        apply: (state, { account }) => {
+          state.trailing.push(account);
+          return state;
+        },
+        storage,
+      });
+      await view.when().caughtUp();
+      const producer = node.streams.producer(Deposits);
+      await producer.send({ account: 'before', amount: 1 });
+      await view.when().reaches(1);
+      const events = eventsOf(view);
+      reads = 0;
+      const offsets: number[] = [];
+      void producer.send({ account: 'during', amount: 1 });
+      await during(node, view.snapshot(), () => {
+        if (reads < ACCOUNTS) offsets.push(view.offset);
+      });
+      expect(offsets.length).toBeGreaterThan(2);
+      expect(new Set(offsets)).toEqual(new Set([1]));
+      await view.when().reaches(2);
+      expect(events).toMatchObject([{ type: 'snapshot', offset: 1 }]);
+      const saved = await storage.loadSnapshot(deriveId(Deposits.id, 'saved view', 'list'));
+      const { state } = readSnapshot(runAtOnce(decodeSaved(saved as Uint8Array)).data);
+      expect((decodeCbor(state) as typeof view.state).trailing).toEqual(['before']);
+    });
+  });
+
+  it('makes its snapshots at multiples of snapshotEvery, and shows only complete states while it restores one', async () => {
+    await inWorld({ seed: 11 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Deposits, { storage: memory() });
+      await deposit(node, 250);
+      const storage = { ...bound(memory()), close: async () => {} };
+      const view = node.store.view(Deposits, { ...large, storage });
+      const events = eventsOf(view);
+      await view.when().caughtUp();
+      await view.close();
+      expect(events).toMatchObject([100, 200, 250].map((offset) => ({ type: 'snapshot', offset })));
+      const again = node.store.view(Deposits, { ...large, storage });
+      const seen: number[][] = [];
+      await during(node, again.when().caughtUp(), () => {
+        seen.push([again.offset, totalOf(again.state), Object.keys(again.state).length]);
+      });
+      expect(seen.filter(([offset]) => offset === 0).length).toBeGreaterThan(2);
+      expect(seen).toEqual(seen.map(([offset]) => [offset, offset, ACCOUNTS]));
+      expect(again.stats).toMatchObject({ restored: 250, applied: 0, snapshots: 0 });
+    });
+  });
+});
+
+it('a view stores its last snapshot again on close only if storing it has failed', async () => {
+  await inWorld({ seed: 12 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Deposits, { storage: memory() });
+    await deposit(node, 10);
+    for (const failures of [0, 1]) {
+      let saves = 0;
+      const saveSnapshot = async (): Promise<void> => {
+        if (saves++ < failures) throw new Error('the disk is full');
+      };
+      const view = node.store.view(Deposits, { ...balances, storage: { ...bound(memory()), saveSnapshot } });
+      await view.when().caughtUp();
+      await view.close();
+      expect([view.stats.snapshots, saves]).toEqual([1, 1 + failures]);
+    }
   });
 });

@@ -1,10 +1,17 @@
-import { DecodeError, type PeerId, type StoreId, type StreamId, uniqueId } from '@mosaik/primitives';
+import {
+  DecodeError,
+  type PeerId,
+  runAtOnce,
+  type StoreId,
+  type StreamId,
+  uniqueId,
+} from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BlockValidator } from '../../src/fetch/block-validator.ts';
 import { checkCursor } from '../../src/replay/cursor.ts';
-import { decodeSaved, encodeSaved, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
+import { decodeSaved, encodeSaved, hashOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
 import {
   decodeList,
   decodeLogs,
@@ -58,6 +65,9 @@ const offers = fc.array(
   { maxLength: 20 },
 );
 
+const savedOf = (data: Uint8Array): Uint8Array =>
+  runAtOnce(encodeSaved({ version: '1', hash: runAtOnce(hashOf(data)), data }));
+
 const decoders: Record<string, (message: Uint8Array) => unknown> = {
   decodeList,
   decodeRead,
@@ -68,7 +78,7 @@ const decoders: Record<string, (message: Uint8Array) => unknown> = {
   decodeAskSnapshot,
   decodeSnapshotHead,
   decodeChunk,
-  decodeSaved,
+  decodeSaved: (saved) => runAtOnce(decodeSaved(saved)),
   readSnapshot,
   gate: (message) => new BlockValidator(5).take(message),
 };
@@ -118,11 +128,11 @@ describe('messages', () => {
       .map((list) => list.map(([{ producer, log }, next, isOver]) => ({ producer, log, next, isOver })));
     fc.assert(
       fc.property(positions, fc.uint8Array({ maxLength: 5_000 }), (places, state) => {
-        const { head, data } = offerOf({ positions: places, state });
+        const { head, data } = runAtOnce(offerOf({ positions: places, state }));
         expect(decodeSnapshotHead(encodeSnapshotHead(head))).toEqual(head);
         expect(readSnapshot(data).state).toEqual(state);
-        expect(offerOf({ positions: [...places].reverse(), state }).head.bytes).toBe(head.bytes);
-        expect(decodeSaved(encodeSaved('1', data))).toEqual({ version: '1', data });
+        expect(runAtOnce(offerOf({ positions: [...places].reverse(), state })).head.bytes).toBe(head.bytes);
+        expect(runAtOnce(decodeSaved(savedOf(data)))).toEqual({ version: '1', hash: head.hash, data });
         expect(decodeChunk(encodeChunk(state))).toEqual(state);
       }),
     );
@@ -150,8 +160,8 @@ describe('messages', () => {
       }),
       encodeLogs([]),
       encodeOpened({ first: 1, next: 2 }),
-      encodeSnapshotHead(offerOf({ positions: [], state: new Uint8Array(9) }).head),
-      encodeSaved('1', new Uint8Array(20)),
+      encodeSnapshotHead(runAtOnce(offerOf({ positions: [], state: new Uint8Array(9) })).head),
+      savedOf(new Uint8Array(20)),
       blockOf(5, 20).bytes,
     ];
     const mutated = fc
@@ -174,13 +184,13 @@ describe('messages', () => {
   });
 
   it('saved with a changed byte are refused', () => {
-    const saved = encodeSaved('1', offerOf({ positions: [], state: new Uint8Array(100).fill(5) }).data);
+    const saved = savedOf(runAtOnce(offerOf({ positions: [], state: new Uint8Array(100).fill(5) })).data);
     for (let at = 0; at < saved.length; at++) {
       const damaged = saved.slice();
       damaged[at] = (damaged[at] as number) ^ 0x10;
       let version: string | undefined;
       try {
-        version = decodeSaved(damaged).version;
+        version = runAtOnce(decodeSaved(damaged)).version;
       } catch (error) {
         expect(error).toBeInstanceOf(DecodeError);
       }

@@ -68,7 +68,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { definition, settings, scope, discovery, reach, includesSelf } = options;
     const { begin } = settings;
     const merge = new Merge(() => this.#takeMark());
-    super({ definition, queue: merge, release: () => this.#release() });
+    super({ definition, queue: merge, runtime: scope.runtime, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
     this.#over = begin.kind === 'cursor' ? begin.cursor.positions.filter(({ isOver }) => isOver) : [];

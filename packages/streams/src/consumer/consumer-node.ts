@@ -78,7 +78,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   constructor(options: ConsumerNodeOptions<Out>) {
     const { definition, settings, scope, discovery, metrics } = options;
     const inbox = new ConsumerInbox();
-    super({ definition, queue: inbox, metrics, release: () => this.#release() });
+    super({ definition, queue: inbox, runtime: scope.runtime, metrics, release: () => this.#release() });
     this.#inbox = inbox;
     this.#options = options;
     const { prefer } = settings;

@@ -5,12 +5,15 @@ import {
   DONE,
   type EventSource,
   iteratorOf,
+  type Runtime,
   readableOf,
   requireKnownOptions,
   requireWaitOptions,
+  throwIfAborted,
   toError,
   traceParent,
   type WaitOptions,
+  yieldNow,
 } from '@mosaik/primitives';
 import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { BlockCursor } from '../wire/block-reader.ts';
@@ -18,6 +21,10 @@ import type { BlockCursor } from '../wire/block-reader.ts';
 const log = createLog('streams');
 
 const BATCH_MAX = 256;
+/** Time after which a reader lets other events run, in ms. It includes the time that the application spends on the data. */
+const TURN_MS = 5;
+/** Number of datums and gaps between two readings of the clock. Each KiB counts as one more datum. */
+const CLOCK_EVERY = 64;
 
 /** Marks the absence of a datum. A datum may be any value, including undefined. */
 const NONE: unique symbol = Symbol('none');
@@ -43,6 +50,7 @@ interface ReadableQueue<Place, Gap, Mark> {
 interface ReaderOptions<Out, Place, Gap, Mark> {
   readonly definition: StreamDefinition<never, Out>;
   readonly queue: ReadableQueue<Place, Gap, Mark>;
+  readonly runtime: Runtime;
   readonly metrics?: { gap(): void; invalid(): void } | undefined;
   /** Ends the subscriptions. */
   readonly release: () => Promise<void>;
@@ -81,10 +89,15 @@ export abstract class Reader<
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
   #hasAlerted = false;
+  /** Set while other events run. All reads wait for it, so that they keep their order. */
+  #pause: Promise<void> | undefined;
+  #turnEndsAtMs: number;
+  #readsClockAt = CLOCK_EVERY;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
     this.#options = options;
+    this.#turnEndsAtMs = options.runtime.now() + TURN_MS;
     this.#decodeDatum = datumDecoder(options.definition as unknown as StreamDefinition<unknown, Out>);
   }
 
@@ -127,12 +140,7 @@ export abstract class Reader<
   /** Returns the next datum, or waits for it. */
   protected next(options: WaitOptions): Promise<IteratorResult<Out, void>> {
     this.#options.queue.acknowledge?.();
-    try {
-      const value = this.#take();
-      return value === NONE ? this.#wait(options) : Promise.resolve({ done: false, value });
-    } catch (thrown) {
-      return Promise.reject(toError(thrown));
-    }
+    return this.#isPaused() ? this.#afterPause(() => this.#next(options), options) : this.#next(options);
   }
 
   /** Returns the next datum if it is available. */
@@ -154,12 +162,30 @@ export abstract class Reader<
   }
 
   /** Waits until `take` returns a result. */
-  protected async available<T>(
-    take: () => T | undefined,
-    options: WaitOptions,
-  ): Promise<IteratorResult<T, void>> {
+  protected available<T>(take: () => T | undefined, options: WaitOptions): Promise<IteratorResult<T, void>> {
+    this.#options.queue.acknowledge?.();
+    return this.#isPaused()
+      ? this.#afterPause(() => this.#available(take, options), options)
+      : this.#available(take, options);
+  }
+
+  protected override async onClose(): Promise<void> {
+    await this.#options.release();
+    this.gaps.close();
+    this.invalid.close();
+  }
+
+  #next(options: WaitOptions): Promise<IteratorResult<Out, void>> {
+    try {
+      const value = this.#take();
+      return value === NONE ? this.#wait(options) : Promise.resolve({ done: false, value });
+    } catch (thrown) {
+      return Promise.reject(toError(thrown));
+    }
+  }
+
+  async #available<T>(take: () => T | undefined, options: WaitOptions): Promise<IteratorResult<T, void>> {
     const { queue } = this.#options;
-    queue.acknowledge?.();
     while (!queue.isClosed) {
       const value = take();
       if (value !== undefined) return { done: false, value };
@@ -168,10 +194,28 @@ export abstract class Reader<
     return DONE;
   }
 
-  protected override async onClose(): Promise<void> {
-    await this.#options.release();
-    this.gaps.close();
-    this.invalid.close();
+  /** Begins a pause when the turn is over. Otherwise a loop over data that is always available would block the event loop. */
+  #isPaused(): boolean {
+    const { datums, gaps, bytes } = this.counts;
+    const read = datums + gaps + bytes / 1024;
+    if (read >= this.#readsClockAt) {
+      this.#readsClockAt = read + CLOCK_EVERY;
+      if (this.#options.runtime.now() >= this.#turnEndsAtMs) this.#pause ??= this.#yield();
+    }
+    return this.#pause !== undefined;
+  }
+
+  async #yield(): Promise<void> {
+    const { runtime } = this.#options;
+    await yieldNow(runtime);
+    this.#pause = undefined;
+    this.#turnEndsAtMs = runtime.now() + TURN_MS;
+  }
+
+  async #afterPause<T>(read: () => Promise<T>, { signal }: WaitOptions): Promise<T> {
+    await this.#pause;
+    throwIfAborted(signal, 'waiting for a datum');
+    return await read();
   }
 
   async #wait(options: WaitOptions): Promise<IteratorResult<Out, void>> {

@@ -1,7 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
-
-/** Number of consumers that are evaluated before other events run. Each takes up to a quarter of a millisecond. */
-const PER_TURN = 32;
+import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 
 /**
  * Evaluates the consumers of a node one after the other, and a few in each turn of the event loop. Most changes of the catalog concern all
@@ -25,7 +22,7 @@ export class EvaluationQueue {
   }
 
   #run(): void {
-    let left = PER_TURN;
+    let left = ITEMS_PER_TURN;
     for (const evaluate of this.#waiting) {
       if (left-- === 0) break;
       this.#waiting.delete(evaluate);

@@ -16,7 +16,8 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
     /[^ -~]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
-  return Uint8Array.from(ascii, (character) => character.charCodeAt(0));
+  // `Uint8Array.from` is several times slower with a string.
+  return new Uint8Array(ascii.length).map((_, place) => ascii.charCodeAt(place));
 }
 
 /** Decodes the data of a configuration entry. Returns undefined if it is invalid. Also used to validate entries from peers. */

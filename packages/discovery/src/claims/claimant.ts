@@ -1,4 +1,11 @@
-import { type PeerId, type Runtime, type Scope, type UniqueId, withTimeout } from '@mosaik/primitives';
+import {
+  inTurns,
+  type PeerId,
+  type Runtime,
+  type Scope,
+  type UniqueId,
+  withTimeout,
+} from '@mosaik/primitives';
 import type { Address, Transport } from '@mosaik/transport';
 import type { OwnEntry } from '../entry/own-entry.ts';
 import type { Arbiter, Redirect } from './arbiter.ts';
@@ -121,16 +128,20 @@ export class Claimant {
     };
     const reply = await this.#follow(request, signal);
     if (reply.kind === 'unreachable') for (const key of returned) this.#returned.add(key);
-    for (const [place, claim] of seeking.entries()) {
-      const state = reply.kind === 'answers' ? reply.answers[place] : reply;
-      if (state !== undefined) claim.answered(state);
-      // The next request begins with the claims that did not fit into this one.
-      const { key } = claim.options;
-      if (this.#claims.get(key) !== claim) continue;
-      this.#claims.delete(key);
-      this.#claims.set(key, claim);
-    }
+    // Each granted claim founds a group. For a claim, a later turn is the same as a slower answer.
+    await inTurns(this.#runtime, seeking.entries(), ([place, claim]) =>
+      this.#answer(claim, reply.kind === 'answers' ? reply.answers[place] : reply),
+    );
     return reply;
+  }
+
+  #answer(claim: OwnClaim, state: ClaimState | undefined): void {
+    if (state !== undefined) claim.answered(state);
+    // The next request begins with the claims that did not fit into this one.
+    const { key } = claim.options;
+    if (this.#claims.get(key) !== claim) return;
+    this.#claims.delete(key);
+    this.#claims.set(key, claim);
   }
 
   /** Follows redirects to the arbiter. If they lead in a circle, the node at the smallest address in the circle decides. */

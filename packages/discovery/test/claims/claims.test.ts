@@ -1,5 +1,5 @@
 import type { PeerId } from '@mosaik/primitives';
-import { setLogSink, uniqueId } from '@mosaik/primitives';
+import { ITEMS_PER_TURN, setLogSink, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import type { Claim, ClaimOptions, ClaimRecord, ClaimState, DiscoveryOptions } from '../../src/index.ts';
@@ -48,6 +48,24 @@ async function race(world: World, nodes: readonly Claimant[], forMs = 4_000): Pr
 
 const kindsOf = (nodes: readonly Claimant[]): ClaimState['kind'][] =>
   nodes.map(({ claim }) => claim.state.kind);
+
+describe('many claims of one node', () => {
+  it('receive their answers over several turns of the event loop', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { discovery, transport } = await start(world, 'a', []);
+      const turns = [0];
+      const onChange = (): void => {
+        turns.push((turns.pop() ?? 0) + 1);
+        if (turns.at(-1) === 1) transport.runtime.yieldTo(() => turns.push(0));
+      };
+      const claims = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) =>
+        discovery.claim({ key: uniqueId(`group ${index}`), isDurable: false, onChange }),
+      );
+      for (const claim of claims) claim.seek(true);
+      await world.until(() => claims.every(({ state }) => state.kind === 'granted'));
+      expect(Math.max(...turns)).toBe(ITEMS_PER_TURN);
+    }));
+});
 
 describe('a claim', () => {
   it.each<[string, Record<string, string[]>]>([

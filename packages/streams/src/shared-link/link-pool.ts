@@ -100,7 +100,9 @@ export class LinkPool {
         void link.close();
       },
     });
-    scope.spawn('shared link', (signal) => shared.run({ signal }).finally(() => this.#forget(peer, opening)));
+    // Its subscriptions end over several turns. The first ones must not try again on the same link.
+    void link.ended.then(() => this.#forget(peer, opening));
+    scope.spawn('shared link', (signal) => shared.run({ signal }));
     return shared;
   }
 

@@ -5,6 +5,7 @@ import {
   createLog,
   createScope,
   InvalidArgumentError,
+  inTurns,
   type PeerId,
   type Scope,
   type StreamId,
@@ -152,9 +153,11 @@ export class StreamsNode extends Closable implements Streams {
   }
 
   protected override async onClose(): Promise<void> {
+    for (const { node } of this.#produced.values()) node.stopAccepting();
     const handles = [...this.#produced.values()].flatMap((produced) => [...produced.handles]);
-    await Promise.all(handles.map((handle) => handle.close()));
-    await Promise.all(this.consumers.map((consumer) => consumer.close()));
+    const { runtime } = this.#scope;
+    await inTurns(runtime, handles, (handle) => handle.close());
+    await inTurns(runtime, this.consumers, (consumer) => consumer.close());
     await this.#scope.close();
   }
 

@@ -88,6 +88,7 @@ export class ProducerNode<In> {
   #failure: Error | undefined;
   #isOnline = false;
   #isClosed = false;
+  #isAccepting = true;
   #taken = 0;
   #takenBytes = 0;
   #droppedTooSlow = 0;
@@ -196,6 +197,16 @@ export class ProducerNode<In> {
     return this.#tickets.settled(peer);
   }
 
+  /** Rejects further data and subscriptions, while this producer waits for its turn to be closed. */
+  stopAccepting(): void {
+    this.#isAccepting = false;
+    this.sendQueue.update();
+  }
+
+  get #isEnding(): boolean {
+    return this.#isClosed || !this.#isAccepting;
+  }
+
   flushed(options?: WaitOptions): Promise<void> {
     return this.#fanout.flushed(options);
   }
@@ -238,7 +249,7 @@ export class ProducerNode<In> {
   }
 
   #target(): SendTarget<In> {
-    const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
+    const isOver = (): boolean => this.#isEnding || this.#failure !== undefined;
     // Functions instead of getters, with which each access to the object would be slow.
     return {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
@@ -264,7 +275,7 @@ export class ProducerNode<In> {
   }
 
   #obstacle<T>(datum: T): (MosaikError & { readonly datum: T }) | undefined {
-    if (this.#isClosed) return new ProducerClosedError(this.definition.name, datum);
+    if (this.#isEnding) return new ProducerClosedError(this.definition.name, datum);
     if (this.#failure !== undefined) return new JournalFailedError(datum, this.#failure);
     if (!this.#isOnline) return new OfflineError(datum, this.when.online().description);
     return this.#fanout.isHeld ? new FullError(datum) : undefined;
@@ -323,7 +334,7 @@ export class ProducerNode<In> {
 
   #refusalOf(info: PeerInfo): SubscriptionRefusal | undefined {
     const { maxConsumers } = this.settings;
-    if (this.#isClosed) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
+    if (this.#isEnding) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
     const reason = this.#tickets.refusalOf(info) ?? this.#rejectionOf(info);
     if (reason !== undefined) return { code: StreamCode.NotAllowed, reason };
     return refusalOfNumber(this.consumers, info, maxConsumers);

@@ -15,6 +15,8 @@ import { RateLimit } from './rate-limit.ts';
 /** Maximum number of attempts per {@link REFUSALS_WITHIN_MS} to join groups of which this node is not a member. */
 const REFUSALS_MAX = 64;
 const REFUSALS_WITHIN_MS = 60_000;
+/** Maximum number of groups that a connection remembers after this node has left them. */
+const LEFT_MAX = 16_384;
 
 const BEAT = encodeBondMessage({ kind: 'beat' });
 
@@ -69,6 +71,11 @@ export class BondConnection {
   readonly #heartbeat: Heartbeat;
   #idleSinceMs: number;
   readonly #refusals: RateLimit;
+  /**
+   * Groups that this node has left on this connection. The peer tries to join them again until its catalog is updated. These attempts do
+   * not count as misbehaviour. Otherwise the connection would close while other groups still need it to leave gracefully.
+   */
+  readonly #left = new Map<GroupId, true>();
 
   constructor(host: ConnectionHost, link: Link<Uint8Array>) {
     const { runtime } = host.scope;
@@ -161,6 +168,7 @@ export class BondConnection {
   /** Ends the session of a group that this node leaves. */
   leave(group: GroupId, reason: string): void {
     if (this.sessions.get(group) === undefined) return;
+    setNewest(this.#left, group, true, LEFT_MAX);
     this.#report({ kind: 'leave', group });
     this.sessions.end(group, { kind: 'closed', code: 0, reason });
   }
@@ -371,7 +379,7 @@ export class BondConnection {
   }
 
   #refuseUnknown(group: GroupId): void {
-    if (this.#refusals.take(this.#host.scope.runtime.now()))
+    if (this.#left.has(group) || this.#refusals.take(this.#host.scope.runtime.now()))
       this.refuse(group, GroupCode.GroupNotFound, 'this node is not in the group');
     else this.fail(GroupCode.TooMany, 'too many requests for unknown groups');
   }

@@ -1,4 +1,5 @@
 import type { Scope } from '@mosaik/primitives';
+import { TurnBudget } from './turn-budget.ts';
 
 /** Interval at which the end of pauses is checked, in ms. */
 const PAUSES_MS = 1_000;
@@ -26,12 +27,15 @@ export class Ticker {
   readonly #tickMs: number;
   readonly #ticking = new Set<Ticked>();
   readonly #paused = new Map<Ticked, number>();
+  readonly #budget: TurnBudget;
+  #isInRound = false;
   #timer: Cancellable | undefined;
   #pauseTimer: Cancellable | undefined;
 
   constructor(scope: Scope, tickMs: number) {
     this.#scope = scope;
     this.#tickMs = tickMs;
+    this.#budget = new TurnBudget(scope.runtime);
   }
 
   /** Sends ticks to a group until the returned object is disposed. */
@@ -59,8 +63,20 @@ export class Ticker {
     );
   }
 
+  /** Skips the tick if some groups still wait for the previous one, so that ticks do not accumulate. */
   #tick(): void {
-    for (const each of [...this.#ticking]) each.tick();
+    if (!this.#isInRound) this.#scope.spawn('ticks', () => this.#round());
+  }
+
+  async #round(): Promise<void> {
+    this.#isInRound = true;
+    try {
+      await this.#budget.run([...this.#ticking], (ticked) => {
+        if (this.#ticking.has(ticked)) ticked.tick();
+      });
+    } finally {
+      this.#isInRound = false;
+    }
   }
 
   #endPauses(): void {

@@ -1,7 +1,8 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { DecodeError, type GroupId, type PeerId, type Scope, toError } from '@mosaik/primitives';
+import { DecodeError, type GroupId, type PeerId, type Scope, setNewest, toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
+import { TurnBudget } from '../turn-budget.ts';
 import type { BondAdmission, BondEnd, BondedGroup, BondRefusal } from './bond.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
 import type { GroupSession } from './group-session.ts';
@@ -258,13 +259,15 @@ export class BondConnection {
   }
 
   async #read(link: Link<Uint8Array>, onFrame: (bytes: Uint8Array) => void): Promise<void> {
+    // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
+    const budget = new TurnBudget(this.#host.scope.runtime, () => this.link.end === undefined);
     try {
       for await (const batch of link.batches()) {
         this.#heartbeat.received();
-        for (const bytes of batch) {
-          if (this.#isEnded) return;
-          onFrame(bytes);
-        }
+        await budget.run(batch, (bytes) => {
+          if (!this.#isEnded) onFrame(bytes);
+        });
+        if (this.#isEnded) return;
       }
     } catch (thrown) {
       if (this.#isEnded) return;

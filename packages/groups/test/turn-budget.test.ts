@@ -1,0 +1,73 @@
+import { createScope, ITEMS_PER_TURN, type Runtime, systemRuntime } from '@mosaik/primitives';
+import { describe, expect, it } from 'vitest';
+import { Ticker } from '../src/ticker.ts';
+import { TurnBudget } from '../src/turn-budget.ts';
+
+const items = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) => index);
+
+/** A runtime whose clock, timers and turns only the test advances. */
+function scene() {
+  const clock = { nowMs: 0 };
+  const turns: (() => void)[] = [];
+  const timers: (() => void)[] = [];
+  const runtime: Runtime = {
+    ...systemRuntime,
+    now: () => clock.nowMs,
+    yieldTo: (callback) => void turns.push(callback),
+    setTimer: (_, callback) => {
+      timers.push(callback);
+      return { cancel: () => {} };
+    },
+  };
+  return { runtime, clock, turns, timers };
+}
+
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+describe('a turn budget', () => {
+  it('handles any number of fast items in one turn', async () => {
+    const { runtime, turns } = scene();
+    const handled: number[] = [];
+    await new TurnBudget(runtime).run(items, (item) => handled.push(item));
+    expect([handled, turns]).toEqual([items, []]);
+  });
+
+  it('waits for the next turn when the microtasks of an earlier batch have used it up', async () => {
+    const { runtime, clock, turns } = scene();
+    const budget = new TurnBudget(runtime);
+    await budget.run([10], (costMs) => queueMicrotask(() => (clock.nowMs += costMs)));
+    const handled: number[] = [];
+    const done = budget.run(items, (item) => handled.push(item));
+    await settle();
+    expect(handled).toEqual([]);
+    turns.shift()?.();
+    await done;
+    expect(handled).toEqual(items);
+  });
+
+  it('handles slow items in one turn if it may not wait', async () => {
+    const { runtime, clock } = scene();
+    await new TurnBudget(runtime, () => false).run(items, () => clock.nowMs++);
+    expect(clock.nowMs).toBe(items.length);
+  });
+});
+
+it('slow ticks take several turns, do not accumulate, and omit a group that has left meanwhile', async () => {
+  const { runtime, clock, turns, timers } = scene();
+  const ticker = new Ticker(createScope({ runtime, name: 'groups', onError: () => {} }), 10);
+  const ticked: number[] = [];
+  const groups = items.map((item) =>
+    ticker.add({ tick: () => (clock.nowMs = ticked.push(item)), onPauseOver: () => {} }),
+  );
+  for (let tick = 0; tick < 2; tick++) {
+    timers.shift()?.();
+    await settle();
+    expect(ticked).toHaveLength(ITEMS_PER_TURN);
+  }
+  groups.at(-1)?.[Symbol.dispose]();
+  for (const turn of turns) {
+    turn();
+    await settle();
+  }
+  expect(ticked).toEqual(items.slice(0, -1));
+});

@@ -31,6 +31,8 @@ const TICKS_PER_BEAT = 2;
 const REVIEW_MS = 900;
 /** Changes of the catalog within this time are handled in one review, in ms. */
 const REVIEW_AFTER_MS = 10;
+/** Maximum number of groups that one review joins with a peer. Each needs a proof, and the next review joins further ones. */
+const JOINS_PER_REVIEW = 64;
 /** Maximum number of links from one peer: an active one, one that replaces it, and some that are being refused. */
 const LINKS_PER_PEER_MAX = 8;
 
@@ -293,12 +295,17 @@ export class BondManager implements ConnectionHost {
     }
     const info = this.#discovery.catalog.get(connection.peer);
     if (info === undefined) return;
+    let joins = 0;
     for (const { group, refusals } of this.#groupsWith(info)) {
       const refused = refusals.get(connection.peer);
       if (refused !== undefined && nowMs < refused.untilMs && refused.update === info.version.update)
         continue;
       refusals.delete(connection.peer);
+      if (connection.sessions.get(group.id)?.isOffered === true) continue;
       connection.join(group);
+      if (++joins < JOINS_PER_REVIEW) continue;
+      this.#reviewSoon();
+      return;
     }
   }
 

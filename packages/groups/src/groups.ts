@@ -11,6 +11,7 @@ import {
   createScope,
   type GroupId,
   InvalidArgumentError,
+  inTurns,
   requireKnownOptions,
   requirePositive,
   type Scope,
@@ -238,6 +239,7 @@ class GroupsNode implements Groups {
           onChange,
         }),
       isBarred: () => options.found === 'never' || !(isAllowed(tickets) && isAllowed(writerTickets)),
+      isNodeClosing: () => this.#closing !== undefined,
     });
     try {
       await member.start();
@@ -288,7 +290,7 @@ class GroupsNode implements Groups {
 
   async close(options: WaitOptions = {}): Promise<void> {
     // `options.signal` also applies to groups that are already being closed.
-    const left = Promise.all([...this.joined.values()].map((group) => group.close(options)));
+    const left = inTurns(this.#scope.runtime, [...this.joined.values()], (group) => group.close(options));
     this.#closing ??= this.#close(left);
     await Promise.all([left, this.#closing]);
   }

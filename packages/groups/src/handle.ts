@@ -296,7 +296,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   #requireOpen(unsent: readonly unknown[]): void {
     const end = this.#end(unsent);
     if (end !== undefined) throw end;
-    if (this.#closing !== undefined)
+    if (this.#closing !== undefined || this.#member.options.isNodeClosing())
       throw new GroupClosedError('the group is closed', outcomesOfUnsent(unsent));
   }
 

@@ -49,6 +49,8 @@ export interface MemberOptions {
   readonly claim: (onChange: () => void) => Claim;
   /** Whether this member may only join the group, not found it. */
   readonly isBarred: () => boolean;
+  /** Whether all groups of the node are being closed. This group may have to wait for its turn. */
+  readonly isNodeClosing: () => boolean;
 }
 
 /** Number of election timeouts after which a command or read without a response is sent again. */

@@ -1,5 +1,7 @@
+import { ITEMS_PER_TURN } from '@mosaik/primitives';
 import { keyValue } from '@mosaik/state-machine';
 import { expect, it } from 'vitest';
+import { GroupClosedError } from '../../src/errors.ts';
 import { createGroups, type Groups } from '../../src/groups.ts';
 import { inWorld, startBase } from '../support/world.ts';
 
@@ -21,4 +23,19 @@ it('two nodes form each of their groups, also those that their entries do not li
       expect(seconds).toBeLessThan(60);
       await world.sleep(1_000);
     }
+  }));
+
+it('a node leaves many groups over several turns, and rejects calls of all groups once it closes', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const groups = createGroups(await startBase(world.host('n0'), []));
+    const join = (_: unknown, index: number) =>
+      groups.join({ key: `tenant ${index}`, machine: keyValue<number>() });
+    const joined = await Promise.all(Array.from({ length: ITEMS_PER_TURN + 8 }, join));
+    await Promise.all(joined.map((group) => group.when().isLeader().wait()));
+    const closed = groups.close();
+    const last = joined.at(-1);
+    expect(last?.when().online().isMet).toBe(true);
+    await expect(last?.execute({ put: 'late', value: 1 })).rejects.toThrow(GroupClosedError);
+    await closed;
+    expect(groups.joined.size).toBe(0);
   }));

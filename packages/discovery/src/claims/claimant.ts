@@ -1,10 +1,12 @@
 import {
+  ITEMS_PER_TURN,
   inTurns,
   type PeerId,
   type Runtime,
   type Scope,
   type UniqueId,
   withTimeout,
+  yieldNow,
 } from '@mosaik/primitives';
 import type { Address, Transport } from '@mosaik/transport';
 import type { OwnEntry } from '../entry/own-entry.ts';
@@ -128,6 +130,8 @@ export class Claimant {
     };
     const reply = await this.#follow(request, signal);
     if (reply.kind === 'unreachable') for (const key of returned) this.#returned.add(key);
+    // If this node is the arbiter, it has just decided all claims in this turn.
+    if (seeking.length > ITEMS_PER_TURN) await yieldNow(this.#runtime);
     // Each granted claim founds a group. For a claim, a later turn is the same as a slower answer.
     await inTurns(this.#runtime, seeking.entries(), ([place, claim]) =>
       this.#answer(claim, reply.kind === 'answers' ? reply.answers[place] : reply),

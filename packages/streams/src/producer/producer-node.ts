@@ -88,7 +88,6 @@ export class ProducerNode<In> {
   #failure: Error | undefined;
   #isOnline = false;
   #isClosed = false;
-  #isAccepting = true;
   #taken = 0;
   #takenBytes = 0;
   #droppedTooSlow = 0;
@@ -197,26 +196,20 @@ export class ProducerNode<In> {
     return this.#tickets.settled(peer);
   }
 
-  /** Rejects further data and subscriptions, while this producer waits for its turn to be closed. */
+  /** Accepts the rest of running calls as far as there is room, and rejects further data and subscriptions. The first step of closing. */
   stopAccepting(): void {
-    this.#isAccepting = false;
+    this.sendQueue.drain();
+    this.#isClosed = true;
     this.sendQueue.update();
-  }
-
-  get #isEnding(): boolean {
-    return this.#isClosed || !this.#isAccepting;
   }
 
   flushed(options?: WaitOptions): Promise<void> {
     return this.#fanout.flushed(options);
   }
 
-  /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. */
+  /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
   async close(): Promise<void> {
-    if (this.#isClosed) return;
-    this.sendQueue.drain();
-    this.#isClosed = true;
-    this.sendQueue.update();
+    this.stopAccepting();
     await this.#fanout.finish(FINISH_MS);
     await this.#shares.ended();
     await this.#scope.close();
@@ -249,7 +242,7 @@ export class ProducerNode<In> {
   }
 
   #target(): SendTarget<In> {
-    const isOver = (): boolean => this.#isEnding || this.#failure !== undefined;
+    const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
     // Functions instead of getters, with which each access to the object would be slow.
     return {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
@@ -275,7 +268,7 @@ export class ProducerNode<In> {
   }
 
   #obstacle<T>(datum: T): (MosaikError & { readonly datum: T }) | undefined {
-    if (this.#isEnding) return new ProducerClosedError(this.definition.name, datum);
+    if (this.#isClosed) return new ProducerClosedError(this.definition.name, datum);
     if (this.#failure !== undefined) return new JournalFailedError(datum, this.#failure);
     if (!this.#isOnline) return new OfflineError(datum, this.when.online().description);
     return this.#fanout.isHeld ? new FullError(datum) : undefined;
@@ -334,7 +327,7 @@ export class ProducerNode<In> {
 
   #refusalOf(info: PeerInfo): SubscriptionRefusal | undefined {
     const { maxConsumers } = this.settings;
-    if (this.#isEnding) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
+    if (this.#isClosed) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
     const reason = this.#tickets.refusalOf(info) ?? this.#rejectionOf(info);
     if (reason !== undefined) return { code: StreamCode.NotAllowed, reason };
     return refusalOfNumber(this.consumers, info, maxConsumers);

@@ -43,9 +43,14 @@ export async function startSides(
   const where = storage === 'memory' ? 'memory' : 'disk';
   const ours = stack.use(await startMosaikContender({ storage }));
   if (etcd === undefined || (where === 'memory' && !hasMemoryFolder)) return [ours];
-  const sides = [ours, stack.use(await startEtcdContender(etcd, { storage: where }))];
+  const wanted = names.filter((name) => wants(name));
+  const isForGo = (name: string): boolean => name.endsWith(SUFFIXES[1]);
   const { client } = etcd;
-  if (client !== undefined && names.some((name) => name.endsWith(SUFFIXES[1]) && wants(name)))
+  const sides: (GroupContender | undefined)[] = [ours];
+  sides.push(
+    wanted.every(isForGo) ? undefined : stack.use(await startEtcdContender(etcd, { storage: where })),
+  );
+  if (client !== undefined && wanted.some(isForGo))
     sides.push(stack.use(await startEtcdContender(etcd, { storage: where, client })));
   return sides;
 }

@@ -12,16 +12,16 @@ import {
   UNSIGNED,
 } from './head.ts';
 import { RECORD_TAG } from './tags.ts';
+import { encodeUtf8Into } from './utf8.ts';
 
 const FIRST_BYTES = 1024;
 /** Memory up to this size is reused for the next encoding. */
 const REUSED_BYTES_MAX = 64 * 1024;
-/** Shorter strings are encoded faster by a loop than by TextEncoder. */
-const SHORT_TEXT = 64;
+/** Shorter strings are encoded faster by a loop than by the platform. Their head has one byte. */
+const SHORT_TEXT = ARGUMENT_FOLLOWS;
 const HALF_NAN = 0x7e00;
 const HALF_INFINITY = 0x7c00;
 
-const textEncoder = new TextEncoder();
 const copies = new SlabAllocator();
 const floatView = new DataView(new ArrayBuffer(8));
 
@@ -158,33 +158,27 @@ export class CborWriter {
   /** Writes an ASCII string of fewer than {@link SHORT_TEXT} characters. Returns false for others. */
   #shortText(text: string): boolean {
     const { length } = text;
-    this.#reserve(2 + length);
+    this.#reserve(1 + length);
     const bytes = this.#bytes;
     const start = this.#end;
-    let at = length < ARGUMENT_FOLLOWS ? start + 1 : start + 2;
+    let at = start + 1;
     for (let index = 0; index < length; index++) {
       const unit = text.charCodeAt(index);
       if (unit >= 0x80) return false;
       bytes[at++] = unit;
     }
-    if (length < ARGUMENT_FOLLOWS) {
-      bytes[start] = (TEXT << 5) | length;
-    } else {
-      bytes[start] = (TEXT << 5) | 24;
-      bytes[start + 1] = length;
-    }
+    bytes[start] = (TEXT << 5) | length;
     this.#end = at;
     return true;
   }
 
   #longText(text: string): boolean {
-    // TextEncoder would replace lone surrogates, so two different keys could become equal.
-    if (!text.isWellFormed()) return false;
-    const most = 3 * text.length;
-    this.#reserve(9 + most);
+    this.#reserve(9 + 3 * text.length);
     // The text is at its final position if it is ASCII, and is moved otherwise.
     const guess = this.#end + headBytes(text.length);
-    const { written } = textEncoder.encodeInto(text, this.#bytes.subarray(guess, guess + most));
+    const written = encodeUtf8Into(text, this.#bytes, guess);
+    // Lone surrogates were replaced, so two different keys could become equal.
+    if (written !== text.length && !text.isWellFormed()) return false;
     const start = this.#end + headBytes(written);
     if (start !== guess) this.#bytes.copyWithin(start, guess, guess + written);
     this.head(TEXT, written);

@@ -191,6 +191,8 @@ function wordAt(from: number): number {
 /** Reads one item. The most frequent types are handled first. */
 function readItem(): unknown {
   const head = readHead();
+  if (head < ARGUMENT_FOLLOWS) return head;
+  if (head === TRUE || head === FALSE) return head === TRUE;
   if (head >= TEXT_HEAD && head < TEXT_HEAD + ARGUMENT_FOLLOWS) return readString(head - TEXT_HEAD);
   if (head === FLOAT64) {
     readWords();
@@ -217,13 +219,9 @@ function readItem(): unknown {
   }
 }
 
-/** Reads a boolean, null, undefined or a float. */
+/** Reads null, undefined or a float. */
 function readSimple(head: number): unknown {
   switch (head) {
-    case FALSE:
-      return false;
-    case TRUE:
-      return true;
     case NULL:
       return null;
     case UNDEFINED:
@@ -299,24 +297,13 @@ function readObject(low: number): Record<string, unknown> {
 function readRecord(): Record<string, unknown> {
   const recordAt = at;
   // The head of the array and the index of the definition have one byte each.
-  const keys = at + 2 > end ? undefined : records[bytes[at + 1] as number];
-  if (keys === undefined || bytes[at] !== ((ARRAY << 5) | (keys.length + 1)))
+  const shape = at + 2 > end ? undefined : records[bytes[at + 1] as number];
+  if (shape === undefined || bytes[at] !== ((ARRAY << 5) | (shape.keys.length + 1)))
     throw malformed('a record without its definition', recordAt);
-  const { length } = keys;
   at += 2;
   items += 2;
-  enter(length);
-  const object: Record<string, unknown> = {};
-  // Engines optimise an assignment that always has the same key. The first fields therefore have one each.
-  if (length > 0) object[keys[0] as string] = readItem();
-  if (length > 1) object[keys[1] as string] = readItem();
-  if (length > 2) object[keys[2] as string] = readItem();
-  if (length > 3) object[keys[3] as string] = readItem();
-  if (length > 4) object[keys[4] as string] = readItem();
-  if (length > 5) object[keys[5] as string] = readItem();
-  if (length > 6) object[keys[6] as string] = readItem();
-  if (length > 7) object[keys[7] as string] = readItem();
-  for (let index = 8; index < length; index++) object[keys[index] as string] = readItem();
+  enter(shape.keys.length);
+  const object = shape.create(readItem);
   depth--;
   return object;
 }

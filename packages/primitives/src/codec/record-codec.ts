@@ -1,8 +1,8 @@
 import { decodeCbor } from './decode.ts';
 import { encodeCbor } from './encode.ts';
 import { DecodeError } from './errors.ts';
+import { RecordShape } from './record-shape.ts';
 import { DEFINITIONS_MAX, KEYS_MAX, type KeyRecords, type RecordDefinitions } from './records.ts';
-import { internalized } from './text.ts';
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -21,7 +21,7 @@ export function decodeRecords(bytes: Uint8Array): KeyRecords {
   const records = decodeCbor(bytes, { maxDepth: 2, maxItems: 1 + DEFINITIONS_MAX * (KEYS_MAX + 1) });
   if (!(Array.isArray(records) && records.every(isKeys)))
     throw new DecodeError('malformed', 'the definition of a record is not a list of keys');
-  return records.map((keys) => keys.map(internalized));
+  return records.map(RecordShape.of);
 }
 
 function isKeys(value: unknown): value is string[] {

@@ -1,5 +1,7 @@
-/** The keys of each definition, in their order. */
-export type KeyRecords = readonly (readonly string[])[];
+import type { RecordShape } from './record-shape.ts';
+
+/** The decoded definitions of a block, by their index. */
+export type KeyRecords = readonly RecordShape[];
 
 /** Limits of definitions. The index of a definition and the head of a record then always have one byte each. */
 export const DEFINITIONS_MAX = 24;
@@ -60,7 +62,7 @@ export class RecordDefinitions {
   }
 
   /** The keys of each definition so far. */
-  get defined(): KeyRecords {
+  get defined(): readonly (readonly string[])[] {
     return this.#defined;
   }
 

@@ -1,10 +1,10 @@
 import { malformed } from './head.ts';
+import { decodeUtf8 } from './utf8.ts';
 
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const { fromCharCode } = String;
 
-/** Maximum size of a string that is decoded faster here than by TextDecoder. */
-const SHORT_BYTES = 48;
+/** Maximum size of a string that is decoded faster here than by the platform. */
+const SHORT_BYTES = 24;
 
 /**
  * Decodes `length` bytes at `at`, which must exist.
@@ -13,54 +13,39 @@ const SHORT_BYTES = 48;
  */
 export function readText(bytes: Uint8Array, at: number, length: number): string {
   const short = length <= SHORT_BYTES ? readAscii(bytes, at, length) : undefined;
-  if (short !== undefined) return short;
-  try {
-    return decoder.decode(bytes.subarray(at, at + length));
-  } catch {
-    throw malformed('text that is not UTF-8', at);
-  }
+  const text = short ?? decodeUtf8(bytes, at, at + length);
+  if (text === undefined) throw malformed('text that is not UTF-8', at);
+  return text;
 }
 
-/** Decodes up to eight characters per call of fromCharCode, as each call has a fixed cost. Returns undefined if not all are ASCII. */
+/** Decodes eight characters at a time, as each call of fromCharCode has a fixed cost. Returns undefined if not all are ASCII. */
 function readAscii(bytes: Uint8Array, from: number, length: number): string | undefined {
   let text = '';
-  let at = from;
-  const end = from + length;
-  for (; at + 8 <= end; at += 8) {
-    const a = bytes[at] as number;
-    const b = bytes[at + 1] as number;
-    const c = bytes[at + 2] as number;
-    const d = bytes[at + 3] as number;
-    const e = bytes[at + 4] as number;
-    const f = bytes[at + 5] as number;
-    const g = bytes[at + 6] as number;
-    const h = bytes[at + 7] as number;
-    if ((a | b | c | d | e | f | g | h) >= 0x80) return undefined;
-    text += fromCharCode(a, b, c, d, e, f, g, h);
+  for (let done = 0; done < length; done += 8) {
+    const part = readUpToEight(bytes, from + done, length - done);
+    if (part === undefined) return undefined;
+    text = done === 0 ? part : text + part;
   }
-  if (at + 4 <= end) {
-    const a = bytes[at] as number;
-    const b = bytes[at + 1] as number;
-    const c = bytes[at + 2] as number;
-    const d = bytes[at + 3] as number;
-    if ((a | b | c | d) >= 0x80) return undefined;
-    text += fromCharCode(a, b, c, d);
-    at += 4;
-  }
-  const a = at < end ? (bytes[at] as number) : 0;
-  const b = at + 1 < end ? (bytes[at + 1] as number) : 0;
-  const c = at + 2 < end ? (bytes[at + 2] as number) : 0;
-  if ((a | b | c) >= 0x80) return undefined;
-  switch (end - at) {
-    case 1:
-      return text + fromCharCode(a);
-    case 2:
-      return text + fromCharCode(a, b);
-    case 3:
-      return text + fromCharCode(a, b, c);
-    default:
-      return text;
-  }
+  return text;
+}
+
+function readUpToEight(bytes: Uint8Array, at: number, left: number): string | undefined {
+  const a = bytes[at] as number;
+  const b = left > 1 ? (bytes[at + 1] as number) : 0;
+  const c = left > 2 ? (bytes[at + 2] as number) : 0;
+  const d = left > 3 ? (bytes[at + 3] as number) : 0;
+  const e = left > 4 ? (bytes[at + 4] as number) : 0;
+  const f = left > 5 ? (bytes[at + 5] as number) : 0;
+  const g = left > 6 ? (bytes[at + 6] as number) : 0;
+  const h = left > 7 ? (bytes[at + 7] as number) : 0;
+  if ((a | b | c | d | e | f | g | h) >= 0x80) return undefined;
+  if (left > 7) return fromCharCode(a, b, c, d, e, f, g, h);
+  if (left === 7) return fromCharCode(a, b, c, d, e, f, g);
+  if (left === 6) return fromCharCode(a, b, c, d, e, f);
+  if (left === 5) return fromCharCode(a, b, c, d, e);
+  if (left === 4) return fromCharCode(a, b, c, d);
+  if (left === 3) return fromCharCode(a, b, c);
+  return left === 2 ? fromCharCode(a, b) : fromCharCode(a);
 }
 
 const KEY_BYTES_MAX = 32;

@@ -75,7 +75,7 @@ describe('objects with shared definitions of their keys', () => {
     const data = [...shapes, ...shapes, ...shapes];
     const encoded = encodeAll(data);
     const records = decodeRecords(encoded.definitions);
-    expect(records.map(({ length }) => length)).toEqual(Array.from({ length: 22 }, (_, n) => n + 1));
+    expect(records.map((shape) => shape.keys.length)).toEqual(Array.from({ length: 22 }, (_, n) => n + 1));
     expect(decodeAll(encoded)).toEqual(data);
   });
 

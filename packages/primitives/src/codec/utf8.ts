@@ -1,0 +1,29 @@
+/** Methods of Node's `Buffer` that accept any `Uint8Array`. They need no view of the range, and take half the time of TextEncoder and TextDecoder. */
+interface NativeText {
+  readonly utf8Slice?: (this: Uint8Array, start: number, end: number) => string;
+  readonly utf8Write?: (this: Uint8Array, text: string, offset: number, length: number) => number;
+}
+
+const { utf8Slice, utf8Write }: NativeText =
+  (globalThis as { Buffer?: { prototype: object } }).Buffer?.prototype ?? {};
+const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Decodes a range of bytes. Returns undefined if they are not valid UTF-8. */
+export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
+  const text = utf8Slice?.call(bytes, start, end);
+  // Node replaces invalid bytes by this character, which valid text may also contain.
+  if (text !== undefined && !text.includes('\ufffd')) return text;
+  try {
+    return decoder.decode(bytes.subarray(start, end));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes a string at `offset`, where there must be room for three bytes per code unit. Returns the number of bytes. */
+export function encodeUtf8Into(text: string, bytes: Uint8Array, offset: number): number {
+  const most = 3 * text.length;
+  if (utf8Write !== undefined) return utf8Write.call(bytes, text, offset, most);
+  return encoder.encodeInto(text, bytes.subarray(offset, offset + most)).written;
+}

@@ -12,11 +12,13 @@ const ROUND_MS = 5;
 /**
  * Starts a node on each transport. All of them know each other, as if they had joined long ago, and share the memory of their catalogs: a node copies only what
  * changes for it. So thousands of nodes fit into one process. Apart from this, they run the same code as any other node.
+ *
+ * @returns for each node a function that checks whether its catalog contains a peer.
  */
 export async function startAcquaintedNodes(
   transports: readonly Transport[],
   runtime: Runtime,
-): Promise<void> {
+): Promise<((peer: PeerId) => boolean)[]> {
   const catalog = new CatalogState();
   const nodes: DiscoveryWiring[] = [];
   for (const transport of transports) {
@@ -36,6 +38,11 @@ export async function startAcquaintedNodes(
   }
   await connect(nodes, runtime);
   for (const { state } of nodes) delete (state as Partial<CatalogState>).items;
+  return nodes.map(
+    ({ state }) =>
+      (peer: PeerId) =>
+        state.get(peer) !== undefined,
+  );
 }
 
 /**

@@ -1,7 +1,9 @@
 import { createDiscovery } from '@mosaik/discovery';
 import { startAcquaintedNodes } from '@mosaik/discovery/simulated';
-import type { Metrics } from '@mosaik/primitives';
-import { createWorld, type World } from '@mosaik/testing';
+import type { Metrics, PeerId } from '@mosaik/primitives';
+import { createWorld, type Host, type World } from '@mosaik/testing';
+import type { Transport } from '@mosaik/transport';
+import { withLongestEvent } from './longest-event.ts';
 
 /** Time after which the traffic of the start has ended. */
 const SETTLE_MS = 2_000;
@@ -26,19 +28,25 @@ export interface Established {
   readonly joinBytes: number;
   /** Size of the signed entries of all other nodes. */
   readonly catalogBytes: number;
+  /** Time from the loss of power of a node until no catalog contains it, in virtual ms. */
+  readonly crashMs: number;
+  /** Real time of the longest event while nodes join, in ms. */
+  readonly pauseMs: number;
   /** Real time for the whole simulation. */
   readonly realSeconds: number;
 }
 
-/** Measures a network of `count` simulated nodes while it is idle, and then while further nodes join. */
+/** Measures a network of `count` simulated nodes while it is idle, while further nodes join, and when one crashes. */
 export async function measureEstablished(count: number, seed: number): Promise<Established> {
   const beganAtMs = performance.now();
   const world = createWorld({ seed });
   const options = { maxEvents: Number.POSITIVE_INFINITY };
-  const transports = Array.from({ length: count }, (_, index) => world.host(`n${index}`).transport());
-  await world.run(async () => {
-    await startAcquaintedNodes(transports, world.runtime);
+  const hosts = Array.from({ length: count }, (_, index) => world.host(`n${index}`));
+  const transports = hosts.map((host) => host.transport());
+  const catalogs = await world.run(async () => {
+    const started = await startAcquaintedNodes(transports, world.runtime);
     await world.sleep(SETTLE_MS);
+    return started;
   }, options);
   const { packets, bytes } = world.stats;
   const before = process.cpuUsage();
@@ -50,8 +58,23 @@ export async function measureEstablished(count: number, seed: number): Promise<E
     bytes: (world.stats.bytes - bytes) / nodeSeconds,
     cpuPercent: (100 * (user + system)) / 1_000_000 / nodeSeconds,
   };
-  const joined = await world.run(() => join(world, count), options);
-  return { ...idle, ...joined, realSeconds: (performance.now() - beganAtMs) / 1_000 };
+  const joined = await world.run(() => withLongestEvent(world, () => join(world, count)), options);
+  const victim = { host: hosts[0] as Host, peer: (transports[0] as Transport).local.peerId };
+  const crashMs = await world.run(() => crash(world, victim, catalogs.slice(1)), options);
+  return { ...idle, ...joined, crashMs, realSeconds: (performance.now() - beganAtMs) / 1_000 };
+}
+
+/** Cuts the power of a host. Returns the time until the catalogs of the other nodes no longer contain its node. */
+async function crash(
+  world: World,
+  { host, peer }: { readonly host: Host; readonly peer: PeerId },
+  catalogs: readonly ((peer: PeerId) => boolean)[],
+): Promise<number> {
+  const sinceMs = world.now;
+  host.crash({ mode: 'powerLoss' });
+  const isRemoved = (): boolean => catalogs.every((contains) => !contains(peer));
+  await world.until(isRemoved, { what: 'the removal of a crashed node', everyMs: 10 });
+  return world.now - sinceMs;
 }
 
 /** Lets nodes join, and returns the averages. */

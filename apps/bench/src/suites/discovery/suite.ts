@@ -42,6 +42,8 @@ const establishedMeasures: readonly Measure<Established>[] = [
   ['newcomer', 'virtual ms', 'a node joins, virtual ms', ({ joinMs }) => joinMs],
   ['newcomer-bytes', 'bytes', 'it receives, bytes', ({ joinBytes }) => joinBytes],
   ['catalog-bytes', 'bytes', 'the catalog has, bytes', ({ catalogBytes }) => catalogBytes],
+  ['newcomer-pause', 'ms', 'pause, ms', ({ pauseMs }) => pauseMs],
+  ['crash', 'virtual ms', 'a crash is noticed, virtual ms', ({ crashMs }) => crashMs],
   ['simulation-real', 's', 'real, s', ({ realSeconds }) => realSeconds],
 ];
 

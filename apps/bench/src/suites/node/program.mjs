@@ -2,6 +2,7 @@
 // it runs in a folder with the published packages. It uses the same messages as `reportReady` in child.ts.
 
 const MIB = 1024 * 1024;
+const PAUSE_RESOLUTION_MS = 5;
 
 /** Resolves when the node knows another one. */
 let joined;
@@ -50,7 +51,17 @@ async function startCpu() {
   return (user + system) / 1_000;
 }
 
-const requests = { idle, startCpu };
+/** Returns the longest pause of the event loop during a time, in ms. Measuring it takes CPU time, so `idle` does not. */
+async function pause(durationMs) {
+  const { monitorEventLoopDelay } = await import('node:perf_hooks');
+  const delay = monitorEventLoopDelay({ resolution: PAUSE_RESOLUTION_MS });
+  delay.enable();
+  await new Promise((resolve) => setTimeout(resolve, durationMs));
+  delay.disable();
+  return delay.max / 1_000_000 - PAUSE_RESOLUTION_MS;
+}
+
+const requests = { idle, startCpu, pause };
 const [system, bootstrap = ''] = process.argv.slice(2);
 process.on('disconnect', () => process.exit(0));
 process.on('message', async ({ what, numbers }) =>

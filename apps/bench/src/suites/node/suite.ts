@@ -13,6 +13,7 @@ const LARGER = 20;
 /** Time after the start until a node counts as idle. Catalogs and connections have to settle, and V8 compiles code that runs for the first time. */
 const SETTLE_MS = 60_000;
 const IDLE_MS = 15_000;
+const PAUSE_MS = 5_000;
 
 type System = 'ours' | 'bare' | 'empty';
 
@@ -22,6 +23,7 @@ type StartNode = (system: System) => Promise<Child>;
 interface Idle {
   readonly cpuPercent: number;
   readonly rssMib: number;
+  readonly pauseMs: number;
 }
 
 const start = { name: 'node/start-ms', unit: 'ms' };
@@ -30,12 +32,13 @@ const startCpuEmpty = { ...startCpu, name: 'node/start-cpu-empty', peerName: 'em
 const cpu = { name: 'node/idle-cpu', unit: '% of a core' };
 const cpuLarger = { ...cpu, name: `node/idle-cpu-${LARGER}` };
 const rss = { name: 'node/rss', unit: 'MiB' };
+const pause = { name: 'node/idle-pause', unit: 'ms' };
 const about = { peerName: 'plain libp2p node', isTime: true };
 
 export const nodeSuite: Suite = {
   name: 'node',
   about: `an idle node in a network of ${OTHERS + 1}, compared with a plain libp2p node without connections`,
-  results: [start.name, startCpu.name, startCpuEmpty.name, cpu.name, rss.name, cpuLarger.name],
+  results: [start.name, startCpu.name, startCpuEmpty.name, cpu.name, rss.name, pause.name, cpuLarger.name],
   extras: [cpuLarger.name],
   async run(context) {
     await using stack = new AsyncDisposableStack();
@@ -66,11 +69,12 @@ export const nodeSuite: Suite = {
         resultOf({ ...about, ...startCpuEmpty }, pairsWith(rounds, 1)),
       ];
     });
-    await context.measure([cpu.name, rss.name], async () => {
+    await context.measure([cpu.name, rss.name, pause.name], async () => {
       const figures = await measureIdle(context, startNode);
       return [
         resultOf({ ...cpu, ...about }, figures('cpuPercent')),
         resultOf({ ...rss, ...about }, figures('rssMib')),
+        resultOf({ ...pause, ...about }, figures('pauseMs')),
       ];
     });
     await context.measure([cpuLarger.name], async () => {
@@ -98,11 +102,15 @@ async function measureIdle(context: SuiteContext, startNode: StartNode) {
   await using ours = await startNode('ours');
   await using peer = await startNode('bare');
   // Both are measured at the same time, as idle nodes do not disturb each other.
-  const idle = (forMs: number) =>
-    Promise.all([ours, peer].map((child) => child.request('idle', forMs) as Promise<Idle>));
+  const idle = (forMs: number) => Promise.all([ours, peer].map((child) => idleFor(child, forMs)));
   await idle(SETTLE_MS);
   const runs: Idle[][] = [];
   for (let run = 0; run < context.runs; run++) runs.push(await idle(IDLE_MS));
   return (field: keyof Idle) =>
     runs.map(([taken, ofPeer]) => ({ ours: taken?.[field], peer: ofPeer?.[field] }));
+}
+
+async function idleFor(child: Child, durationMs: number): Promise<Idle> {
+  const usage = (await child.request('idle', durationMs)) as Omit<Idle, 'pauseMs'>;
+  return { ...usage, pauseMs: (await child.request('pause', PAUSE_MS)) as number };
 }

@@ -78,6 +78,7 @@ export class ByteReader {
   readonly bytes: Uint8Array;
   /** Offset of the next byte. */
   offset = 0;
+  #buffer: ArrayBufferLike | undefined;
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes;
@@ -109,7 +110,9 @@ export class ByteReader {
       throw this.#error(`ends early: ${count} bytes expected, ${this.remaining} left`);
     const start = this.offset;
     this.offset += count;
-    return this.bytes.subarray(start, this.offset);
+    // Takes half the time of `subarray`.
+    this.#buffer ??= this.bytes.buffer;
+    return new Uint8Array(this.#buffer, this.bytes.byteOffset + start, count);
   }
 
   /** Reads a varint length and returns that many bytes as a view. */

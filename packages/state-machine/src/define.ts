@@ -1,5 +1,6 @@
-import { type Codec, cborCodec, InvalidArgumentError, requireLossless } from '@mosaik/primitives';
+import { InvalidArgumentError } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { losslessCodec } from './default-codec.ts';
 import type {
   ApplyContext,
   EncodedResult,
@@ -10,7 +11,7 @@ import type {
   StateMachine,
 } from './machine.ts';
 import { StateCheck } from './state-check.ts';
-import { decodeState, NO_LIMITS } from './state-pieces.ts';
+import { decodeState } from './state-pieces.ts';
 import {
   type AnyDefined,
   type DefinedMachine,
@@ -112,19 +113,6 @@ export function machine<
       answer: codecs?.answer ?? losslessCodec(),
     },
     create: () => create(),
-  };
-}
-
-/** A CBOR codec that rejects values which would be decoded differently, such as instances of classes. */
-function losslessCodec<T>(schema?: StandardSchemaV1<unknown, T>): Codec<T> {
-  const { encode, decode } = cborCodec({ ...NO_LIMITS, schema });
-  return {
-    name: 'cbor',
-    encode(value) {
-      requireLossless(value);
-      return encode(value);
-    },
-    decode,
   };
 }
 

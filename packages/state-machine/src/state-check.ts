@@ -4,8 +4,8 @@ import { encodeInPieces, encodeWhole, isLarge, LiveChunks } from './state-pieces
 
 /** Number of values that can be checked after the start, when most mistakes appear: about 20 ms in total. */
 const FIRST_CREDIT = 100_000;
-/** Number of values that can be checked per further command, on average. This costs 0.1 µs, while a counter needs 0.8 µs per command. */
-const CREDIT_PER_COMMAND = 1 / 4;
+/** Number of values that can be checked per further command, on average. With 1 / 4, checking took an eighth of the time of a counter. */
+const CREDIT_PER_COMMAND = 1 / 32;
 
 /**
  * Rejects a state that a snapshot would not restore exactly.

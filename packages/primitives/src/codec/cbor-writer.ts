@@ -62,9 +62,10 @@ export class CborWriter {
 
   /** Returns the bytes and removes them from this writer. Copies them, unless they fill most of their memory. */
   take(): Uint8Array {
-    const written = this.#bytes.subarray(0, this.#end);
+    const end = this.#end;
     this.#end = 0;
-    if (this.#bytes.length <= REUSED_BYTES_MAX) return copies.copyOf(written);
+    if (this.#bytes.length <= REUSED_BYTES_MAX) return copies.copyOf(this.#bytes, 0, end);
+    const written = this.#bytes.subarray(0, end);
     const isMost = 2 * written.length > this.#bytes.length;
     this.#bytes = new Uint8Array(FIRST_BYTES);
     this.#view = viewOf(this.#bytes);

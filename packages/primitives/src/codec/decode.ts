@@ -260,9 +260,7 @@ function readBytes(low: number): Uint8Array<ArrayBuffer> {
   const from = at - length;
   // The `slice` and `subarray` methods of a Buffer would return another Buffer.
   if (!limits.copies) return new Uint8Array(bytes.buffer as ArrayBuffer, bytes.byteOffset + from, length);
-  const copy = new Uint8Array(length);
-  if (length > 0) copy.set(bytes.subarray(from, at));
-  return copy;
+  return bytes.constructor === Uint8Array ? bytes.slice(from, at) : new Uint8Array(bytes.subarray(from, at));
 }
 
 function readString(low: number): string {

@@ -21,4 +21,5 @@ export type { CodecLimits, DecodeLimits, DecodeOptions } from './limits.ts';
 export { RestorableParts, requireLossless, requireRestorable } from './lossless.ts';
 export { decodeRecords, encodeRecords } from './record-codec.ts';
 export { type KeyRecords, RecordDefinitions } from './records.ts';
+export { isScalar, type Scalar, scalarBytes } from './scalar.ts';
 export { validate, validateSync } from './validate.ts';

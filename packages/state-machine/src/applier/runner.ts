@@ -1,5 +1,6 @@
 import { DecodeError, invariant, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
+import { encodeResult } from '../default-codec.ts';
 import {
   CommandMalformedError,
   CommandRejectedError,
@@ -89,7 +90,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
   #encode(result: Result): Applied<Result> {
     requireAtOnce(result);
     try {
-      return { kind: 'applied', encoded: this.#codecs.result.encode(result) };
+      return { kind: 'applied', encoded: encodeResult(result, this.#codecs.result) };
     } catch (thrown) {
       return failed(thrown);
     }

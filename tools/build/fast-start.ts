@@ -16,5 +16,8 @@ export const fastStart: Plugin = {
     if (id === 'node:process') return GLOBAL_PROCESS;
     return id === '@noble/curves/ed25519.js' && importer.includes('/@libp2p/crypto/') ? ED25519 : null;
   },
-  load: (id) => (id === GLOBAL_PROCESS ? 'export default globalThis.process;' : null),
+  load: (id) =>
+    id === GLOBAL_PROCESS
+      ? 'export default globalThis.process; export const { version } = globalThis.process;'
+      : null,
 };

@@ -214,7 +214,10 @@ export class Subscription {
 
   async #follow(signal: AbortSignal): Promise<void> {
     for await (const batch of (this.#link as Link<Uint8Array>).batches({ signal })) {
-      for (const message of batch) await this.#take(message, signal);
+      for (const message of batch) {
+        const waiting = this.#take(message, signal);
+        if (waiting !== undefined) await waiting;
+      }
     }
   }
 

@@ -1,4 +1,4 @@
-import { Queue, type QueueBounds, type WaitOptions, waitFor } from '@mosaik/primitives';
+import { IndexedQueue, Queue, type QueueBounds, type WaitOptions, waitFor } from '@mosaik/primitives';
 
 interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
   /** Called when the source has received an item. */
@@ -7,6 +7,8 @@ interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
 
 /** The unread items of one source, such as the blocks of a producer. */
 export class SourceQueue<Item extends {}> {
+  /** Whether the source waits for its turn in the {@link FairQueue}. */
+  hasTurn = false;
   readonly #queue: Queue<Item>;
   readonly #onReady: (source: SourceQueue<Item>) => void;
 
@@ -40,9 +42,9 @@ export class SourceQueue<Item extends {}> {
 
 /** Merges the items of several sources. It takes one item of each in turn, so that no source is preferred. */
 export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item>> {
-  /** The sources with unread items, in the order of their turns. */
-  readonly #ready = new Set<Source>();
-  readonly #waiting = new Set<() => void>();
+  /** The sources with unread items, in the order of their turns. A `Set` would allocate a new table for almost each item. */
+  readonly #ready = new IndexedQueue<Source>();
+  #waiting: (() => void)[] = [];
   #isClosed = false;
 
   get isClosed(): boolean {
@@ -50,35 +52,44 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
   }
 
   readonly onReady = (source: SourceQueue<Item>): void => {
-    this.#ready.add(source as Source);
+    this.#enqueue(source as Source);
     this.wake();
   };
 
   /** Resolves when something may have arrived or the queue is closed. */
   arrival(options: WaitOptions): Promise<void> {
     return waitFor<void>('waiting for a datum', options.signal, (resolve) => {
-      this.#waiting.add(resolve);
-      return () => void this.#waiting.delete(resolve);
+      this.#waiting.push(resolve);
+      return () => {
+        if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter((other) => other !== resolve);
+      };
     });
   }
 
   wake(): void {
-    for (const wake of [...this.#waiting]) wake();
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const wake of waiting) wake();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#ready.clear();
+    this.#ready.drain();
     this.wake();
   }
 
   protected next(): { readonly source: Source; readonly item: Item } | undefined {
-    for (const source of this.#ready) {
-      this.#ready.delete(source);
+    for (let source = this.#ready.shift(); source !== undefined; source = this.#ready.shift()) {
+      source.hasTurn = false;
       const item = source.take();
-      if (!source.isEmpty) this.#ready.add(source);
+      if (!source.isEmpty) this.#enqueue(source);
       if (item !== undefined) return { source, item };
     }
     return undefined;
+  }
+
+  #enqueue(source: Source): void {
+    if (!source.hasTurn) this.#ready.push(source);
+    source.hasTurn = true;
   }
 }

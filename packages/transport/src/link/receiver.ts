@@ -3,6 +3,7 @@ import {
   DecodeError,
   InvariantError,
   invariant,
+  throwIfAborted,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
@@ -13,6 +14,7 @@ import { Inbox } from './inbox.ts';
 
 /** Maximum number of messages in a batch. */
 const BATCH_MESSAGES = 256;
+const RECEIVING = 'receiving from a link';
 
 interface ReceiverOptions<M> {
   readonly codec: Codec<M>;
@@ -92,15 +94,34 @@ export class Receiver<M> {
     return this.#hasDecoded ? this.#takeOne() : undefined;
   }
 
-  batches(options: WaitOptions = {}): AsyncIterableIterator<M[], void, void> {
+  /** Listens to the signal until the iteration ends. A listener for each wait caused a tenth of the garbage of a small message. */
+  batches({ signal }: WaitOptions = {}): AsyncIterableIterator<M[], void, void> {
+    let isWaiting = false;
+    const onAbort = (): void => {
+      if (isWaiting) this.#wakeReader();
+    };
+    const end = (): IteratorReturnResult<undefined> => {
+      signal?.removeEventListener('abort', onAbort);
+      return { done: true, value: undefined };
+    };
+    signal?.addEventListener('abort', onAbort);
     const iterator: AsyncIterableIterator<M[], void, void> = {
       next: async () => {
-        while (!this.#isReady()) await this.#arrival(options.signal);
-        return this.#hasDecoded
-          ? { done: false, value: this.#takeBatch() }
-          : { done: true, value: undefined };
+        try {
+          while (!this.#isReady()) {
+            throwIfAborted(signal, RECEIVING);
+            isWaiting = true;
+            await this.#arrival(undefined);
+            isWaiting = false;
+            throwIfAborted(signal, RECEIVING);
+          }
+        } catch (error) {
+          end();
+          throw error;
+        }
+        return this.#hasDecoded ? { done: false, value: this.#takeBatch() } : end();
       },
-      return: () => Promise.resolve({ done: true, value: undefined }),
+      return: () => Promise.resolve(end()),
       [Symbol.asyncIterator]: () => iterator,
     };
     return iterator;
@@ -176,7 +197,7 @@ export class Receiver<M> {
       return new Promise((resolve) => {
         this.#wake = resolve;
       });
-    return waitFor<void>('receiving from a link', signal, (resolve) => {
+    return waitFor<void>(RECEIVING, signal, (resolve) => {
       this.#wake = resolve;
       return () => {
         this.#wake = undefined;

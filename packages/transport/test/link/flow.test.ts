@@ -1,5 +1,7 @@
+import { getEventListeners } from 'node:events';
 import { AbortedError, bytesCodec, InvariantError } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
+import { CloseCode } from '../../src/codes.ts';
 import { FrameTooLargeError, TooManyWaitingError } from '../../src/errors.ts';
 import { FRAME_BYTES } from '../../src/link/outbox.ts';
 import { protocol } from '../../src/protocol.ts';
@@ -213,4 +215,37 @@ describe('coalescing', () => {
     await runtime.advance(0);
     expect(near.frames).toHaveLength(Math.ceil((20 * 65_540) / FRAME_BYTES));
   });
+});
+
+describe('batches with a signal', () => {
+  it('reject when it is aborted, and leave later messages for the next reader', async () => {
+    const { a, b, runtime } = linkPair(Bytes, Bytes);
+    const controller = new AbortController();
+    const waiting = b.batches({ signal: controller.signal }).next();
+    controller.abort();
+    await expect(waiting).rejects.toThrow(AbortedError);
+    await a.send(Uint8Array.of(7));
+    await runtime.advance(0);
+    expect(await b.receive()).toEqual(Uint8Array.of(7));
+  });
+
+  it.each(['the reader stops', 'the link ends', 'the link fails'])(
+    'leave no listener on it when %s',
+    async (how) => {
+      const { a, b, runtime } = linkPair(Bytes, Bytes);
+      const { signal } = new AbortController();
+      const reading = (async () => {
+        for await (const _ of b.batches({ signal })) if (how === 'the reader stops') break;
+      })();
+      const state = reading.then(
+        () => 'ended',
+        () => 'failed',
+      );
+      await a.send(Uint8Array.of(7));
+      void a.close(how === 'the link fails' ? CloseCode.Malformed : undefined);
+      await runtime.advance(0);
+      expect(await state).toBe(how === 'the link fails' ? 'failed' : 'ended');
+      expect(getEventListeners(signal, 'abort')).toEqual([]);
+    },
+  );
 });

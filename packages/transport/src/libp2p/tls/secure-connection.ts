@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { TLSSocket } from 'node:tls';
-import type { AbortOptions, MessageStream } from '@libp2p/interface';
+import { type AbortOptions, type MessageStream, StreamMessageEvent } from '@libp2p/interface';
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
@@ -37,6 +37,21 @@ export class SecureConnection extends AbstractMessageStream {
       else if (local === true) this.abort(error);
       else this.onRemoteReset();
     });
+  }
+
+  /** Bypasses the write buffer while it is empty. libp2p would copy the list of pieces three times, and dispatch an event that nothing waits for. */
+  override send(data: Uint8Array | Uint8ArrayList): boolean {
+    const isQueued = this.writableNeedsDrain || this.writeBufferLength > 0 || this.writeStatus !== 'writable';
+    if (isQueued || data instanceof Uint8Array) return super.send(data);
+    this.writableNeedsDrain = !this.#write(data);
+    return !this.writableNeedsDrain;
+  }
+
+  /** Bypasses the read buffer while it is empty. */
+  override onData(data: Uint8Array | Uint8ArrayList): void {
+    const isRead = this.readStatus === 'readable' && this.listenerCount('message') > 0;
+    if (isRead && this.readBufferLength === 0) this.dispatchEvent(new StreamMessageEvent(data));
+    else super.onData(data);
   }
 
   override sendData(data: Uint8ArrayList): SendResult {

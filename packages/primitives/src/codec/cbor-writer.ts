@@ -19,6 +19,8 @@ const FIRST_BYTES = 1024;
 const REUSED_BYTES_MAX = 64 * 1024;
 /** Shorter strings are encoded faster by a loop than by the platform. Their head has one byte. */
 const SHORT_TEXT = ARGUMENT_FOLLOWS;
+/** Maximum size of a character in UTF-8. A text is complete if as many bytes remain unused. */
+const CHARACTER_BYTES_MAX = 4;
 const HALF_NAN = 0x7e00;
 const HALF_INFINITY = 0x7c00;
 
@@ -174,10 +176,14 @@ export class CborWriter {
   }
 
   #longText(text: string): boolean {
-    this.#reserve(9 + 3 * text.length);
-    // The text is at its final position if it is ASCII, and is moved otherwise.
+    const most = 3 * text.length;
+    // Memory of the caller may have just the size that the text turns out to need.
+    this.#reserve(9 + (this.#isFixed ? text.length : most));
+    // The text is at its final position if it is ASCII, and is moved by up to 4 bytes otherwise.
     const guess = this.#end + headBytes(text.length);
-    const written = encodeUtf8Into(text, this.#bytes, guess);
+    const room = Math.min(most, this.#bytes.length - guess - 4);
+    const written = encodeUtf8Into(text, this.#bytes, guess, room);
+    if (room < most && room - written < CHARACTER_BYTES_MAX) throw NO_ROOM;
     // Lone surrogates were replaced, so two different keys could become equal.
     if (written !== text.length && !text.isWellFormed()) return false;
     const start = this.#end + headBytes(written);

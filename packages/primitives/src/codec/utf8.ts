@@ -21,9 +21,8 @@ export function decodeUtf8(bytes: Uint8Array, start: number, end: number): strin
   }
 }
 
-/** Writes a string at `offset`, where there must be room for three bytes per code unit. Returns the number of bytes. */
-export function encodeUtf8Into(text: string, bytes: Uint8Array, offset: number): number {
-  const most = 3 * text.length;
-  if (utf8Write !== undefined) return utf8Write.call(bytes, text, offset, most);
-  return encoder.encodeInto(text, bytes.subarray(offset, offset + most)).written;
+/** Writes as many characters of a string as fit into `room` bytes at `offset`. Returns the number of bytes. */
+export function encodeUtf8Into(text: string, bytes: Uint8Array, offset: number, room: number): number {
+  if (utf8Write !== undefined) return utf8Write.call(bytes, text, offset, room);
+  return encoder.encodeInto(text, bytes.subarray(offset, offset + room)).written;
 }

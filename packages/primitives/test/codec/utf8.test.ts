@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { encodeCbor } from '../../src/codec/encode.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -21,9 +22,32 @@ describe.each([
     fc.assert(
       fc.property(fc.string({ unit, maxLength: 80 }), fc.nat(9), (text, offset) => {
         const bytes = new Uint8Array(1_000).subarray(3);
-        const end = offset + encodeUtf8Into(text, bytes, offset);
+        const end = offset + encodeUtf8Into(text, bytes, offset, 3 * text.length);
         expect(bytes.subarray(offset, end)).toEqual(new TextEncoder().encode(text));
         expect(decodeUtf8(bytes, offset, end)).toBe(text);
+      }),
+    );
+  });
+
+  it('fits into 12 bytes more than its encoding, and is never cut off in fewer', async () => {
+    await load();
+    const { encodeInto } = (await import('../../src/codec/encode.ts')).cborEncoder();
+    const unit = fc.constantFrom('a', 'a', 'é', '界', '😀');
+    const texts = fc.oneof(
+      ...[unit, fc.constant('a'), fc.constant('é')].map((unit) =>
+        fc.string({ unit, maxLength: 300, size: 'max' }),
+      ),
+    );
+    fc.assert(
+      fc.property(texts, (text) => {
+        const expected = encodeCbor([text, 1]).join();
+        const length = encodeCbor([text, 1]).length;
+        for (let size = Math.max(0, length - 8); size <= length + 12; size++) {
+          const bytes = new Uint8Array(size);
+          const end = encodeInto([text, 1], bytes, 0);
+          if (end !== undefined || size === length + 12)
+            expect(bytes.subarray(0, end ?? 0).join()).toBe(expected);
+        }
       }),
     );
   });

@@ -4,7 +4,7 @@
 const MIB = 1024 * 1024;
 const PAUSE_RESOLUTION_MS = 5;
 
-/** Resolves when the node knows another one. */
+/** Resolves when the node knows a number of others. */
 let joined;
 
 /** Functions that start a node. Each imports only what it needs. */
@@ -13,7 +13,7 @@ const start = {
     const { Network } = await import('mosaik');
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const node = await Network.create('bench', { listen, bootstrap: bootstrap === '' ? [] : [bootstrap] });
-    joined = () => node.when().joined();
+    joined = (others) => node.discovery.watch().until(({ size }) => size >= others);
     return node.local.addresses.value[0];
   },
   /** Starts libp2p as its README shows: TCP, Noise and Yamux with default options. */
@@ -44,9 +44,9 @@ async function idle(durationMs) {
   return { cpuPercent: (user + system) / 10 / elapsedMs, rssMib: process.memoryUsage().rss / MIB };
 }
 
-/** Returns the CPU time of all threads until the node has joined, in ms. */
-async function startCpu() {
-  await joined?.();
+/** Returns the CPU time of all threads until the node knows a number of others, in ms. */
+async function startCpu(others = 1) {
+  await joined?.(others);
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }

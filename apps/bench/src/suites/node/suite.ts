@@ -17,8 +17,8 @@ const PAUSE_MS = 5_000;
 
 type System = 'ours' | 'bare' | 'empty';
 
-/** Starts a process with a node that joins the network. */
-type StartNode = (system: System) => Promise<Child>;
+/** Starts a process with a node that joins the network, or the one at an address. An empty address starts a new one. */
+type StartNode = (system: System, address?: string) => Promise<Child>;
 
 interface Idle {
   readonly cpuPercent: number;
@@ -29,6 +29,7 @@ interface Idle {
 const start = { name: 'node/start-ms', unit: 'ms' };
 const startCpu = { name: 'node/start-cpu', unit: 'ms of CPU' };
 const startCpuEmpty = { ...startCpu, name: 'node/start-cpu-empty', peerName: 'empty Node process' };
+const startMany = { ...startCpu, name: `node/start-cpu-${LARGER}` };
 const cpu = { name: 'node/idle-cpu', unit: '% of a core' };
 const cpuLarger = { ...cpu, name: `node/idle-cpu-${LARGER}` };
 const rss = { name: 'node/rss', unit: 'MiB' };
@@ -38,14 +39,23 @@ const about = { peerName: 'plain libp2p node', isTime: true };
 export const nodeSuite: Suite = {
   name: 'node',
   about: `an idle node in a network of ${OTHERS + 1}, compared with a plain libp2p node without connections`,
-  results: [start.name, startCpu.name, startCpuEmpty.name, cpu.name, rss.name, pause.name, cpuLarger.name],
-  extras: [cpuLarger.name],
+  results: [
+    start.name,
+    startCpu.name,
+    startCpuEmpty.name,
+    startMany.name,
+    cpu.name,
+    rss.name,
+    pause.name,
+    cpuLarger.name,
+  ],
+  extras: [startMany.name, cpuLarger.name],
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
     // Started without the loader of other children, which would compile TypeScript.
-    const startNode: StartNode = (system) =>
-      startChild(process.execPath, [fileURLToPath(program), system, bootstrap]);
+    const startNode: StartNode = (system, address = bootstrap) =>
+      startChild(process.execPath, [fileURLToPath(program), system, address]);
     let bootstrap = '';
     for (let other = 0; other < OTHERS; other++) {
       const child = stack.use(await startNode('ours'));
@@ -68,6 +78,11 @@ export const nodeSuite: Suite = {
         resultOf({ ...about, ...startCpu }, pairsWith(rounds, 0)),
         resultOf({ ...about, ...startCpuEmpty }, pairsWith(rounds, 1)),
       ];
+    });
+    await context.measure([startMany.name], async () => {
+      const take = (system: System): Promise<number> => cpuOfManyStarts(startNode, system);
+      const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
+      return [resultOf({ ...about, ...startMany }, runs)];
     });
     await context.measure([cpu.name, rss.name, pause.name], async () => {
       const figures = await measureIdle(context, startNode);
@@ -96,6 +111,19 @@ async function timeOfStart(startNode: StartNode, system: System): Promise<number
 async function cpuOfStart(startNode: StartNode, system: System): Promise<number> {
   await using child = await startNode(system);
   return (await child.request('startCpu')) as number;
+}
+
+/** Starts a new network with many processes at once. Returns their average CPU time until each knows all others. */
+async function cpuOfManyStarts(startNode: StartNode, system: System): Promise<number> {
+  await using stack = new AsyncDisposableStack();
+  const first = stack.use(await startNode(system, ''));
+  const startOther = async (): Promise<Child> => stack.use(await startNode(system, first.ready));
+  const children = [first, ...(await Promise.all(Array.from({ length: LARGER - 1 }, startOther)))];
+  const timesOf = () =>
+    Promise.all(children.map((child) => child.request('startCpu', LARGER - 1) as Promise<number>));
+  await timesOf();
+  // Nodes that were ready early have continued to work for the others.
+  return (await timesOf()).reduce((sum, ms) => sum + ms) / LARGER;
 }
 
 async function measureIdle(context: SuiteContext, startNode: StartNode) {

@@ -176,9 +176,6 @@ catalogs:
     '@libp2p/crypto':
       specifier: 5.1.23
       version: 5.1.23
-    '@libp2p/identify':
-      specifier: 4.1.14
-      version: 4.1.14
     '@libp2p/interface':
       specifier: 3.3.0
       version: 3.3.0
@@ -721,9 +718,6 @@ importers:
 
   packages/integration:
     devDependencies:
-      '@libp2p/identify':
-        specifier: 'catalog:'
-        version: 4.1.14
       '@libp2p/interface':
         specifier: 'catalog:'
         version: 3.3.0
@@ -1174,9 +1168,6 @@ importers:
       '@libp2p/crypto':
         specifier: 'catalog:'
         version: 5.1.23
-      '@libp2p/identify':
-        specifier: 'catalog:'
-        version: 4.1.14
       '@libp2p/interface':
         specifier: 'catalog:'
         version: 3.3.0
@@ -1413,9 +1404,6 @@ packages:
 
   '@libp2p/crypto@5.1.23':
     resolution: {integrity: sha512-u6XVMD1YpUJgjS5MAayrxlzi+hQcj3FHY0wS6/M/T93ntyCW13BmmRzFb2ESamk65PEuSCAChmQeSzRV2sh2rQ==}
-
-  '@libp2p/identify@4.1.14':
-    resolution: {integrity: sha512-c7oU0DSKzkMNsanruOQc4Zy6mSf3fq8/W+4E/I936HiHZc/LIbUuCWaxbgmQexdfKqECH1qH4q9IwaCUWmjPMQ==}
 
   '@libp2p/interface-internal@3.1.13':
     resolution: {integrity: sha512-+vjQzpQl+0uoWCyNwV5NDnv1RAK9LDeWGeMbx/Fl2ZWrndtuFUPa9LxwqHXrTly6YOhgUatSzVqZBWnrQ1PxGg==}
@@ -3336,23 +3324,6 @@ snapshots:
       '@noble/curves': 2.4.0
       '@noble/hashes': 2.4.0
       multiformats: 14.0.5
-      protons-runtime: 7.1.2
-      uint8arraylist: 3.0.2
-      uint8arrays: 6.1.1
-
-  '@libp2p/identify@4.1.14':
-    dependencies:
-      '@libp2p/crypto': 5.1.23
-      '@libp2p/interface': 3.3.0
-      '@libp2p/interface-internal': 3.1.13
-      '@libp2p/peer-id': 6.0.15
-      '@libp2p/peer-record': 9.0.16
-      '@libp2p/utils': 7.4.1
-      '@multiformats/multiaddr': 13.0.3
-      '@multiformats/multiaddr-matcher': 3.0.2
-      it-drain: 3.0.12
-      it-parallel: 3.0.16
-      main-event: 1.0.5
       protons-runtime: 7.1.2
       uint8arraylist: 3.0.2
       uint8arrays: 6.1.1

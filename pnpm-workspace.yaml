@@ -10,7 +10,6 @@ catalog:
   "@fontsource-variable/inter": 5.3.2
   "@hono/node-server": 2.1.13
   "@libp2p/crypto": 5.1.23
-  "@libp2p/identify": 4.1.14
   "@libp2p/interface": 3.3.0
   "@libp2p/noise": 17.0.3
   "@libp2p/peer-id": 6.0.15

@@ -9,7 +9,7 @@ interface UnusedCode {
   readonly isWholeModule?: boolean;
   /** Whether processes call them. */
   readonly onlyInBrowsers?: boolean;
-  /** Whether libp2p calls them. They then do nothing, instead of throwing the reason. */
+  /** Whether libp2p calls them. They then return an empty object, instead of throwing the reason. */
   readonly isCalled?: boolean;
   /** Why mosaik does not need them. */
   readonly reason: string;
@@ -31,10 +31,10 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
-    module: '@libp2p/identify/dist/src/identify.js',
-    names: ['maybeAddObservedAddress'],
+    module: '@libp2p/peer-store/dist/src/index.js',
+    isWholeModule: true,
     isCalled: true,
-    reason: NO_AUTONAT,
+    reason: 'mosaik replaces the methods of the peer store',
   },
   {
     module: '@libp2p/logger/dist/src/index.js',
@@ -105,7 +105,7 @@ export function removeUnused(code: string, id: string, platform: 'node' | 'brows
   if (unused === undefined) return undefined;
   const { names, reason, isWholeModule, isCalled, onlyInBrowsers } = unused;
   if (onlyInBrowsers && platform === 'node') return undefined;
-  const body = isCalled ? '' : ` throw new Error(${JSON.stringify(reason)}); `;
+  const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {
     if (names?.includes(name) === false) return whole;

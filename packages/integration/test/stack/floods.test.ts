@@ -6,7 +6,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { expect, it } from 'vitest';
 import { startChild } from '../support/child.ts';
 import { FLOODS, type FloodedOptions, flood, notFlooded } from '../support/floods.ts';
-import { startBareMember } from '../support/former-member.ts';
+import { protocolsOf, startBareMember } from '../support/former-member.ts';
 import { NETWORK, startNodeProcess } from '../support/nodes.ts';
 
 /** Duration of each flood. */
@@ -36,7 +36,8 @@ it('a member that floods any protocol neither stops the traffic of others nor us
   const before = await victim.call<number>('retainedBytes');
   const attacker = await startBareMember({ secret: SECRET, encryption: 'tls', passOf: passFor });
   try {
-    const { protocols } = await attacker.services.identify.identify(await attacker.dial(multiaddr(address)));
+    const protocols = await protocolsOf(await attacker.dial(multiaddr(address)));
+    expect(protocols.length).toBeGreaterThan(10);
     expect(notFlooded(protocols)).toEqual([]);
     for (const protocol of Object.keys(FLOODS)) {
       const ending = new AbortController();

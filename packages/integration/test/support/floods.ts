@@ -49,13 +49,12 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'store/log/4': () => message(1, encodeCbor([idToBytes(Ticks.id), EMPTY, null])),
   'stream/3': () => message(1, encodeCbor([idToBytes(Ticks.id), null, EMPTY])),
   'stream/shared/1': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
-  'transport/liveness/1': () => new Uint8Array(24),
+  'transport/liveness/2': () => new Uint8Array(24),
   'transport/relay/3': () => message(1, Uint8Array.of(...ID, 0, 0)),
-  '/ipfs/id/1.0.0': () => EMPTY,
 };
 
 function idOf(protocol: string): string {
-  return protocol.startsWith('/') ? protocol : `${PREFIX}${protocol}`;
+  return `${PREFIX}${protocol}`;
 }
 
 /** Returns the protocols among these that no flood covers. */
@@ -97,8 +96,7 @@ async function sendAll(link: Stream, protocol: string, signal: AbortSignal): Pro
   let n = 0;
   for (; n < MESSAGES_PER_LINK && link.status === 'open' && !signal.aborted; n++) {
     const payload = FLOODS[protocol]?.(n) ?? EMPTY;
-    const bytes = protocol.startsWith('/') ? payload : withHeader(payload);
-    if (!link.send(bytes)) await writable(link, signal);
+    if (!link.send(withHeader(payload))) await writable(link, signal);
   }
   return n;
 }

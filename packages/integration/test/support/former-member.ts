@@ -1,4 +1,4 @@
-import { identify } from '@libp2p/identify';
+import type { Connection, StreamMuxer } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createWatch, idFromBytes, networkId, type PeerId } from '@mosaik/primitives';
@@ -28,10 +28,22 @@ export async function startBareMember({ secret, encryption, passOf }: Omit<Forme
     transports: [tcp()],
     ...admissionSettings({ network: NETWORK, secrets: [secret], encryption: [encryption], membership }),
     streamMuxers: [yamux()],
-    services: { identify: identify({ runOnConnectionOpen: false }) },
   });
   own.set(await passOf(idFromBytes<PeerId>(member.peerId.publicKey?.raw ?? new Uint8Array())));
   return member;
+}
+
+/** Lists the protocols of a peer with the command `ls` of multistream-select. */
+export async function protocolsOf(connection: Connection): Promise<string[]> {
+  const stream = await (connection as Connection & { muxer: StreamMuxer }).muxer.createStream();
+  stream.send(Buffer.from('\x13/multistream/1.0.0\n\x03ls\n'));
+  let answer = '';
+  for await (const bytes of stream) {
+    answer += Buffer.from(bytes.subarray()).toString('latin1');
+    // A length precedes each name. The first name is that of multistream-select itself.
+    if (answer.endsWith('\n\n')) return answer.match(/\/[a-z][\w./-]+(?=\n)/g)?.slice(1) ?? [];
+  }
+  throw new Error('the peer has not listed its protocols');
 }
 
 /**
@@ -43,7 +55,7 @@ export async function countAnswers({ address, ...options }: FormerMember): Promi
   try {
     const connection = await attacker.dial(multiaddr(address));
     const answers = await Promise.allSettled([
-      attacker.services.identify.identify(connection),
+      protocolsOf(connection),
       connection.newStream(protocolId(networkId(NETWORK), Echo)),
     ]);
     return answers.filter(({ status }) => status === 'fulfilled').length;

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { identify } from '@libp2p/identify';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { tls } from '@libp2p/tls';
@@ -90,7 +89,6 @@ describe('a stranger at the port of a network with a secret', () => {
       transports: [tcp()],
       connectionEncrypters: [encrypter] as NonNullable<Libp2pOptions['connectionEncrypters']>,
       streamMuxers: [yamux()],
-      services: { identify: identify() },
     });
     try {
       await expect(stranger.dial(multiaddr(addressOf(member)))).rejects.toThrow();

@@ -15,7 +15,7 @@ import type { LinkEnd } from '../link/close-reason.ts';
 import { createLink } from '../link/create-link.ts';
 import type { Link } from '../link/link.ts';
 import type { Protocol } from '../protocol.ts';
-import type { Connection, DisconnectReason, TransportEvent } from '../transport.ts';
+import type { Address, Connection, DisconnectReason, TransportEvent } from '../transport.ts';
 import type { BulkScheduler } from './bulk-scheduler.ts';
 import { type StreamContext, streamChannel } from './channel.ts';
 import { atMost, closeConnection, dropConnection, peerOf } from './connection.ts';
@@ -51,6 +51,8 @@ interface MembersOptions {
   readonly silenceMs: number;
   readonly streamWindowBytes: number;
   readonly scheduler: BulkScheduler;
+  /** Called with the address at which a peer sees this node. */
+  readonly onSeen: (raw: Libp2pConnection, address: Address) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -148,13 +150,15 @@ export class Connections {
     };
     this.#members.set(raw.id, member);
     const { traffic } = this.#sharedOf(raw);
+    const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
     watchLiveness(
-      { scope: member.scope, link: member.link, silenceMs, traffic },
+      { scope: member.scope, link: member.link, silenceMs, traffic, diallerAddress },
       {
         rtt: (rttMs) => {
           member.shortestRttMs = Math.min(rttMs, member.shortestRttMs ?? rttMs);
           member.rttMs = smoothedRtt(member.rttMs, rttMs);
         },
+        seen: (address) => this.#options.onSeen(raw, `${address}`),
         silent: () => this.#declareSilent(member),
         ended: (end) => this.#onClosing(member, end),
       },

@@ -1,6 +1,5 @@
 /**
- * `@mosaik/transport/libp2p`: the transport over libp2p, for Node and browsers. It uses TCP or WebSockets, TLS or Noise, Yamux, and
- * identify.
+ * `@mosaik/transport/libp2p`: the transport over libp2p, for Node and browsers. It uses TCP or WebSockets, TLS or Noise, and Yamux.
  */
 import { stateFile as openStateFile } from '#platform/files';
 import { identityOf as deriveIdentity } from '#platform/identity';

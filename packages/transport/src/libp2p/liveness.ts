@@ -1,4 +1,5 @@
 import { type Codec, DecodeError, jitter, type Scope, type Timer } from '@mosaik/primitives';
+import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { LinkEnd } from '../link/close-reason.ts';
 import type { Link } from '../link/link.ts';
 import { type Protocol, protocol } from '../protocol.ts';
@@ -12,6 +13,8 @@ export interface LivenessMessage {
   readonly echoMs: number;
   /** Time between receiving that beat and sending this one, in ms. */
   readonly heldMs: number;
+  /** Address from which the connection comes. Only in the first beat of the side that has accepted it. */
+  readonly seenAt?: Multiaddr | undefined;
 }
 
 const BEAT_BYTES = 24;
@@ -19,26 +22,39 @@ const BEAT_BYTES = 24;
 const heartbeatCodec: Codec<LivenessMessage> = {
   name: 'beat',
   encode(beat) {
-    const view = new DataView(new ArrayBuffer(BEAT_BYTES));
+    const address = beat.seenAt?.bytes ?? [];
+    const bytes = new Uint8Array(BEAT_BYTES + address.length);
+    const view = new DataView(bytes.buffer);
     view.setFloat64(0, beat.sentAtMs);
     view.setFloat64(8, beat.echoMs);
     view.setFloat64(16, beat.heldMs);
-    return new Uint8Array(view.buffer);
+    bytes.set(address, BEAT_BYTES);
+    return bytes;
   },
   decode(bytes) {
-    if (bytes.length !== BEAT_BYTES)
-      throw new DecodeError('malformed', `a beat has ${BEAT_BYTES} bytes, not ${bytes.length}`);
+    if (bytes.length < BEAT_BYTES)
+      throw new DecodeError('malformed', `a beat has at least ${BEAT_BYTES} bytes, not ${bytes.length}`);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    return { sentAtMs: view.getFloat64(0), echoMs: view.getFloat64(8), heldMs: view.getFloat64(16) };
+    const seenAt = bytes.length === BEAT_BYTES ? undefined : decodeAddress(bytes.slice(BEAT_BYTES));
+    return { sentAtMs: view.getFloat64(0), echoMs: view.getFloat64(8), heldMs: view.getFloat64(16), seenAt };
   },
 };
 
+function decodeAddress(bytes: Uint8Array): Multiaddr {
+  try {
+    return multiaddr(bytes);
+  } catch (cause) {
+    throw new DecodeError('malformed', 'the address in a beat is not a multiaddr', { cause });
+  }
+}
+
 /**
  * Protocol of the liveness link. Each connection has one, opened by the side that dialled. It detects a silent peer, measures the
- * round-trip time, and announces when the connection is closed on purpose.
+ * round-trip time, reports the address at which the dialler is seen, and announces when the connection is closed on purpose.
  */
 export const livenessProtocol: Protocol<LivenessMessage> = protocol({
   name: 'transport/liveness',
+  version: 2,
   codec: heartbeatCodec,
   priority: 'control',
   isBackground: true,
@@ -60,6 +76,8 @@ const LEFT_OUT_MAX = 2;
 export interface LivenessEvents {
   /** A round-trip time was measured. */
   rtt(rttMs: number): void;
+  /** The peer has reported the address at which it sees this node. Called at most once. */
+  seen(address: Multiaddr): void;
   /** Nothing was received for `silenceMs`, or for much longer if the connection was not used. */
   silent(): void;
   /** The liveness link has ended. */
@@ -72,6 +90,8 @@ export interface LivenessOptions {
   readonly silenceMs: number;
   /** Traffic of all other links of the connection. */
   readonly traffic: Traffic;
+  /** Address at which this node sees the peer, if the peer has dialled. */
+  readonly diallerAddress?: Multiaddr | undefined;
 }
 
 /**
@@ -79,7 +99,7 @@ export interface LivenessOptions {
  * when another control link has just sent a frame, such as a probe of a neighbour.
  */
 export function watchLiveness(
-  { scope, link, silenceMs, traffic }: LivenessOptions,
+  { scope, link, silenceMs, traffic, diallerAddress }: LivenessOptions,
   events: LivenessEvents,
 ): void {
   const { runtime } = scope;
@@ -110,9 +130,10 @@ export function watchLiveness(
   const send = (nowMs: number): void => {
     leftOut = 0;
     if (link.end !== undefined) return;
+    const seenAt = sentAtMs === Number.NEGATIVE_INFINITY ? diallerAddress : undefined;
     sentAtMs = nowMs;
     const echoMs = echo?.ofMs ?? Number.NaN;
-    link.trySend({ sentAtMs: nowMs, echoMs, heldMs: echo ? nowMs - echo.atMs : 0 });
+    link.trySend({ sentAtMs: nowMs, echoMs, heldMs: echo ? nowMs - echo.atMs : 0, seenAt });
   };
 
   const sendHeartbeats = (): void => {
@@ -127,19 +148,24 @@ export function watchLiveness(
     timer?.cancel();
     timer = scope.after(jitter(runtime, periodMs()), sendHeartbeats);
   };
+
+  const receive = (message: LivenessMessage): void => {
+    const nowMs = runtime.now();
+    receivedAtMs = nowMs;
+    const isFirst = echo === undefined;
+    echo = { ofMs: message.sentAtMs, atMs: nowMs };
+    // The first beat is answered at once, so that both sides know the round-trip time from the start. If only the other side still has
+    // open links, it relies on answers, because this side rarely sends beats.
+    if (isFirst || (traffic.linksInUse === 0 && !hasJustSent())) send(nowMs);
+    if (isFirst && message.seenAt !== undefined) events.seen(message.seenAt);
+    const rttMs = nowMs - message.echoMs - message.heldMs;
+    if (rttMs >= 0) events.rtt(rttMs);
+  };
+
   sendHeartbeats();
   scope.spawn('listen', async (signal) => {
-    for (let message = await next(link, signal); message; message = await next(link, signal)) {
-      const nowMs = runtime.now();
-      receivedAtMs = nowMs;
-      const isFirst = echo === undefined;
-      echo = { ofMs: message.sentAtMs, atMs: nowMs };
-      // The first beat is answered at once, so that both sides know the round-trip time from the start. If only the other side still has
-      // open links, it relies on answers, because this side rarely sends beats.
-      if (isFirst || (traffic.linksInUse === 0 && !hasJustSent())) send(nowMs);
-      const rttMs = nowMs - message.echoMs - message.heldMs;
-      if (rttMs >= 0) events.rtt(rttMs);
-    }
+    for (let message = await next(link, signal); message; message = await next(link, signal))
+      receive(message);
     if (!signal.aborted) events.ended(await link.ended);
   });
   scope.onClose(() => link.close());

@@ -1,4 +1,3 @@
-import { type Identify, identify } from '@libp2p/identify';
 import type { Libp2p, ServiceMap } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 import { type PeerId, systemRuntime } from '@mosaik/primitives';
@@ -7,13 +6,13 @@ import { LOGGER } from '#platform/logger';
 import { defaultListen, transportsOf } from '#platform/network';
 import { type AddressService, addressService } from './address-service.ts';
 import { type AdmissionOptions, admissionSettings } from './admission/settings.ts';
+import { EMPTY_PEER_STORE } from './empty-peer-store.ts';
 import { HandshakeLimiter } from './handshake-limits.ts';
 import { toLibp2pKey } from './keys.ts';
 import type { Libp2pTransportOptions, TransportLimits } from './options.ts';
 import { parseAddress, parseListenAddress } from './parse-address.ts';
 
 interface Services extends ServiceMap {
-  readonly identify: Identify;
   readonly addresses: AddressService;
 }
 
@@ -73,24 +72,8 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
     },
     // mosaik has its own liveness check. libp2p's closes a connection after a single late ping.
     connectionMonitor: { enabled: false },
-    peerStore: { maxAddressAge: Number.POSITIVE_INFINITY, maxPeerAge: Number.POSITIVE_INFINITY },
-    services: {
-      addresses: addressService(announced),
-      identify: identify(),
-    },
+    services: { addresses: addressService(announced) },
   } satisfies Libp2pOptions<Services>);
-  skipProtocolsOfPeers(node);
+  Object.assign(node.peerStore, EMPTY_PEER_STORE);
   return node;
-}
-
-/**
- * Stops libp2p from recording the protocol of each stream in its peer store. For each stream, both sides would lock, decode and encode the record of
- * the peer. mosaik never reads these protocols, and libp2p ignores the result.
- */
-function skipProtocolsOfPeers({ peerStore, peerId }: Libp2pNode): void {
-  const merge = peerStore.merge.bind(peerStore);
-  peerStore.merge = async (peer, data, options) =>
-    data.protocols === undefined || peer.equals(peerId)
-      ? merge(peer, data, options)
-      : { id: peer, addresses: [], protocols: data.protocols, metadata: new Map(), tags: new Map() };
 }

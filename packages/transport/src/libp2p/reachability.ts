@@ -1,4 +1,4 @@
-import type { IdentifyResult } from '@libp2p/interface';
+import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import {
   jitter,
   type PeerId,
@@ -15,9 +15,9 @@ import { Reservations } from '../relay/reservations.ts';
 import type { Address, Reachability, Transport } from '../transport.ts';
 import { nameAddress } from './address.ts';
 import { isAllowedFromRelay } from './claimed-addresses.ts';
-import { localPortOf } from './connection.ts';
+import { localPortOf, peerOf } from './connection.ts';
 import { ForwardedPort } from './forwarded-port.ts';
-import { fromLibp2pPeerId, toLibp2pPeerId } from './keys.ts';
+import { toLibp2pPeerId } from './keys.ts';
 import type { Libp2pNode } from './node.ts';
 import type { Libp2pTransportOptions } from './options.ts';
 import { isRelayed, relayedAddress } from './relay/address.ts';
@@ -110,10 +110,7 @@ export class OwnReachability {
 
   constructor(options: OwnReachabilityOptions) {
     this.#options = options;
-    if (options.settings.announce !== undefined) return;
-    const { node } = options;
-    node.addEventListener('peer:identify', ({ detail }) => this.#onIdentified(detail));
-    node.addEventListener('connection:close', ({ detail }) => {
+    options.node.addEventListener('connection:close', ({ detail }) => {
       if (this.#views.delete(detail.id)) this.#review();
     });
   }
@@ -163,12 +160,13 @@ export class OwnReachability {
     });
   }
 
-  #onIdentified({ connection, observedAddr, peerId }: IdentifyResult): void {
-    const peer = fromLibp2pPeerId(peerId);
-    if (connection.direction !== 'outbound' || isRelayed(`${connection.remoteAddr}`) || peer === undefined)
-      return;
-    const [, host] = HOST.exec(`${observedAddr}`) ?? [];
-    const natAddress = natAddressIn(`${observedAddr}`, machineAddresses());
+  /** Handles the address at which the peer of a connection sees this node. */
+  onSeen(connection: Libp2pConnection, seenAt: Address): void {
+    const isDialled = connection.direction === 'outbound' && !isRelayed(`${connection.remoteAddr}`);
+    if (!isDialled || connection.status !== 'open' || this.#options.settings.announce !== undefined) return;
+    const peer = peerOf(connection);
+    const [, host] = HOST.exec(seenAt) ?? [];
+    const natAddress = natAddressIn(seenAt, machineAddresses());
     this.#views.set(connection.id, { peer, host: host && canonicalIp(host), natAddress });
     this.#review();
     if (this.#isChecking || natAddress !== undefined || this.#requestTo(peer) === undefined) return;

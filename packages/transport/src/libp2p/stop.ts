@@ -1,4 +1,3 @@
-import { type Runtime, sleep } from '@mosaik/primitives';
 import type { Libp2pNode } from './node.ts';
 
 /** Internals of libp2p 3.3 that have to be stopped. All members are optional, in case another version lacks them. */
@@ -16,20 +15,13 @@ interface Internals {
 type Timeout = ReturnType<typeof setTimeout>;
 
 /**
- * The queues of libp2p's peer store still record the last connections when the node has stopped. 1 ms after their last job, a timer reports
- * that they are empty. This timer is longer, so it fires after theirs.
- */
-const SETTLE_MS = 5;
-
-/**
  * Stops a node, and the timers that libp2p's `stop()` leaves running: the delayed update of the node's own
  * addresses, and the counters of connections per second. No code of libp2p runs afterwards.
  */
-export async function stopNode(node: Libp2pNode, runtime: Runtime): Promise<void> {
+export async function stopNode(node: Libp2pNode): Promise<void> {
   await node.stop();
   const { addressManager, connectionManager } = (node as Internals).components ?? {};
   addressManager?._updatePeerStoreAddresses?.stop?.();
   const counts = connectionManager?.inboundConnectionRateLimiter?.memoryStorage?.storage?.values() ?? [];
   for (const { timeoutId } of counts) clearTimeout(timeoutId);
-  await sleep(runtime, SETTLE_MS);
 }

@@ -42,7 +42,6 @@ import { BulkScheduler } from './bulk-scheduler.ts';
 import { atMost } from './connection.ts';
 import { Connections } from './connections.ts';
 import { Dialler } from './dialler.ts';
-import { PeerForgetter } from './forget-peers.ts';
 import type { Identity } from './identity.ts';
 import { verifySignature } from './keys.ts';
 import { Links } from './links.ts';
@@ -73,7 +72,7 @@ const ADDRESSES_EVERY_MS = 3_000;
 const log = createLog('transport');
 
 /**
- * Starts a transport over libp2p: TCP, TLS or Noise, Yamux and identify.
+ * Starts a transport over libp2p: TCP, TLS or Noise, and Yamux.
  *
  * @throws {InvalidArgumentError} when an option is out of range or an address is invalid.
  * @throws {ListenError} when an address cannot be listened on.
@@ -162,9 +161,9 @@ class Libp2pTransport extends Closable implements Transport {
     const liveness = protocolId(network, livenessProtocol);
     const onError = this.#reporter('stream');
     const flow = { silenceMs, streamWindowBytes, scheduler: new BulkScheduler(this.runtime) };
-    const members = new Connections({ ...flow, scope, self, protocolId: liveness, onError });
+    const onSeen = this.#reachability.onSeen.bind(this.#reachability);
+    const members = new Connections({ ...flow, scope, self, protocolId: liveness, onSeen, onError });
     this.#members = members;
-    new PeerForgetter(node, scope);
     const parts = { node, members, scope, dialTimeoutMs, reachability: this.#reachability };
     const joins = new NetworkHandshake({
       ...parts,
@@ -210,7 +209,6 @@ class Libp2pTransport extends Closable implements Transport {
     disconnectNonMembers(this.#node, this.membership);
     await this.#joins.start();
     this.#relayed.start();
-    this.#node.addEventListener('self:peer:update', () => this.#readAddresses());
     this.#node.addEventListener('transport:listening', () => this.#readAddresses());
     try {
       await this.#node.start();
@@ -312,7 +310,7 @@ class Libp2pTransport extends Closable implements Transport {
     await atMost(this.runtime, CLOSE_MESSAGE_MS, this.#links.close(undefined, 'the node is closing'));
     await this.#members.close();
     await this.#scope.close();
-    await stopNode(this.#node, this.runtime);
+    await stopNode(this.#node);
     this.#addresses.close();
   }
 

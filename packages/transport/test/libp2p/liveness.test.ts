@@ -1,4 +1,5 @@
-import { createScope } from '@mosaik/primitives';
+import { createScope, DecodeError } from '@mosaik/primitives';
+import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type LivenessMessage, livenessProtocol, watchLiveness } from '../../src/libp2p/liveness.ts';
 import { createTraffic, type Traffic } from '../../src/libp2p/traffic.ts';
@@ -31,7 +32,7 @@ function watched(): Watched {
   const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
   watchLiveness(
     { scope, link: a, silenceMs: SILENCE_MS, traffic },
-    { rtt: () => {}, silent: () => silentAtMs.push(runtime.now()), ended: () => {} },
+    { rtt: () => {}, seen: () => {}, silent: () => silentAtMs.push(runtime.now()), ended: () => {} },
   );
   scope.spawn('count', async (signal) => {
     while (await b.receive({ signal })) beatsAtMs.push(runtime.now());
@@ -108,5 +109,40 @@ describe('liveness', () => {
       await runtime.advance(3 * PERIOD_MS);
     }
     expect(silentAtMs).toEqual([]);
+  });
+});
+
+describe('the address at which a dialler is seen', () => {
+  const address = multiaddr('/ip4/192.0.2.7/tcp/40000');
+
+  it('is reported to the dialler once, and only to it', async () => {
+    const { a, b, runtime } = linkPair(livenessProtocol, livenessProtocol);
+    const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
+    const reports: string[] = [];
+    for (const [name, link, diallerAddress] of [
+      ['dialler', a, undefined],
+      ['listener', b, address],
+    ] as const)
+      watchLiveness(
+        {
+          scope,
+          link,
+          silenceMs: SILENCE_MS,
+          traffic: { ...createTraffic(), linksInUse: 1 },
+          diallerAddress,
+        },
+        { rtt: () => {}, seen: (at) => reports.push(`${name} ${at}`), silent: () => {}, ended: () => {} },
+      );
+    await runtime.advance(3 * PERIOD_MS);
+    expect(reports).toEqual([`dialler ${address}`]);
+    end = () => runtime.run(scope.close());
+  });
+
+  it('makes a heartbeat malformed if it is not a multiaddr', () => {
+    const { encode, decode } = livenessProtocol.codec;
+    const beat = encode({ sentAtMs: 1, echoMs: 2, heldMs: 3, seenAt: address });
+    expect(`${decode(beat).seenAt}`).toBe(`${address}`);
+    expect(() => decode(beat.subarray(0, 27))).toThrow(DecodeError);
+    expect(() => decode(Uint8Array.of(...beat, 0xff))).toThrow(DecodeError);
   });
 });

@@ -1,3 +1,4 @@
+import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import { createScope, createWatch, type PeerId, setLogSink, uniqueId } from '@mosaik/primitives';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { describeReachability } from '../../src/describe-reachability.ts';
@@ -51,8 +52,14 @@ async function setup(settings: Pick<Libp2pTransportOptions, 'portForwarder'> = {
     node.dispatchEvent(new CustomEvent(type, { detail }));
   const reconnect = async (observedAddr: string): Promise<void> => {
     emit('connection:close', { id });
-    const raw = { id: ++id, direction: 'outbound', remoteAddr: '/ip4/192.0.2.1/tcp/4747' };
-    emit('peer:identify', { connection: raw, observedAddr, peerId: toLibp2pPeerId(relay) });
+    const raw = {
+      id: ++id,
+      direction: 'outbound',
+      status: 'open',
+      remoteAddr: '/ip4/192.0.2.1/tcp/4747',
+      remotePeer: toLibp2pPeerId(relay),
+    };
+    reachability.onSeen(raw as unknown as Libp2pConnection, observedAddr);
     await runtime.advance(0);
   };
   await reconnect(BEHIND_NAT);

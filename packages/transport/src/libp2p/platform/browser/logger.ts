@@ -1,12 +1,5 @@
-import type { ComponentLogger, Logger } from '@libp2p/interface';
-
-const ignore = (): void => {};
-const silent: Logger = Object.assign(() => {}, {
-  error: ignore,
-  trace: ignore,
-  enabled: false,
-  newScope: () => silent,
-});
+import type { ComponentLogger } from '@libp2p/interface';
+import { SILENT_LOGGER } from '../../silent-logger.ts';
 
 /** Ignores the logs of libp2p, whose formatting would be 3 KB of code. mosaik has its own. */
-export const LOGGER: ComponentLogger = { forComponent: () => silent };
+export const LOGGER: ComponentLogger = SILENT_LOGGER;

@@ -1,5 +1,4 @@
-import type { Scope } from '@mosaik/primitives';
-import { TurnBudget } from './turn-budget.ts';
+import { type Scope, TurnBudget } from '@mosaik/primitives';
 
 /** Interval at which the end of pauses is checked, in ms. */
 const PAUSES_MS = 1_000;
@@ -71,7 +70,7 @@ export class Ticker {
   async #round(): Promise<void> {
     this.#isInRound = true;
     try {
-      await this.#budget.run([...this.#ticking], (ticked) => {
+      await this.#budget.forEach([...this.#ticking], (ticked) => {
         if (this.#ticking.has(ticked)) ticked.tick();
       });
     } finally {

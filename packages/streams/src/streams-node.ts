@@ -5,17 +5,18 @@ import {
   createLog,
   createScope,
   InvalidArgumentError,
+  ITEMS_PER_TURN,
   inTurns,
   type PeerId,
   type Scope,
   type StreamId,
   shortId,
+  TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { CloseCode, type Link } from '@mosaik/transport';
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts';
 import { ConsumerNode } from './consumer/consumer-node.ts';
-import { EvaluationQueue } from './consumer/evaluation-queue.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import type { StreamDefinition } from './definition.ts';
 import { streamMetrics } from './metrics.ts';
@@ -25,13 +26,18 @@ import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
 import { ProducerNode } from './producer/producer-node.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
-import { TurnLimiter } from './producer/turn-limiter.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
 import { createLoopback, type Loopback } from './shared-link/loopback.ts';
 import { sharedProtocol } from './shared-link/messages.ts';
 import { SharedLink } from './shared-link/shared-link.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
+
+/**
+ * Number of datums that all producers accept before other events run, which takes a few milliseconds. Each producer also waits after a full
+ * block, but a thousand producers would take seconds to fill their blocks.
+ */
+const DATUMS_PER_TURN = 4_096;
 
 /** Limits for links with one subscription each. A peer needs a few; further ones may open while the first ones end. */
 const LIMITS = { maxLinks: 64, maxOpensPerSecond: 50 } as const;
@@ -55,16 +61,16 @@ export class StreamsNode extends Closable implements Streams {
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #serve: (link: Link<Uint8Array>) => Promise<void>;
   readonly #links: LinkPool;
-  readonly #turnLimiter: TurnLimiter;
-  readonly #evaluations: EvaluationQueue;
+  readonly #sends: TurnBudget;
+  readonly #evaluations: TurnBudget;
 
   constructor(options: StreamsOptions) {
     super();
     const { transport, discovery } = options;
     const log = createLog('streams');
     this.#options = options;
-    this.#turnLimiter = new TurnLimiter(transport.runtime);
-    this.#evaluations = new EvaluationQueue(transport.runtime);
+    this.#sends = new TurnBudget(transport.runtime, DATUMS_PER_TURN);
+    this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'streams',
@@ -174,7 +180,7 @@ export class StreamsNode extends Closable implements Streams {
       discovery,
       lookUp: (peer) => this.#lookUp(peer),
       metrics: streamMetrics(transport.metrics, definition.name),
-      turnLimiter: this.#turnLimiter,
+      sends: this.#sends,
       loopback: () => this.#loopback(),
     });
     const { id, name } = definition;

@@ -1,4 +1,4 @@
-import { type Runtime, waitFor, yieldNow } from '@mosaik/primitives';
+import { type Runtime, TurnBudget, waitFor } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
@@ -46,15 +46,14 @@ export class ChangeSubscription {
   /** Set when the queue is full: the state after the last queued event. No further events are queued then. */
   #overflow: GroupState | undefined;
   #isEnded = false;
-  #steps = 0;
-  /** Pending while other events run. */
-  #pause: Promise<void> | undefined;
+  readonly #budget: TurnBudget;
   /** Resumes the pending calls of `next`, in their order. */
   readonly #waiting = new Set<() => void>();
 
   constructor(name: string, options: ChangeSubscriptionOptions) {
     this.#name = name;
     this.#options = options;
+    this.#budget = new TurnBudget(options.runtime, STEPS_PER_TURN);
   }
 
   /** Starts with the given earlier changes that follow `from`, or with all entries if they are undefined. */
@@ -89,8 +88,8 @@ export class ChangeSubscription {
     while (signal?.aborted !== true) {
       const item = this.take();
       if (item !== undefined) return item;
-      if (this.#pause !== undefined) {
-        await this.#pause;
+      if (this.#budget.pause !== undefined) {
+        await this.#budget.pause;
         continue;
       }
       if (this.#isEnded) return undefined;
@@ -104,13 +103,10 @@ export class ChangeSubscription {
 
   /** Returns the next item, unless there is none or other events have to run first. */
   take(): FeedItem | undefined {
-    while (this.#pause === undefined) {
+    while (this.#budget.pause === undefined) {
       const item = this.#step();
       if (item === undefined) break;
-      if (++this.#steps % STEPS_PER_TURN === 0)
-        this.#pause = yieldNow(this.#options.runtime).then(() => {
-          this.#pause = undefined;
-        });
+      void this.#budget.spendItems();
       if (item !== UNCHANGED) return item;
     }
     return undefined;

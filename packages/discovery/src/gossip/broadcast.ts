@@ -5,7 +5,7 @@ import {
   type Scope,
   sleep,
   TokenBuckets,
-  yieldNow,
+  TurnBudget,
 } from '@mosaik/primitives';
 import { type Link, type Protocol, protocol, type Transport } from '@mosaik/transport';
 import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
@@ -34,8 +34,6 @@ const SEEN_MIN = 32_768;
 const LIMITS = { perSecond: 1_000, burst: 30_000 };
 /** Interval at which a neighbour that has reached its limit is checked. */
 const THROTTLED_MS = 100;
-/** Time for handling messages after which other work of the node continues, such as answers to other peers. */
-const TURN_MS = 10;
 
 /** Protocol of the links. A message is a nonce followed by the content. */
 export const gossipProtocol: Protocol<Uint8Array> = protocol({
@@ -79,10 +77,11 @@ export class Broadcast {
   #seenBefore: ReadonlySet<number> = new Set();
   readonly #received: TokenBuckets<PeerId>;
   #isWaiting = false;
-  #handlingMs = 0;
+  readonly #budget: TurnBudget;
 
   constructor(options: BroadcastOptions) {
     this.#options = options;
+    this.#budget = new TurnBudget(options.scope.runtime);
     this.#received = new TokenBuckets(options.scope.runtime, LIMITS);
   }
 
@@ -180,10 +179,7 @@ export class Broadcast {
     if (message.length < NONCE_BYTES || !this.#isNew(message)) return;
     const startedMs = runtime.now();
     if (await this.#options.onMessage(message.subarray(NONCE_BYTES), link.peer)) this.#forward(message, link);
-    this.#handlingMs += runtime.now() - startedMs;
-    if (this.#handlingMs < TURN_MS) return;
-    await yieldNow(runtime);
-    this.#handlingMs = 0;
+    await this.#budget.spendMs(runtime.now() - startedMs);
   }
 
   #isNew(message: Uint8Array): boolean {

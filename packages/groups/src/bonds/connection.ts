@@ -1,8 +1,15 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { DecodeError, type GroupId, type PeerId, type Scope, setNewest, toError } from '@mosaik/primitives';
+import {
+  DecodeError,
+  type GroupId,
+  type PeerId,
+  type Scope,
+  setNewest,
+  TurnBudget,
+  toError,
+} from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
-import { TurnBudget } from '../turn-budget.ts';
 import type { BondAdmission, BondEnd, BondedGroup, BondRefusal } from './bond.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
 import type { GroupSession } from './group-session.ts';
@@ -259,14 +266,13 @@ export class BondConnection {
   }
 
   async #read(link: Link<Uint8Array>, onFrame: (bytes: Uint8Array) => void): Promise<void> {
-    // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
-    const budget = new TurnBudget(this.#host.scope.runtime, () => this.link.end === undefined);
+    const budget = new TurnBudget(this.#host.scope.runtime);
+    const handle = (bytes: Uint8Array): unknown => this.#isEnded || onFrame(bytes);
     try {
       for await (const batch of link.batches()) {
         this.#heartbeat.received();
-        await budget.run(batch, (bytes) => {
-          if (!this.#isEnded) onFrame(bytes);
-        });
+        // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
+        await budget.forEach(batch, handle, () => this.link.end === undefined);
         if (this.#isEnded) return;
       }
     } catch (thrown) {

@@ -1,4 +1,4 @@
-import { toError } from '@mosaik/primitives';
+import { type Runtime, TurnBudget, toError } from '@mosaik/primitives';
 import type {
   CatchUpNeed,
   CommittedRange,
@@ -54,10 +54,7 @@ export interface ReplicaOptions {
   readonly pauseEvery: number;
   /** Returns the size of the entries after which a run ends because a snapshot is due, in bytes. Has no effect unless it is above 0. */
   readonly bytesUntilPause: () => number;
-  /** Calls back after other events were processed. Used between runs of entries. */
-  readonly yieldTo: (callback: () => void) => void;
-  /** Returns the monotonic time in ms. */
-  readonly now: () => number;
+  readonly runtime: Runtime;
 }
 
 /**
@@ -74,8 +71,6 @@ const ENTRIES_PER_TURN = 512;
  * connections of the whole process. One turn of the event loop costs about as much as one command.
  */
 const OUTPUTS_PER_YIELD = 128;
-/** The same for the time that applying takes, in ms, because a single command may change thousands of entries. */
-const APPLY_MS_PER_YIELD = 5;
 
 /**
  * Connects the core with the log and the state machine: sends messages, persists, applies entries.
@@ -91,10 +86,8 @@ export class Replica {
   #reads: ConfirmedRead[] = [];
   #hasConfirmedReads = false;
   #isTurnDue = false;
-  /** Number of outputs since other events were last processed on purpose. */
-  #outputs = 0;
-  /** Time spent on applying entries since then, in ms. */
-  #applyMs = 0;
+  /** Counts outputs, and the time that applying takes, because a single command may change thousands of entries. */
+  readonly #budget: TurnBudget;
   #isRestoring = false;
   /** Set while other events are processed, before more entries are applied. */
   #isYielding = false;
@@ -109,6 +102,7 @@ export class Replica {
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
+    this.#budget = new TurnBudget(options.runtime, OUTPUTS_PER_YIELD);
     this.#applied = options.applier.applied.index;
     this.#commit = this.#applied;
     this.#writer = new LogWriter({
@@ -213,13 +207,9 @@ export class Replica {
   poke(): void {
     if (this.#isTurnDue || this.#isOver) return;
     this.#isTurnDue = true;
-    if (++this.#outputs < OUTPUTS_PER_YIELD && this.#applyMs < APPLY_MS_PER_YIELD) {
-      queueMicrotask(() => this.#turn());
-      return;
-    }
-    this.#outputs = 0;
-    this.#applyMs = 0;
-    this.#options.yieldTo(() => this.#turn());
+    const pause = this.#budget.spendItems();
+    if (pause === undefined) queueMicrotask(() => this.#turn());
+    else void pause.then(() => this.#turn());
   }
 
   /** Stops the replica. No further events are reported. */
@@ -298,15 +288,15 @@ export class Replica {
 
   #apply(): void {
     if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
-    const { raft, applier, observer, now } = this.#options;
+    const { raft, applier, observer, runtime } = this.#options;
     if (applier.isCapturing) {
       this.#yield();
       return;
     }
     const entries = this.#nextEntries();
-    const beganAtMs = now();
+    const beganAtMs = runtime.now();
     applier.apply(entries);
-    this.#applyMs += now() - beganAtMs;
+    void this.#budget.spendMs(runtime.now() - beganAtMs);
     for (const { data } of entries) this.#appliedBytes += data.length;
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
@@ -342,7 +332,7 @@ export class Replica {
   #reportCommitSoon(): void {
     if (this.#willReportCommit) return;
     this.#willReportCommit = true;
-    this.#options.yieldTo(() => {
+    this.#options.runtime.yieldTo(() => {
       this.#willReportCommit = false;
       this.#reportsCommit = true;
       this.poke();
@@ -353,7 +343,7 @@ export class Replica {
   #yield(): void {
     if (this.#isYielding || this.#backlog.length === 0) return;
     this.#isYielding = true;
-    this.#options.yieldTo(() => {
+    this.#options.runtime.yieldTo(() => {
       this.#isYielding = false;
       this.poke();
     });

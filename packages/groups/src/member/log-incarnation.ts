@@ -331,8 +331,7 @@ export class LogIncarnation {
       log: this.opened.log,
       applier,
       pauseEvery: settings.snapshotEvery,
-      yieldTo: (callback) => runtime.yieldTo(callback),
-      now: () => runtime.now(),
+      runtime,
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,
       restore: async () => {
         this.#restoredBytes = await restoreFrom(this.opened.log, applier, runtime);

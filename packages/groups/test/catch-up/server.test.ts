@@ -65,8 +65,7 @@ function replicaWith(log: LogStorage, entries: readonly Entry[]): Replica {
     },
     pauseEvery: 1_000,
     bytesUntilPause: () => 0,
-    now: () => 0,
-    yieldTo: (callback: () => void) => setImmediate(callback),
+    runtime: { now: () => 0, yieldTo: setImmediate },
   } as unknown as ReplicaOptions);
 }
 

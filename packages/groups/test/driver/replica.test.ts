@@ -60,8 +60,7 @@ describe('a replica that works without waiting for other members or a disk', () 
         observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: yielded.reject },
         pauseEvery: 1_000,
         bytesUntilPause: () => 0,
-        now: () => applied.index * applyMs,
-        yieldTo: () => yielded.resolve(applied.index),
+        runtime: { now: () => applied.index * applyMs, yieldTo: () => yielded.resolve(applied.index) },
       };
       new Replica(options as unknown as ReplicaOptions).poke();
       expect(await yielded.promise).toBe(expected);

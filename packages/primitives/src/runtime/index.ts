@@ -1,6 +1,6 @@
 export type { Runtime, Timer } from './runtime.ts';
 export { systemRuntime } from './system.ts';
-export { ITEMS_PER_TURN, inTurns } from './turns.ts';
+export { ITEMS_PER_TURN, inTurns, TurnBudget } from './turn-budget.ts';
 export {
   abortable,
   jitter,

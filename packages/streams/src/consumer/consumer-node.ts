@@ -7,8 +7,10 @@ import {
   type Scope,
   shortId,
   type Timer,
+  type TurnBudget,
   type WaitOptions,
   type WatchSource,
+  yieldNow,
 } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StreamCode } from '../codes.ts';
@@ -21,7 +23,6 @@ import { safeCall } from '../safe-callback.ts';
 import type { ChannelView } from '../stats.ts';
 import type { Why } from '../why.ts';
 import type { Consumer, ConsumerStats, Gap } from './consumer.ts';
-import type { EvaluationQueue } from './evaluation-queue.ts';
 import { ConsumerInbox, type DatumOrigin, ProducerInbox } from './inbox.ts';
 import { Position } from './position.ts';
 import { Selection } from './selection.ts';
@@ -34,8 +35,8 @@ interface ConsumerNodeOptions<Out> {
   readonly settings: ConsumerSettings;
   readonly scope: Scope;
   readonly discovery: Discovery;
-  /** Shared by all consumers of the node. */
-  readonly evaluations: EvaluationQueue;
+  /** Shared by all consumers of the node. Most changes of the catalog concern all of them, and a node may have thousands. */
+  readonly evaluations: TurnBudget;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   /** Whether a link shares a connection channel with those of other subscriptions to the same peer. */
@@ -74,6 +75,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   /** Data received by subscriptions that have ended. */
   #datums = 0;
   #bytes = 0;
+  #isEvaluationDue = false;
 
   constructor(options: ConsumerNodeOptions<Out>) {
     const { definition, settings, scope, discovery, metrics } = options;
@@ -179,7 +181,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   /** Evaluates the choice of producers again, in one of the next turns of the event loop. */
   evaluate(): void {
-    if (!this.#options.scope.isClosing) this.#options.evaluations.add(this.#evaluateIfOpen);
+    if (!this.#isEvaluationDue && !this.#options.scope.isClosing) void this.#evaluateSoon();
   }
 
   async #release(): Promise<void> {
@@ -191,9 +193,14 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#changes.close();
   }
 
-  readonly #evaluateIfOpen = (): void => {
-    if (!this.#options.scope.isClosing) this.#evaluate();
-  };
+  async #evaluateSoon(): Promise<void> {
+    const { scope, evaluations } = this.#options;
+    this.#isEvaluationDue = true;
+    await yieldNow(scope.runtime);
+    await evaluations.admit();
+    this.#isEvaluationDue = false;
+    if (!scope.isClosing) this.#evaluate();
+  }
 
   #evaluate(): void {
     const { scope } = this.#options;

@@ -10,6 +10,7 @@ import {
   type MosaikError,
   type PeerId,
   type Scope,
+  type TurnBudget,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -41,7 +42,6 @@ import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './share-member.ts';
 import { Shares } from './shares.ts';
 import { Subscriber } from './subscriber.ts';
-import type { TurnLimiter } from './turn-limiter.ts';
 
 interface ProducerNodeOptions<In> {
   readonly definition: StreamDefinition<In, unknown>;
@@ -52,7 +52,7 @@ interface ProducerNodeOptions<In> {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly metrics: StreamMetrics;
   /** Shared by all producers of the node. */
-  readonly turnLimiter: TurnLimiter;
+  readonly sends: TurnBudget;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
 }
@@ -72,7 +72,7 @@ export class ProducerNode<In> {
   readonly #discovery: Discovery;
   readonly #lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly #metrics: StreamMetrics;
-  readonly #turnLimiter: TurnLimiter;
+  readonly #sends: TurnBudget;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
   #fanout: Fanout;
@@ -95,14 +95,14 @@ export class ProducerNode<In> {
   #undelivered = 0;
 
   constructor(options: ProducerNodeOptions<In>) {
-    const { definition, settings, scope, discovery, lookUp, metrics, turnLimiter, loopback } = options;
+    const { definition, settings, scope, discovery, lookUp, metrics, sends, loopback } = options;
     this.definition = definition;
     this.settings = settings;
     this.#scope = scope;
     this.#discovery = discovery;
     this.#lookUp = lookUp;
     this.#metrics = metrics;
-    this.#turnLimiter = turnLimiter;
+    this.#sends = sends;
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers());
@@ -249,7 +249,7 @@ export class ProducerNode<In> {
       isOpen: () => this.#isOnline && !this.#fanout.isHeld && !isOver(),
       isOver,
       hasJournal: () => this.journal !== undefined,
-      nextTurn: () => this.#fanout.nextTurn ?? this.#turnLimiter.nextTurn,
+      nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
       put: (encoded, datum, trace) => {
         this.#fanout.append(encoded, trace);
         return this.#onTaken(datum, encoded.length);
@@ -263,7 +263,7 @@ export class ProducerNode<In> {
   #onTaken(datum: unknown, bytes: number): Promise<void> | undefined {
     this.#taken++;
     this.#takenBytes += bytes;
-    const nextTurn = this.#turnLimiter.taken();
+    const nextTurn = this.#sends.spendItems();
     return this.#fanout.taken(datum) ?? nextTurn;
   }
 

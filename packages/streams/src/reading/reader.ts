@@ -9,11 +9,11 @@ import {
   readableOf,
   requireKnownOptions,
   requireWaitOptions,
+  TurnBudget,
   throwIfAborted,
   toError,
   traceParent,
   type WaitOptions,
-  yieldNow,
 } from '@mosaik/primitives';
 import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { BlockCursor } from '../wire/block-reader.ts';
@@ -21,8 +21,6 @@ import type { BlockCursor } from '../wire/block-reader.ts';
 const log = createLog('streams');
 
 const BATCH_MAX = 256;
-/** Time after which a reader lets other events run, in ms. It includes the time that the application spends on the data. */
-const TURN_MS = 5;
 /** Number of datums and gaps between two readings of the clock. Each KiB counts as one more datum. */
 const CLOCK_EVERY = 64;
 
@@ -89,15 +87,16 @@ export abstract class Reader<
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
   #hasAlerted = false;
-  /** Set while other events run. All reads wait for it, so that they keep their order. */
-  #pause: Promise<void> | undefined;
-  #turnEndsAtMs: number;
+  /** Includes the time that the application spends on the data. All reads wait for its pause, so that they keep their order. */
+  readonly #budget: TurnBudget;
+  #countedUntilMs: number;
   #readsClockAt = CLOCK_EVERY;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
     this.#options = options;
-    this.#turnEndsAtMs = options.runtime.now() + TURN_MS;
+    this.#budget = new TurnBudget(options.runtime);
+    this.#countedUntilMs = options.runtime.now();
     this.#decodeDatum = datumDecoder(options.definition as unknown as StreamDefinition<unknown, Out>);
   }
 
@@ -200,20 +199,20 @@ export abstract class Reader<
     const read = datums + gaps + bytes / 1024;
     if (read >= this.#readsClockAt) {
       this.#readsClockAt = read + CLOCK_EVERY;
-      if (this.#options.runtime.now() >= this.#turnEndsAtMs) this.#pause ??= this.#yield();
+      void this.#budget.spendMs(this.#takeElapsedMs())?.then(() => this.#takeElapsedMs());
     }
-    return this.#pause !== undefined;
+    return this.#budget.pause !== undefined;
   }
 
-  async #yield(): Promise<void> {
-    const { runtime } = this.#options;
-    await yieldNow(runtime);
-    this.#pause = undefined;
-    this.#turnEndsAtMs = runtime.now() + TURN_MS;
+  /** Returns the time since the previous call. A call after each pause excludes the time of other events. */
+  #takeElapsedMs(): number {
+    const sinceMs = this.#countedUntilMs;
+    this.#countedUntilMs = this.#options.runtime.now();
+    return this.#countedUntilMs - sinceMs;
   }
 
   async #afterPause<T>(read: () => Promise<T>, { signal }: WaitOptions): Promise<T> {
-    await this.#pause;
+    await this.#budget.pause;
     throwIfAborted(signal, 'waiting for a datum');
     return await read();
   }

@@ -1,4 +1,11 @@
-import { abortable, type PeerId, type Scope, type WaitOptions, yieldNow } from '@mosaik/primitives';
+import {
+  abortable,
+  ITEMS_PER_TURN,
+  type PeerId,
+  type Scope,
+  TurnBudget,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
 import { streamProtocol } from '../wire/protocol.ts';
 import { sharedProtocol } from './messages.ts';
@@ -6,8 +13,6 @@ import { SharedLink } from './shared-link.ts';
 
 /** Default number of subscriptions to one peer that get a link of their own. */
 const OWN_LINKS_MAX = 4;
-/** Number of subscriptions that begin before other events are processed. */
-const OPENS_PER_TURN = 32;
 
 interface LinkPoolOptions {
   readonly transport: Transport;
@@ -24,14 +29,14 @@ export class LinkPool {
   readonly #ownLinks = new Map<PeerId, number>();
   /** The shared link to each peer, or the attempt to open it. */
   readonly #shared = new Map<PeerId, Promise<SharedLink>>();
-  #opens = 0;
-  /** Resolves when the next subscription on a shared link may begin. */
-  #turn: Promise<void> = Promise.resolve();
+  /** Limits the subscriptions that begin on shared links. */
+  readonly #opens: TurnBudget;
   /** Links that are part of a shared one. */
   readonly #parts = new WeakSet<Link<Uint8Array>>();
 
   constructor(options: LinkPoolOptions) {
     this.#options = options;
+    this.#opens = new TurnBudget(options.transport.runtime, ITEMS_PER_TURN);
   }
 
   /** Opens a link for one subscription. See `Transport.open`. */
@@ -40,17 +45,11 @@ export class LinkPool {
     if ((this.#ownLinks.get(peer) ?? 0) < ownLinksMax) return this.#openOwn(peer, options);
     await abortable(this.#sharedWith(peer), 'opening a shared link', options);
     // All subscriptions that waited for the shared link continue now.
-    await this.#nextTurn();
+    await this.#opens.admit();
     const shared = await abortable(this.#sharedWith(peer), 'opening a shared link', options);
     const link = shared.open();
     this.#parts.add(link);
     return link;
-  }
-
-  #nextTurn(): Promise<void> {
-    if (++this.#opens % OPENS_PER_TURN === 0)
-      this.#turn = this.#turn.then(() => yieldNow(this.#options.transport.runtime));
-    return this.#turn;
   }
 
   /** Whether a link is part of the shared link to its peer. */

@@ -1,4 +1,4 @@
-import { ITEMS_PER_TURN } from '@mosaik/primitives';
+import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { ProducerClosedError, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -23,4 +23,53 @@ it('a node closes many streams over several turns, rejects new data at once, and
     await world.until(() => seen.every(({ length }) => length > 0));
     expect(seen.map(numbersOf)).toEqual(definitions.map(() => [0]));
     expect(seen.flatMap(gapsOf)).toEqual([]);
+  }));
+
+/** Counts calls in each turn of the event loop. */
+function turnCounter(runtime: Runtime): { readonly counts: number[]; readonly count: () => void } {
+  const counts = [0];
+  const count = (): void => {
+    counts.push((counts.pop() ?? 0) + 1);
+    if (counts.at(-1) === 1) runtime.yieldTo(() => counts.push(0));
+  };
+  return { counts, count };
+}
+
+it('a node evaluates its consumers over several turns when a producer appears', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const { counts, count } = turnCounter(consumerNode.host.runtime);
+    const asked = new Set<number>();
+    const Items = stream<Item>('items');
+    for (const index of range(0, 4 * ITEMS_PER_TURN)) {
+      const subscribeIf = (): boolean => {
+        asked.add(index);
+        count();
+        return false;
+      };
+      consumerNode.streams.consumer(Items, { subscribeIf });
+    }
+    await world.sleep(100);
+    producerNode.streams.producer(Items);
+    await world.until(() => asked.size === 4 * ITEMS_PER_TURN);
+    expect(Math.max(...counts)).toBe(ITEMS_PER_TURN);
+  }));
+
+it('many producers that send without pause let other events run after 4,096 datums', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producers = definitions.map((definition) => producerNode.streams.producer(definition));
+    for (const definition of definitions) readAll(consumerNode.streams.consumer(definition));
+    await Promise.all(producers.map((producer) => producer.when().online().wait()));
+    const { counts, count } = turnCounter(producerNode.host.runtime);
+    await Promise.all(
+      producers.map(async (producer) => {
+        for (const n of range(0, 200)) {
+          count();
+          await producer.send({ n });
+        }
+      }),
+    );
+    // Each producer may exceed the limit by the datum with which it learns of it.
+    expect(Math.max(...counts)).toBeLessThanOrEqual(4_096 + producers.length);
   }));

@@ -1,7 +1,6 @@
 import { createScope, ITEMS_PER_TURN, type Runtime, systemRuntime } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { Ticker } from '../src/ticker.ts';
-import { TurnBudget } from '../src/turn-budget.ts';
 
 const items = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) => index);
 
@@ -23,34 +22,6 @@ function scene() {
 }
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-describe('a turn budget', () => {
-  it('handles any number of fast items in one turn', async () => {
-    const { runtime, turns } = scene();
-    const handled: number[] = [];
-    await new TurnBudget(runtime).run(items, (item) => handled.push(item));
-    expect([handled, turns]).toEqual([items, []]);
-  });
-
-  it('waits for the next turn when the microtasks of an earlier batch have used it up', async () => {
-    const { runtime, clock, turns } = scene();
-    const budget = new TurnBudget(runtime);
-    await budget.run([10], (costMs) => queueMicrotask(() => (clock.nowMs += costMs)));
-    const handled: number[] = [];
-    const done = budget.run(items, (item) => handled.push(item));
-    await settle();
-    expect(handled).toEqual([]);
-    turns.shift()?.();
-    await done;
-    expect(handled).toEqual(items);
-  });
-
-  it('handles slow items in one turn if it may not wait', async () => {
-    const { runtime, clock } = scene();
-    await new TurnBudget(runtime, () => false).run(items, () => clock.nowMs++);
-    expect(clock.nowMs).toBe(items.length);
-  });
-});
 
 it('slow ticks take several turns, do not accumulate, and omit a group that has left meanwhile', async () => {
   const { runtime, clock, turns, timers } = scene();

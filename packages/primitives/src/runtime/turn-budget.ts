@@ -1,0 +1,95 @@
+import type { Runtime } from './runtime.ts';
+import { yieldNow } from './wait.ts';
+
+/** Number of items after which other events may run. The work for one stream or group takes up to half a millisecond. */
+export const ITEMS_PER_TURN = 32;
+/** Duration of work after which other events run, in ms. */
+const TURN_MS = 5;
+
+/**
+ * Limits recurring work to 5 ms and to a number of items. Then a pause begins, in which other events run, and the budget is renewed.
+ *
+ * Limit the items if their work cannot be measured, for example because it continues in promises. Do not limit items that take
+ * microseconds and must keep up on a busy event loop, such as ticks and heartbeats.
+ */
+export class TurnBudget {
+  readonly #runtime: Runtime;
+  readonly #maxItems: number;
+  #items = 0;
+  #spentMs = 0;
+  #pause: Promise<void> | undefined;
+  #lastAdmission: Promise<void> = Promise.resolve();
+
+  constructor(runtime: Runtime, maxItems: number = Number.POSITIVE_INFINITY) {
+    this.#runtime = runtime;
+    this.#maxItems = maxItems;
+  }
+
+  /** Pending from the moment when the budget is used up until the next turn of the event loop. Otherwise undefined. */
+  get pause(): Promise<void> | undefined {
+    return this.#pause;
+  }
+
+  /** Counts items, and returns {@link pause}. */
+  spendItems(count = 1): Promise<void> | undefined {
+    this.#items += count;
+    return this.#items < this.#maxItems ? this.#pause : this.#beginPause();
+  }
+
+  /** Counts the duration of work, and returns {@link pause}. */
+  spendMs(durationMs: number): Promise<void> | undefined {
+    this.#spentMs += durationMs;
+    return this.#spentMs < TURN_MS ? this.#pause : this.#beginPause();
+  }
+
+  /** Resolves when the caller may handle one item. Concurrent callers are admitted in order, and do not all continue after one pause. */
+  admit(): Promise<void> {
+    this.#lastAdmission = this.#lastAdmission.then(() => this.spendItems());
+    return this.#lastAdmission;
+  }
+
+  /**
+   * Calls `each` for all items in order, and pauses between them while `mayPause` returns true. Unless a pause is pending, the first
+   * {@link ITEMS_PER_TURN} calls are synchronous.
+   */
+  async forEach<T>(items: readonly T[], each: (item: T) => void, mayPause?: () => boolean): Promise<void> {
+    for (let first = 0; first < items.length; first += ITEMS_PER_TURN) {
+      if (this.#pause !== undefined && mayPause?.() !== false) await this.#pause;
+      const startMs = this.#runtime.now();
+      const slice = items.slice(first, first + ITEMS_PER_TURN);
+      for (const item of slice) each(item);
+      // Replicas process their output in a microtask, which is part of the work.
+      await Promise.resolve();
+      void this.spendItems(slice.length);
+      void this.spendMs(this.#runtime.now() - startMs);
+    }
+  }
+
+  #beginPause(): Promise<void> {
+    this.#pause ??= yieldNow(this.#runtime).then(() => {
+      this.#items = 0;
+      this.#spentMs = 0;
+      this.#pause = undefined;
+    });
+    return this.#pause;
+  }
+}
+
+/**
+ * Calls `each` for {@link ITEMS_PER_TURN} items in each turn of the event loop. The first calls are synchronous. If `each` returns
+ * promises, they run concurrently, and the result waits for them as `Promise.all` does.
+ */
+export async function inTurns<T>(
+  runtime: Runtime,
+  items: Iterable<T>,
+  each: (item: T) => unknown,
+): Promise<void> {
+  const results: Promise<unknown>[] = [];
+  await new TurnBudget(runtime, ITEMS_PER_TURN).forEach([...items], (item) => {
+    const result = Promise.resolve(each(item));
+    // A rejection is reported after the last call. Until then it must not count as unhandled.
+    result.catch(() => {});
+    results.push(result);
+  });
+  await Promise.all(results);
+}

@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { ITEMS_PER_TURN, inTurns, TurnBudget } from '../src/runtime/turn-budget.ts';
+import { manualRuntime, settle } from './manual-runtime.ts';
+
+const items = Array.from({ length: 2 * ITEMS_PER_TURN + 1 }, (_, index) => index);
+
+describe('a turn budget', () => {
+  /** A runtime whose clock also advances by work. */
+  function busyRuntime() {
+    const clock = { nowMs: 0 };
+    return { clock, runtime: Object.assign(manualRuntime(), { now: () => clock.nowMs }) };
+  }
+
+  it('handles any number of fast items in one turn', async () => {
+    const runtime = manualRuntime();
+    const handled: number[] = [];
+    await new TurnBudget(runtime).forEach(items, (item) => handled.push(item));
+    expect([handled, runtime.pendingTimers]).toEqual([items, 0]);
+  });
+
+  it('waits for the next turn when the microtasks of an earlier batch have used it up', async () => {
+    const { runtime, clock } = busyRuntime();
+    const budget = new TurnBudget(runtime);
+    await budget.forEach([10], (costMs) => queueMicrotask(() => (clock.nowMs += costMs)));
+    const handled: number[] = [];
+    const done = budget.forEach(items, (item) => handled.push(item));
+    await settle();
+    expect(handled).toEqual([]);
+    await runtime.advance(0);
+    await done;
+    expect(handled).toEqual(items);
+  });
+
+  it('handles slow items in one turn if it may not pause', async () => {
+    const { runtime, clock } = busyRuntime();
+    await new TurnBudget(runtime).forEach(
+      items,
+      () => clock.nowMs++,
+      () => false,
+    );
+    expect(clock.nowMs).toBe(items.length);
+  });
+
+  it('gives all callers the same pause from its last item on, and is renewed afterwards', async () => {
+    const runtime = manualRuntime();
+    const budget = new TurnBudget(runtime, 3);
+    for (let turn = 0; turn < 2; turn++) {
+      expect([budget.spendItems(2), budget.spendMs(4), budget.pause]).toEqual([
+        undefined,
+        undefined,
+        undefined,
+      ]);
+      const pause = budget.spendItems();
+      expect(pause).toBeInstanceOf(Promise);
+      for (const other of [budget.spendItems(), budget.spendMs(0), budget.pause]) expect(other).toBe(pause);
+      await runtime.advance(0);
+    }
+  });
+
+  it('admits concurrent callers in order, and only its number of items in each turn', async () => {
+    const turns: (() => void)[] = [];
+    const budget = new TurnBudget({ ...manualRuntime(), yieldTo: (callback) => turns.push(callback) }, 3);
+    const admitted: number[] = [];
+    for (const item of items) void budget.admit().then(() => admitted.push(item));
+    for (const count of [2, 5, 8]) {
+      await settle();
+      expect(admitted).toEqual(items.slice(0, count));
+      turns.shift()?.();
+    }
+  });
+});
+
+describe('inTurns', () => {
+  it('handles the first items at once, and the others in later turns of the event loop', async () => {
+    const runtime = manualRuntime();
+    const handled: number[] = [];
+    const done = inTurns(runtime, items, (item) => handled.push(item));
+    expect(handled).toHaveLength(ITEMS_PER_TURN);
+    await settle();
+    expect(handled).toHaveLength(ITEMS_PER_TURN);
+    await runtime.advance(0);
+    await done;
+    expect(handled).toEqual(items);
+  });
+
+  it('handles all items before it reports that the promise of one was rejected', async () => {
+    const runtime = manualRuntime();
+    const handled: number[] = [];
+    const done = inTurns(runtime, items, async (item) => {
+      handled.push(item);
+      if (item === 0) throw new Error('failed');
+    });
+    await Promise.all([expect(done).rejects.toThrow('failed'), runtime.advance(0)]);
+    expect(handled).toEqual(items);
+  });
+});

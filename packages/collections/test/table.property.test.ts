@@ -27,12 +27,14 @@ const key: fc.Arbitrary<SortKey> = fc.oneof(
   fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 3 })),
 );
 const size = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.constantFrom(300, 5_000, 40_000));
+const bound = fc.option(key, { nil: undefined });
 const step = fc.oneof(
   { weight: 8, arbitrary: fc.record({ type: fc.constant('put' as const), key, size }) },
   { weight: 4, arbitrary: fc.record({ type: fc.constant('delete' as const), key }) },
   // Adds keys in their order, as most programs do.
   fc.record({ type: fc.constant('fill' as const), from: fc.nat({ max: 300 }), count: fc.nat({ max: 200 }) }),
   fc.record({ type: fc.constant('deleteFrom' as const), key }),
+  fc.record({ type: fc.constant('deleteRange' as const), from: bound, until: bound }),
   fc.record({ type: fc.constant('clone' as const) }),
   { weight: 8, arbitrary: fc.record({ type: fc.constant('get' as const), key }) },
   fc.record({ type: fc.constant('readAll' as const) }),
@@ -67,23 +69,30 @@ class Pair {
     expect(plain(this.table.delete(key))).toEqual(plain(this.#remove(key)));
   }
 
+  deleteRange(range: Range): void {
+    this.table.deleteRange(range);
+    this.entries = this.entries.filter(([key]) => !isIn(range, key));
+  }
+
   check(range: Range): void {
-    const { from, until, reverse } = range;
     const expected = this.entries
-      .filter(
-        ([key]) =>
-          (from === undefined || compareKeys(key, from) >= 0) &&
-          (until === undefined || compareKeys(key, until) < 0),
-      )
+      .filter(([key]) => isIn(range, key))
       .map(([key, entry]) => [key, plain(entry)]);
     const found = [...this.table.entries(range)].map(([key, entry]) => [key, plain(entry)]);
-    expect(found).toEqual(reverse ? expected.toReversed() : expected);
+    expect(found).toEqual(range.reverse ? expected.toReversed() : expected);
   }
 
   #remove(key: SortKey): EncodedEntry | undefined {
     const index = this.entries.findIndex(([other]) => compareKeys(other, key) === 0);
     return index < 0 ? undefined : this.entries.splice(index, 1)[0]?.[1];
   }
+}
+
+function isIn({ from, until }: Range, key: SortKey): boolean {
+  return (
+    (from === undefined || compareKeys(key, from) >= 0) &&
+    (until === undefined || compareKeys(key, until) < 0)
+  );
 }
 
 function plain(entry: EncodedEntry | undefined): unknown {
@@ -98,6 +107,7 @@ function run(pair: Pair, step: Step, at: number): void {
   });
   if (step.type === 'put') pair.put(step.key, entryOf(step.size));
   else if (step.type === 'delete') pair.delete(step.key);
+  else if (step.type === 'deleteRange') pair.deleteRange(step);
   else if (step.type === 'get') pair.get(step.key);
   else if (step.type === 'readAll') for (const [key] of pair.entries) pair.get(key);
   else if (step.type === 'fill')

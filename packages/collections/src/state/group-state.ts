@@ -13,7 +13,7 @@ import type {
 import { type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { deleteLeasesOf, type Leases, leaseKey } from './lease.ts';
+import { deleteLeasesOf, deleteRemovedLeases, type Leases, leaseKey } from './lease.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
@@ -245,7 +245,9 @@ export class GroupState {
       removed: (count, entries) => {
         if (count === 0) return;
         hasChanged = true;
-        changes.push(this.#removalOf(name, count, entries));
+        const removal = this.#removalOf(name, count, entries);
+        changes.push(removal);
+        if (operation.type === 'deleteRange') deleteRemovedLeases(this.leases, removal, collection.store);
       },
     };
     const result =

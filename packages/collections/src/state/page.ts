@@ -1,6 +1,6 @@
 import type { EncodedEntry } from './change.ts';
 import { lengthAt, Memory, recordBytes, type SnapshotRecords, StoredEntry } from './records.ts';
-import type { SortKey } from './sort-key.ts';
+import { keyBytes, type SortKey } from './sort-key.ts';
 
 /**
  * Maximum size of the entries of a page with several entries. Beyond that it is divided. With smaller pages, more of them do not fit in the
@@ -23,6 +23,8 @@ export class Page {
   /** The table that may change the page. All others copy it first. */
   readonly owner: object;
   readonly memory: Memory;
+  /** Size of the keys and values, as it counts towards `maxBytes`. */
+  dataBytes = 0;
   /** Starts of the records, in order of their keys. The array has spare room at its end. */
   #starts: Uint32Array<ArrayBuffer>;
   #size: number;
@@ -43,7 +45,7 @@ export class Page {
   }
 
   /**
-   * Returns a page with the records of a snapshot. Does not check their keys.
+   * Returns a page with the records of a snapshot. Does not read their keys, so the caller has to check them and set `dataBytes`.
    *
    * @throws {DecodeError} when the records are incomplete.
    */
@@ -125,6 +127,7 @@ export class Page {
     this.#starts.copyWithin(index + 1, index, this.#size++);
     this.#starts[index] = start;
     this.#bytes += this.memory.end - start;
+    this.dataBytes += keyBytes(key) + entry.value.length;
     this.#last = index;
     return new StoredEntry(this.memory, start);
   }
@@ -134,13 +137,17 @@ export class Page {
     const start = this.memory.add(key, entry);
     if (start === undefined) return undefined;
     this.#bytes += this.memory.end - start - this.#lengthAt(index);
+    this.dataBytes += entry.value.length - this.entryAt(index).size;
     this.#starts[index] = start;
     return new StoredEntry(this.memory, start);
   }
 
-  remove(index: number): void {
-    this.#bytes -= lengthAt(this.memory.view, this.#starts[index] as number);
-    this.#starts.copyWithin(index, index + 1, this.#size--);
+  /** Removes the entries from an index up to, but not including, `to`. */
+  remove(from: number, to: number = from + 1): void {
+    this.dataBytes -= this.#dataBytesOf(from, to);
+    for (let index = from; index < to; index++) this.#bytes -= this.#lengthAt(index);
+    this.#starts.copyWithin(from, to, this.#size);
+    this.#size -= to - from;
     this.#last = NONE;
   }
 
@@ -148,6 +155,7 @@ export class Page {
   clone(owner: object): Page {
     const page = new Page(owner, this.memory, this.#starts.slice(), this.#size);
     page.#bytes = this.#bytes;
+    page.dataBytes = this.dataBytes;
     return page;
   }
 
@@ -168,12 +176,13 @@ export class Page {
     if (index === size || (index > this.#last && index <= this.#last + NEXT_MAX)) {
       // The program adds keys in their order. The page before them stays full, and that of the next keys gets room.
       const before = index === size ? this : this.#part(0, index, 0);
-      const next = this.#part(index, size, Math.max(PAGE_BYTES, room));
+      const next = this.#part(index, size, Math.max(PAGE_BYTES, room), this.dataBytes - before.dataBytes);
       return [[before, next], next.add(0, key, entry) as StoredEntry];
     }
     const middle = this.#middle();
     const spare = room + spareFor(this.#bytes / 2);
-    const halves = [this.#part(0, middle, spare), this.#part(middle, size, spare)] as const;
+    const lower = this.#part(0, middle, spare);
+    const halves = [lower, this.#part(middle, size, spare, this.dataBytes - lower.dataBytes)] as const;
     const added =
       index <= middle ? halves[0].add(index, key, entry) : halves[1].add(index - middle, key, entry);
     return [halves, added as StoredEntry];
@@ -187,6 +196,7 @@ export class Page {
     const page = new Page(this.owner, Memory.create(bytes + spareFor(bytes)), starts);
     page.#copy(previous, 0, previous.size);
     page.#copy(this, 0, this.size);
+    page.dataBytes = previous.dataBytes + this.dataBytes;
     return page;
   }
 
@@ -196,13 +206,14 @@ export class Page {
   }
 
   /** Returns a page with some of the entries, and with room for more bytes. */
-  #part(from: number, to: number, room: number): Page {
+  #part(from: number, to: number, room: number, dataBytes = this.#dataBytesOf(from, to)): Page {
     let bytes = room;
     for (let index = from; index < to; index++) bytes += this.#lengthAt(index);
     const count = to - from;
     const starts = new Uint32Array(room === 0 ? count : startsFor(count));
     const page = new Page(this.owner, Memory.create(bytes), starts);
     page.#copy(this, from, to);
+    page.dataBytes = dataBytes;
     return page;
   }
 
@@ -210,6 +221,20 @@ export class Page {
     for (let index = from; index < to; index++)
       this.#starts[this.#size++] = this.memory.copy(source.memory, source.#starts[index] as number);
     this.#bytes = this.memory.end;
+  }
+
+  /** Reads the given entries or the others, whichever are fewer. */
+  #dataBytesOf(from: number, to: number): number {
+    if (2 * (to - from) > this.#size)
+      return this.dataBytes - this.#readDataBytes(0, from) - this.#readDataBytes(to, this.#size);
+    return this.#readDataBytes(from, to);
+  }
+
+  #readDataBytes(from: number, to: number): number {
+    let bytes = 0;
+    for (let index = from; index < to; index++)
+      bytes += keyBytes(this.keyAt(index)) + this.entryAt(index).size;
+    return bytes;
   }
 
   /** Returns the index that divides the page into two parts of similar size. */

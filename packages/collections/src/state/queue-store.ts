@@ -25,14 +25,20 @@ export interface Priorities {
   readonly until?: CollectionKey | undefined;
 }
 
+/** Number of places that a write checks while most places belong to removed entries. */
+const SWEPT_PER_WRITE = 4;
+
 /**
  * Stores priority queues.
  *
- * Invariant: `#places` has the place of each entry in `#table`, by key.
+ * Invariant: `#places` has the place of each entry in `#table`, by key. It may also have places of entries that `deleteRange` has
+ * removed. They cannot be observed, because `#table` has no entry there.
  */
 export class QueueStore implements EntryStore {
   readonly #table: Table;
   readonly #places: Tree<QueuePlace>;
+  /** The key whose place was checked last. */
+  #swept: SortKey | undefined;
 
   constructor(table: Table = Table.create(), places: Tree<QueuePlace> = createTree()) {
     this.#table = table;
@@ -88,7 +94,7 @@ export class QueueStore implements EntryStore {
       case 'delete':
         return { before: this.#delete(operation.key, context)?.value };
       case 'deleteRange':
-        return { changed: this.#take(this.entries(operation), context).length };
+        return this.#deleteRange(operation, context);
       default:
         throw new CommandRejectedError('other-kind', 'a priority queue has no such operation');
     }
@@ -134,6 +140,7 @@ export class QueueStore implements EntryStore {
     if (before !== undefined) this.#table.delete(placeOf(before));
     this.#table.put(place, { value, at, by });
     this.#places.set(place[2], place);
+    this.#sweep();
     changed({ key, before, after: this.get(key) });
     return { before: before?.value, taken: this.#evict(context) };
   }
@@ -163,6 +170,25 @@ export class QueueStore implements EntryStore {
     const taken = [...entries];
     for (const { key } of taken) this.#delete(key, context);
     return taken.map(({ key, priority, value }) => [key, priority, value]);
+  }
+
+  #deleteRange({ from, until }: Priorities, { removed }: OperationContext): OperationResult {
+    const former = new QueueStore(this.#table.clone());
+    this.#table.deleteRange({ from: startOf(from), until: startOf(until) });
+    const count = former.size - this.size;
+    removed(count, () =>
+      former.entries({ from, until }).map((before) => ({ key: before.key, before, after: undefined })),
+    );
+    return { changed: count };
+  }
+
+  /** Deletes some places of removed entries. */
+  #sweep(): void {
+    for (let left = SWEPT_PER_WRITE; left > 0 && this.#places.size > 2 * this.size; left--) {
+      const next = this.#places.nextHigherPair(this.#swept);
+      this.#swept = next?.[0];
+      if (next !== undefined && this.#table.get(next[1]) === undefined) this.#places.delete(next[0]);
+    }
   }
 
   #delete(key: SortKey, { changed }: OperationContext): QueueEntry | undefined {

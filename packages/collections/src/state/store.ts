@@ -18,7 +18,7 @@ export interface OperationContext {
    */
   readonly token: number;
   changed(change: EntryChange): void;
-  /** Reports the removal of entries without leases. `changes` may be called later, and several times. */
+  /** Reports the removal of entries, which ends their leases. `changes` may be called later, and several times. */
   removed(count: number, changes: () => Iterable<EntryChange | undefined>): void;
 }
 

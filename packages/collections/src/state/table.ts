@@ -114,11 +114,12 @@ export class Table {
       const key = page.keyAt(index);
       if (!isSortKey(key) || (previous !== undefined && compareKeys(previous, key) >= 0))
         throw new DecodeError('malformed', 'entries of a table are not in order');
-      this.#bytes += keyBytes(key) + page.entryAt(index).size;
+      page.dataBytes += keyBytes(key) + page.entryAt(index).size;
       previous = key;
     }
     if (page.size > 0) this.#pages.set(page.keyAt(0), page);
     this.#size += page.size;
+    this.#bytes += page.dataBytes;
   }
 
   /**
@@ -154,14 +155,28 @@ export class Table {
     const index = place[1].find(key);
     if (index < 0) return undefined;
     const before = place[1].entryAt(index);
-    const page = this.#owned(place);
-    page.remove(index);
+    this.#remove(place, index, index + 1);
     if (this.#places !== undefined && isSimpleKey(key)) this.#places.delete(hashOf(key));
     this.#recent?.delete(key);
-    if (page.isSparse) this.#shrink([place[0], page]);
-    this.#size--;
-    this.#bytes -= keyBytes(key) + before.size;
     return before;
+  }
+
+  /** Deletes the entries of a range. Reads only those of its first and last page. */
+  deleteRange({ from, until }: Omit<Range, 'reverse'>): void {
+    this.#places = undefined;
+    this.#forgetRecent();
+    const first = from === undefined ? undefined : this.#pages.getPairOrNextLower(from)?.[0];
+    const places: LocatedPage[] = [];
+    for (const [start, page] of this.#pages.entries(first)) {
+      if (until !== undefined && compareKeys(start, until) >= 0) break;
+      places.push([start, page]);
+    }
+    for (const place of places) {
+      const [, page] = place;
+      const start = from !== undefined && place === places[0] ? page.indexFrom(from) : 0;
+      const end = until !== undefined && place === places.at(-1) ? page.indexFrom(until) : page.size;
+      if (start < end) this.#remove(place, start, end);
+    }
   }
 
   /** Returns an independent copy, in O(1). */
@@ -218,6 +233,19 @@ export class Table {
     // Only the first page gets keys below its own.
     if (page.size === 1 || (index === 0 && compareKeys(key, first) < 0)) this.#replace([first, page], [page]);
     return added;
+  }
+
+  #remove(place: LocatedPage, from: number, to: number): void {
+    this.#size -= to - from;
+    this.#bytes -= place[1].dataBytes;
+    if (to - from === place[1].size) {
+      this.#replace(place, []);
+      return;
+    }
+    const page = this.#owned(place);
+    page.remove(from, to);
+    this.#bytes += page.dataBytes;
+    if (page.isSparse) this.#shrink([place[0], page]);
   }
 
   /** Joins a page that has few entries with the previous one, or reduces its memory. */

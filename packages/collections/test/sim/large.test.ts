@@ -1,6 +1,6 @@
 import { yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
-import { list, map } from '../../src/index.ts';
+import { list, map, priorityQueue } from '../../src/index.ts';
 import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
@@ -35,6 +35,33 @@ describe('a large collection', () => {
         { type: 'reset', includesAll: false },
         { type: 'set', key: 'later' },
       ]);
+    }));
+
+  it('deletes a range of priorities without reading its entries, and a subscriber still receives each deletion', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const jobs = await (await startNode(world, 'node')).collections.open(priorityQueue<string>('jobs'));
+      const put = (from: number, count: number) =>
+        Promise.all(
+          Array.from({ length: count }, (_, index) =>
+            jobs.put(`key ${from + index}`, from + index, 'x'.repeat(500)),
+          ),
+        );
+      await Promise.all([put(0, 10), put(10 + COUNT, 10)]);
+      const { bytes } = jobs.stats;
+      await put(10, COUNT);
+      const changes = jobs.changes();
+      using reads = vi.spyOn(Page.prototype, 'entryAt');
+      expect(await jobs.deleteRange({ from: 10, until: 10 + COUNT })).toMatchObject({ changed: COUNT });
+      expect(reads.mock.calls.length).toBeLessThan(COUNT / 10);
+      expect([jobs.size, jobs.stats.bytes, jobs.has('key 9'), jobs.has('key 10')]).toEqual([
+        20,
+        bytes,
+        true,
+        false,
+      ]);
+      expect(await take(changes, COUNT)).toMatchObject(
+        Array.from({ length: COUNT }, (_, index) => ({ type: 'delete', key: `key ${10 + index}` })),
+      );
     }));
 
   it('sends all entries to a subscriber that continues from the middle of a clearing', () =>

@@ -89,6 +89,11 @@ export interface Applier<Result, Query, Answer> {
   /** If the state is large, runs of entries should not cross multiples of this index, so that the state can be hashed in steps there. */
   readonly pauseEvery: number | undefined;
   /**
+   * Runs one slice of the migration for a version switch that directly follows `applied`. Returns true if it was the last one. The entry must
+   * then be applied at once. Without this method, `apply` runs all slices. Both throw the same errors.
+   */
+  prepareSwitch(entry: Entry): boolean;
+  /**
    * Applies committed entries. The first one must directly follow `applied`. Entries that only concern the Raft core advance the position.
    *
    * After an error, the state must not be used any more.

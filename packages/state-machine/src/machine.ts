@@ -1,4 +1,4 @@
-import type { Codec } from '@mosaik/primitives';
+import type { Codec, Sliced } from '@mosaik/primitives';
 import type { LogIndex, Term } from '@mosaik/raft';
 
 /**
@@ -97,6 +97,11 @@ export interface VersionUpgrade<Command, Query> {
   readonly from: StateMachine;
   /** Creates an instance of the new version from one of the previous version, which is not used afterwards. Must be deterministic. */
   migrate(previous: MachineInstance): MachineInstance;
+  /**
+   * Replaces `migrate` of this and all earlier versions, for a large state. Other events run wherever it yields. `earlier` is an instance of
+   * any earlier version. It answers queries meanwhile, so it must not change before the last slice.
+   */
+  migrateInSlices?(earlier: MachineInstance): Sliced<MachineInstance>;
   /** Translates a command to the previous version. Returns undefined if that version has no such command. */
   command(command: Command): unknown;
   /** Translates a query to the previous version. Returns undefined if that version has no such query. */

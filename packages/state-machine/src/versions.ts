@@ -1,3 +1,4 @@
+import { runAtOnce, type Sliced } from '@mosaik/primitives';
 import { type CommandError, MachineVersionError, MigrationError, VersionNotActiveError } from './errors.ts';
 import type { MachineInstance, StateMachine } from './machine.ts';
 
@@ -33,16 +34,18 @@ export function requireDefinition(machine: StateMachine, version: number): State
 }
 
 /**
- * Migrates an instance, one version at a time.
+ * Migrates an instance, in slices if the machine can, and otherwise one version at a time.
  *
  * @throws {MigrationError} when a migration throws.
  */
-export function migrate(instance: MachineInstance, from: number, to: StateMachine): MachineInstance {
+export function* migrate(instance: MachineInstance, from: number, to: StateMachine): Sliced<MachineInstance> {
+  const { upgrade } = to;
   const version = versionOf(to);
-  if (version === from || to.upgrade === undefined) return instance;
-  const previous = migrate(instance, from, to.upgrade.from);
+  if (version === from || upgrade === undefined) return instance;
+  const work = upgrade.migrateInSlices?.(instance);
+  const previous = work === undefined ? runAtOnce(migrate(instance, from, upgrade.from)) : instance;
   try {
-    return to.upgrade.migrate(previous);
+    return work === undefined ? upgrade.migrate(previous) : yield* work;
   } catch (thrown) {
     throw new MigrationError(to.signature, version, thrown);
   }

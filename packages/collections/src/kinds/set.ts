@@ -2,6 +2,7 @@ import {
   checkedSchema,
   decodeCbor,
   requireKnownOptions,
+  runAtOnce,
   toError,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -127,7 +128,7 @@ function setKind<Value>(
     get store() {
       let { store } = source;
       for (let from = source.dataVersion; migrate !== undefined && from < own; from++)
-        store = convertedStore({ kind: 'set', store }, convert, from).store;
+        store = runAtOnce(convertedStore({ kind: 'set', store }, convert, from)).store;
       return store;
     },
   });

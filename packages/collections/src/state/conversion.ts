@@ -1,9 +1,14 @@
-import { toError } from '@mosaik/primitives';
+import { type Sliced, toError } from '@mosaik/primitives';
 import { ValueRefusedError } from '../errors.ts';
 import type { CollectionKind } from './command.ts';
 import { createStore } from './create-store.ts';
 import type { SortKey } from './sort-key.ts';
 import { type EntryStore, type Row, VALUE_IN_ROW } from './store.ts';
+
+/** Number of small entries that are converted in a slice. Each takes about 3 µs, besides the function of the application. */
+export const CONVERTED_PER_SLICE = 256;
+/** Size of a value that counts as one more entry. */
+const BYTES_PER_ENTRY = 256;
 
 /** Converts a stored entry from version `from` to the next one. */
 export type Convert = (row: Row, from: number) => Row;
@@ -18,16 +23,22 @@ interface Converted {
 }
 
 /** Returns a converted copy of a store. @throws {ValueRefusedError} that names an entry that cannot be converted. */
-export function convertedStore(
+export function* convertedStore(
   { kind, store }: { readonly kind: CollectionKind; readonly store: EntryStore },
   convert: Convert,
   from: number,
-): Converted {
+): Sliced<Converted> {
   const copy = createStore(kind);
   const renamed: [SortKey, SortKey][] = [];
   const failed: { readonly entry: string; readonly value: unknown; readonly cause: Error }[] = [];
   let index = 0;
+  let inSlice = 0;
   for (const row of store.rows()) {
+    if (inSlice >= CONVERTED_PER_SLICE) {
+      inSlice = 0;
+      yield;
+    }
+    inSlice += 1 + (row.at(VALUE_IN_ROW) as Uint8Array).length / BYTES_PER_ENTRY;
     try {
       const converted = convert(row, from);
       copy.restore(converted);

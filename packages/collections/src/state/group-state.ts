@@ -1,4 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
+import type { Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import type {
   CollectionKind,
@@ -10,10 +11,10 @@ import type {
   Limits,
   OperationResult,
 } from './command.ts';
-import { type Conversions, convertedStore } from './conversion.ts';
+import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { deleteLeasesOf, deleteRemovedLeases, type Leases, leaseKey } from './lease.ts';
+import { deleteLeasesOf, deleteRemovedLeases, type Lease, type Leases, leaseKey } from './lease.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
@@ -108,32 +109,45 @@ export class GroupState {
     });
   }
 
-  /** Converts all values to the next version. @throws when this is not possible. The state is then unchanged. */
-  migrate(conversions: Conversions): void {
-    const converted = [...this.collections].map(([name, collection]) => {
+  /**
+   * Converts all values to a later version. The state changes in the last slice only, and no command may be applied before that.
+   *
+   * @throws when this is not possible. The state is then unchanged.
+   */
+  *migrate(conversions: Conversions, version: number): Sliced<void> {
+    const copy = this.clone();
+    for (; copy.dataVersion < version; copy.dataVersion++) yield* copy.#convert(conversions);
+    for (const [name, { store }] of copy.collections)
+      (this.collections.get(name) as StoredCollection).store = store;
+    this.leases = copy.leases;
+    this.dataVersion = version;
+  }
+
+  *#convert(conversions: Conversions): Sliced<void> {
+    for (const [name, collection] of this.collections) {
       if (!conversions.has(name))
         throw new Error(`the space has a collection "${name}" that the definition of this node lacks`);
       const convert = conversions.get(name);
-      return [name, convert && convertedStore(collection, convert, this.dataVersion)] as const;
-    });
-    for (const [name, conversion] of converted) {
-      if (conversion === undefined) continue;
-      const { store, renamed } = conversion;
-      (this.collections.get(name) as StoredCollection).store = store;
-      this.#renameLeases(name, renamed);
+      if (convert === undefined) continue;
+      const { store, renamed } = yield* convertedStore(collection, convert, this.dataVersion);
+      collection.store = store;
+      yield* this.#renameLeases(name, renamed);
     }
-    this.dataVersion++;
   }
 
-  #renameLeases(name: string, renamed: readonly (readonly [from: SortKey, to: SortKey])[]): void {
-    const leases = renamed.map(([from, to]) => {
+  *#renameLeases(name: string, renamed: readonly (readonly [from: SortKey, to: SortKey])[]): Sliced<void> {
+    const moved: (readonly [to: SortKey, lease: Lease])[] = [];
+    for (const [index, [from, to]] of renamed.entries()) {
       const place = leaseKey({ in: name, key: from });
       const lease = this.leases.get(place);
+      if (lease !== undefined) moved.push([to, lease]);
       this.leases.delete(place);
-      return { to, lease };
-    });
-    for (const { to, lease } of leases)
-      if (lease !== undefined) this.leases.set(copyKey(leaseKey({ in: name, key: to })), lease);
+      if ((index + 1) % CONVERTED_PER_SLICE === 0) yield;
+    }
+    for (const [index, [to, lease]] of moved.entries()) {
+      this.leases.set(copyKey(leaseKey({ in: name, key: to })), lease);
+      if ((index + 1) % CONVERTED_PER_SLICE === 0) yield;
+    }
   }
 
   /**

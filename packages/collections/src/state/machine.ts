@@ -1,5 +1,5 @@
 import type { ApplyContext, MachineInstance, StateMachine } from '@mosaik/groups';
-import { cborCodec } from '@mosaik/primitives';
+import { cborCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import type { Conversions } from './conversion.ts';
@@ -114,6 +114,10 @@ function upgradeTo(
   options: MachineOptions & { readonly version: number },
   conversions: Conversions,
 ): CollectionsMachine['upgrade'] {
+  function* migrateInSlices(earlier: MachineInstance): Sliced<MachineInstance> {
+    yield* (earlier as unknown as CollectionsInstance).state.migrate(conversions, options.version);
+    return earlier;
+  }
   return {
     from: collectionsMachine({ ...options, version: options.version - 1 }) as StateMachine<
       unknown,
@@ -121,10 +125,8 @@ function upgradeTo(
       unknown,
       unknown
     >,
-    migrate(previous) {
-      (previous as unknown as CollectionsInstance).state.migrate(conversions);
-      return previous;
-    },
+    migrate: (previous) => runAtOnce(migrateInSlices(previous)),
+    migrateInSlices,
     command: (command) => command,
     query: (query) => query,
   };

@@ -1,6 +1,7 @@
 import { yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
-import { list, map, priorityQueue } from '../../src/index.ts';
+import { list, type MapReads, type MapWrites, map, priorityQueue } from '../../src/index.ts';
+import { CONVERTED_PER_SLICE } from '../../src/state/conversion.ts';
 import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
@@ -88,6 +89,36 @@ describe('a large collection', () => {
         'another event',
       );
       expect((await difference).value).toMatchObject({ type: 'set', key: 'later' });
+    }));
+
+  it('is converted over many turns of the event loop, in which reads show each value converted once', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [updated, { collections, host }] = [
+        await startNode(world, 'updated'),
+        await startNode(world, 'observed'),
+      ];
+      const old = await updated.collections.open(Scores);
+      await old.setAll(entries);
+      const convert = (value: unknown, from: number): string => `${value}/${from}`;
+      const read = new Set<string>();
+      let scores: (MapReads<string, string> & MapWrites<string, string>) | undefined;
+      let [inTurn, mostInTurn, isReading] = [0, 0, false];
+      const onNextTurn = (): void => {
+        [inTurn, isReading] = [0, true];
+        if (scores !== undefined) read.add(`${scores.get('key 0')} ${scores.get('key 999')}`);
+        isReading = false;
+      };
+      const migrate = (value: unknown, from: number): string => {
+        if (!isReading && inTurn++ === 0) host.runtime.yieldTo(onNextTurn);
+        mostInTurn = Math.max(mostInTurn, inTurn);
+        return convert(value, from);
+      };
+      scores = await collections.open(map<string>('scores', { version: 3, migrate }));
+      await old.close();
+      await updated.collections.open(map('scores', { version: 3, migrate: convert }));
+      await scores.set('later', 'new');
+      expect(mostInTurn).toBeLessThan(2 * CONVERTED_PER_SLICE);
+      expect([...read, scores.get('key 7'), scores.size]).toEqual(['0/1/2 999/1/2', '7/1/2', COUNT + 1]);
     }));
 
   it('removes thousands of expired entries soon after they expire, and none before', () =>

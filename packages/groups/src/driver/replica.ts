@@ -289,7 +289,8 @@ export class Replica {
   #apply(): void {
     if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
     const { raft, applier, observer, runtime } = this.#options;
-    if (applier.isCapturing) {
+    const next = this.#backlog[0] as Entry;
+    if (applier.isCapturing || (isSwitch(next.data) && !applier.prepareSwitch(next))) {
       this.#yield();
       return;
     }
@@ -317,7 +318,8 @@ export class Replica {
     let count = 0;
     for (let bytes = 0; count < most && bytes < bytesMax; count++) {
       const { data } = this.#backlog[count] as Entry;
-      // A run also ends after a version switch, because a snapshot is taken there.
+      // A version switch is a run of its own, because it is prepared in slices, and a snapshot is taken after it.
+      if (count > 0 && isSwitch(data)) break;
       bytes += isSwitch(data) ? BYTES_PER_TURN : data.length;
     }
     const entries = count === this.#backlog.length ? this.#backlog : this.#backlog.slice(0, count);

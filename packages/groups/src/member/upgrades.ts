@@ -1,4 +1,4 @@
-import { createLog, type Runtime } from '@mosaik/primitives';
+import { createLog, type Runtime, yieldNow } from '@mosaik/primitives';
 import type { LogIndex, MemberId, Term } from '@mosaik/raft';
 import { MigrationError, type StateMachine } from '@mosaik/state-machine';
 import {
@@ -137,7 +137,9 @@ export class Upgrades {
       const { position, chunks } = applier.snapshot();
       await copy.restore(position, inSlices(chunks, runtime));
       const index = (position.index + 1) as LogIndex;
-      copy.apply([{ index, term: position.term, kind: 'command', data: encodeSwitch(version) }]);
+      const entry = { index, term: position.term, kind: 'command', data: encodeSwitch(version) } as const;
+      while (!copy.prepareSwitch(entry)) await yieldNow(runtime);
+      copy.apply([entry]);
       for await (const _ of inSlices(copy.snapshot().chunks, runtime));
       this.#failure = undefined;
     } catch (thrown) {

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Codec } from '@mosaik/primitives';
+import { ByteReader, ByteWriter, type Codec, type Sliced } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { DeterminismGuard } from '../guard.ts';
 import type { MachineInstance, StateMachine } from '../machine.ts';
@@ -77,21 +77,29 @@ export class ActiveMachine {
   }
 
   /**
-   * Switches to a later version. Does nothing if that version is already active.
+   * Switches to a later version. Does nothing if that version is already active. The earlier one stays active until the last slice.
    *
    * @param isUnused Whether no command was ever applied. If so, the new version starts with its own empty state.
    * @throws {MachineVersionError} when this program does not have the version.
    * @throws {MigrationError} when the migration throws.
    */
-  switchTo({ version, index }: Switch, isUnused: boolean): void {
-    const { guard, rules } = this.#options;
+  *switchTo({ version, index }: Switch, isUnused: boolean): Sliced<void> {
+    const { rules } = this.#options;
     const from = rules.migratesOnce ? this.version : Math.min(this.version, version - 1);
     if (version <= from) return;
     const next = this.#definitionOf(version);
     const isFresh = isUnused || !rules.migratesState;
-    const before = isFresh ? undefined : this.instance;
+    const migrated = isFresh ? undefined : yield* this.#guarded(migrate(this.instance, from, next));
     this.#switches = [...this.#switches, { version, index }];
-    this.#running = this.#start(version, before && guard.run(() => migrate(before, from, next)));
+    this.#running = this.#start(version, migrated);
+  }
+
+  *#guarded<T>(work: Sliced<T>): Sliced<T> {
+    while (true) {
+      const step = this.#options.guard.run(() => work.next());
+      if (step.done === true) return step.value;
+      yield;
+    }
   }
 
   /**

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, invariant, type Runtime, toError, unreachable } from '@mosaik/primitives';
+import { invariant, type Runtime, runAtOnce, type Sliced, toError, unreachable } from '@mosaik/primitives';
 import type { Entry, LogIndex, LogPosition, Term } from '@mosaik/raft';
 import type { AppliedSnapshot, Applier, ApplierOptions, ApplyObserver, Outcome } from '../applier.ts';
 import {
@@ -11,7 +11,6 @@ import {
   isSwitch,
   nonceText,
 } from '../commands.ts';
-import { SnapshotFormatError } from '../errors.ts';
 import { createGuard, type DeterminismGuard, noGuard } from '../guard.ts';
 import type { StateMachine } from '../machine.ts';
 import { LiveChunks } from '../state-pieces.ts';
@@ -21,13 +20,11 @@ import { decodeError, encodeError } from './error-codec.ts';
 import { type Applied, isExpected } from './runner.ts';
 import { bytesOf, type Session, type Settlement } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
+import { readHeader, writeHeader } from './snapshot-header.ts';
 import { asFormatError, StreamReader, writeStream } from './snapshot-stream.ts';
 import { AgreedHashes, hashOf } from './state-hash.ts';
 import { type ApplierRules, safeApplierRules } from './test-overrides.ts';
 
-const FORMAT = 1;
-/** Snapshot format that lists the version switches after the signature. */
-const VERSIONED_FORMAT = 2;
 /**
  * Default size of snapshot chunks, in bytes. Small enough to fetch many chunks in parallel, and large enough to outweigh the cost of a
  * message.
@@ -39,9 +36,6 @@ export interface ApplierTestOptions {
   readonly rules?: Partial<ApplierRules> | undefined;
   readonly limits?: Partial<SessionLimits> | undefined;
 }
-
-const textEncoder = new TextEncoder();
-const textDecoder = new TextDecoder();
 
 /** `now` does not go back when the clock of a new leader is behind by up to this time, in ms. */
 const CLOCK_SKEW_MS = 10_000;
@@ -72,6 +66,8 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   /** Whether the state was large when it was hashed last. */
   #isLarge = false;
   readonly #hashEvery: number | undefined;
+  /** The version switch of the next entry, if `prepareSwitch` has begun it. */
+  #switching: Sliced<void> | undefined;
 
   constructor(options: ApplierOptions<Command, Result, Query, Answer> & ApplierTestOptions) {
     const { machine } = options;
@@ -133,6 +129,18 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     return this.#captures.isRunning;
   }
 
+  prepareSwitch(entry: Entry): boolean {
+    if (entry.kind !== 'command') return true;
+    this.#switching ??= this.#switch(entry);
+    const switching = this.#switching;
+    return this.#guard.around(() => switching.next().done === true);
+  }
+
+  *#switch({ index, data }: Entry): Sliced<void> {
+    const version = this.#decode(index, () => decodeSwitch(data));
+    if (version !== undefined) yield* this.#machine.switchTo({ version, index }, this.isUnused);
+  }
+
   apply(entries: readonly Entry[]): void {
     invariant(!this.isCapturing, 'entries cannot be applied while the state is being read');
     invariant(!this.#isRestoring, 'entries cannot be applied while a snapshot is being restored');
@@ -153,8 +161,8 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     const { index, data } = entry;
     if (isSkip(data)) this.#commands += this.#decode(index, () => decodeSkip(data)) ?? 0;
     else if (isSwitch(data)) {
-      const version = this.#decode(index, () => decodeSwitch(data));
-      if (version !== undefined) this.#machine.switchTo({ version, index }, this.isUnused);
+      runAtOnce(this.#switching ?? this.#switch(entry));
+      this.#switching = undefined;
     } else this.#applyCommands(entry);
   }
 
@@ -300,26 +308,22 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
 
   #header(): Uint8Array {
     const held = this.#rules.snapshotHoldsSessions ? this.#sessions : new SessionTable(this.#sessions.limits);
-    const sessions = held.encode();
-    const writer = new ByteWriter(sessions.length + 128);
     const switches = this.#rules.snapshotHoldsVersion ? this.#machine.encodeSwitches() : new Uint8Array(0);
-    writer.byte(switches.length === 0 ? FORMAT : VERSIONED_FORMAT);
-    writer.sized(textEncoder.encode(this.#signature));
-    if (switches.length > 0) writer.sized(switches);
-    writer.varint(this.#applied.index);
-    writer.varint(this.#applied.term);
-    writer.varint(this.#nowMs);
-    writer.varint(this.#commands);
-    writer.sized(sessions);
-    return writer.finish();
+    const header = { switches, sessions: held, nowMs: this.#nowMs, commands: this.#commands };
+    return writeHeader(header, { signature: this.#signature, position: this.#applied });
   }
 
   async restore(position: LogPosition, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     invariant(!this.#isRestoring, 'another snapshot is already being restored');
     this.#isRestoring = true;
+    this.#switching = undefined;
     const reader = new StreamReader(chunks);
     try {
-      const header = this.#readHeader(await reader.header(), position);
+      const header = readHeader(
+        await reader.header(),
+        { signature: this.#signature, position },
+        this.#sessions.limits,
+      );
       const own = reader.chunks();
       // Has no `return` method, so that the state machine cannot end the stream early. The remaining chunks are read below.
       await this.#machine.restore(header.switches, {
@@ -338,28 +342,6 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     }
   }
 
-  #readHeader(bytes: Uint8Array, position: LogPosition): Header {
-    const reader = new ByteReader(bytes);
-    const format = reader.byte();
-    if (format !== FORMAT && format !== VERSIONED_FORMAT)
-      throw new SnapshotFormatError(`a snapshot of format ${format}, not ${FORMAT} or ${VERSIONED_FORMAT}`);
-    const signature = textDecoder.decode(reader.sized());
-    const expected = this.#signature;
-    if (signature !== expected) throw new SnapshotFormatError(`of machine ${signature}, not ${expected}`);
-    const switches = format === FORMAT ? new Uint8Array(0) : reader.sized();
-    const [index, term] = [reader.varint(), reader.varint()];
-    if (index !== position.index || term !== position.term) {
-      throw new SnapshotFormatError(
-        `at ${index} of term ${term}, not at ${position.index} of term ${position.term}`,
-      );
-    }
-    const nowMs = reader.varint();
-    const commands = reader.varint();
-    const sessions = SessionTable.decode(reader.sized(), this.#sessions.limits);
-    reader.end();
-    return { switches, sessions, nowMs, commands };
-  }
-
   async hash(): Promise<Uint8Array> {
     const { instance } = this.#machine;
     if (instance.hash === undefined) {
@@ -373,14 +355,6 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     // The hash includes sessions and position, because a command that is sent again must have the same outcome on all members.
     return await hashOf(writeStream(this.#header(), [instance.hash()], this.#chunkBytes), this.#runtime);
   }
-}
-
-/** The part of a snapshot that precedes the state. */
-interface Header {
-  readonly switches: Uint8Array;
-  readonly sessions: SessionTable;
-  readonly nowMs: number;
-  readonly commands: number;
 }
 
 function settlementOf(

@@ -160,13 +160,8 @@ export function recordBytes(key: SortKey, { value }: EncodedEntry): number {
 
 /** Reads four bytes as a big-endian number. This touches less memory than a `DataView`, which is another object. */
 function wordAt(bytes: Uint8Array, at: number): number {
-  const [a, b, c, d] = [bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]] as [
-    number,
-    number,
-    number,
-    number,
-  ];
-  return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
+  const high = ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
+  return ((high << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)) >>> 0;
 }
 
 export function lengthAt(view: DataView, start: number): number {
@@ -182,7 +177,8 @@ function compareAscii(bytes: Uint8Array, start: number, key: string): number | u
   const first = start + (isLonger ? 2 : 1);
   const shared = Math.min(length, key.length);
   for (let index = 0; index < shared; index++) {
-    const [stored, given] = [bytes[first + index] as number, key.charCodeAt(index)];
+    const stored = bytes[first + index] as number;
+    const given = key.charCodeAt(index);
     if ((stored | given) >= 0x80) return undefined;
     if (stored !== given) return stored - given;
   }

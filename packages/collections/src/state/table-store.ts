@@ -33,7 +33,7 @@ export class TableStore implements EntryStore {
       case 'put':
         return { before: this.#put(operation.key, operation.value, context)?.value };
       case 'putAll':
-        for (const [key, value] of operation.entries) this.#put(key, value, context);
+        for (const entry of operation.entries) this.#put(entry[0], entry[1], context);
         return { changed: operation.entries.length };
       case 'addAll':
         return { changed: operation.keys.filter((key) => this.#add(key, context)).length };

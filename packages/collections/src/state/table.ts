@@ -136,7 +136,8 @@ export class Table {
     const found = place[1].find(key);
     const before = found < 0 ? undefined : place[1].entryAt(found);
     const oldBytes = before === undefined ? -keyBytes(key) : before.size;
-    const [entries, bytes] = [before === undefined ? 1 : 0, entry.value.length - oldBytes];
+    const entries = before === undefined ? 1 : 0;
+    const bytes = entry.value.length - oldBytes;
     if (limits !== undefined && !this.#hasRoom(entries, bytes, limits)) throw fullError(limits);
     const own: LocatedPage = [place[0], this.#owned(place)];
     const after =
@@ -207,10 +208,11 @@ export class Table {
   }
 
   /** Returns a page that this table can change. */
-  #owned([first, page]: LocatedPage): Page {
+  #owned(place: LocatedPage): Page {
+    const page = place[1];
     if (page.owner === this.#owner) return page;
     const own = page.clone(this.#owner);
-    this.#pages.set(first, own);
+    this.#pages.set(place[0], own);
     this.#last = undefined;
     return own;
   }
@@ -223,15 +225,16 @@ export class Table {
     return this.#add([first, page], index, written);
   }
 
-  #add([first, page]: LocatedPage, index: number, { key, entry }: WrittenRow): StoredEntry {
+  #add(place: LocatedPage, index: number, { key, entry }: WrittenRow): StoredEntry {
+    const page = place[1];
     const added = page.add(index, key, entry);
     if (added === undefined) {
       const [pages, moved] = page.addToOthers(index, key, entry);
-      this.#replace([first, page], pages);
+      this.#replace(place, pages);
       return moved;
     }
     // Only the first page gets keys below its own.
-    if (page.size === 1 || (index === 0 && compareKeys(key, first) < 0)) this.#replace([first, page], [page]);
+    if (page.size === 1 || (index === 0 && compareKeys(key, place[0]) < 0)) this.#replace(place, [page]);
     return added;
   }
 

@@ -11,6 +11,7 @@ import {
   AbortedError,
   type AllOptions,
   InvalidArgumentError,
+  inTurns,
   MosaikError,
   requireKnownOptions,
   type WaitOptions,
@@ -306,7 +307,7 @@ class CollectionsNode implements Collections {
       await group.close(options);
     };
     const groups = [...this.#open.values()].flatMap((sameName) => [...sameName.values()]);
-    await Promise.all(groups.map(close));
+    await inTurns(this.#options.transport.runtime, groups, close);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -5,6 +5,7 @@ import {
   createLog,
   createScope,
   InvalidArgumentError,
+  inTurns,
   type PeerId,
   requireObject,
   type Scope,
@@ -211,11 +212,12 @@ export class StoreNode extends Closable implements Store {
   }
 
   protected override async onClose(): Promise<void> {
-    await Promise.all(Array.from(this.#views.values(), (view) => view.close()));
-    await Promise.all(Array.from(this.#replays, (replay) => replay.close()));
-    await Promise.all(Array.from(this.#retained.values(), (retained) => retained?.close()));
+    const { runtime } = this.#scope;
+    await inTurns(runtime, this.#views.values(), (view) => view.close());
+    await inTurns(runtime, this.#replays, (replay) => replay.close());
+    await inTurns(runtime, this.#retained.values(), (retained) => retained?.close());
     await this.#scope.close();
-    await Promise.all(Array.from(this.#storages.keys(), (storage) => storage.close()));
+    await inTurns(runtime, this.#storages.keys(), (storage) => storage.close());
   }
 
   /** Counts a user of a storage. Returns a function that ends the use. After the last one, other programs can open the storage. */

@@ -1,5 +1,6 @@
+import { ITEMS_PER_TURN } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { LogStorageError, type LogStore, memory, type StoreLog } from '../src/index.ts';
 import { LogDisk } from './simulated-disk.ts';
 import { dataIn, inWorld, range, restart, startNodes, takeData, takeToMark } from './support/cluster.ts';
@@ -264,3 +265,29 @@ describe('a store', () => {
     });
   });
 });
+
+it.for(['views', 'replays', 'retained streams'] as const)(
+  'a store closes many %s over several turns of the event loop',
+  async (kind) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { store, host } = (await startNodes(world, 'node')).node;
+      const open = (index: number) => {
+        const definition = stream<number>(`numbers ${index}`);
+        if (kind === 'replays') return store.replay(definition);
+        if (kind === 'retained streams') return store.retain(definition, { storage: memory() });
+        return store.view(definition, {
+          name: 'count',
+          version: 1,
+          initial: () => 0,
+          apply: (count) => count + 1,
+        });
+      };
+      const opened = await Promise.all(range(0, 3 * ITEMS_PER_TURN).map(open));
+      const closes = opened.map((one) => vi.spyOn(one, 'close'));
+      const closed = (): number => closes.filter(({ mock }) => mock.calls.length > 0).length;
+      const closedInFirstTurn = new Promise((resolve) => host.runtime.yieldTo(() => resolve(closed())));
+      await store.close();
+      expect([await closedInFirstTurn, closed()]).toEqual([ITEMS_PER_TURN, opened.length]);
+    });
+  },
+);

@@ -1,6 +1,7 @@
-import { yieldNow } from '@mosaik/primitives';
+import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
 import { list, type MapReads, type MapWrites, map, priorityQueue } from '../../src/index.ts';
+import { OpenGroup } from '../../src/replica/open-group.ts';
 import { CONVERTED_PER_SLICE } from '../../src/state/conversion.ts';
 import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
@@ -154,3 +155,16 @@ describe('a large collection', () => {
     ]);
   });
 });
+
+it('a node closes many collections over several turns of the event loop', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, host } = await startNode(world, 'node');
+    const names = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) => `map ${index}`);
+    await Promise.all(names.map((name) => collections.open(map(name))));
+    using closes = vi.spyOn(OpenGroup.prototype, 'close');
+    const closedInFirstTurn = new Promise((resolve) =>
+      host.runtime.yieldTo(() => resolve(closes.mock.calls.length)),
+    );
+    await collections.close();
+    expect([await closedInFirstTurn, closes.mock.calls.length]).toEqual([ITEMS_PER_TURN, names.length]);
+  }));

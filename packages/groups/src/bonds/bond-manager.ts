@@ -1,12 +1,14 @@
 import { type Catalog, type Discovery, type PeerInfo, TICKET_PENDING } from '@mosaik/discovery';
 import {
   type GroupId,
+  ITEMS_PER_TURN,
   invariant,
   jitter,
   type Metrics,
   type PeerId,
   type Scope,
   type Timer,
+  TurnBudget,
 } from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
@@ -20,7 +22,7 @@ import { type BondOptions, type BondSettings, bondSettings } from './options.ts'
 import { PeerRecords } from './peer-records.ts';
 import { ProtectedPeers } from './protected-peers.ts';
 import { bondProtocol } from './protocol.ts';
-import { safeCallbacks } from './safe-callbacks.ts';
+import { type SafeGroup, safeCallbacks } from './safe-callbacks.ts';
 
 /** Ticks per heartbeat interval. It limits how late a heartbeat is sent or silence is detected. */
 const TICKS_PER_BEAT = 2;
@@ -51,7 +53,7 @@ interface RefusedJoin {
 }
 
 interface BondedMember {
-  readonly group: BondedGroup;
+  readonly group: SafeGroup;
   readonly channel: number;
   readonly bonds: Map<PeerId, Bond>;
   readonly refusals: Map<PeerId, RefusedJoin>;
@@ -74,6 +76,7 @@ export class BondManager implements ConnectionHost {
   readonly #connections: BondConnections;
   readonly #protected: ProtectedPeers;
   readonly #refused: ReturnType<Metrics['counter']>;
+  readonly #budget: TurnBudget;
   #lastChannel = 0;
   #ticks = 0;
   /** Whether at least one wanted peer has no connection. */
@@ -94,6 +97,7 @@ export class BondManager implements ConnectionHost {
     this.#discovery = discovery;
     this.#refused = transport.metrics.counter('mosaik.groups.bonds.refused');
     this.#tickedAtMs = transport.runtime.now();
+    this.#budget = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     const { settings } = this;
     this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers });
     this.#protected = new ProtectedPeers(discovery);
@@ -133,7 +137,11 @@ export class BondManager implements ConnectionHost {
     invariant(!this.#members.has(group.id), 'this node is already in the group');
     const channel = ++this.#lastChannel;
     const bonds = new Map<PeerId, Bond>();
-    const seen = safeCallbacks(group, bonds, (peer) => this.#dials.succeeded(peer));
+    const seen = safeCallbacks(group, {
+      bonds,
+      budget: this.#budget,
+      onBonded: (peer) => this.#dials.succeeded(peer),
+    });
     const member: BondedMember = { group: seen, channel, bonds, refusals: new Map() };
     this.#members.set(group.id, member);
     this.#keepTicking();
@@ -246,6 +254,7 @@ export class BondManager implements ConnectionHost {
     const { id } = member.group;
     if (this.#members.get(id) !== member) return;
     for (const connection of this.#connections.inForce) connection.leave(id, reason);
+    member.group.reportEnds();
     this.#members.delete(id);
     this.#reviewSoon();
   }
@@ -278,11 +287,12 @@ export class BondManager implements ConnectionHost {
     return wanted;
   }
 
-  /** Returns the groups that a peer advertises and of which it may be a member. */
-  *#groupsWith(peer: PeerInfo): Generator<BondedMember> {
+  /** Returns the groups that a peer advertises and of which it may be a member, except those that were already offered on `connection`. */
+  *#groupsWith(peer: PeerInfo, connection?: BondConnection): Generator<BondedMember> {
     // The catalog entry of a peer with many groups does not list all of them.
     const ids = peer.listsAllOffers ? peer.groups : this.#members.keys();
     for (const id of ids) {
+      if (connection?.sessions.get(id)?.isOffered === true) continue;
       const member = this.#members.get(id);
       if (member !== undefined && peer.offers(id) && member.group.refusalOf(peer) === undefined) yield member;
     }
@@ -295,17 +305,18 @@ export class BondManager implements ConnectionHost {
     }
     const info = this.#discovery.catalog.get(connection.peer);
     if (info === undefined) return;
-    let joins = 0;
-    for (const { group, refusals } of this.#groupsWith(info)) {
+    // All bonds that wait for the bulk link are established in the turn in which it opens.
+    let joins = connection.bulkLink === undefined ? connection.sessions.all.length : 0;
+    for (const { group, refusals } of this.#groupsWith(info, connection)) {
       const refused = refusals.get(connection.peer);
       if (refused !== undefined && nowMs < refused.untilMs && refused.update === info.version.update)
         continue;
       refusals.delete(connection.peer);
-      if (connection.sessions.get(group.id)?.isOffered === true) continue;
+      if (joins++ >= JOINS_PER_REVIEW) {
+        this.#reviewSoon();
+        return;
+      }
       connection.join(group);
-      if (++joins < JOINS_PER_REVIEW) continue;
-      this.#reviewSoon();
-      return;
     }
   }
 

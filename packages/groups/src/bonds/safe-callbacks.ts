@@ -1,17 +1,32 @@
-import { createLog, invariant, type PeerId, shortId, toError } from '@mosaik/primitives';
+import { createLog, invariant, type PeerId, shortId, type TurnBudget, toError } from '@mosaik/primitives';
 import type { Bond, BondEnd, BondedGroup } from './bond.ts';
 
 const log = createLog('groups:bonds');
 
+interface SafeCallbacksOptions {
+  readonly bonds: Map<PeerId, Bond>;
+  /** Shared by all groups of the node, because the loss or silence of one peer may concern thousands of them. */
+  readonly budget: TurnBudget;
+  readonly onBonded: (peer: PeerId) => void;
+}
+
+/** A group whose callbacks do not throw. */
+export interface SafeGroup extends BondedGroup {
+  /** Notifies the group at once of all bonds that have ended. */
+  reportEnds(): void;
+}
+
 /**
  * Wraps a group for use by connections. It keeps `bonds` up to date and catches exceptions of the group's callbacks. An exception is
  * reported to that group and does not end the bonds of other groups.
+ *
+ * The end or silence of a bond is reported in a later turn if the budget is used up. An end always precedes the next bond with that peer.
  */
 export function safeCallbacks(
   group: BondedGroup,
-  bonds: Map<PeerId, Bond>,
-  onBonded: (peer: PeerId) => void,
-): BondedGroup {
+  { bonds, budget, onBonded }: SafeCallbacksOptions,
+): SafeGroup {
+  const unreported = new Map<Bond, BondEnd>();
   const guarded = (call: () => void): void => {
     try {
       call();
@@ -19,7 +34,20 @@ export function safeCallbacks(
       group.onFault(toError(thrown));
     }
   };
+  const withinBudget = (report: () => void): void => {
+    if (budget.spendItems() === undefined) report();
+    else void budget.admit().then(report);
+  };
+  const reportEnds = (): void => {
+    for (const [bond, end] of unreported) {
+      unreported.delete(bond);
+      bonds.delete(bond.peer);
+      log('%s: bond with %s is over: %s', shortId(group.id), shortId(bond.peer), describeBondEnd(end));
+      guarded(() => group.onEnded(bond, end));
+    }
+  };
   return {
+    reportEnds,
     id: group.id,
     proofKey: group.proofKey,
     writers: group.writers,
@@ -29,9 +57,13 @@ export function safeCallbacks(
     onFault: (error) => group.onFault(error),
     onStatus: (bond) => guarded(() => group.onStatus(bond)),
     onMessage: (bond, payload) => guarded(() => group.onMessage(bond, payload)),
-    onSilent: (bond) => guarded(() => group.onSilent(bond)),
+    onSilent: (bond) =>
+      withinBudget(() => {
+        if (bond.isAlive && bond.isSilent) guarded(() => group.onSilent(bond));
+      }),
     onRefused: (peer, refusal) => guarded(() => group.onRefused(peer, refusal)),
     onBonded: (bond) => {
+      reportEnds();
       invariant(!bonds.has(bond.peer), 'two bonds with one peer in one group');
       bonds.set(bond.peer, bond);
       onBonded(bond.peer);
@@ -39,9 +71,8 @@ export function safeCallbacks(
       guarded(() => group.onBonded(bond));
     },
     onEnded: (bond, end) => {
-      bonds.delete(bond.peer);
-      log('%s: bond with %s is over: %s', shortId(group.id), shortId(bond.peer), describeBondEnd(end));
-      guarded(() => group.onEnded(bond, end));
+      unreported.set(bond, end);
+      withinBudget(reportEnds);
     },
   };
 }

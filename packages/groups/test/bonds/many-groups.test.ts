@@ -1,28 +1,101 @@
-import { describe, expect, it } from 'vitest';
-import { GroupCode } from '../../src/codes.ts';
+import { ITEMS_PER_TURN, type PeerId, type Runtime, TurnBudget } from '@mosaik/primitives';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
+import type { Bond, BondedGroup } from '../../src/bonds/bond.ts';
+import { BondConnection } from '../../src/bonds/connection.ts';
+import { safeCallbacks } from '../../src/bonds/safe-callbacks.ts';
 import { inWorld } from '../support/world.ts';
-import { isFullMesh, type Member, type Node, startNodes } from './members.ts';
-import { counted } from './scene.ts';
+import { idOf, type Member, type Node, startNodes } from './members.ts';
 
-/** More than one review joins, and more than the refused joins that a connection allows. */
-const COUNT = 80;
+const COUNT = 5 * ITEMS_PER_TURN;
 
-function joinAll(node: Node): Member[] {
-  return Array.from({ length: COUNT }, (_, index) => node.join(`g${index}`));
+/** Joins many groups on two nodes. Returns the members of the first one. */
+async function joinMany(world: World): Promise<{ node: Node; other: Node; members: Member[] }> {
+  const [node, other] = (await startNodes(world, 2)) as [Node, Node];
+  const names = Array.from({ length: COUNT }, (_, index) => `group ${index}`);
+  for (const name of names) other.join(name);
+  return { node, other, members: names.map((name) => node.join(name)) };
 }
 
-describe('two nodes with many common groups', () => {
-  it('keep their other bonds when one leaves most groups before its catalog entry shows this', () =>
+const areBonded = (members: readonly Member[]): boolean =>
+  members.every(({ handle }) => handle.bonds.size === 1);
+
+/** Counts the calls of a method of the members in each turn of the event loop. */
+function callsPerTurn(
+  runtime: Runtime,
+  members: Member[],
+  method: 'onBonded' | 'onEnded' | 'onSilent',
+): number[] {
+  const counts = [0];
+  for (const member of members)
+    member[method] = () => {
+      counts.push((counts.pop() ?? 0) + 1);
+      if (counts.at(-1) === 1) runtime.yieldTo(() => counts.push(0));
+    };
+  return counts;
+}
+
+describe('the many groups of one connection', () => {
+  it.for(['onSilent', 'onEnded'] as const)('receive %s over several turns of the event loop', (method) =>
     inWorld({ seed: 1 }, async (world) => {
-      const nodes = await startNodes(world, 2);
-      const [leaving, staying] = nodes.map(joinAll) as [Member[], Member[]];
-      const remaining = nodes.map((node) => node.join('remaining'));
-      await world.until(() => [...leaving, ...staying, ...remaining].every(({ made }) => made > 0));
-      const made = remaining.map((member) => member.made);
-      for (const { handle } of leaving) handle.leave('leaving');
-      await world.sleep(1_500);
-      expect(counted({ nodes }, GroupCode.GroupNotFound)).toBeGreaterThanOrEqual(COUNT);
-      expect(isFullMesh(nodes, remaining)).toBe(true);
-      expect(remaining.map((member) => member.made)).toEqual(made);
+      const { node, other, members } = await joinMany(world);
+      await world.until(() => areBonded(members));
+      const counts = callsPerTurn(node.host.runtime, members, method);
+      world.faults.partition([node.host], [other.host]);
+      await world.until(() => counts.reduce((sum, count) => sum + count) === COUNT, { withinMs: 10_000 });
+      expect(Math.max(...counts)).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+    }),
+  );
+
+  it('are not all bonded in the turn in which a late bulk link opens', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const attach = BondConnection.prototype.attachBulkLink;
+      using _late = vi.spyOn(BondConnection.prototype, 'attachBulkLink').mockImplementation(function (
+        this: BondConnection,
+        link,
+      ) {
+        void world.sleep(500).then(() => attach.call(this, link));
+      });
+      const { node, members } = await joinMany(world);
+      const counts = callsPerTurn(node.host.runtime, members, 'onBonded');
+      await world.until(() => areBonded(members));
+      expect(Math.max(...counts)).toBeLessThan(COUNT);
+    }));
+
+  it('learn of a lost bond before they have left', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { node, members } = await joinMany(world);
+      await world.until(() => areBonded(members));
+      node.hub.close('closing');
+      const waiting = members.find(({ ends }) => ends.length === 0) as Member;
+      waiting.leave();
+      expect(waiting.ends).toMatchObject([{ kind: 'closed', reason: 'closing' }]);
+      await world.sleep(1);
+      expect(members.map(({ ends }) => ends.length)).toEqual(members.map(() => 1));
     }));
 });
+
+it('a group learns of the end of a bond before the next bond with the same peer, also if the budget is used up', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const events: string[] = [];
+    const group = {
+      id: idOf('g'),
+      onBonded: () => events.push('bonded'),
+      onEnded: () => events.push('ended'),
+    };
+    const { runtime, local } = world.host('node').transport();
+    const bonds = new Map<PeerId, Bond>();
+    const safe = safeCallbacks(group as unknown as BondedGroup, {
+      bonds,
+      budget: new TurnBudget(runtime, 1),
+      onBonded: () => {},
+    });
+    const [first, second] = [{ peer: local.peerId }, { peer: local.peerId }] as [Bond, Bond];
+    safe.onBonded(first);
+    safe.onEnded(first, { kind: 'lost', code: 0, reason: 'lost' });
+    expect(events).toEqual(['bonded']);
+    safe.onBonded(second);
+    await world.sleep(1);
+    expect(events).toEqual(['bonded', 'ended', 'bonded']);
+    expect(bonds.get(local.peerId)).toBe(second);
+  }));

@@ -7,6 +7,7 @@ export { DONE, iteratorOf, readableOf } from './async-iterator.ts';
 export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from './backoff.ts';
 export { ByteReader, ByteWriter } from './bytes.ts';
 export { Closable } from './closable.ts';
+export { requireSpread } from './codec/colliding-keys.ts';
 export * from './codec/index.ts';
 export { equalBytes, setNewest } from './collections.ts';
 export {

@@ -1,22 +1,9 @@
 import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discovery';
-import {
-  type Codec,
-  checkedPredicate,
-  decodeCborInSlices,
-  encodeCanonicalInSlices,
-  InvalidArgumentError,
-  requireKnownOptions,
-  type Sliced,
-} from '@mosaik/primitives';
+import { checkedPredicate, InvalidArgumentError, requireKnownOptions } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore } from '../log/log-storage.ts';
-import { SNAPSHOT_BYTES_MAX } from './snapshot.ts';
+import { canonicalCodec, inOneSlice, type SlicedCodec } from './state-codec.ts';
 import type { ViewContext, ViewOptions } from './view.ts';
-
-interface SlicedCodec<State> {
-  encode(state: State): Sliced<Uint8Array>;
-  decode(bytes: Uint8Array): Sliced<State>;
-}
 
 /** The options of a view with defaults applied. */
 export interface ViewSettings<State, Out> {
@@ -52,34 +39,10 @@ export function viewSettings<State, Out>(
     apply,
     snapshotEvery,
     storage,
-    codec: codec ? inOneSlice(codec) : canonicalCodec<State>(),
+    codec: codec ? inOneSlice(codec) : canonicalCodec(initial),
     acceptIf: checkedPredicate('acceptIf', acceptIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', consumersNeed, options.ticketRules),
   };
   requireKnownOptions(options, { ...settings, signal: options.signal });
   return settings;
-}
-
-/** Encodes equal states as equal bytes, regardless of the order of their keys. */
-function canonicalCodec<State>(): SlicedCodec<State> {
-  const limits = { int64: 'number', maxBytes: SNAPSHOT_BYTES_MAX, maxItems: 200_000_000 } as const;
-  return {
-    encode: encodeCanonicalInSlices,
-    decode: (bytes) => decodeCborInSlices(bytes, limits) as Sliced<State>,
-  };
-}
-
-/** The codec of an application is synchronous. Each call begins a new slice. */
-function inOneSlice<State>(codec: Codec<State>): SlicedCodec<State> {
-  return {
-    *encode(state) {
-      yield;
-      // The codec may reuse its memory while the later slices read the result.
-      return new Uint8Array(codec.encode(state));
-    },
-    *decode(bytes) {
-      yield;
-      return codec.decode(bytes);
-    },
-  };
 }

@@ -34,7 +34,8 @@ export interface ViewOptions<State, Out> {
   readonly storage?: LogStore | undefined;
   /**
    * Encodes the state. Equal states must give equal bytes. Default: canonical CBOR, for null, booleans, numbers, strings, byte arrays,
-   * lists and plain objects. The default works in slices. A custom codec is synchronous, and blocks the event loop while it runs.
+   * lists and plain objects. The state itself may also be a `Map`. The default works in slices. A custom codec is synchronous, and blocks
+   * the event loop while it runs.
    */
   readonly codec?: Codec<State> | undefined;
   /** Whether a peer may fetch snapshots. Default: all peers may. */

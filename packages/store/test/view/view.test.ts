@@ -296,6 +296,29 @@ describe('a view with a large state', () => {
     await done;
   }
 
+  it.for([0, 23, 24, 256, ACCOUNTS])('restores a Map of %d entries as a Map', async (count) => {
+    await inWorld({ seed: 10 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Deposits, { storage: memory() });
+      await deposit(node, 1);
+      const entries = range(0, count).map((n) => [n % 2 === 0 ? n : `${n}`, { amounts: [n] }] as const);
+      const options = {
+        name: 'map',
+        version: 1,
+        initial: () => new Map<unknown, unknown>(),
+        apply: () => new Map<unknown, unknown>(entries),
+        storage: memory(),
+      };
+      const first = node.store.view(Deposits, options);
+      await first.when().reaches(1);
+      await first.close();
+      const restored = node.store.view(Deposits, options);
+      await restored.when().caughtUp();
+      expect(restored.stats).toMatchObject({ restored: 1, applied: 0 });
+      expect(restored.state).toEqual(new Map(entries));
+    });
+  });
+
   it('lets other events run while it encodes, and applies no data until the snapshot is complete', async () => {
     await inWorld({ seed: 10 }, async (world) => {
       const { node } = await startNodes(world, 'node');

@@ -1,0 +1,73 @@
+import {
+  type Codec,
+  concatInSlices,
+  DecodeError,
+  decodeCborInSlices,
+  encodeCanonicalInSlices,
+  requireSpread,
+  type Sliced,
+} from '@mosaik/primitives';
+import { SNAPSHOT_BYTES_MAX } from './snapshot.ts';
+
+const LIMITS = { int64: 'number', maxBytes: SNAPSHOT_BYTES_MAX, maxItems: 200_000_000 } as const;
+/** Number of entries that are added to a `Map` in a slice. */
+const ENTRIES_PER_SLICE = 4_096;
+
+/** First bytes of CBOR maps with up to 23 entries, and with a count of 1 to 8 further bytes (RFC 8949 §3). */
+const MAP = { first: 0xa0, counted: 0xb8, last: 0xbb };
+/** The bytes around the items of a CBOR array of indefinite length. */
+const ARRAY = { start: Uint8Array.of(0x9f), end: Uint8Array.of(0xff) };
+
+export interface SlicedCodec<State> {
+  encode(state: State): Sliced<Uint8Array>;
+  decode(bytes: Uint8Array): Sliced<State>;
+}
+
+/** Encodes equal states as equal bytes, regardless of the order of their keys. A state is restored as a `Map` if the initial one is a `Map`. */
+export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> {
+  return {
+    encode: encodeCanonicalInSlices,
+    decode: (bytes) =>
+      (initial() instanceof Map ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS)) as Sliced<State>,
+  };
+}
+
+/** The decoder would return an object, whose keys cannot be listed in slices. So the map is read as an array of its keys and values. */
+function* decodeMap(bytes: Uint8Array): Sliced<Map<unknown, unknown>> {
+  const [head = 0] = bytes;
+  if (head < MAP.first || head > MAP.last) throw new DecodeError('schema', 'the state is not a map');
+  const entries = bytes.subarray(head < MAP.counted ? 1 : 1 + 2 ** (head - MAP.counted));
+  const array = yield* concatInSlices([ARRAY.start, entries, ARRAY.end]);
+  const items = (yield* decodeCborInSlices(array, LIMITS)) as readonly unknown[];
+  const numbers: unknown[] = [];
+  yield* forEachEntry(items, (key) => typeof key === 'string' || numbers.push(key));
+  requireSpread(numbers, 0);
+  const map = new Map<unknown, unknown>();
+  yield* forEachEntry(items, (key, value) => map.set(key, value));
+  return map;
+}
+
+function* forEachEntry(
+  items: readonly unknown[],
+  each: (key: unknown, value: unknown) => void,
+): Sliced<void> {
+  for (let index = 0; index < items.length; index += 2) {
+    each(items[index], items[index + 1]);
+    if ((index + 2) % (2 * ENTRIES_PER_SLICE) === 0) yield;
+  }
+}
+
+/** The codec of an application is synchronous. Each call begins a new slice. */
+export function inOneSlice<State>(codec: Codec<State>): SlicedCodec<State> {
+  return {
+    *encode(state) {
+      yield;
+      // The codec may reuse its memory while the later slices read the result.
+      return new Uint8Array(codec.encode(state));
+    },
+    *decode(bytes) {
+      yield;
+      return codec.decode(bytes);
+    },
+  };
+}

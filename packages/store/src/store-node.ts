@@ -33,6 +33,9 @@ import type { View, ViewOptions } from './view/view.ts';
 import { ViewNode } from './view/view-node.ts';
 import { logProtocol, viewIdOf } from './wire/protocol.ts';
 
+/** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
+export const CLOSED_PER_TURN = 8;
+
 /** Limits for the links of one peer. Each of its replays has one link for each log and one for each replica. */
 const LIMITS = { maxLinks: 1_024, maxOpensPerSecond: 100 } as const;
 
@@ -212,12 +215,13 @@ export class StoreNode extends Closable implements Store {
   }
 
   protected override async onClose(): Promise<void> {
-    const { runtime } = this.#scope;
-    await inTurns(runtime, this.#views.values(), (view) => view.close());
-    await inTurns(runtime, this.#replays, (replay) => replay.close());
-    await inTurns(runtime, this.#retained.values(), (retained) => retained?.close());
+    const closeAll = (parts: Iterable<{ close(): unknown } | undefined>): Promise<void> =>
+      inTurns(this.#scope.runtime, parts, (part) => part?.close(), { perTurn: CLOSED_PER_TURN });
+    await closeAll(this.#views.values());
+    await closeAll(this.#replays);
+    await closeAll(this.#retained.values());
     await this.#scope.close();
-    await inTurns(runtime, this.#storages.keys(), (storage) => storage.close());
+    await closeAll(this.#storages.keys());
   }
 
   /** Counts a user of a storage. Returns a function that ends the use. After the last one, other programs can open the storage. */

@@ -1,7 +1,7 @@
-import { ITEMS_PER_TURN } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { describe, expect, it, vi } from 'vitest';
 import { LogStorageError, type LogStore, memory, type StoreLog } from '../src/index.ts';
+import { CLOSED_PER_TURN } from '../src/store-node.ts';
 import { LogDisk } from './simulated-disk.ts';
 import { dataIn, inWorld, range, restart, startNodes, takeData, takeToMark } from './support/cluster.ts';
 
@@ -282,12 +282,23 @@ it.for(['views', 'replays', 'retained streams'] as const)(
           apply: (count) => count + 1,
         });
       };
-      const opened = await Promise.all(range(0, 3 * ITEMS_PER_TURN).map(open));
+      const opened = await Promise.all(range(0, 3 * CLOSED_PER_TURN).map(open));
       const closes = opened.map((one) => vi.spyOn(one, 'close'));
       const closed = (): number => closes.filter(({ mock }) => mock.calls.length > 0).length;
       const closedInFirstTurn = new Promise((resolve) => host.runtime.yieldTo(() => resolve(closed())));
       await store.close();
-      expect([await closedInFirstTurn, closed()]).toEqual([ITEMS_PER_TURN, opened.length]);
+      expect([await closedInFirstTurn, closed()]).toEqual([CLOSED_PER_TURN, opened.length]);
     });
   },
 );
+
+it('a store does not decode its own catalog entry for a local replay', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { store, streams, discovery } = (await startNodes(world, 'node')).node;
+    await store.retain(Numbers, { storage: memory() });
+    await streams.producer(Numbers).send(1);
+    using feeds = vi.spyOn(discovery, 'feed');
+    expect(await takeData(store.replay(Numbers), 1)).toEqual([1]);
+    expect(feeds).not.toHaveBeenCalled();
+  });
+});

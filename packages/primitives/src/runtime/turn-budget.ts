@@ -50,13 +50,14 @@ export class TurnBudget {
 
   /**
    * Calls `each` for all items in order, and pauses between them while `mayPause` returns true. Unless a pause is pending, the first
-   * {@link ITEMS_PER_TURN} calls are synchronous.
+   * calls are synchronous.
    */
   async forEach<T>(items: readonly T[], each: (item: T) => void, mayPause?: () => boolean): Promise<void> {
-    for (let first = 0; first < items.length; first += ITEMS_PER_TURN) {
+    const count = Math.min(this.#maxItems, ITEMS_PER_TURN);
+    for (let first = 0; first < items.length; first += count) {
       if (this.#pause !== undefined && mayPause?.() !== false) await this.#pause;
       const startMs = this.#runtime.now();
-      const slice = items.slice(first, first + ITEMS_PER_TURN);
+      const slice = items.slice(first, first + count);
       for (const item of slice) each(item);
       // Replicas process their output in a microtask, which is part of the work.
       await Promise.resolve();
@@ -76,16 +77,17 @@ export class TurnBudget {
 }
 
 /**
- * Calls `each` for {@link ITEMS_PER_TURN} items in each turn of the event loop. The first calls are synchronous. If `each` returns
+ * Calls `each` for `perTurn` items in each turn of the event loop. The first calls are synchronous. If `each` returns
  * promises, they run concurrently, and the result waits for them as `Promise.all` does.
  */
 export async function inTurns<T>(
   runtime: Runtime,
   items: Iterable<T>,
   each: (item: T) => unknown,
+  { perTurn = ITEMS_PER_TURN }: { readonly perTurn?: number } = {},
 ): Promise<void> {
   const results: Promise<unknown>[] = [];
-  await new TurnBudget(runtime, ITEMS_PER_TURN).forEach([...items], (item) => {
+  await new TurnBudget(runtime, perTurn).forEach([...items], (item) => {
     const result = Promise.resolve(each(item));
     // A rejection is reported after the last call. Until then it must not count as unhandled.
     result.catch(() => {});

@@ -212,8 +212,9 @@ export class LogServer {
    */
   async #admit(link: Link<Uint8Array>, entry: Uint8Array, guarded: Guarded): Promise<void> {
     const { discovery, lookUp } = this.#options;
-    // An entry that is not newer than the known one is rejected before its signature is checked.
-    if (entry.length > 0) await discovery.feed(entry, link.peer).catch(() => {});
+    // An entry that is not newer than the known one is rejected before its signature is checked. This node's own is not even decoded.
+    if (entry.length > 0 && link.peer !== discovery.me.peer)
+      await discovery.feed(entry, link.peer).catch(() => {});
     const tickets = this.#ticketsOf(guarded);
     await tickets.settled(link.peer);
     const info = lookUp(link.peer);

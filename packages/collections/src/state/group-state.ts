@@ -14,7 +14,8 @@ import type {
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { deleteLeasesOf, deleteRemovedLeases, type Lease, type Leases, leaseKey } from './lease.ts';
+import { deleteLeasesOf, type Lease, type Leases, leaseKey } from './lease.ts';
+import { deleteRemovedLeases } from './removed-leases.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';

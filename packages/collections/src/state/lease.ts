@@ -1,7 +1,5 @@
 import * as v from 'valibot';
-import type { Removal } from './change.ts';
 import type { CollectionKey, SortKey } from './sort-key.ts';
-import type { EntryStore } from './store.ts';
 import type { Tree } from './tree.ts';
 
 /** Conditions under which an entry is removed, as given by a write. */
@@ -45,16 +43,6 @@ export function leaseKey(entry: { readonly in: string; readonly key: SortKey }):
 export function deleteLeasesOf(leases: Leases, name: string): void {
   // No other name is between a name and this one.
   leases.deleteRange([name], [`${name}\0`], false);
-}
-
-/** Deletes the leases of removed entries. Reads these entries or the leases of their collection, whichever may be fewer. */
-export function deleteRemovedLeases(leases: Leases, removal: Removal, remaining: EntryStore): void {
-  if (removal.count < leases.size) {
-    for (const change of removal.changes()) leases.delete(leaseKey(change));
-    return;
-  }
-  for (const [place] of leases.getRange([removal.in], [`${removal.in}\0`], false))
-    if (remaining.get((place as readonly SortKey[])[1] as SortKey) === undefined) leases.delete(place);
 }
 
 const duration = v.pipe(v.number(), v.safeInteger(), v.minValue(1));

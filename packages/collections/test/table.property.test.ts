@@ -185,3 +185,10 @@ it('finds current entries only, also in a table that is too large to cache all o
     clone.put(`key ${number}`, { value: encodeCbor(2), at: 2, by: 'me' });
   check();
 });
+
+it.for([24, 64, 1_000])('stores a key that is a list with a string of %d characters', (length) => {
+  const table = Table.create();
+  const key = [1, 'k'.repeat(length)];
+  table.put(key, { value: new Uint8Array(0), at: 1, by: 'me' });
+  expect([...table.entries()].map(([stored]) => stored)).toEqual([key]);
+});

@@ -1,3 +1,4 @@
+import { invariant } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import { lengthAt, Memory, recordBytes, type SnapshotRecords, StoredEntry } from './records.ts';
 import { keyBytes, type SortKey } from './sort-key.ts';
@@ -171,21 +172,29 @@ export class Page {
       // Small pages whose entries are overwritten again and again get more memory each time.
       const spare = Math.max(spareFor(this.#bytes + room), Math.min(this.memory.bytes.length, SPARE_MIN));
       const page = this.#part(0, size, room + spare);
-      return [[page], page.add(index, key, entry) as StoredEntry];
+      return [[page], page.#addToRoom(index, key, entry)];
     }
     if (index === size || (index > this.#last && index <= this.#last + NEXT_MAX)) {
       // The program adds keys in their order. The page before them stays full, and that of the next keys gets room.
       const before = index === size ? this : this.#part(0, index, 0);
       const next = this.#part(index, size, Math.max(PAGE_BYTES, room), this.dataBytes - before.dataBytes);
-      return [[before, next], next.add(0, key, entry) as StoredEntry];
+      return [[before, next], next.#addToRoom(0, key, entry)];
     }
     const middle = this.#middle();
     const spare = room + spareFor(this.#bytes / 2);
     const lower = this.#part(0, middle, spare);
     const halves = [lower, this.#part(middle, size, spare, this.dataBytes - lower.dataBytes)] as const;
     const added =
-      index <= middle ? halves[0].add(index, key, entry) : halves[1].add(index - middle, key, entry);
-    return [halves, added as StoredEntry];
+      index <= middle
+        ? halves[0].#addToRoom(index, key, entry)
+        : halves[1].#addToRoom(index - middle, key, entry);
+    return [halves, added];
+  }
+
+  #addToRoom(index: number, key: SortKey, entry: EncodedEntry): StoredEntry {
+    const added = this.add(index, key, entry);
+    invariant(added !== undefined, 'a new page has no room for the entry that it was created for');
+    return added;
   }
 
   /** Returns a page with the entries of `previous` and this one, unless there are too many. */

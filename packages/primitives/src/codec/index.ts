@@ -20,6 +20,7 @@ export { readId, readInteger } from './fields.ts';
 export type { CodecLimits, DecodeLimits, DecodeOptions } from './limits.ts';
 export { RestorableParts, requireLossless, requireRestorable } from './lossless.ts';
 export { decodeRecords, encodeRecords } from './record-codec.ts';
+export type { RecordShape } from './record-shape.ts';
 export { type KeyRecords, RecordDefinitions } from './records.ts';
 export { isScalar, type Scalar, scalarBytes } from './scalar.ts';
 export { validate, validateSync } from './validate.ts';

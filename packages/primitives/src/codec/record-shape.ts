@@ -12,7 +12,7 @@ type CreateObject = (read: ReadValue) => Record<string, unknown>;
 /** Recent shapes by their object literal. Each block repeats its definitions. */
 const shapes = new Map<string, RecordShape>();
 /** False in browsers, where an attempt could violate the Content-Security-Policy of the page. */
-let mayCompile = typeof process === 'object';
+let mayCompile = globalThis.process?.versions?.node !== undefined;
 
 /**
  * Creates the objects of one definition.

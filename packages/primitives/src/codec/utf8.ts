@@ -5,7 +5,7 @@ interface NativeText {
 }
 
 const { utf8Slice, utf8Write }: NativeText =
-  (globalThis as { Buffer?: { prototype: object } }).Buffer?.prototype ?? {};
+  globalThis.process?.getBuiltinModule?.('node:buffer').Buffer.prototype ?? {};
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 

@@ -2,17 +2,13 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { encodeCbor } from '../../src/codec/encode.ts';
 
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(() => void vi.restoreAllMocks());
 
-describe.each([
-  ['Node', Buffer],
-  ['a browser', undefined],
-])('UTF-8 in %s', (_, platformBuffer) => {
+describe.each(['Node', 'a browser'])('UTF-8 in %s', (platform) => {
   async function load() {
     vi.resetModules();
-    // The test runner needs Buffer itself, so only its methods are hidden.
-    if (platformBuffer === undefined)
-      vi.stubGlobal('Buffer', Object.create(Buffer, { prototype: { value: {} } }));
+    if (platform !== 'Node')
+      vi.spyOn(process, 'getBuiltinModule').mockReturnValue({ Buffer: { prototype: {} } });
     return await import('../../src/codec/utf8.ts');
   }
 

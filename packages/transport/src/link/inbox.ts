@@ -148,7 +148,7 @@ export class Inbox {
     const needed = this.#partialBytes + bytes.length;
     if (needed > this.#partial.length) {
       const known = this.#partialBytes >= HEADER_BYTES ? this.#partialLength() : needed;
-      const grownBytes = Math.max(needed, Math.min(known, Math.max(FIRST_PARTIAL_BYTES, GROWTH * needed)));
+      const grownBytes = capacityFor(needed, known);
       if (this.#unfinished?.take(grownBytes - this.#partial.length) === false) {
         const message = `unfinished frames of one peer over the limit of ${this.#unfinished.maxBytes} bytes`;
         throw new FramingError(CloseCode.TooMany, message);
@@ -204,4 +204,11 @@ export class Inbox {
       this.#firstSegment = 0;
     }
   }
+}
+
+/** Returns the size of the next buffer for a record. Sizes are counted down from its length, so that all copies together are a third of it. */
+function capacityFor(needed: number, length: number): number {
+  let capacity = length;
+  while (capacity > GROWTH * needed) capacity = Math.ceil(capacity / GROWTH);
+  return Math.max(capacity, needed, Math.min(length, FIRST_PARTIAL_BYTES));
 }

@@ -1,4 +1,4 @@
-import { DecodeError, decodeCbor, encodeCbor, validateSync } from '@mosaik/primitives';
+import { cborEncoder, DecodeError, decodeCbor, validateSync } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { collectionKind, limits } from './command.ts';
 import { createStore } from './create-store.ts';
@@ -18,10 +18,11 @@ import { TableStore } from './table-store.ts';
 const FORMAT = 3;
 /** A chunk of rows ends with the row that exceeds it. */
 const CHUNK_BYTES = 64 * 1024;
-const LEASES_PER_CHUNK = 1_000;
-/** Approximate size of a row without its key and value. */
-const ROW_BYTES = 16;
+/** Maximum size of a number, and of the head of another value. */
+const HEAD_BYTES = 9;
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER, copyBytes: false };
+/** A state that was accepted must have a snapshot. */
+const { encode } = cborEncoder(UNLIMITED);
 
 const chunk = v.variant('type', [
   v.object({
@@ -99,37 +100,43 @@ function* chunksOf({
   leases,
   tokenOffset,
 }: GroupState): Generator<Uint8Array, void, void> {
-  yield encodeCbor({ type: 'head', format: FORMAT, at, lineage, lineageFrom, epoch, tokenOffset });
+  yield encode({ type: 'head', format: FORMAT, at, lineage, lineageFrom, epoch, tokenOffset });
   const sorted = [...collections].sort(([a], [b]) => (a < b ? -1 : 1));
   for (const [name, { kind, limits: own, changedAt, changedBy, store }] of sorted) {
-    yield encodeCbor({ type: 'collection', name, kind, limits: own, changedAt, changedBy });
+    yield encode({ type: 'collection', name, kind, limits: own, changedAt, changedBy });
     if (store instanceof TableStore) yield* chunksOfTable(store.table);
     else yield* chunksOfRows(store.rows());
   }
-  const rows: LeaseRow[] = leases.toArray();
-  for (let next = 0; next < rows.length; next += LEASES_PER_CHUNK)
-    yield encodeCbor({ type: 'leases', leases: rows.slice(next, next + LEASES_PER_CHUNK) });
+  for (const rows of inChunks<LeaseRow>(leases.toArray())) yield encode({ type: 'leases', leases: rows });
 }
 
 function* chunksOfTable(table: Table): Generator<Uint8Array, void, void> {
-  for (const records of table.records()) yield encodeCbor({ type: 'records', ...records });
+  for (const records of table.records()) yield encode({ type: 'records', ...records });
 }
 
 function* chunksOfRows(all: Iterable<Row>): Generator<Uint8Array, void, void> {
-  let rows: unknown[][] = [];
-  let writers = new Map<string, number>();
-  let bytes = 0;
-  const finish = (): Uint8Array => encodeCbor({ type: 'rows', writers: [...writers.keys()], rows });
-  for (const row of all) {
-    const by = row.at(-1) as string;
-    if (!writers.has(by)) writers.set(by, writers.size);
-    rows.push([...row.slice(0, -1), writers.get(by)]);
-    bytes += ROW_BYTES + row.reduce<number>((sum, field) => sum + sizeOf(field), 0);
-    if (bytes < CHUNK_BYTES) continue;
-    yield finish();
-    [rows, writers, bytes] = [[], new Map(), 0];
+  for (const chunk of inChunks(all)) {
+    const writers = new Map<string, number>();
+    const rows = chunk.map((row) => {
+      const by = row.at(-1) as string;
+      if (!writers.has(by)) writers.set(by, writers.size);
+      return [...row.slice(0, -1), writers.get(by)];
+    });
+    yield encode({ type: 'rows', writers: [...writers.keys()], rows });
   }
-  if (rows.length > 0) yield finish();
+}
+
+function* inChunks<T>(all: Iterable<T>): Generator<readonly T[], void, void> {
+  let rows: T[] = [];
+  let bytes = 0;
+  for (const row of all) {
+    rows.push(row);
+    bytes += sizeOf(row);
+    if (bytes < CHUNK_BYTES) continue;
+    yield rows;
+    [rows, bytes] = [[], 0];
+  }
+  if (rows.length > 0) yield rows;
 }
 
 /** Replaces the index at the end of a row by the writer. */
@@ -140,6 +147,9 @@ function withWriter(row: unknown[], writers: readonly string[]): Row {
   return row as unknown as Row;
 }
 
-function sizeOf(field: unknown): number {
-  return typeof field === 'string' || field instanceof Uint8Array ? field.length : 0;
+/** Approximate size of an encoded value. Keys, priorities and the places of a list may be long lists. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return HEAD_BYTES + value.length;
+  if (typeof value !== 'object' || value === null) return HEAD_BYTES;
+  return Object.values(value).reduce<number>((sum, part) => sum + sizeOf(part), HEAD_BYTES);
 }

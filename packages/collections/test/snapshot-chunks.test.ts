@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { createStore } from '../src/state/create-store.ts';
+import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
+import type { Lease } from '../src/state/lease.ts';
+import { captureState, restoreState } from '../src/state/snapshot.ts';
+import type { Row } from '../src/state/store.ts';
+
+const LIMITS = { maxEntries: 1_000_000, maxBytes: 2 ** 30, whenFull: 'reject', version: 1 } as const;
+const LONG = 'x'.repeat(20_000);
+const VALUE = Uint8Array.of(0);
+
+function stateWith(kind: StoredCollection['kind'], rows: readonly Row[]): GroupState {
+  const state = new GroupState();
+  const store = createStore(kind);
+  for (const row of rows) store.restore(row);
+  state.collections.set('large', { kind, limits: LIMITS, changedAt: 1, changedBy: 'writer', store });
+  return state;
+}
+
+/** Returns the state that a member restores, after checking that no chunk is close to the limit of 16 MiB. */
+async function restored(state: GroupState): Promise<GroupState> {
+  const chunks = [...captureState(state)];
+  expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(128 * 1024);
+  return await restoreState(ReadableStream.from(chunks));
+}
+
+const times = <T>(length: number, create: (index: number) => T): T[] =>
+  Array.from({ length }, (_, index) => create(index));
+
+it('a snapshot divides a list whose places are long', async () => {
+  const rows = times(1_100, (index): Row => [[index + 1, ...times(1_000, () => 1)], 1, VALUE, 1, 'writer']);
+  expect((await restored(stateWith('list', rows))).collections.get('large')?.store.size).toBe(1_100);
+});
+
+it('a snapshot divides a priority queue whose keys are lists with long strings', async () => {
+  const rows = times(900, (index): Row => [[index, LONG], 1, index, VALUE, 1, 'writer']);
+  expect((await restored(stateWith('priorityQueue', rows))).collections.get('large')?.store.size).toBe(900);
+});
+
+it('a snapshot divides leases with long keys', async () => {
+  const state = new GroupState();
+  for (let index = 0; index < 1_000; index++) state.leases.set(['large', `${index}${LONG}`], {} as Lease);
+  expect((await restored(state)).leases.size).toBe(1_000);
+});

@@ -15,6 +15,15 @@ const SLICE_VALUES = 4_096;
 /** Maximum number of keys that are sorted without a pause. */
 const SORTED_AT_ONCE = 1_024;
 
+/** Options of {@link encodeCanonical}. */
+export interface CanonicalOptions {
+  /**
+   * Which `Map`s are accepted. `decodeCbor` returns plain objects for them, so refuse those that have to be restored. With `outermost`, only the
+   * value itself may be one, and the caller must decode its keys, which may then include `__proto__`. Default `all`.
+   */
+  readonly maps?: 'all' | 'outermost' | 'none' | undefined;
+}
+
 /**
  * Encodes a value deterministically. Use it for data that is signed, hashed or compared.
  *
@@ -28,17 +37,17 @@ const SORTED_AT_ONCE = 1_024;
  * @throws {EncodeError} with the path to the value, for unsupported types, strings with a lone surrogate, the key `__proto__`, duplicate
  * keys, and values nested deeper than 64 levels (such as a cycle).
  */
-export function encodeCanonical(value: unknown): Uint8Array {
-  const encoder = new CanonicalEncoder();
+export function encodeCanonical(value: unknown, options?: CanonicalOptions): Uint8Array {
+  const encoder = new CanonicalEncoder(options);
   if (isContainer(value)) runAtOnce(encoder.writeContainer(value));
   else encoder.writeScalar(value);
   return encoder.writer.take();
 }
 
 /** Returns the same bytes as {@link encodeCanonical}, in slices. The value must not change before the last slice. */
-export function* encodeCanonicalInSlices(value: unknown): Sliced<Uint8Array> {
+export function* encodeCanonicalInSlices(value: unknown, options?: CanonicalOptions): Sliced<Uint8Array> {
   if (!isContainer(value)) return encodeCanonical(value);
-  const encoder = new CanonicalEncoder();
+  const encoder = new CanonicalEncoder(options);
   const parts: Uint8Array[] = [];
   for (const _ of encoder.writeContainer(value)) {
     // A writer that grows copies all its bytes at once.
@@ -64,6 +73,11 @@ class CanonicalEncoder {
   readonly #path: (string | number)[] = [];
   /** Number of values in the current slice. */
   #values = 0;
+  readonly #maps: CanonicalOptions['maps'];
+
+  constructor(options: CanonicalOptions | undefined) {
+    this.#maps = options?.maps ?? 'all';
+  }
 
   writeScalar(value: unknown): void {
     if (typeof value === 'string') this.#writeText(value);
@@ -78,10 +92,20 @@ class CanonicalEncoder {
   writeContainer(value: object): Sliced<void> {
     if (this.#path.length >= DEFAULT_MAX_DEPTH) throw this.#error(`nested deeper than ${DEFAULT_MAX_DEPTH}`);
     if (Array.isArray(value)) return this.#writeArray(value);
-    if (value instanceof Map) requireDistinctHashes(value.keys(), value.size);
+    if (value instanceof Map) this.#requireAccepted(value);
     else if (!isPlain(value))
       throw this.#error(`${value.constructor?.name ?? 'this object'} has no canonical encoding`);
     return this.#writeMap(value);
+  }
+
+  #requireAccepted(map: ReadonlyMap<unknown, unknown>): void {
+    if (this.#maps !== 'all' && !this.#isOutermostMap)
+      throw this.#error('a Map would be restored as a plain object; use a plain object');
+    requireDistinctHashes(map.keys(), map.size);
+  }
+
+  get #isOutermostMap(): boolean {
+    return this.#maps === 'outermost' && this.#path.length === 0;
   }
 
   #writeText(text: string): void {
@@ -168,8 +192,9 @@ class CanonicalEncoder {
   }
 
   #writeKey(key: unknown): void {
+    const isRefused = key === '__proto__' && !this.#isOutermostMap;
     this.#path.push(String(key));
-    if (key === '__proto__') throw this.#error('the key __proto__ is refused by decoders');
+    if (isRefused) throw this.#error('the key __proto__ is refused by decoders');
     if (isContainer(key)) runAtOnce(this.writeContainer(key));
     else this.writeScalar(key);
     this.#path.pop();

@@ -1,4 +1,4 @@
-export { encodeCanonical, encodeCanonicalInSlices } from './canonical.ts';
+export { type CanonicalOptions, encodeCanonical, encodeCanonicalInSlices } from './canonical.ts';
 export {
   bytesCodec,
   type CborCodecOptions,

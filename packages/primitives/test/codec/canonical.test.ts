@@ -206,3 +206,17 @@ function halfOf(value: number): number {
   const unit = size < 2 ** -14 ? 2 ** -24 : 2 ** (Math.floor(Math.log2(size)) - 10);
   return Math.sign(value) * Math.floor(size / unit) * unit;
 }
+
+describe('canonical encoding of values that have to be restored', () => {
+  const outer = new Map([['__proto__', 1]]);
+
+  it('refuses each Map with maps: none', () => {
+    expect(() => encodeCanonical(new Map(), { maps: 'none' })).toThrow('would be restored as a plain object');
+  });
+
+  it('accepts only the value itself as a Map with maps: outermost, even with the key __proto__', () => {
+    expect(encodeCanonical(outer, { maps: 'outermost' })).toHaveLength(12);
+    expect(() => encodeCanonical([new Map()], { maps: 'outermost' })).toThrow('would be restored');
+    expect(() => encodeCanonical(outer)).toThrow('__proto__');
+  });
+});

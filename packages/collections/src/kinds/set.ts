@@ -20,7 +20,7 @@ import { ValueRefusedError } from '../errors.ts';
 import { requireMigration, type ValueOptions } from '../migration.ts';
 import type { StoreOperation } from '../state/command.ts';
 import { type Convert, convertedStore } from '../state/conversion.ts';
-import { copyKey, isCollectionKey, type SortKey, sortKeyOf } from '../state/sort-key.ts';
+import { copyKey, isCollectionKey, type OpaqueKey, type SortKey, sortKeyOf } from '../state/sort-key.ts';
 import { checkWith, readable } from '../values.ts';
 import type { Version } from '../version.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
@@ -102,17 +102,24 @@ function membersOf<Value>(schema: StandardSchemaV1<unknown, Value> | undefined):
     keyOf(value) {
       checkWith(schema, value);
       try {
-        return sortKeyOf(value);
+        const key = sortKeyOf(value);
+        // A value that cannot be decoded, such as 2n ** 60n, would make each iteration of the set fail.
+        if (!isCollectionKey(key)) decodeKey(key);
+        return key;
       } catch (thrown) {
         const cause = toError(thrown);
         throw new ValueRefusedError(`the value cannot be written: ${cause.message}`, { value, cause });
       }
     },
     valueFrom(key) {
-      const value = isCollectionKey(key) ? copyKey(key) : decodeCbor(key.encoded, { int64: 'number' });
+      const value = isCollectionKey(key) ? copyKey(key) : decodeKey(key);
       return checkWith(schema, value as Value);
     },
   };
+}
+
+function decodeKey({ encoded }: OpaqueKey): unknown {
+  return decodeCbor(encoded, { int64: 'number' });
 }
 
 function setKind<Value>(

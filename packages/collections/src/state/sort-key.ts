@@ -34,10 +34,14 @@ export function isSortKey(value: unknown): value is SortKey {
   );
 }
 
-/** @throws {InvalidArgumentError} when the value is not a key. */
+/**
+ * Returns a copy of a key, because transactions and retries use it after the caller may have changed it.
+ *
+ * @throws {InvalidArgumentError} when the value is not a key.
+ */
 export function requireKey(argument: string, value: unknown): CollectionKey {
   if (typeof value === 'string' && value.isWellFormed()) return value;
-  if (isCollectionKey(value)) return withoutNegativeZero(value);
+  if (isCollectionKey(value)) return copyKey(withoutNegativeZero(value)) as CollectionKey;
   throw new InvalidArgumentError(
     argument,
     'must be a number, a well-formed string, a byte array or a list of these',
@@ -48,13 +52,13 @@ export function requireKey(argument: string, value: unknown): CollectionKey {
 /**
  * The sort key of any value: equal for values with the same canonical encoding.
  *
- * @throws {EncodeError} when the value has no canonical encoding.
+ * @throws {EncodeError} when the value has no canonical encoding, or contains a `Map`.
  */
 export function sortKeyOf(value: unknown): SortKey {
   const plain = withoutBigints(value);
   // Minus zero has an encoding of its own.
-  if (isCollectionKey(plain) && !holdsNegativeZero(plain)) return plain;
-  return { encoded: encodeCanonical(value) };
+  if (isCollectionKey(plain) && !holdsNegativeZero(plain)) return copyKey(plain);
+  return { encoded: encodeCanonical(value, { maps: 'none' }) };
 }
 
 /** Negative when `a` comes before `b`, 0 when they are the same key. */

@@ -83,7 +83,7 @@ export interface Libp2pTransportOptions {
   readonly silenceMs?: number;
   /** Maximum time for one attempt to connect, in ms. Default 10000. */
   readonly dialTimeoutMs?: number;
-  /** Maximum number of connections. Further ones are refused. Default 1000. */
+  /** Number of connections from which on those of other nodes are refused. Default 1000. */
   readonly maxConnections?: number;
   /**
    * Maximum number of inbound connections that are in their handshake, half of them from one host. Beyond it, a new connection replaces a

@@ -97,16 +97,19 @@ export class Receiver<M> {
   /** Listens to the signal until the iteration ends. A listener for each wait caused a tenth of the garbage of a small message. */
   batches({ signal }: WaitOptions = {}): AsyncIterableIterator<M[], void, void> {
     let isWaiting = false;
+    let isListening = false;
     const onAbort = (): void => {
       if (isWaiting) this.#wakeReader();
     };
     const end = (): IteratorReturnResult<undefined> => {
       signal?.removeEventListener('abort', onAbort);
+      isListening = false;
       return { done: true, value: undefined };
     };
-    signal?.addEventListener('abort', onAbort);
     const iterator: AsyncIterableIterator<M[], void, void> = {
       next: async () => {
+        if (!isListening) signal?.addEventListener('abort', onAbort);
+        isListening = true;
         try {
           while (!this.#isReady()) {
             throwIfAborted(signal, RECEIVING);

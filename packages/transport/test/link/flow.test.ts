@@ -229,6 +229,16 @@ describe('batches with a signal', () => {
     expect(await b.receive()).toEqual(Uint8Array.of(7));
   });
 
+  it('reject when it is aborted in a second loop over the same iterator', async () => {
+    const { b } = linkPair(Bytes, Bytes);
+    const controller = new AbortController();
+    const batches = b.batches({ signal: controller.signal });
+    await batches.return?.();
+    const waiting = batches.next();
+    controller.abort();
+    await expect(waiting).rejects.toThrow(AbortedError);
+  });
+
   it.each(['the reader stops', 'the link ends', 'the link fails'])(
     'leave no listener on it when %s',
     async (how) => {

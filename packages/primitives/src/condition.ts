@@ -59,10 +59,18 @@ export interface WatchConditionSource extends Pick<ConditionSource, 'check' | 'd
   readonly watch: WatchSource<unknown>;
   /** Error message after the watch was closed, such as "the consumer is closed". */
   readonly closed: string;
+  /** Returns the error after which the condition will no longer change, although the watch is open. */
+  readonly failure?: (() => Error | undefined) | undefined;
 }
 
 /** Creates a condition that is checked when a watch changes, and that ends with the watch. */
-export function watchCondition({ watch, check, description, closed }: WatchConditionSource): Condition {
+export function watchCondition({
+  watch,
+  check,
+  description,
+  closed,
+  failure,
+}: WatchConditionSource): Condition {
   return createCondition({
     check,
     description,
@@ -72,7 +80,7 @@ export function watchCondition({ watch, check, description, closed }: WatchCondi
         for (const end of ends) end();
       };
     },
-    ended: () => (watch.isClosed ? new ClosedError(closed) : undefined),
+    ended: () => (watch.isClosed ? new ClosedError(closed) : failure?.()),
   });
 }
 

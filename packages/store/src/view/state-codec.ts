@@ -25,10 +25,10 @@ export interface SlicedCodec<State> {
 
 /** Encodes equal states as equal bytes, regardless of the order of their keys. A state is restored as a `Map` if the initial one is a `Map`. */
 export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> {
+  const isMap = (): boolean => initial() instanceof Map;
   return {
-    encode: encodeCanonicalInSlices,
-    decode: (bytes) =>
-      (initial() instanceof Map ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS)) as Sliced<State>,
+    encode: (state) => encodeCanonicalInSlices(state, { maps: isMap() ? 'outermost' : 'none' }),
+    decode: (bytes) => (isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS)) as Sliced<State>,
   };
 }
 

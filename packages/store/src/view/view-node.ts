@@ -132,9 +132,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   when(): ViewWhen {
-    const conditionOf = (check: () => boolean, description: string): Condition =>
-      watchCondition({ watch: this.#versions, check, description, closed: `the view ${name} is closed` });
     const { name } = this;
+    const source = { closed: `the view ${name} is closed`, failure: () => this.#failure };
+    const conditionOf = (check: () => boolean, description: string): Condition =>
+      watchCondition({ ...source, watch: this.#versions, check, description });
     return {
       caughtUp: () => conditionOf(() => this.#isCaughtUp, `the view ${name} is caught up`),
       reaches: (place) => {

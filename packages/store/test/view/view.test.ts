@@ -1,5 +1,6 @@
 import { decodeCbor, deriveId, runAtOnce, yieldNow } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
+import { createWorld } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { type LogStore, memory, type View, type ViewEvent, type ViewOptions } from '../../src/index.ts';
 import { decodeSaved, readSnapshot } from '../../src/view/snapshot.ts';
@@ -316,6 +317,25 @@ describe('a view with a large state', () => {
       await restored.when().caughtUp();
       expect(restored.stats).toMatchObject({ restored: 1, applied: 0 });
       expect(restored.state).toEqual(new Map(entries));
+    });
+  });
+
+  it('rejects its waits if its state contains a Map, which would be restored as an object', async () => {
+    const world = createWorld({ seed: 10 });
+    await world.run(async () => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Deposits, { storage: memory() });
+      const apply = () => ({ nested: new Map([['key', 1]]) });
+      const view = node.store.view(Deposits, {
+        name: 'nested',
+        version: 1,
+        initial: apply,
+        apply,
+        snapshotEvery: 1,
+      });
+      const waiting = expect(view.when().reaches(100).wait()).rejects.toThrow('restored as a plain object');
+      await deposit(node, 2);
+      await waiting;
     });
   });
 

@@ -120,6 +120,8 @@ interface Witness {
   readonly seen: SightingsReport;
   /** By epoch, for epochs that ended with a goodbye while this consumer was subscribed. */
   readonly ended: readonly Produced[];
+  /** The epoch that was still running when this consumer reported. */
+  readonly running: string;
 }
 
 /** Restarts the producer, both consumers and the bootstrap node, while numbers are sent. */
@@ -136,7 +138,8 @@ async function rollOthers(roles: Roles, witnesses: Witness[], round: number): Pr
   roles.beacon = await startAgain(roles.beacon, [known]);
   for (const [place, way] of ways.entries()) {
     const consumer = roles.consumers[place] as StackProcess;
-    witnesses.push({ seen: await consumer.seen(), ended: goodbyes });
+    const { epoch: running } = await roles.producer.produced();
+    witnesses.push({ seen: await consumer.seen(), ended: goodbyes, running });
     await end(consumer, way);
     roles.consumers[place] = await startAgain(consumer, [roles.beacon.address]);
     await untilFlowing(roles);
@@ -153,10 +156,10 @@ async function untilFlowing({ producer, consumers }: Roles): Promise<void> {
 }
 
 /** Checks the order, and that data missing at the end of a life of the producer was reported. */
-function expectReported({ seen, ended }: Witness, current: Produced): void {
+function expectReported({ seen, ended, running }: Witness): void {
   expect(seen.misplaced).toEqual([]);
   for (const [epoch, { next, isCutOff }] of Object.entries(seen.epochs)) {
-    if (epoch === current.epoch) continue;
+    if (epoch === running) continue;
     const goodbye = ended.find((one) => one.epoch === epoch);
     if (!isCutOff) expect({ epoch, next }).toEqual({ epoch, next: goodbye?.sent });
   }
@@ -196,8 +199,9 @@ async function expectAllKept(roles: Roles, load: Load, witnesses: Witness[]): Pr
     const seen = await Promise.all(roles.consumers.map((consumer) => consumer.seen()));
     return seen.every(({ epochs }) => epochs[current.epoch]?.next === current.sent);
   });
-  for (const consumer of roles.consumers) witnesses.push({ seen: await consumer.seen(), ended: [] });
-  for (const witness of witnesses) expectReported(witness, current);
+  for (const consumer of roles.consumers)
+    witnesses.push({ seen: await consumer.seen(), ended: [], running: current.epoch });
+  for (const witness of witnesses) expectReported(witness);
   await untilKnown(everyone(roles), 20_000);
   console.log(
     `${load.acknowledged} writes acknowledged, ${current.sent} numbers in the last life of the producer`,

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFailed } from 'vitest';
 
 const PROGRAM = fileURLToPath(new URL('../chat/src/main.ts', import.meta.url));
 
@@ -9,14 +9,21 @@ const PROGRAM = fileURLToPath(new URL('../chat/src/main.ts', import.meta.url));
 class Terminal {
   readonly child: ChildProcessWithoutNullStreams;
   readonly #lines: AsyncIterator<string>;
+  /** The texts that the test has waited for, and the errors that the process has printed. */
+  report: string;
 
   constructor(...args: string[]) {
     this.child = spawn(process.execPath, [PROGRAM, ...args]);
     this.#lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
+    this.report = `${args[0]}:\n`;
+    this.child.stderr.on('data', (text) => {
+      this.report += text;
+    });
   }
 
   /** Waits for a line that contains a text. Returns the line. */
   async until(text: string): Promise<string> {
+    this.report += `waiting for "${text}"\n`;
     while (true) {
       const { value, done } = await this.#lines.next();
       if (done === true) throw new Error(`the chat ended before it printed "${text}"`);
@@ -44,6 +51,7 @@ afterEach(() => {
 it('the chat shows messages, present users, and users whose process was killed', {
   timeout: 100_000,
 }, async () => {
+  onTestFailed(() => console.log(terminals.map(({ report }) => report).join('\n')));
   const ann = start('ann');
   const address = (await ann.until('address')).split(' ').at(-1)!;
   const bob = start('bob', address);

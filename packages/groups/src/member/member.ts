@@ -231,6 +231,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   beforeOutput(): void {
     this.quiescence.wake();
     this.reads.flush();
+    if (this.isLeader) this.works?.manager.promoteThirdVoter();
   }
 
   onLeadership(leadership: Leadership): void {

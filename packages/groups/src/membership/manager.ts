@@ -59,6 +59,19 @@ export class MembershipManager {
     return this.#isExpecting(configuration);
   }
 
+  /**
+   * Promotes the third voter without waiting for the next review. Two voters do not survive a crash, and users expect three members to do
+   * so once the third one has joined. The leader calls this before each output, so the promotion is in its log before it acknowledges a
+   * command that the new member sent after catching up.
+   */
+  promoteThirdVoter(): void {
+    const { status } = this.#options.replica;
+    const { configuration, isCommitted } = status.configuration;
+    if (configuration.voters.length !== 2 || configuration.learners.length === 0) return;
+    if (!isCommitted || !status.isEstablished || status.transferee !== undefined) return;
+    if (configuration.learners.some((id) => this.#mayLead(id))) this.#adjust(configuration);
+  }
+
   /** Whether a leader has no change to make, and none will become due without a further event. */
   get isSettled(): boolean {
     const { status } = this.#options.replica;

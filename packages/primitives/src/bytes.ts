@@ -1,5 +1,5 @@
 import { DecodeError } from './codec/errors.ts';
-import { invariant } from './invariant.ts';
+import { InvariantError, invariant } from './invariant.ts';
 import { readVarint, VARINT_BYTES_MAX, writeVarint } from './varint.ts';
 
 /** Appends numbers and byte strings to a growing buffer. Numbers are integers from 0 to 2^53 - 1, encoded as varints (LEB128). */
@@ -21,10 +21,9 @@ export class ByteWriter {
   }
 
   varint(value: number): void {
-    invariant(
-      Number.isSafeInteger(value) && value >= 0,
-      `a varint must be an integer from 0 to 2^53 - 1, got ${value}`,
-    );
+    // `invariant` would format the message in each call, which takes longer than writing the number.
+    if (!Number.isSafeInteger(value) || value < 0)
+      throw new InvariantError(`a varint must be an integer from 0 to 2^53 - 1, got ${value}`);
     this.#reserve(VARINT_BYTES_MAX);
     this.#length = writeVarint(this.#bytes, this.#length, value);
   }

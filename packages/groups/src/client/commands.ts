@@ -39,7 +39,8 @@ export class Commands {
       throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
     this.#options.requireOpen(commands);
     this.#requireRoom(commands);
-    const encoded = commands.map((_, place) => this.#encode(commands, place));
+    const encoded: Uint8Array[] = [];
+    for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
     if (commands.length === 0) return [];
     return await this.#start(new ManyCall(commands, encoded), signal);
   }

@@ -3,7 +3,8 @@ import type { LogIndex } from '@mosaik/raft';
 import type { DeterminismGuard } from '../guard.ts';
 import type { MachineInstance, StateMachine } from '../machine.ts';
 import { definitionOf, migrate, requireDefinition, translate, versionOf } from '../versions.ts';
-import { type Applied, type ApplyPlace, CommandRunner } from './runner.ts';
+import { type ApplyPlace, CommandRunner } from './runner.ts';
+import type { Settlement } from './session.ts';
 import type { ApplierRules } from './test-overrides.ts';
 
 /** Entries after `index` are applied by `version`. */
@@ -72,7 +73,7 @@ export class ActiveMachine {
     return this.#running;
   }
 
-  run(commands: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Applied<unknown>[] {
+  run(commands: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Settlement[] {
     return this.require().runner.run(commands, place, firstPlace);
   }
 

@@ -16,8 +16,8 @@ import type { StateMachine } from '../machine.ts';
 import { LiveChunks } from '../state-pieces.ts';
 import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
-import { decodeError, encodeError } from './error-codec.ts';
-import { type Applied, isExpected } from './runner.ts';
+import { decodeError } from './error-codec.ts';
+import { isExpected } from './runner.ts';
 import { bytesOf, type Session, type Settlement } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
 import { readHeader, writeHeader } from './snapshot-header.ts';
@@ -242,24 +242,20 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     const skipped = this.#rules.appliesOnce ? session.next - run.sequence : 0;
     if (skipped < 0 || skipped >= run.commands.length) return [];
     const fresh = skipped === 0 ? run.commands : run.commands.slice(skipped);
-    const results = this.#machine.run(
+    const settlements = this.#machine.run(
       fresh,
       { entry, commandsBefore: this.#commands, nowMs: this.#nowMs },
       place + skipped,
     );
-    const before = this.#commands + place + skipped;
-    return results.map((applied, at) => {
-      const settlement = settlementOf(applied, { index: entry.index, sequence: before + at + 1 });
-      return this.#settle(session, settlement);
-    });
+    for (const settlement of settlements) this.#settle(session, settlement);
+    return settlements;
   }
 
   /** Stores the outcome of a command, in case it is sent again. */
-  #settle(session: Session, settlement: Settlement): Settlement {
+  #settle(session: Session, settlement: Settlement): void {
     const { cause, index } = settlement;
     session.settle(settlement, this.#sessions.limits);
     if (cause !== undefined && !isExpected(cause)) this.#observer.fault?.(index, cause);
-    return settlement;
   }
 
   outcomeOf(session: number, sequence: number): Outcome<Result> | undefined {
@@ -355,14 +351,6 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     // The hash includes sessions and position, because a command that is sent again must have the same outcome on all members.
     return await hashOf(writeStream(this.#header(), [instance.hash()], this.#chunkBytes), this.#runtime);
   }
-}
-
-function settlementOf(
-  applied: Applied<unknown>,
-  { index, sequence }: Pick<Settlement, 'index' | 'sequence'>,
-): Settlement {
-  if (applied.kind === 'applied') return { kind: 'applied', index, sequence, encoded: applied.encoded };
-  return { kind: 'failed', index, sequence, encoded: encodeError(applied.error), cause: applied.error };
 }
 
 /** Whether a value is immutable and can be returned without a copy. */

@@ -9,12 +9,9 @@ import {
 } from '../errors.ts';
 import type { DeterminismGuard } from '../guard.ts';
 import type { ApplyContext, EncodedResult, MachineCodecs, MachineInstance } from '../machine.ts';
+import { encodeError } from './error-codec.ts';
 import { randomAt } from './random.ts';
-
-/** The outcome of one command. Its result is encoded before the next command can change data to which it refers. */
-export type Applied<Result> =
-  | { readonly kind: 'applied'; readonly encoded: Uint8Array | EncodedResult<Result> }
-  | { readonly kind: 'failed'; readonly error: Error };
+import type { Settlement } from './session.ts';
 
 /** The entry in which commands are applied, and its time. */
 export interface ApplyPlace {
@@ -47,53 +44,55 @@ export class CommandRunner<Command, Result, Query, Answer> {
    * @throws {NondeterminismError} when the guard detects a nondeterministic call.
    * @throws {StateNotRestorableError} when a snapshot could not restore the state.
    */
-  run(encoded: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Applied<Result>[] {
+  run(encoded: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Settlement[] {
     const context = new PlacedContext(place);
-    if (this.#instance.applyEncoded !== undefined)
-      return this.#guard.run(() =>
-        encoded.map((bytes, at) => this.#applyEncoded(bytes, context.movedTo(firstPlace + at))),
-      );
-    const commands = encoded.map((bytes) => this.#decode(bytes));
-    return this.#guard.run(() =>
-      commands.map((command, at) => this.#apply(command, context.movedTo(firstPlace + at))),
-    );
+    const isEncoded = this.#instance.applyEncoded !== undefined;
+    const commands = isEncoded ? encoded : this.#decodeAll(encoded);
+    const settlements: Settlement[] = [];
+    this.#guard.run(() => {
+      for (let at = 0; at < commands.length; at++) {
+        const { index, sequence } = context.movedTo(firstPlace + at);
+        try {
+          const result = isEncoded
+            ? this.#applyEncoded(commands[at] as Uint8Array, context)
+            : this.#apply(commands[at] as Command, context);
+          settlements.push({ kind: 'applied', index, sequence, encoded: result, cause: undefined });
+        } catch (thrown) {
+          settlements.push(failed(thrown, context));
+        }
+      }
+    });
+    return settlements;
   }
 
-  #applyEncoded(bytes: Uint8Array, context: ApplyContext): Applied<Result> {
+  #applyEncoded(bytes: Uint8Array, context: ApplyContext): EncodedResult<Result> {
     try {
       const encoded = this.#instance.applyEncoded?.(bytes, context);
       invariant(encoded !== undefined, 'applyEncoded must return a result');
-      return { kind: 'applied', encoded };
+      return encoded;
     } catch (thrown) {
-      return failed(thrown instanceof DecodeError ? new CommandMalformedError(thrown.message) : thrown);
+      throw thrown instanceof DecodeError ? new CommandMalformedError(thrown.message) : thrown;
     }
   }
 
-  #decode(bytes: Uint8Array): Command | CommandMalformedError {
-    try {
-      return this.#codecs.command.decode(bytes);
-    } catch (thrown) {
-      return new CommandMalformedError(toError(thrown).message);
+  #decodeAll(encoded: readonly Uint8Array[]): (Command | CommandMalformedError)[] {
+    const commands: (Command | CommandMalformedError)[] = [];
+    for (const bytes of encoded) {
+      try {
+        commands.push(this.#codecs.command.decode(bytes));
+      } catch (thrown) {
+        commands.push(new CommandMalformedError(toError(thrown).message));
+      }
     }
+    return commands;
   }
 
-  #apply(command: Command | CommandMalformedError, context: ApplyContext): Applied<Result> {
-    if (command instanceof CommandMalformedError) return failed(command);
-    try {
-      return this.#encode(this.#instance.apply(command, context));
-    } catch (thrown) {
-      return failed(thrown);
-    }
-  }
-
-  /** Encodes a result. If that fails, the command fails, on all members alike. */
-  #encode(result: Result): Applied<Result> {
+  /** Encodes the result before the next command can change data to which it refers. If that fails, the command fails on all members. */
+  #apply(command: Command | CommandMalformedError, context: ApplyContext): Settlement['encoded'] {
+    if (command instanceof CommandMalformedError) throw command;
+    const result = this.#instance.apply(command, context);
     requireAtOnce(result);
-    try {
-      return { kind: 'applied', encoded: encodeResult(result, this.#codecs.result) };
-    } catch (thrown) {
-      return failed(thrown);
-    }
+    return encodeResult(result, this.#codecs.result);
   }
 }
 
@@ -103,10 +102,11 @@ export function isExpected(error: Error): boolean {
 }
 
 /** Returns the outcome of a command that threw. */
-function failed(thrown: unknown): Applied<never> {
+function failed(thrown: unknown, { index, sequence }: ApplyContext): Settlement {
   // After these errors the state cannot be trusted, so the member must fail and not only the command.
   if (thrown instanceof NondeterminismError || thrown instanceof StateNotRestorableError) throw thrown;
-  return { kind: 'failed', error: toError(thrown) };
+  const cause = toError(thrown);
+  return { kind: 'failed', index, sequence, encoded: encodeError(cause), cause };
 }
 
 function requireAtOnce(result: unknown): void {

@@ -18,6 +18,21 @@ describe('a turn budget', () => {
     expect([handled, runtime.pendingTimers]).toEqual([items, 0]);
   });
 
+  it('lets concurrent callers take turns, with one slice in each turn', async () => {
+    const yields: (() => void)[] = [];
+    const runtime = Object.assign(manualRuntime(), { yieldTo: (next: () => void) => void yields.push(next) });
+    const budget = new TurnBudget(runtime, ITEMS_PER_TURN);
+    const handled: string[] = [];
+    const slices = items.slice(0, 2 * ITEMS_PER_TURN);
+    for (const caller of ['a', 'b', 'c']) void budget.forEach(slices, () => handled.push(caller));
+    const turns: string[] = [];
+    for (await settle(); handled.length > 0; await settle()) {
+      turns.push([...new Set(handled.splice(0))].join());
+      yields.shift()?.();
+    }
+    expect(turns).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
+  });
+
   it('waits for the next turn when the microtasks of an earlier batch have used it up', async () => {
     const { runtime, clock } = busyRuntime();
     const budget = new TurnBudget(runtime);

@@ -29,7 +29,7 @@ import { type ProducerSettings, producerSettings } from './producer/settings.ts'
 import { LinkPool } from './shared-link/link-pool.ts';
 import { createLoopback, type Loopback } from './shared-link/loopback.ts';
 import { sharedProtocol } from './shared-link/messages.ts';
-import { SharedLink } from './shared-link/shared-link.ts';
+import { SharedLink, type SharedLinkBudgets, sharedLinkBudgets } from './shared-link/shared-link.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
 
@@ -61,6 +61,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #serve: (link: Link<Uint8Array>) => Promise<void>;
   readonly #links: LinkPool;
+  readonly #linkBudgets: SharedLinkBudgets;
   readonly #sends: TurnBudget;
   readonly #evaluations: TurnBudget;
 
@@ -86,7 +87,13 @@ export class StreamsNode extends Closable implements Streams {
       lookUp: (peer) => this.#lookUp(peer),
       onRefused: (code) => refused.add(1, { code: String(code) }),
     });
-    this.#links = new LinkPool({ transport, scope: this.#scope, ownLinksMax: options.ownLinksPerPeer });
+    this.#linkBudgets = sharedLinkBudgets(transport.runtime);
+    this.#links = new LinkPool({
+      transport,
+      scope: this.#scope,
+      budgets: this.#linkBudgets,
+      ownLinksMax: options.ownLinksPerPeer,
+    });
     const accepting = transport.accept(streamProtocol, (link) => this.#serve(link), LIMITS);
     const sharing = transport.accept(sharedProtocol, (link) => this.#share(link), SHARED_LIMITS);
     this.#scope.onClose(() => {
@@ -233,7 +240,8 @@ export class StreamsNode extends Closable implements Streams {
       if (this.#scope.isClosing) void opened.close(CloseCode.ShuttingDown);
       else this.#scope.spawn('subscription', () => this.#serve(opened));
     };
-    return new SharedLink({ link, runtime, network: local.network, rttMs, onOpen }).run();
+    const budgets = this.#linkBudgets;
+    return new SharedLink({ link, budgets, runtime, network: local.network, rttMs, onOpen }).run();
   }
 
   #lookUp(peer: PeerId): PeerInfo | undefined {

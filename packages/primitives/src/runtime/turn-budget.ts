@@ -50,18 +50,18 @@ export class TurnBudget {
 
   /**
    * Calls `each` for all items in order, and pauses between them while `mayPause` returns true. Unless a pause is pending, the first
-   * calls are synchronous.
+   * calls are synchronous. Concurrent callers share the limit of items, and take turns.
    */
   async forEach<T>(items: readonly T[], each: (item: T) => void, mayPause?: () => boolean): Promise<void> {
     const count = Math.min(this.#maxItems, ITEMS_PER_TURN);
     for (let first = 0; first < items.length; first += count) {
-      if (this.#pause !== undefined && mayPause?.() !== false) await this.#pause;
+      while (this.#pause !== undefined && mayPause?.() !== false) await this.#pause;
       const startMs = this.#runtime.now();
       const slice = items.slice(first, first + count);
       for (const item of slice) each(item);
+      void this.spendItems(slice.length);
       // Replicas process their output in a microtask, which is part of the work.
       await Promise.resolve();
-      void this.spendItems(slice.length);
       void this.spendMs(this.#runtime.now() - startMs);
     }
   }

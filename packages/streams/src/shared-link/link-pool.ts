@@ -9,7 +9,7 @@ import {
 import type { Link, Transport } from '@mosaik/transport';
 import { streamProtocol } from '../wire/protocol.ts';
 import { sharedProtocol } from './messages.ts';
-import { SharedLink } from './shared-link.ts';
+import { SharedLink, type SharedLinkBudgets } from './shared-link.ts';
 
 /** Default number of subscriptions to one peer that get a link of their own. */
 const OWN_LINKS_MAX = 4;
@@ -17,6 +17,7 @@ const OWN_LINKS_MAX = 4;
 interface LinkPoolOptions {
   readonly transport: Transport;
   readonly scope: Scope;
+  readonly budgets: SharedLinkBudgets;
   readonly ownLinksMax?: number | undefined;
 }
 
@@ -86,11 +87,12 @@ export class LinkPool {
 
   /** Opens the shared link. It ignores the signals of single subscriptions, because others wait for the same link. */
   async #openShared(peer: PeerId): Promise<SharedLink> {
-    const { transport, scope } = this.#options;
+    const { transport, scope, budgets } = this.#options;
     const link = await transport.open(peer, sharedProtocol, { signal: scope.signal });
     const opening = this.#shared.get(peer);
     const shared = new SharedLink({
       link,
+      budgets,
       runtime: transport.runtime,
       network: transport.local.network,
       rttMs: () => transport.rtt(peer),

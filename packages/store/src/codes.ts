@@ -12,7 +12,7 @@ export const StoreCode = {
   OtherLog: 40410,
   /** The offset lies beyond the end of the log. */
   Ahead: 40416,
-  /** The peer has too many links that read. */
+  /** The peer has too many links or open requests. */
   TooMany: 40429,
   /** The log cannot be read. */
   Unreadable: 40500,

@@ -12,10 +12,8 @@ import {
   type StoreId,
   type StreamId,
   shortId,
-  type WaitOptions,
 } from '@mosaik/primitives';
-import { createLoopback, type StreamDefinition } from '@mosaik/streams';
-import type { Link } from '@mosaik/transport';
+import { LinkPool, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
 import type { LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
@@ -36,8 +34,7 @@ import { logProtocol, viewIdOf } from './wire/protocol.ts';
 /** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
 export const CLOSED_PER_TURN = 8;
 
-/** Limits for the links of one peer. Each of its replays has one link for each log and one for each replica. */
-const LIMITS = { maxLinks: 1_024, maxOpensPerSecond: 100 } as const;
+const OWN_LINKS_PER_PEER = 16;
 
 /** The retained streams, replays and views of a node. Serves the requests of other nodes. */
 export class StoreNode extends Closable implements Store {
@@ -67,11 +64,19 @@ export class StoreNode extends Closable implements Store {
         options.onError?.(error, where);
       },
     });
+    const links = new LinkPool({
+      transport,
+      scope: this.#scope,
+      protocol: logProtocol,
+      serve: (link) => this.#server.serve(link),
+      ownLinksMax: options.ownLinksPerPeer ?? OWN_LINKS_PER_PEER,
+    });
     this.#context = {
       reach: {
         runtime,
         self: local.peerId,
-        open: (peer, wait) => this.#open(peer, wait),
+        open: (peer, wait) => links.open(peer, wait),
+        isIntroduced: (link) => links.isIntroduced(link),
         signedMe: () => discovery.signedMe,
       },
       discovery,
@@ -95,8 +100,6 @@ export class StoreNode extends Closable implements Store {
         log.error('%d to %d of the log %s of %s are damaged here', first, next, damaged, producer),
       onRefused: (code) => metrics.refused(code),
     });
-    const accepting = transport.accept(logProtocol, (link) => this.#server.serve(link), LIMITS);
-    this.#scope.onClose(() => accepting[Symbol.dispose]());
     this.#scope.onClose(discovery.watch().subscribe(() => this.#server.reconsider()));
   }
 
@@ -238,20 +241,6 @@ export class StoreNode extends Closable implements Store {
   /** Evaluates the replays of a stream on this node: the catalog does not report changes of the node itself. */
   #evaluateReplays(id: StreamId): void {
     for (const replay of this.#replays) if (replay.stream === id) replay.replicas.evaluate();
-  }
-
-  async #open(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {
-    const { transport } = this.#options;
-    const { peerId, network } = transport.local;
-    if (peer !== peerId) return transport.open(peer, logProtocol, options);
-    const { outbound, inbound } = createLoopback({
-      peer,
-      network,
-      runtime: transport.runtime,
-      protocol: logProtocol,
-    });
-    if (!this.#scope.isClosing) this.#scope.spawn('loopback', () => this.#server.serve(inbound));
-    return outbound;
   }
 
   #lookUp(peer: PeerId): PeerInfo | undefined {

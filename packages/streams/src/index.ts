@@ -43,7 +43,8 @@ export type { Producer, ProducerOptions, ProducerPosition, ProducerStats } from 
 export { FairQueue, SourceQueue } from './reading/fair-queue.ts';
 export { Reader } from './reading/reader.ts';
 export { safeCall } from './safe-callback.ts';
-export { createLoopback, type LoopbackOptions } from './shared-link/loopback.ts';
+export { LinkPool, type LinkPoolOptions } from './shared-link/link-pool.ts';
+export { createLoopback, type Loopback, type LoopbackOptions } from './shared-link/loopback.ts';
 export type { ChannelState, ChannelStats, ChannelView } from './stats.ts';
 export type { Streams, StreamsOptions } from './streams.ts';
 export type { Why } from './why.ts';

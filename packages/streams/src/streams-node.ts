@@ -12,9 +12,7 @@ import {
   type StreamId,
   shortId,
   TurnBudget,
-  type WaitOptions,
 } from '@mosaik/primitives';
-import { CloseCode, type Link } from '@mosaik/transport';
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts';
 import { ConsumerNode } from './consumer/consumer-node.ts';
 import { consumerSettings } from './consumer/settings.ts';
@@ -27,9 +25,6 @@ import type { Producer, ProducerOptions } from './producer/producer.ts';
 import { ProducerNode } from './producer/producer-node.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
-import { createLoopback, type Loopback } from './shared-link/loopback.ts';
-import { sharedProtocol } from './shared-link/messages.ts';
-import { SharedLink, type SharedLinkBudgets, sharedLinkBudgets } from './shared-link/shared-link.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
 
@@ -38,11 +33,6 @@ import { streamProtocol } from './wire/protocol.ts';
  * block, but a thousand producers would take seconds to fill their blocks.
  */
 const DATUMS_PER_TURN = 4_096;
-
-/** Limits for links with one subscription each. A peer needs a few; further ones may open while the first ones end. */
-const LIMITS = { maxLinks: 64, maxOpensPerSecond: 50 } as const;
-/** Limits for shared links. A peer needs one; a second one may open while the first one ends. */
-const SHARED_LIMITS = { maxLinks: 4 } as const;
 
 /** A producer and its handles. */
 interface Produced {
@@ -59,9 +49,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #produced = new Map<StreamId, Produced>();
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
-  readonly #serve: (link: Link<Uint8Array>) => Promise<void>;
   readonly #links: LinkPool;
-  readonly #linkBudgets: SharedLinkBudgets;
   readonly #sends: TurnBudget;
   readonly #evaluations: TurnBudget;
 
@@ -80,25 +68,19 @@ export class StreamsNode extends Closable implements Streams {
     const refused = transport.metrics.counter('mosaik.streams.refused', {
       description: 'Subscriptions refused, by code',
     });
-    this.#serve = createAdmission({
+    const serve = createAdmission({
       runtime: transport.runtime,
       discovery,
       find: (stream) => this.#produced.get(stream)?.node,
       lookUp: (peer) => this.#lookUp(peer),
       onRefused: (code) => refused.add(1, { code: String(code) }),
     });
-    this.#linkBudgets = sharedLinkBudgets(transport.runtime);
     this.#links = new LinkPool({
       transport,
       scope: this.#scope,
-      budgets: this.#linkBudgets,
+      protocol: streamProtocol,
+      serve,
       ownLinksMax: options.ownLinksPerPeer,
-    });
-    const accepting = transport.accept(streamProtocol, (link) => this.#serve(link), LIMITS);
-    const sharing = transport.accept(sharedProtocol, (link) => this.#share(link), SHARED_LIMITS);
-    this.#scope.onClose(() => {
-      accepting[Symbol.dispose]();
-      sharing[Symbol.dispose]();
     });
   }
 
@@ -134,8 +116,8 @@ export class StreamsNode extends Closable implements Streams {
       discovery,
       evaluations: this.#evaluations,
       metrics: streamMetrics(transport.metrics, definition.name),
-      open: (peer, wait) => this.#open(peer, wait),
-      isShared: (link) => this.#links.isShared(link),
+      open: (peer, wait) => this.#links.open(peer, wait),
+      isIntroduced: (link) => this.#links.isIntroduced(link),
       ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
       onClosing: () => this.#consumers.delete(consumer as ConsumerNode<unknown>),
     });
@@ -188,7 +170,7 @@ export class StreamsNode extends Closable implements Streams {
       lookUp: (peer) => this.#lookUp(peer),
       metrics: streamMetrics(transport.metrics, definition.name),
       sends: this.#sends,
-      loopback: () => this.#loopback(),
+      loopback: () => this.#links.loopback(),
     });
     const { id, name } = definition;
     const journal = this.#journals.get(id);
@@ -216,32 +198,6 @@ export class StreamsNode extends Closable implements Streams {
   /** Evaluates the consumers of a stream on this node: the catalog does not report changes of the node itself. */
   #evaluateConsumers(id: StreamId): void {
     for (const consumer of this.#consumers) if (consumer.id === id) consumer.evaluate();
-  }
-
-  async #open(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {
-    const { transport } = this.#options;
-    if (peer !== transport.local.peerId) return this.#links.open(peer, options);
-    const { outbound, inbound } = this.#loopback();
-    if (!this.#scope.isClosing) this.#scope.spawn('loopback', () => this.#serve(inbound));
-    return outbound;
-  }
-
-  #loopback(): Loopback {
-    const { runtime, local } = this.#options.transport;
-    return createLoopback({ peer: local.peerId, network: local.network, runtime, protocol: streamProtocol });
-  }
-
-  /** Serves the subscriptions on a shared link. */
-  #share(link: Link<Uint8Array>): Promise<void> {
-    const { transport } = this.#options;
-    const { runtime, local } = transport;
-    const rttMs = (): number | undefined => transport.rtt(link.peer);
-    const onOpen = (opened: Link<Uint8Array>): void => {
-      if (this.#scope.isClosing) void opened.close(CloseCode.ShuttingDown);
-      else this.#scope.spawn('subscription', () => this.#serve(opened));
-    };
-    const budgets = this.#linkBudgets;
-    return new SharedLink({ link, budgets, runtime, network: local.network, rttMs, onOpen }).run();
   }
 
   #lookUp(peer: PeerId): PeerInfo | undefined {

@@ -27,15 +27,14 @@ import {
 } from '../wire/messages.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
-import { serveReading } from './reading.ts';
+import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
+import { type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
 import { serveSnapshot } from './snapshot.ts';
 
 /** Time that a peer has for its first request. `NEXT_REQUEST_MS` applies between requests. */
 const FIRST_REQUEST_MS = 10_000;
 const NEXT_REQUEST_MS = 120_000;
-/** Maximum number of links over which one peer reads. Each of its replays has one for each replica and one for each log. */
-const READS_PER_PEER_MAX = 512;
 const NOT_ACCEPTED = 'not allowed by acceptIf';
 
 /** Something to which `acceptIf` and ticket rules limit the access. */
@@ -74,6 +73,8 @@ export interface LogServerOptions {
   readonly onRefused: (code: number) => void;
 }
 
+type Start = Pick<Reading, 'log' | 'from'>;
+
 /** Reason for refusing a request. */
 class RequestRefusal extends Error {
   readonly code: StoreCode;
@@ -89,6 +90,7 @@ export class LogServer {
   readonly #options: LogServerOptions;
   /** The links over which data is sent, and what they read. */
   readonly #active = new Map<Link<Uint8Array>, Active>();
+  readonly #accounts = new ReaderAccounts();
   readonly #tickets = new WeakMap<Guarded, TicketCheck>();
 
   constructor(options: LogServerOptions) {
@@ -130,8 +132,9 @@ export class LogServer {
   readonly serve = async (link: Link<Uint8Array>): Promise<void> => {
     const ended = new AbortController();
     void link.ended.then(() => ended.abort());
+    const account = this.#accounts.add(link.peer);
     try {
-      await this.#answerAll(link, ended.signal);
+      await this.#answerAll(link, account, ended.signal);
       if (link.end === undefined) await link.close();
     } catch (thrown) {
       const refusal = refusalFor(toError(thrown), ended.signal);
@@ -140,10 +143,12 @@ export class LogServer {
       await link.close(refusal.code, refusal.message);
     } finally {
       this.#active.delete(link);
+      this.#accounts.release(link.peer);
     }
   };
 
-  async #answerAll(link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
+  async #answerAll(link: Link<Uint8Array>, account: ReaderAccount, signal: AbortSignal): Promise<void> {
+    if (account.links > LINKS_MAX) throw tooMany(`${LINKS_MAX} links`);
     let timeoutMs = FIRST_REQUEST_MS;
     while (!signal.aborted) {
       const limits = { what: `a request of ${shortId(link.peer)}`, timeoutMs, signal };
@@ -151,22 +156,24 @@ export class LogServer {
         link.receive({ signal: limit }),
       );
       if (message === undefined) return;
-      await this.#answer(link, message, signal);
+      const reading = await counted(account, () => this.#answer(link, message, signal));
+      if (reading !== undefined) await this.#read({ ...reading, link, account }, signal);
       timeoutMs = NEXT_REQUEST_MS;
     }
   }
 
-  async #answer(link: Link<Uint8Array>, message: Uint8Array, signal: AbortSignal): Promise<void> {
-    switch (message[0]) {
-      case Kind.List:
-        return await this.#list(link, decodeList(message), signal);
-      case Kind.Read:
-        return await this.#read(link, decodeRead(message), signal);
-      case Kind.AskSnapshot:
-        return await this.#snapshot(link, decodeAskSnapshot(message), signal);
-      default:
-        throw new DecodeError('malformed', `a request of kind ${message[0]}`);
-    }
+  /** Answers a request. For a request to read a log, it only returns what to read. */
+  async #answer(
+    link: Link<Uint8Array>,
+    message: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<Start | undefined> {
+    if (message[0] === Kind.Read) return await this.#startOf(link, decodeRead(message));
+    if (message[0] === Kind.List) await this.#list(link, decodeList(message), signal);
+    else if (message[0] === Kind.AskSnapshot) await this.#snapshot(link, decodeAskSnapshot(message), signal);
+    else throw new DecodeError('malformed', `a request of kind ${message[0]}`);
+    await link.flushed({ signal });
+    return undefined;
   }
 
   async #list(link: Link<Uint8Array>, request: ListRequest, signal: AbortSignal): Promise<void> {
@@ -178,7 +185,7 @@ export class LogServer {
     await link.sendEncoded(encodeLogs(offers), { signal });
   }
 
-  async #read(link: Link<Uint8Array>, request: ReadLogRequest, signal: AbortSignal): Promise<void> {
+  async #startOf(link: Link<Uint8Array>, request: ReadLogRequest): Promise<Start> {
     const { identity, from } = request;
     const served = this.#options.find(identity.stream);
     if (served === undefined) throw notFound(`the stream ${shortId(identity.stream)} is not retained here`);
@@ -187,9 +194,14 @@ export class LogServer {
     const { next } = log.extent;
     if (from > next)
       throw new RequestRefusal(StoreCode.Ahead, `${from} lies beyond the end, which is ${next}`);
+    return { log, from };
+  }
+
+  async #read(reading: Omit<Reading, 'onSent' | 'onDamaged'>, signal: AbortSignal): Promise<void> {
+    const { log, link } = reading;
     const { onSent, onDamaged } = this.#options;
     await Promise.all([
-      serveReading({ log, link, from, onSent, onDamaged: (range) => onDamaged(identity, range) }, signal),
+      serveReading({ ...reading, onSent, onDamaged: (range) => onDamaged(log.identity, range) }, signal),
       receiveReports(log, link, signal),
     ]);
   }
@@ -199,11 +211,6 @@ export class LogServer {
     if (served === undefined) throw notFound('this node does not have this view');
     await this.#admit(link, request.entry, served);
     await serveSnapshot({ link, request, offer: served.servedSnapshot(request.hash) }, signal);
-  }
-
-  #activeOf(peer: PeerId): number {
-    if (this.#active.size < READS_PER_PEER_MAX) return 0;
-    return Array.from(this.#active.keys()).filter((link) => link.peer === peer).length;
   }
 
   /**
@@ -221,12 +228,18 @@ export class LogServer {
     if (info === undefined) throw new RequestRefusal(StoreCode.NotAllowed, 'this peer is not in the catalog');
     const reason = tickets.refusalOf(info) ?? (guarded.acceptIf(info) ? undefined : NOT_ACCEPTED);
     if (reason !== undefined) throw new RequestRefusal(StoreCode.NotAllowed, reason);
-    if (!this.#active.has(link) && this.#activeOf(link.peer) >= READS_PER_PEER_MAX)
-      throw new RequestRefusal(
-        StoreCode.TooMany,
-        `one peer may read over at most ${READS_PER_PEER_MAX} links`,
-      );
     this.#active.set(link, { guarded, info });
+  }
+}
+
+/** Counts a request of a peer while it is answered. */
+async function counted<T>(account: ReaderAccount, answer: () => Promise<T>): Promise<T> {
+  if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
+  account.requests++;
+  try {
+    return await answer();
+  } finally {
+    account.requests--;
   }
 }
 
@@ -259,6 +272,10 @@ function findLog({ servedLogs }: Served, { identity: { producer, log } }: ReadLo
     StoreCode.OtherLog,
     `another log of ${shortId(producer)} is retained here, not ${log}`,
   );
+}
+
+function tooMany(limit: string): RequestRefusal {
+  return new RequestRefusal(StoreCode.TooMany, `one peer may have at most ${limit}`);
 }
 
 function notFound(reason: string): RequestRefusal {

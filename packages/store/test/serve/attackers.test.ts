@@ -1,10 +1,13 @@
 import { createDiscovery } from '@mosaik/discovery';
-import { randomId, uniqueId } from '@mosaik/primitives';
-import { type Epoch, stream } from '@mosaik/streams';
+import { createScope, randomId, uniqueId } from '@mosaik/primitives';
+import { type Epoch, LinkPool, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import type { Link, Transport } from '@mosaik/transport';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { memory, type Retained, StoreCode } from '../../src/index.ts';
+import { MemoryLog } from '../../src/memory/memory-log.ts';
+import { REQUESTS_MAX, TRANSFERS_MAX } from '../../src/serve/reader-account.ts';
+import { ServedLog } from '../../src/serve/served-log.ts';
 import { encodeList, encodeRead } from '../../src/wire/messages.ts';
 import { logProtocol } from '../../src/wire/protocol.ts';
 import { encodeAskSnapshot } from '../../src/wire/snapshots.ts';
@@ -18,6 +21,8 @@ interface Scene {
   readonly attacker: Transport;
   readonly entry: Uint8Array;
   readonly open: () => Promise<Link<Uint8Array>>;
+  /** Opens links as parts of a shared one. */
+  readonly openMany: (count: number) => Promise<Link<Uint8Array>[]>;
 }
 
 /** A producer, and a peer that sends requests to its store by hand. */
@@ -35,7 +40,17 @@ async function inScene(test: (scene: Scene, world: World) => Promise<void>): Pro
     await world.until(() => discovery.catalog.size === 1);
     const open = (): Promise<Link<Uint8Array>> =>
       attacker.open(producerNode.transport.local.peerId, logProtocol);
-    await test({ producerNode, retained, attacker, entry: discovery.signedMe, open }, world);
+    const scope = createScope({ runtime: attacker.runtime, name: 'attacker', onError: () => {} });
+    const pool = new LinkPool({
+      transport: attacker,
+      scope,
+      protocol: logProtocol,
+      serve: async () => {},
+      ownLinksMax: 0,
+    });
+    const openMany = (count: number): Promise<Link<Uint8Array>[]> =>
+      Promise.all(range(0, count).map(() => pool.open(producerNode.transport.local.peerId, {})));
+    await test({ producerNode, retained, attacker, entry: discovery.signedMe, open, openMany }, world);
     // Others are still served.
     const replay = producerNode.store.replay(Numbers);
     expect((await takeToMark(replay)).length).toBe(producer.position.next + 1);
@@ -126,13 +141,36 @@ describe('a peer that sends its requests by hand', () => {
     });
   });
 
-  it('has a limit for concurrent reads', async () => {
-    await inScene(async ({ open, entry }) => {
-      const list = encodeList({ stream: Numbers.id, entry, sinceMs: undefined });
-      const links = await Promise.all(Array.from({ length: 520 }, () => open()));
-      const answers = await Promise.all(links.map((link) => answerTo(link, list)));
+  it('is refused when it has too many open requests, and served again when they have ended', async () => {
+    await inScene(async ({ openMany, entry }, world) => {
+      const list = encodeList({ stream: Numbers.id, entry, sinceMs: 0 });
+      const answered = Promise.withResolvers<number>();
+      using _slow = vi.spyOn(MemoryLog.prototype, 'offsetAt').mockReturnValue(answered.promise);
+      const links = await openMany(REQUESTS_MAX + 8);
+      const answering = Promise.all(links.map((link) => answerTo(link, list)));
+      await world.sleep(1_000);
+      answered.resolve(0);
+      const answers = await answering;
       expect(answers.filter((answer) => answer === StoreCode.TooMany)).toHaveLength(8);
-      expect(answers.filter((answer) => typeof answer === 'object')).toHaveLength(512);
+      expect(answers.filter((answer) => typeof answer === 'object')).toHaveLength(REQUESTS_MAX);
+      expect(await answerTo(links[0] as Link<Uint8Array>, list)).toBeTypeOf('object');
+      for (const link of links) link.abort();
+    });
+  });
+
+  it('has a limit for logs that are read from storage at the same time', async () => {
+    await inScene(async ({ openMany, entry, retained }, world) => {
+      const read = encodeRead({ identity: retained.own as NonNullable<Retained['own']>, entry, from: 0 });
+      const stalled = Promise.withResolvers<readonly never[]>();
+      using reads = vi.spyOn(ServedLog.prototype, 'read').mockReturnValue(stalled.promise);
+      const links = await openMany(TRANSFERS_MAX + 8);
+      await Promise.all(links.map((link) => answerTo(link, read)));
+      await world.sleep(1_000);
+      expect(reads).toHaveBeenCalledTimes(TRANSFERS_MAX);
+
+      reads.mockRestore();
+      stalled.resolve([]);
+      expect(await Promise.all(links.map((link) => answerTo(link)))).not.toContainEqual(expect.any(Number));
       for (const link of links) link.abort();
     });
   });

@@ -31,7 +31,9 @@ export abstract class Member {
 
   async start(): Promise<void> {
     this.abort = new AbortController();
-    const node = await startNode(this.host, { bootstrap: this.swarm.bootstrap(this.host) });
+    // Every second seed uses shared links.
+    const ownLinksPerPeer = Number(this.swarm.world.seed) % 2 === 0 ? 0 : undefined;
+    const node = await startNode(this.host, { bootstrap: this.swarm.bootstrap(this.host), ownLinksPerPeer });
     this.node = node;
     await this.begin(node);
   }

@@ -2,7 +2,13 @@ import { createDiscovery, type Discovery, type DiscoveryOptions } from '@mosaik/
 import { createStreams, type Streams } from '@mosaik/streams';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
-import { createStore, type Replay, type ReplayRecord, type Store } from '../../src/index.ts';
+import {
+  createStore,
+  type Replay,
+  type ReplayRecord,
+  type Store,
+  type StoreOptions,
+} from '../../src/index.ts';
 
 /** Errors in the stores of the current simulation. */
 let background: Error[] = [];
@@ -17,7 +23,10 @@ export interface Node {
 }
 
 /** Starts a node on a host. */
-export async function startNode(host: Host, options: Partial<DiscoveryOptions> = {}): Promise<Node> {
+export async function startNode(
+  host: Host,
+  { ownLinksPerPeer, ...options }: Partial<DiscoveryOptions> & Pick<StoreOptions, 'ownLinksPerPeer'> = {},
+): Promise<Node> {
   const transport = host.transport();
   const discovery = await createDiscovery({ ...options, transport });
   const streams = createStreams({ transport, discovery });
@@ -25,6 +34,7 @@ export async function startNode(host: Host, options: Partial<DiscoveryOptions> =
     transport,
     discovery,
     streams,
+    ownLinksPerPeer,
     onError: (error, where) =>
       background.push(new Error(`${host.name} ${where}: ${error.message}`, { cause: error })),
   });

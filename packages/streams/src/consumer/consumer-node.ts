@@ -40,7 +40,7 @@ interface ConsumerNodeOptions<Out> {
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   /** Whether a link shares a connection channel with those of other subscriptions to the same peer. */
-  readonly isShared: (link: Link<Uint8Array>) => boolean;
+  readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
   /** Catalog information about this node while it produces the stream itself. */
   readonly ownProducer: () => PeerInfo | undefined;
   readonly onClosing: () => void;
@@ -264,7 +264,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   #start(info: PeerInfo): void {
-    const { scope, discovery, metrics, open, isShared } = this.#options;
+    const { scope, discovery, metrics, open, isIntroduced } = this.#options;
     const { source, position } = this.#knownOf(info.peer);
     const subscription = new Subscription({
       scope: scope.child(shortId(info.peer)),
@@ -277,7 +277,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       position,
       metrics,
       open,
-      isShared,
+      isIntroduced,
       signedMe: () => discovery.signedMe,
       onChange: (changed) => this.#onChange(changed),
     });

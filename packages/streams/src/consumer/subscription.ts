@@ -52,7 +52,7 @@ export interface SubscriptionOptions {
   readonly position: Position;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  readonly isShared: (link: Link<Uint8Array>) => boolean;
+  readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
   readonly signedMe: () => Uint8Array;
   /** Called when `state` has changed. */
   readonly onChange: (subscription: Subscription) => void;
@@ -178,8 +178,8 @@ export class Subscription {
     const limits = { what: 'subscribing', timeoutMs: ANSWER_MS, signal };
     const accepted = await withTimeout(scope.runtime, limits, (limit) => this.#ask(limit));
     // This may wait until the reader makes room. The position must not advance before the gaps are reported.
-    const isShared = this.#options.share !== undefined;
-    const gaps = isShared ? position.missedByShare(accepted) : position.missedBefore(accepted);
+    const isIntroduced = this.#options.share !== undefined;
+    const gaps = isIntroduced ? position.missedByShare(accepted) : position.missedBefore(accepted);
     if (gaps.length > 0) await source.put({ gaps }, { signal });
     position.begin(accepted);
     this.#failures = 0;
@@ -203,13 +203,10 @@ export class Subscription {
     return decodeAccepted(answer);
   }
 
-  /**
-   * The catalog entry that introduces this node. It is omitted on a shared link, unless the producer has refused this node: the producer
-   * received it with earlier subscriptions, and the entry of a node with thousands of streams has 64 KiB.
-   */
+  /** The catalog entry that introduces this node. It is omitted if the producer should have it, unless the producer has refused this node. */
   #entryFor(link: Link<Uint8Array>): Uint8Array {
-    const { isShared, signedMe } = this.#options;
-    return isShared(link) && this.#lastCode !== StreamCode.NotAllowed ? NO_ENTRY : signedMe();
+    const { isIntroduced, signedMe } = this.#options;
+    return isIntroduced(link) && this.#lastCode !== StreamCode.NotAllowed ? NO_ENTRY : signedMe();
   }
 
   async #follow(signal: AbortSignal): Promise<void> {

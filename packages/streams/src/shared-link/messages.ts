@@ -21,12 +21,15 @@ export const WINDOW_BYTES: number = 256 * 1024;
 
 const HEAD_BYTES_MAX = 1 + VARINT_BYTES_MAX;
 
-/** Protocol of shared links, which carry any number of subscriptions of one peer. */
-export const sharedProtocol: Protocol<Uint8Array> = protocol({
-  name: 'stream/shared',
-  codec: bytesCodec,
-  maxFrameBytes: FRAME_BYTES + HEAD_BYTES_MAX,
-});
+/** Returns the protocol of the shared links that carry links of a protocol. */
+export function sharedProtocolOf({ name, version }: Protocol<Uint8Array>): Protocol<Uint8Array> {
+  return protocol({
+    name: `${name}/shared`,
+    version,
+    codec: bytesCodec,
+    maxFrameBytes: FRAME_BYTES + HEAD_BYTES_MAX,
+  });
+}
 
 /** A decoded message. */
 export interface SharedMessage {

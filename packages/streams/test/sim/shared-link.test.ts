@@ -7,10 +7,11 @@ import {
   decodeShared,
   encodeShared,
   SharedKind,
-  sharedProtocol,
+  sharedProtocolOf,
   WINDOW_BYTES,
 } from '../../src/shared-link/messages.ts';
 import { SubChannel } from '../../src/shared-link/sub-channel.ts';
+import { streamProtocol } from '../../src/wire/protocol.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import {
   flood,
@@ -155,7 +156,10 @@ describe('a shared link', () => {
     await inWorld({ seed: 5 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       await consumerNode.discovery.watch().until((catalog) => catalog.size === 1);
-      const link = await consumerNode.transport.open(producerNode.transport.local.peerId, sharedProtocol);
+      const link = await consumerNode.transport.open(
+        producerNode.transport.local.peerId,
+        sharedProtocolOf(streamProtocol),
+      );
       for (const message of messages) await link.sendEncoded(message).catch(() => {});
       expect(await link.ended).toMatchObject({ kind: 'closed', by: 'remote', code: CloseCode.Malformed });
     });
@@ -165,7 +169,10 @@ describe('a shared link', () => {
     await inWorld({ seed: 7 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       await consumerNode.discovery.watch().until((catalog) => catalog.size === 1);
-      const link = await consumerNode.transport.open(producerNode.transport.local.peerId, sharedProtocol);
+      const link = await consumerNode.transport.open(
+        producerNode.transport.local.peerId,
+        sharedProtocolOf(streamProtocol),
+      );
       // A header that announces 200 KiB, and a part of them.
       const part = new Uint8Array(60_000);
       new DataView(part.buffer).setUint32(0, 200 * 1_024);
@@ -187,7 +194,10 @@ describe('a shared link', () => {
     await inWorld({ seed: 6 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       await consumerNode.discovery.watch().until((catalog) => catalog.size === 1);
-      const link = await consumerNode.transport.open(producerNode.transport.local.peerId, sharedProtocol);
+      const link = await consumerNode.transport.open(
+        producerNode.transport.local.peerId,
+        sharedProtocolOf(streamProtocol),
+      );
       for (const kind of [SharedKind.Reset, SharedKind.Data, SharedKind.End, SharedKind.Credit, 77])
         await link.sendEncoded(encodeShared(kind, 1, [Uint8Array.of(1)]));
       await world.sleep(1_000);

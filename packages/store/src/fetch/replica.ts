@@ -11,10 +11,9 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError } from '@mosaik/transport';
-import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
-import { ANSWER_MS, NO_ENTRY, type Reach, unanswered, withLink } from './requests.ts';
+import { ANSWER_MS, type Reach, unanswered, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has. */
 const ASK_AGAIN_MS = 5_000;
@@ -44,8 +43,6 @@ export class LogReplica {
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
   #done = 0;
-  /** Whether the last request contained this node's catalog entry. */
-  #hasIntroduced = false;
 
   constructor(options: LogReplicaOptions) {
     this.#options = options;
@@ -122,10 +119,8 @@ export class LogReplica {
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
     const { reach, stream, sinceMs } = this.#options;
     const limits = { what: `the logs of ${shortId(this.peer)}`, timeoutMs: ANSWER_MS, signal };
-    this.#hasIntroduced = !reach.isIntroduced(link) || this.#error !== undefined;
-    const entry = this.#hasIntroduced ? reach.signedMe() : NO_ENTRY;
     const answer = await withTimeout(reach.runtime, limits, async (limit) => {
-      await link.sendEncoded(encodeList({ stream, entry, sinceMs }), { signal: limit });
+      await link.sendEncoded(encodeList({ stream, entry: reach.signedMe(), sinceMs }), { signal: limit });
       return await link.receive({ signal: limit });
     });
     if (answer === undefined) throw unanswered(link);
@@ -137,18 +132,12 @@ export class LogReplica {
   }
 
   #failed(error: Error): void {
+    const end = error instanceof LinkEndedError ? error.end : undefined;
+    const isRefused = end?.kind === 'closed' && end.by === 'remote' && end.code >= 40_000;
     this.#offers = [];
-    this.#state = this.#isRefusal(error) ? 'refused' : 'unanswered';
+    this.#state = isRefused ? 'refused' : 'unanswered';
     this.#error = error;
     this.#answered(this.#wanted);
-  }
-
-  /** Whether a replica will not serve this node. Its data then counts as missing, so a temporary failure must not be mistaken for this. */
-  #isRefusal(error: Error): boolean {
-    const end = error instanceof LinkEndedError ? error.end : undefined;
-    if (end?.kind !== 'closed' || end.by !== 'remote') return false;
-    if (end.code === StoreCode.NotAllowed) return this.#hasIntroduced;
-    return end.code >= 40_000 && end.code !== StoreCode.TooMany && end.code !== StoreCode.Timeout;
   }
 
   #answered(token: number): void {

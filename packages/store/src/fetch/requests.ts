@@ -17,16 +17,11 @@ import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 /** Time that a replica has for answering, including the time to connect. */
 export const ANSWER_MS = 5_000;
 
-/** Replaces this node's catalog entry in a request to a peer that should have it already. */
-export const NO_ENTRY: Uint8Array = new Uint8Array(0);
-
 /** Opens links to replicas, including this node itself. */
 export interface Reach {
   readonly runtime: Runtime;
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  /** Whether a request on a link can omit this node's catalog entry. */
-  readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
   readonly signedMe: () => Uint8Array;
 }
 
@@ -70,13 +65,13 @@ export function unanswered({ end, peer }: Link<Uint8Array>): LinkEndedError {
 
 /** Requests a log on an open link. Resolves when the replica has begun to answer. */
 export async function ask(
-  { runtime, signedMe, isIntroduced }: Reach,
+  { runtime, signedMe }: Reach,
   link: Link<Uint8Array>,
   wanted: WantedLog,
   signal: AbortSignal,
 ): Promise<ReadSession> {
   const { identity, from } = wanted;
-  const request = encodeRead({ identity, entry: isIntroduced(link) ? NO_ENTRY : signedMe(), from });
+  const request = encodeRead({ identity, entry: signedMe(), from });
   const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
   const answer = await withTimeout(runtime, limits, async (limit) => {
     await link.sendEncoded(request, { signal: limit });

@@ -238,7 +238,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       identity,
       start,
       bufferBytes: maxBuffer,
-      signal: scope.signal,
+      signal: own.signal,
     });
     const source = new LogSource({
       scope: own,

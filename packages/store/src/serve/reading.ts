@@ -3,7 +3,6 @@ import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
 import type { RetainedBlock } from '../log/log-storage.ts';
 import { encodeOpened, encodeReached, encodeSkipped, encodeTime } from '../wire/messages.ts';
-import type { ReaderAccount } from './reader-account.ts';
 import type { ServedLog } from './served-log.ts';
 
 /** Number of bytes to read from storage at once for one reader. */
@@ -14,7 +13,6 @@ export interface Reading {
   readonly log: ServedLog;
   readonly link: Link<Uint8Array>;
   readonly from: Sequence;
-  readonly account: ReaderAccount;
   readonly onSent: (block: RetainedBlock) => void;
   readonly onDamaged: (range: DamagedRange) => void;
 }
@@ -27,14 +25,16 @@ export interface Reading {
  * @throws {LogStorageError} when the log cannot be read.
  */
 export async function serveReading(reading: Reading, signal: AbortSignal): Promise<void> {
-  const { log, link, from, account } = reading;
+  const { log, link, from } = reading;
   const { first, next } = log.extent;
   const confirmed = log.replication?.confirmed;
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
   const pass = new Pass(reading, from);
   while (!signal.aborted) {
-    await account.transfer(() => pass.sendToEnd(signal), signal);
-    await log.reaches(pass.position, { signal });
+    const found = await readBlocks(log, pass.position);
+    if ('first' in found) await pass.skip(found, reading.onDamaged, signal);
+    else if (found.length > 0) await pass.send(found, signal);
+    else await pass.wait(signal);
   }
 }
 
@@ -72,20 +72,7 @@ class Pass {
     return this.#position;
   }
 
-  /** Resolves when the connection has taken all blocks up to the end of the log. */
-  async sendToEnd(signal: AbortSignal): Promise<void> {
-    const { log, link } = this.#reading;
-    while (!signal.aborted) {
-      const found = await readBlocks(log, this.#position);
-      if ('first' in found) await this.#skip(found, signal);
-      else if (found.length > 0) await this.#send(found, signal);
-      else break;
-    }
-    await this.#reportEnd(signal);
-    await link.flushed({ signal });
-  }
-
-  async #send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
+  async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
     const { log, link, onSent } = this.#reading;
     for (const block of blocks) {
       // Data that retention has removed in the meantime is not sent, even if its block still exists.
@@ -101,14 +88,14 @@ class Pass {
   }
 
   /** Reports a damaged range as missing here. The reader may get it from another replica. */
-  async #skip({ next }: DamagedRange, signal: AbortSignal): Promise<void> {
-    this.#reading.onDamaged({ first: this.#position, next });
+  async skip({ next }: DamagedRange, onDamaged: Reading['onDamaged'], signal: AbortSignal): Promise<void> {
+    onDamaged({ first: this.#position, next });
     this.#position = next;
     await this.#reading.link.sendEncoded(encodeSkipped(next), { signal });
   }
 
-  /** Reports once that the end of the log was reached. */
-  async #reportEnd(signal: AbortSignal): Promise<void> {
+  /** Waits for more data at the end of the log. Reports once that the end was reached. */
+  async wait(signal: AbortSignal): Promise<void> {
     const { log, link } = this.#reading;
     const { first } = log.extent;
     if (first > this.#position) {
@@ -116,8 +103,11 @@ class Pass {
       await link.sendEncoded(encodeSkipped(first), { signal });
       this.#position = first;
     }
-    if (this.#isEndReported) return;
-    this.#isEndReported = true;
-    await link.sendEncoded(encodeReached(this.#position), { signal });
+    const position = this.#position;
+    if (!this.#isEndReported) {
+      this.#isEndReported = true;
+      await link.sendEncoded(encodeReached(position), { signal });
+    }
+    await log.reaches(position, { signal });
   }
 }

@@ -10,7 +10,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
-import { ANSWER_MS, NO_ENTRY, type Reach, unanswered, withLink } from '../fetch/requests.ts';
+import { ANSWER_MS, type Reach, unanswered, withLink } from '../fetch/requests.ts';
 import {
   CHUNK_BYTES,
   decodeChunk,
@@ -31,8 +31,6 @@ export interface FetchViewOptions {
   readonly view: StoreId;
   readonly signal: AbortSignal;
   readonly onRefused: (peer: PeerId, error: Error) => void;
-  /** Whether the request is repeated regularly. It then omits this node's catalog entry if the peer should have it. */
-  readonly isRoutine?: boolean;
 }
 
 /** Asks nodes in parallel for the heads of their newest snapshots. Omits nodes that have none or do not answer. */
@@ -40,12 +38,12 @@ export async function askHeads(
   options: FetchViewOptions,
   peers: readonly PeerId[],
 ): Promise<HeldViewSnapshot[]> {
-  const { reach, view, signal, onRefused, isRoutine } = options;
+  const { reach, view, signal, onRefused } = options;
   const heads = await Promise.all(
     peers.map(async (peer): Promise<HeldViewSnapshot | undefined> => {
       try {
         const head = await withLink(reach, { peer, signal }, (link) =>
-          askHead({ reach, link, signal, isRoutine }, { view, hash: undefined, from: 0, to: 0 }),
+          askHead({ reach, link, signal }, { view, hash: undefined, from: 0, to: 0 }),
         );
         return head && { peer, head };
       } catch (thrown) {
@@ -115,16 +113,14 @@ interface AskedPeer {
   readonly reach: Reach;
   readonly link: Link<Uint8Array>;
   readonly signal: AbortSignal;
-  readonly isRoutine?: boolean | undefined;
 }
 
 async function askHead(
   asked: AskedPeer,
   question: Pick<Parameters<typeof encodeAskSnapshot>[0], 'view' | 'hash' | 'from' | 'to'>,
 ): Promise<SnapshotHead | undefined> {
-  const { reach, link, signal, isRoutine } = asked;
-  const entry = isRoutine === true && reach.isIntroduced(link) ? NO_ENTRY : reach.signedMe();
-  await link.sendEncoded(encodeAskSnapshot({ ...question, entry }), { signal });
+  const { reach, link, signal } = asked;
+  await link.sendEncoded(encodeAskSnapshot({ ...question, entry: reach.signedMe() }), { signal });
   return decodeSnapshotHead(await nextMessage(asked));
 }
 

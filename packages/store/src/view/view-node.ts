@@ -367,7 +367,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** Compares snapshots with those of other nodes, to detect different states for the same data. */
   async #compare(signal: AbortSignal): Promise<void> {
     const { context, definition } = this.#options;
-    const held = await askHeads({ ...this.#fetching(signal), isRoutine: true }, this.#peers(COMPARE_PEERS));
+    const held = await askHeads(this.#fetching(signal), this.#peers(COMPARE_PEERS));
     const known = this.#history.heads.map((head) => ({ peer: context.reach.self, head }));
     for (const { peer, head } of held) {
       const { hash, positions } = head;

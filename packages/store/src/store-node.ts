@@ -15,6 +15,7 @@ import {
 } from '@mosaik/primitives';
 import { LinkPool, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
+import { Introductions } from './fetch/introductions.ts';
 import type { LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
 import { observeReplay, observeView, storeMetrics } from './metrics.ts';
@@ -76,8 +77,11 @@ export class StoreNode extends Closable implements Store {
         runtime,
         self: local.peerId,
         open: (peer, wait) => links.open(peer, wait),
-        isIntroduced: (link) => links.isIntroduced(link),
-        signedMe: () => discovery.signedMe,
+        introductions: new Introductions({
+          runtime,
+          sharedLinkOf: (link) => links.sharedLinkOf(link),
+          signedMe: () => discovery.signedMe,
+        }),
       },
       discovery,
       streams,

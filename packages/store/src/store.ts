@@ -14,7 +14,7 @@ export interface StoreOptions {
   readonly discovery: Discovery;
   /** The streams of the node, whose data is retained. Close them before the store. */
   readonly streams: Streams;
-  /** Number of links to one peer that are not shared, which suits large transfers. A replay has one for each replica and for each log. Default 16. */
+  /** Number of links to one peer that are not shared, which suits large transfers. A replay has one for each replica and for each log. Default 16, at most 32. */
   readonly ownLinksPerPeer?: number | undefined;
   /** Receives errors of background tasks, with the name of the task. They are always logged. */
   readonly onError?: ErrorHandler | undefined;

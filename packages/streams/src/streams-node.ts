@@ -117,7 +117,8 @@ export class StreamsNode extends Closable implements Streams {
       evaluations: this.#evaluations,
       metrics: streamMetrics(transport.metrics, definition.name),
       open: (peer, wait) => this.#links.open(peer, wait),
-      isIntroduced: (link) => this.#links.isIntroduced(link),
+      isIntroduced: (link) =>
+        link.peer === transport.local.peerId || this.#links.sharedLinkOf(link) !== undefined,
       ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
       onClosing: () => this.#consumers.delete(consumer as ConsumerNode<unknown>),
     });

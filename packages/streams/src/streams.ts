@@ -13,7 +13,7 @@ export interface StreamsOptions {
   readonly discovery: Discovery;
   /**
    * Number of subscriptions to one peer that get a link of their own, which suits large transfers. Further subscriptions share one
-   * link, so that a node can have thousands. Default 4.
+   * link, so that a node can have thousands. Default 4, at most 32.
    */
   readonly ownLinksPerPeer?: number | undefined;
 }

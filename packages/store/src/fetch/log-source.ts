@@ -9,7 +9,6 @@ import {
   toError,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
-import { LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { LogReplacedError, OffsetAheadError } from '../errors.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
@@ -17,7 +16,7 @@ import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import type { Replicas } from './replicas.ts';
-import { ask, type Reach, type ReadSession, receive, withLink } from './requests.ts';
+import { ask, codeOf, type Reach, type ReadSession, receive, withLink } from './requests.ts';
 import type { Sink } from './sink.ts';
 import { type Plan, planNext } from './source-selection.ts';
 
@@ -268,9 +267,4 @@ export class LogSource {
     this.#isCaughtUp = true;
     await this.#options.sink.caughtUp();
   }
-}
-
-function codeOf(error: Error): number | undefined {
-  const end = error instanceof LinkEndedError ? error.end : undefined;
-  return end !== undefined && 'code' in end ? end.code : undefined;
 }

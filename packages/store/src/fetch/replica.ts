@@ -5,15 +5,14 @@ import {
   type PeerId,
   type Scope,
   type StreamId,
-  shortId,
   sleep,
   toError,
-  withTimeout,
 } from '@mosaik/primitives';
-import { type Link, LinkEndedError } from '@mosaik/transport';
+import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
+import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
-import { ANSWER_MS, type Reach, unanswered, withLink } from './requests.ts';
+import { codeOf, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has. */
 const ASK_AGAIN_MS = 5_000;
@@ -39,6 +38,7 @@ export class LogReplica {
   #state: ReplicaState = 'unanswered';
   #offers: readonly LogOffer[] = [];
   #error: Error | undefined;
+  #failures = 0;
   #wake = new AbortController();
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
@@ -55,9 +55,9 @@ export class LogReplica {
     return this.#state;
   }
 
-  /** Number of failed attempts since the last answer. */
+  /** Number of failed attempts since the last answer, without those for which the replica was too busy. */
   get failures(): number {
-    return this.#backoff.attempts;
+    return this.#failures;
   }
 
   get error(): Error | undefined {
@@ -107,6 +107,7 @@ export class LogReplica {
       this.#offers = await this.#ask(link, signal);
       this.#state = 'answered';
       this.#error = undefined;
+      this.#failures = 0;
       this.#backoff.reset();
       this.#answered(token);
       using either = anySignal(signal, ended.signal);
@@ -118,12 +119,7 @@ export class LogReplica {
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
     const { reach, stream, sinceMs } = this.#options;
-    const limits = { what: `the logs of ${shortId(this.peer)}`, timeoutMs: ANSWER_MS, signal };
-    const answer = await withTimeout(reach.runtime, limits, async (limit) => {
-      await link.sendEncoded(encodeList({ stream, entry: reach.signedMe(), sinceMs }), { signal: limit });
-      return await link.receive({ signal: limit });
-    });
-    if (answer === undefined) throw unanswered(link);
+    const answer = await request(reach, { link, signal }, (entry) => encodeList({ stream, entry, sinceMs }));
     const offers = decodeLogs(answer);
     const isForeign = offers.some(({ isOwn, producer }) => isOwn && producer !== this.peer);
     if (isForeign)
@@ -133,7 +129,12 @@ export class LogReplica {
 
   #failed(error: Error): void {
     const end = error instanceof LinkEndedError ? error.end : undefined;
-    const isRefused = end?.kind === 'closed' && end.by === 'remote' && end.code >= 40_000;
+    const code = codeOf(error) ?? 0;
+    // The data of a replica that refuses or keeps failing counts as missing. That of a busy one must not.
+    const isBusy = code === StoreCode.TooMany || code === CloseCode.TooMany;
+    const isClosed = end?.kind === 'closed' && end.by === 'remote';
+    const isRefused = isClosed && code >= 40_000 && code !== StoreCode.Timeout && !isBusy;
+    if (!isBusy) this.#failures++;
     this.#offers = [];
     this.#state = isRefused ? 'refused' : 'unanswered';
     this.#error = error;

@@ -13,6 +13,7 @@ import { StoreCode } from '../codes.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
 import { decodeOpened, encodeRead, type ReadStart } from '../wire/messages.ts';
 import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
+import { type IntroducedRequest, type Introductions, NO_ENTRY } from './introductions.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
 export const ANSWER_MS = 5_000;
@@ -22,7 +23,7 @@ export interface Reach {
   readonly runtime: Runtime;
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  readonly signedMe: () => Uint8Array;
+  readonly introductions: Introductions;
 }
 
 /** A log, and the offset from which it is requested. */
@@ -63,21 +64,44 @@ export function unanswered({ end, peer }: Link<Uint8Array>): LinkEndedError {
   return new LinkEndedError(end);
 }
 
+/** Returns the code with which a link was closed, if that is the cause of an error. */
+export function codeOf(error: unknown): number | undefined {
+  const end = error instanceof LinkEndedError ? error.end : undefined;
+  return end !== undefined && 'code' in end ? end.code : undefined;
+}
+
+/** Sends a request, which `encode` creates from this node's catalog entry. Resolves to the first message of the answer. */
+export function request(
+  { runtime, self, introductions }: Reach,
+  { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
+  encode: (entry: Uint8Array) => Uint8Array,
+): Promise<Uint8Array> {
+  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
+  return withTimeout(runtime, limits, (limit) => {
+    const exchange: IntroducedRequest<Uint8Array> = async (entry, onRead) => {
+      try {
+        await link.sendEncoded(encode(entry), { signal: limit });
+        const answer = await link.receive({ signal: limit });
+        if (answer === undefined) throw unanswered(link);
+        onRead();
+        return answer;
+      } catch (error) {
+        if (codeOf(error) === StoreCode.NotAllowed) onRead();
+        throw error;
+      }
+    };
+    return link.peer === self ? exchange(NO_ENTRY, () => {}) : introductions.run(link, exchange, limit);
+  });
+}
+
 /** Requests a log on an open link. Resolves when the replica has begun to answer. */
 export async function ask(
-  { runtime, signedMe }: Reach,
+  reach: Reach,
   link: Link<Uint8Array>,
-  wanted: WantedLog,
+  { identity, from }: WantedLog,
   signal: AbortSignal,
 ): Promise<ReadSession> {
-  const { identity, from } = wanted;
-  const request = encodeRead({ identity, entry: signedMe(), from });
-  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
-  const answer = await withTimeout(runtime, limits, async (limit) => {
-    await link.sendEncoded(request, { signal: limit });
-    return await link.receive({ signal: limit });
-  });
-  if (answer === undefined) throw unanswered(link);
+  const answer = await request(reach, { link, signal }, (entry) => encodeRead({ identity, entry, from }));
   return { link, validator: new BlockValidator(from), opened: decodeOpened(answer) };
 }
 

@@ -3,16 +3,20 @@ import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
 import type { RetainedBlock } from '../log/log-storage.ts';
 import { encodeOpened, encodeReached, encodeSkipped, encodeTime } from '../wire/messages.ts';
+import { BUFFERING_LINKS_MAX, type ReaderAccount } from './reader-account.ts';
 import type { ServedLog } from './served-log.ts';
 
 /** Number of bytes to read from storage at once for one reader. */
 const READ_BYTES = 256 * 1024;
+/** The same for a peer with many links. It is less than a full block. */
+const UNBUFFERED_READ_BYTES = 32 * 1024;
 
 /** A request to read a log over a link. */
 export interface Reading {
   readonly log: ServedLog;
   readonly link: Link<Uint8Array>;
   readonly from: Sequence;
+  readonly account: ReaderAccount;
   readonly onSent: (block: RetainedBlock) => void;
   readonly onDamaged: (range: DamagedRange) => void;
 }
@@ -25,13 +29,15 @@ export interface Reading {
  * @throws {LogStorageError} when the log cannot be read.
  */
 export async function serveReading(reading: Reading, signal: AbortSignal): Promise<void> {
-  const { log, link, from } = reading;
+  const { log, link, from, account } = reading;
   const { first, next } = log.extent;
   const confirmed = log.replication?.confirmed;
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
   const pass = new Pass(reading, from);
   while (!signal.aborted) {
-    const found = await readBlocks(log, pass.position);
+    const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
+    if (!mayBuffer) await link.flushed({ signal });
+    const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
     if ('first' in found) await pass.skip(found, reading.onDamaged, signal);
     else if (found.length > 0) await pass.send(found, signal);
     else await pass.wait(signal);
@@ -42,8 +48,9 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
 export async function readBlocks(
   log: ServedLog,
   position: Sequence,
+  bytes: number = READ_BYTES,
 ): Promise<readonly RetainedBlock[] | DamagedRange> {
-  for (const maxBytes of [READ_BYTES, 1]) {
+  for (const maxBytes of [bytes, 1]) {
     try {
       return await log.read(position, maxBytes);
     } catch (error) {

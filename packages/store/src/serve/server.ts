@@ -149,16 +149,30 @@ export class LogServer {
 
   async #answerAll(link: Link<Uint8Array>, account: ReaderAccount, signal: AbortSignal): Promise<void> {
     if (account.links > LINKS_MAX) throw tooMany(`${LINKS_MAX} links`);
-    let timeoutMs = FIRST_REQUEST_MS;
-    while (!signal.aborted) {
-      const limits = { what: `a request of ${shortId(link.peer)}`, timeoutMs, signal };
-      const message = await withTimeout(this.#options.runtime, limits, (limit) =>
-        link.receive({ signal: limit }),
-      );
-      if (message === undefined) return;
-      const reading = await counted(account, () => this.#answer(link, message, signal));
-      if (reading !== undefined) await this.#read({ ...reading, link, account }, signal);
-      timeoutMs = NEXT_REQUEST_MS;
+    for (let timeoutMs = FIRST_REQUEST_MS; !signal.aborted; timeoutMs = NEXT_REQUEST_MS) {
+      const next = await this.#answerNext(link, { account, timeoutMs }, signal);
+      if (next === 'ended') return;
+      if (next !== undefined) await this.#read({ ...next, link, account }, signal);
+    }
+  }
+
+  /** Receives a request and answers it. A function of its own, so that the message does not stay in memory as long as the link. */
+  async #answerNext(
+    link: Link<Uint8Array>,
+    { account, timeoutMs }: { readonly account: ReaderAccount; readonly timeoutMs: number },
+    signal: AbortSignal,
+  ): Promise<Start | 'ended' | undefined> {
+    const limits = { what: `a request of ${shortId(link.peer)}`, timeoutMs, signal };
+    const message = await withTimeout(this.#options.runtime, limits, (limit) =>
+      link.receive({ signal: limit }),
+    );
+    if (message === undefined) return 'ended';
+    if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
+    account.requests++;
+    try {
+      return await this.#answer(link, message, signal);
+    } finally {
+      account.requests--;
     }
   }
 
@@ -232,23 +246,11 @@ export class LogServer {
   }
 }
 
-/** Counts a request of a peer while it is answered. */
-async function counted<T>(account: ReaderAccount, answer: () => Promise<T>): Promise<T> {
-  if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
-  account.requests++;
-  try {
-    return await answer();
-  } finally {
-    account.requests--;
-  }
-}
-
 /** Receives what mirrors report. Skips everything else: it would otherwise fill the receive buffers of hundreds of links. */
 async function receiveReports(log: ServedLog, link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
   await log.replication?.listen(link, log, signal);
-  let message: Uint8Array | undefined;
-  do message = await link.receive({ signal });
-  while (message !== undefined);
+  // A variable would keep the last message in memory.
+  while (await link.receive({ signal }).then((message) => message !== undefined));
 }
 
 async function offerOf(log: ServedLog, sinceMs: number | undefined): Promise<LogOffer> {

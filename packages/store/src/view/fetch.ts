@@ -10,7 +10,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
-import { ANSWER_MS, type Reach, unanswered, withLink } from '../fetch/requests.ts';
+import { ANSWER_MS, type Reach, request, unanswered, withLink } from '../fetch/requests.ts';
 import {
   CHUNK_BYTES,
   decodeChunk,
@@ -119,9 +119,8 @@ async function askHead(
   asked: AskedPeer,
   question: Pick<Parameters<typeof encodeAskSnapshot>[0], 'view' | 'hash' | 'from' | 'to'>,
 ): Promise<SnapshotHead | undefined> {
-  const { reach, link, signal } = asked;
-  await link.sendEncoded(encodeAskSnapshot({ ...question, entry: reach.signedMe() }), { signal });
-  return decodeSnapshotHead(await nextMessage(asked));
+  const answer = await request(asked.reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
+  return decodeSnapshotHead(answer);
 }
 
 async function nextMessage({ reach, link, signal }: AskedPeer): Promise<Uint8Array> {

@@ -6,12 +6,16 @@ const MIB = 1024 * 1024;
 /** Maximum size of a message, as in streams. A block that is larger than usual contains a single datum of almost this size. */
 const MESSAGE_BYTES_MAX = 16 * MIB;
 
+/** Maximum size of a request, which consists mostly of a catalog entry of up to 64 KiB. */
+const REQUEST_BYTES_MAX = 128 * 1024;
+
 /** Protocol for reading from a store. The reader opens the link and sends requests. */
 export const logProtocol: Protocol<Uint8Array> = protocol({
   name: 'store/log',
   version: 4,
   codec: bytesCodec,
   maxFrameBytes: MESSAGE_BYTES_MAX,
+  maxRequestBytes: REQUEST_BYTES_MAX,
   // Room for several blocks, so that neither the disk nor the network has to wait for the other.
   sendBufferBytes: 512 * 1024,
   receiveBufferBytes: MIB,

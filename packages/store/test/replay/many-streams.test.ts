@@ -1,20 +1,28 @@
 import { createDiscovery } from '@mosaik/discovery';
 import { stream } from '@mosaik/streams';
-import { expect, it } from 'vitest';
+import type { World } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
 import { memory, StoreCode } from '../../src/index.ts';
+import { MemoryLog } from '../../src/memory/memory-log.ts';
+import { REQUESTS_MAX } from '../../src/serve/reader-account.ts';
 import { logProtocol, storeIdOf } from '../../src/wire/protocol.ts';
 import { addressOf, dataIn, inWorld, range, startNode, startNodes, takeToMark } from '../support/cluster.ts';
 
+/** Starts a node with retained streams of one datum each, and another one with a view of the sum of each. */
+async function manyViews(world: World, count: number) {
+  const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+  const definitions = range(0, count).map((index) => stream<number>(`numbers.${index}`));
+  for (const definition of definitions) await producerNode.store.retain(definition, { storage: memory() });
+  const producers = definitions.map((definition) => producerNode.streams.producer(definition));
+  await Promise.all(producers.map((producer) => producer.send(1)));
+  const sum = { name: 'sum', version: 1, initial: () => 0, apply: (total: number, n: number) => total + n };
+  const views = definitions.map((definition) => readerNode.store.view(definition, sum));
+  return { producerNode, readerNode, producers, views };
+}
+
 it('a node follows 600 retained streams of one peer within a second', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
-    const definitions = range(0, 600).map((index) => stream<number>(`numbers.${index}`));
-    for (const definition of definitions) await producerNode.store.retain(definition, { storage: memory() });
-    const producers = definitions.map((definition) => producerNode.streams.producer(definition));
-    await Promise.all(producers.map((producer) => producer.send(1)));
-
-    const sum = { name: 'sum', version: 1, initial: () => 0, apply: (total: number, n: number) => total + n };
-    const views = definitions.map((definition) => readerNode.store.view(definition, sum));
+    const { producers, views } = await manyViews(world, 600);
     await world.until(() => views.every(({ state }) => state === 1), { withinMs: 1_000 });
     await Promise.all(producers.map((producer) => producer.send(2)));
     await world.until(() => views.every(({ state }) => state === 3), { withinMs: 100 });
@@ -57,4 +65,59 @@ it('a replay on a shared link reports a refusal, and is served when its node has
     await world.until(() => replay.why().facts['refused'] === 1, { withinMs: 1_000 });
     readerNode.discovery.addTags('reader');
     expect(dataIn(await takeToMark(replay))).toEqual([1]);
+  }));
+
+it('views on a shared link recover from a lost connection without sending the entry of their node for each', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode, producers, views } = await manyViews(world, 300);
+    await world.until(() => views.every(({ state }) => state === 1));
+    await world.sleep(6_000);
+    const before = world.stats.bytes;
+    await readerNode.transport.disconnect(producerNode.transport.local.peerId);
+    await Promise.all(producers.map((producer) => producer.send(2)));
+    await world.until(() => views.every(({ state }) => state === 3), { withinMs: 2_000 });
+    expect(world.stats.bytes - before).toBeLessThan(
+      (views.length / 2) * readerNode.discovery.signedMe.length,
+    );
+  }));
+
+it('short replays at a high rate do not exceed the limits of the replica', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    await producerNode.store.retain(Numbers, { storage: memory() });
+    await producerNode.streams.producer(Numbers).send(1);
+    await world.sleep(1_000);
+    for (const _ of range(0, 1_500)) {
+      const startMs = world.now;
+      await using replay = readerNode.store.replay(Numbers);
+      await takeToMark(replay);
+      expect(world.now - startMs).toBeLessThan(50);
+    }
+  }));
+
+it('a replay waits for a busy mirror instead of reporting its data as a gap', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, mirrorNode, readerNode } = await startNodes(
+      world,
+      'producerNode',
+      'mirrorNode',
+      'readerNode',
+    );
+    const Other = stream<number>('other');
+    await mirrorNode.store.retain(Other, { storage: memory() });
+    await producerNode.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
+    await mirrorNode.store.retain(Numbers, { storage: memory(), mirror: true });
+    await world.sleep(2_000);
+    for (const n of range(0, 100)) {
+      await producerNode.streams.producer(Numbers).send(n);
+      await world.sleep(10);
+    }
+    await world.sleep(2_000);
+    using _slow = vi
+      .spyOn(MemoryLog.prototype, 'offsetAt')
+      .mockImplementation(() => world.sleep(1_000).then(() => 0));
+    for (const _ of range(0, REQUESTS_MAX + 50)) readerNode.store.replay(Other, { from: { since: 0 } });
+    await world.sleep(50);
+    const records = await takeToMark(readerNode.store.replay(Numbers, { from: { offset: 0 } }));
+    expect(dataIn(records)).toEqual(range(0, 100));
   }));

@@ -6,7 +6,7 @@ import type { Link, Transport } from '@mosaik/transport';
 import { describe, expect, it, vi } from 'vitest';
 import { memory, type Retained, StoreCode } from '../../src/index.ts';
 import { MemoryLog } from '../../src/memory/memory-log.ts';
-import { REQUESTS_MAX, TRANSFERS_MAX } from '../../src/serve/reader-account.ts';
+import { BUFFERING_LINKS_MAX, REQUESTS_MAX } from '../../src/serve/reader-account.ts';
 import { ServedLog } from '../../src/serve/served-log.ts';
 import { encodeList, encodeRead } from '../../src/wire/messages.ts';
 import { logProtocol } from '../../src/wire/protocol.ts';
@@ -158,20 +158,25 @@ describe('a peer that sends its requests by hand', () => {
     });
   });
 
-  it('has a limit for logs that are read from storage at the same time', async () => {
-    await inScene(async ({ openMany, entry, retained }, world) => {
-      const read = encodeRead({ identity: retained.own as NonNullable<Retained['own']>, entry, from: 0 });
-      const stalled = Promise.withResolvers<readonly never[]>();
-      using reads = vi.spyOn(ServedLog.prototype, 'read').mockReturnValue(stalled.promise);
-      const links = await openMany(TRANSFERS_MAX + 8);
-      await Promise.all(links.map((link) => answerTo(link, read)));
-      await world.sleep(1_000);
-      expect(reads).toHaveBeenCalledTimes(TRANSFERS_MAX);
-
-      reads.mockRestore();
-      stalled.resolve([]);
-      expect(await Promise.all(links.map((link) => answerTo(link)))).not.toContainEqual(expect.any(Number));
-      for (const link of links) link.abort();
+  it('does not make the replica buffer blocks for more than 512 links that it does not read', async () => {
+    await inScene(async ({ openMany, entry, producerNode }, world) => {
+      const Blobs = stream<Uint8Array>('blobs');
+      const { own } = await producerNode.store.retain(Blobs, { storage: memory() });
+      await producerNode.streams.producer(Blobs).sendMany(range(0, 100).map(() => new Uint8Array(62_000)));
+      const read = encodeRead({ identity: own as NonNullable<Retained['own']>, entry, from: 0 });
+      const blocksFor = async (link: Link<Uint8Array>): Promise<number> => {
+        using reads = vi.spyOn(ServedLog.prototype, 'read');
+        await link.sendEncoded(read);
+        await world.sleep(1_000);
+        return (await Promise.all(reads.mock.results.map(({ value }) => value))).flat().length;
+      };
+      const [first] = await openMany(1);
+      const buffered = await blocksFor(first as Link<Uint8Array>);
+      const links = await openMany(BUFFERING_LINKS_MAX + 1);
+      for (const link of links.slice(1))
+        await link.sendEncoded(encodeList({ stream: Blobs.id, entry, sinceMs: undefined }));
+      await world.sleep(100);
+      expect(await blocksFor(links[0] as Link<Uint8Array>)).toBeLessThanOrEqual(buffered - 8);
     });
   });
 

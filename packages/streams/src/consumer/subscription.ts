@@ -203,7 +203,10 @@ export class Subscription {
     return decodeAccepted(answer);
   }
 
-  /** The catalog entry that introduces this node. It is omitted if the producer should have it, unless the producer has refused this node. */
+  /**
+   * The catalog entry that introduces this node. It is omitted within this node and on a shared link, unless the producer has refused this node. The
+   * producer received it with earlier subscriptions, and the entry of a node with thousands of streams has 64 KiB.
+   */
   #entryFor(link: Link<Uint8Array>): Uint8Array {
     const { isIntroduced, signedMe } = this.#options;
     return isIntroduced(link) && this.#lastCode !== StreamCode.NotAllowed ? NO_ENTRY : signedMe();

@@ -89,10 +89,13 @@ async function readRequest(link: Link<Uint8Array>, runtime: Runtime): Promise<Su
  * subscriptions.
  */
 async function skipRest(link: Link<Uint8Array>): Promise<void> {
-  let message: Uint8Array | undefined;
-  do {
-    message = await link.receive().catch(() => undefined);
-  } while (message !== undefined);
+  // A variable would keep the last message in memory.
+  while (
+    await link.receive().then(
+      (message) => message !== undefined,
+      () => false,
+    )
+  );
 }
 
 /**

@@ -2,7 +2,9 @@ import {
   abortable,
   ITEMS_PER_TURN,
   type PeerId,
+  requireInteger,
   type Scope,
+  type Timer,
   TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -13,10 +15,14 @@ import { SharedLink, type SharedLinkBudgets, type SharedLinkEvents } from './sha
 
 /** Default number of links to one peer that are links of the transport. */
 const OWN_LINKS_MAX = 4;
+/** Number of such links that this node opens to one peer in a second, at most. */
+const OWN_OPENS_PER_SECOND = 40;
 /** Limits for links of the transport. A peer needs a few; further ones may open while the first ones end. */
 const OWN_LIMITS = { maxLinks: 64, maxOpensPerSecond: 50 } as const;
 /** Limits for shared links. A peer needs one; a second one may open while the first one ends. */
 const SHARED_LIMITS = { maxLinks: 4 } as const;
+/** Time for which a shared link stays open without parts, so that short links do not open one each. */
+const IDLE_MS = 1_000;
 /** Number of bytes that all shared links copy into messages before other events run. This takes about a millisecond. */
 const SENT_BYTES_PER_TURN = 1024 * 1024;
 
@@ -28,7 +34,7 @@ export interface LinkPoolOptions {
   readonly protocol: Protocol<Uint8Array>;
   /** Serves a link that a peer, or this node itself, has opened. */
   readonly serve: (link: Link<Uint8Array>) => Promise<void>;
-  /** Number of links to one peer that are not shared. Default 4. */
+  /** Number of links to one peer that are not shared, up to 32. Default 4. */
   readonly ownLinksMax?: number | undefined;
 }
 
@@ -46,12 +52,14 @@ export class LinkPool {
   /** Limits the links that open as parts of shared ones. */
   readonly #opens: TurnBudget;
   readonly #budgets: SharedLinkBudgets;
-  /** Links that are part of a shared one. */
-  readonly #parts = new WeakSet<Link<Uint8Array>>();
+  /** Outbound links that are part of a shared one. */
+  readonly #parts = new WeakMap<Link<Uint8Array>, SharedLink>();
+  readonly #ownLinksMax: number;
 
   constructor(options: LinkPoolOptions) {
-    const { transport, scope, protocol, serve } = options;
+    const { transport, scope, protocol, serve, ownLinksMax = OWN_LINKS_MAX } = options;
     this.#options = options;
+    this.#ownLinksMax = requireInteger('ownLinksPerPeer', 0, ownLinksMax, OWN_LIMITS.maxLinks / 2);
     this.#sharedProtocol = sharedProtocolOf(protocol);
     this.#opens = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#budgets = {
@@ -65,7 +73,8 @@ export class LinkPool {
       (link) => this.#share(link, { onOpen }).run(),
       SHARED_LIMITS,
     );
-    scope.onClose(() => {
+    // Not with `onClose`, which waits for the tasks that serve these links.
+    scope.signal.addEventListener('abort', () => {
       own[Symbol.dispose]();
       shared[Symbol.dispose]();
     });
@@ -73,19 +82,19 @@ export class LinkPool {
 
   /** Opens a link to a peer or to this node. See `Transport.open`. */
   async open(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {
-    const { transport, ownLinksMax = OWN_LINKS_MAX } = this.#options;
+    const { transport } = this.#options;
     if (peer === transport.local.peerId) {
       const { outbound, inbound } = this.loopback();
       this.#serve(inbound);
       return outbound;
     }
-    if ((this.#ownLinks.get(peer) ?? 0) < ownLinksMax) return this.#openOwn(peer, options);
+    if ((this.#ownLinks.get(peer) ?? 0) < this.#ownLinksMax) return this.#openOwn(peer, options);
     await abortable(this.#sharedWith(peer), 'opening a shared link', options);
     // All callers that waited for the shared link continue now.
     await this.#opens.admit();
     const shared = await abortable(this.#sharedWith(peer), 'opening a shared link', options);
     const link = shared.open();
-    this.#parts.add(link);
+    this.#parts.set(link, shared);
     return link;
   }
 
@@ -96,12 +105,9 @@ export class LinkPool {
     return createLoopback({ peer: local.peerId, network: local.network, runtime, protocol });
   }
 
-  /**
-   * Whether a request on a link can omit this node's catalog entry: the other end is this node, or the link is shared, and the peer has received
-   * the entry over the earlier ones. The entry of a node with thousands of streams has 64 KiB.
-   */
-  isIntroduced(link: Link<Uint8Array>): boolean {
-    return this.#parts.has(link) || link.peer === this.#options.transport.local.peerId;
+  /** Returns an object that identifies the shared link of which an outbound link is a part, if there is one. */
+  sharedLinkOf(link: Link<Uint8Array>): object | undefined {
+    return this.#parts.get(link);
   }
 
   #serve(link: Link<Uint8Array>): void {
@@ -111,11 +117,17 @@ export class LinkPool {
   }
 
   async #openOwn(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {
-    const { transport, protocol } = this.#options;
+    const { transport, protocol, scope } = this.#options;
     this.#ownLinks.set(peer, (this.#ownLinks.get(peer) ?? 0) + 1);
     try {
       const link = await transport.open(peer, protocol, options);
-      void link.ended.then(() => this.#release(peer));
+      // A short link keeps its place for a while, so that further ones use the shared link instead of exceeding the peer's limit.
+      const freeAtMs = transport.runtime.now() + (1_000 * this.#ownLinksMax) / OWN_OPENS_PER_SECOND;
+      void link.ended.then(() => {
+        const restMs = freeAtMs - transport.runtime.now();
+        if (restMs > 0) scope.after(restMs, () => this.#release(peer));
+        else this.#release(peer);
+      });
       return link;
     } catch (error) {
       this.#release(peer);
@@ -143,9 +155,14 @@ export class LinkPool {
     const { transport, scope } = this.#options;
     const link = await transport.open(peer, this.#sharedProtocol, { signal: scope.signal });
     const opening = this.#shared.get(peer);
+    let idle: Timer | undefined;
     const onIdle = (): void => {
-      this.#forget(peer, opening);
-      void link.close();
+      idle?.cancel();
+      idle = scope.after(IDLE_MS, () => {
+        if (!shared.isIdle) return;
+        this.#forget(peer, opening);
+        void link.close();
+      });
     };
     const shared = this.#share(link, { onIdle });
     // Its parts end over several turns. The first ones must not try again on the same link.

@@ -1,4 +1,4 @@
-import { type Codec, requireWaitOptions, toError, type WaitOptions } from '@mosaik/primitives';
+import { type Codec, onAbort, requireWaitOptions, toError, type WaitOptions } from '@mosaik/primitives';
 import {
   CommandAbortedError,
   CommandInvalidError,
@@ -93,16 +93,15 @@ export class Commands {
 
   #start(call: ManyCall, signal: AbortSignal | undefined): Promise<readonly Settled[]> {
     const { session } = this.#options;
-    const onAbort = (): void => {
+    const cancel = onAbort(signal, () => {
       call.giveUp(signal?.reason);
       session.withdraw(call.pending);
-    };
+    });
     this.#calls.add(call);
     call.whenOver(() => {
       this.#calls.delete(call);
-      signal?.removeEventListener('abort', onAbort);
+      cancel();
     });
-    signal?.addEventListener('abort', onAbort, { once: true });
     for (const command of call.pending) session.submit(command);
     return call.settled;
   }

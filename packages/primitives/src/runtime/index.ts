@@ -1,3 +1,4 @@
+export { onAbort } from './on-abort.ts';
 export type { Runtime, Timer } from './runtime.ts';
 export { systemRuntime } from './system.ts';
 export { ITEMS_PER_TURN, inTurns, TurnBudget } from './turn-budget.ts';

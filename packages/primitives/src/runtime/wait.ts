@@ -1,4 +1,5 @@
 import { AbortedError, TimeoutError, toError } from '../errors.ts';
+import { onAbort } from './on-abort.ts';
 import type { Runtime } from './runtime.ts';
 
 /** Options of all functions that wait. */
@@ -32,13 +33,13 @@ export function waitFor<T>(
     const settle = (finish: () => void): void => {
       if (settled) return;
       settled = true;
-      signal?.removeEventListener('abort', onAbort);
+      cancel();
       undo?.();
       finish();
     };
-    const onAbort = (): void =>
-      settle(() => reject(new AbortedError(`${what} was aborted`, { cause: signal?.reason })));
-    signal?.addEventListener('abort', onAbort, { once: true });
+    const cancel = onAbort(signal, () =>
+      settle(() => reject(new AbortedError(`${what} was aborted`, { cause: signal?.reason }))),
+    );
     undo = start(
       (value) => settle(() => resolve(value)),
       (error) => settle(() => reject(error)),
@@ -87,8 +88,7 @@ export async function withTimeout<T>(
     timeout = new TimeoutError(what, timeoutMs);
     limit.abort(timeout);
   });
-  const onAbort = (): void => limit.abort(signal?.reason);
-  signal?.addEventListener('abort', onAbort, { once: true });
+  const cancel = onAbort(signal, () => limit.abort(signal?.reason));
   try {
     return await abortable(work(limit.signal), what, { signal: limit.signal });
   } catch (error) {
@@ -96,7 +96,7 @@ export async function withTimeout<T>(
     throw timeout !== undefined && limit.signal.reason === timeout ? timeout : error;
   } finally {
     timer.cancel();
-    signal?.removeEventListener('abort', onAbort);
+    cancel();
   }
 }
 

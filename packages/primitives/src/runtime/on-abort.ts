@@ -1,0 +1,64 @@
+/** A callback in the list of a signal. */
+interface Subscriber {
+  callback: (() => void) | undefined;
+  previous: Subscriber | undefined;
+  next: Subscriber | undefined;
+}
+
+/** The callbacks of one signal, in order. It listens to the signal only while it has any, so that it keeps no combined signal alive. */
+class Subscribers {
+  readonly #signal: AbortSignal;
+  #first: Subscriber | undefined;
+  #last: Subscriber | undefined;
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+  }
+
+  add(callback: () => void): Subscriber {
+    const added: Subscriber = { callback, previous: this.#last, next: undefined };
+    if (this.#last === undefined) {
+      this.#first = added;
+      this.#signal.addEventListener('abort', this);
+    } else this.#last.next = added;
+    this.#last = added;
+    return added;
+  }
+
+  remove(removed: Subscriber): void {
+    if (removed.callback === undefined) return;
+    const { previous, next } = removed;
+    removed.callback = removed.previous = removed.next = undefined;
+    if (previous === undefined) this.#first = next;
+    else previous.next = next;
+    if (next === undefined) this.#last = previous;
+    else next.previous = previous;
+    if (this.#first === undefined) this.#signal.removeEventListener('abort', this);
+  }
+
+  handleEvent(): void {
+    while (this.#first !== undefined) {
+      const { callback } = this.#first;
+      this.remove(this.#first);
+      callback?.();
+    }
+  }
+}
+
+const bySignal = new WeakMap<AbortSignal, Subscribers>();
+
+function doNothing(): void {}
+
+/**
+ * Calls `callback` when `signal` is aborted, unless it is aborted already. Returns a function that cancels this. `callback` must not throw.
+ *
+ * Use it for signals that many operations may share. Node's `addEventListener` compares each new listener with all earlier ones.
+ */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal === undefined || signal.aborted) return doNothing;
+  const known = bySignal.get(signal);
+  const subscribers = known ?? new Subscribers(signal);
+  if (known === undefined) bySignal.set(signal, subscribers);
+  const added = subscribers.add(callback);
+  return () => subscribers.remove(added);
+}

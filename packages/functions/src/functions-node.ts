@@ -7,6 +7,7 @@ import {
   createWatch,
   type FunctionId,
   InvalidArgumentError,
+  inTurns,
   type Log,
   type PeerId,
   type Scope,
@@ -148,7 +149,7 @@ export class FunctionsNode extends Closable implements Functions {
 
   protected override async onClose(): Promise<void> {
     // The running calls of the handlers may need other functions until they have ended.
-    await Promise.all(this.handlers.map((handler) => handler.close()));
+    await inTurns(this.#scope.runtime, this.handlers, (handler) => handler.close());
     const closed = new ClosedError('the functions of this node are closed');
     for (const call of [...this.#pending]) call.abort(closed);
     await this.#scope.close();

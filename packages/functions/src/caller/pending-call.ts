@@ -4,6 +4,7 @@ import {
   createBackoff,
   DecodeError,
   EncodeError,
+  onAbort,
   type PeerId,
   type Runtime,
   type Timer,
@@ -98,6 +99,7 @@ export class PendingCall implements ResponseListener {
   /** Ends the wait for a handler. */
   #stopWaiting: (() => void) | undefined;
   /** Ends the review of the handler's tickets. */
+  #ignoreSignal: (() => void) | undefined;
   #endReview: (() => void) | undefined;
 
   constructor(options: PendingCallOptions) {
@@ -133,11 +135,11 @@ export class PendingCall implements ResponseListener {
   start(): void {
     const { signal, timeoutMs, route, pending } = this.#options;
     pending.add(this);
-    signal?.addEventListener('abort', this, { once: true });
+    if (signal !== undefined) this.#ignoreSignal = onAbort(signal, () => this.#onAborted());
     if (timeoutMs < Number.POSITIVE_INFINITY)
       this.#timer = route.runtime.setTimer(timeoutMs, () => this.#onTimeout());
     if (route.refusalOf !== undefined) this.#endReview = route.subscribe(() => this.#review());
-    if (signal?.aborted) this.handleEvent();
+    if (signal?.aborted) this.#onAborted();
     else this.#next();
   }
 
@@ -298,8 +300,7 @@ export class PendingCall implements ResponseListener {
     this.#next();
   }
 
-  /** Called when the signal of the call is aborted. A method, because most calls have no signal. */
-  handleEvent(): void {
+  #onAborted(): void {
     this.#fail('ERR_CALL_ABORTED', 'was aborted', { cause: this.#options.signal?.reason });
   }
 
@@ -336,12 +337,12 @@ export class PendingCall implements ResponseListener {
   }
 
   #end(): void {
-    const { signal, pending } = this.#options;
+    const { pending } = this.#options;
     this.#isOver = true;
     this.#timer?.cancel();
     this.#stopWaiting?.();
     this.#endReview?.();
-    signal?.removeEventListener('abort', this);
+    this.#ignoreSignal?.();
     pending.delete(this);
   }
 }

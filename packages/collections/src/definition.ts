@@ -21,6 +21,7 @@ import type {
 } from './state/command.ts';
 import type { Convert } from './state/conversion.ts';
 import type { JobRules } from './state/jobs/job.ts';
+import type { CollectionKey } from './state/sort-key.ts';
 import type { EntryStore } from './state/store.ts';
 import type { Version } from './version.ts';
 
@@ -104,6 +105,8 @@ export interface Writer extends Source {
     options?: WaitOptions,
     conditions?: readonly WriteCondition[],
   ): Promise<Written>;
+  /** Repeats an attempt to write a key until it returns a result. After a conflict, the writes of this node to the key take turns. */
+  retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T>;
   readonly runtime: Runtime;
   /** Identifies this process, as in its catalog entry, and this handle. */
   readonly process: readonly [start: number, process: number, handle: number];

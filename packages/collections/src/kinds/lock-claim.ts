@@ -1,4 +1,12 @@
-import { AbortedError, ClosedError, type Timer, toError, type WaitOptions } from '@mosaik/primitives';
+import {
+  AbortedError,
+  abortable,
+  ClosedError,
+  onAbort,
+  type Timer,
+  toError,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Writer } from '../definition.ts';
 import { endLater } from '../replica/end-later.ts';
@@ -70,7 +78,7 @@ export class LockClaim implements HeldLock {
     this.#confirm(options.sentAtMs);
     const closing = writer.live?.closing;
     const end = (): void => this.#lose(new ClosedError(CLOSED));
-    closing?.addEventListener('abort', end, { once: true, signal: this.signal });
+    onAbort(this.signal, onAbort(closing, end));
     if (closing?.aborted === true) end();
   }
 
@@ -104,11 +112,16 @@ export class LockClaim implements HeldLock {
     return !this.signal.aborted && this.#store.entries().next().value?.key === this.#key;
   }
 
-  /** Waits until this claim is first in the queue. Resolves with false if the claim has lost its position. */
-  async isServed({ signal }: WaitOptions): Promise<boolean> {
+  /**
+   * Waits until this claim is first in the queue. Resolves with false if the claim has lost its position.
+   *
+   * @param earlier Resolves when the earlier claims of this handle no longer wait. Until then, this one does not examine each change of the queue.
+   */
+  async isServed(earlier: Promise<unknown>, { signal }: WaitOptions): Promise<boolean> {
     try {
       const isOver = (): boolean => this.isFirst || this.signal.aborted || !this.#isInLine;
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
+      await abortable(earlier, 'waiting until the lock is free', { signal: ended });
       await this.#writer.until('the lock is free', isOver, { signal: ended });
     } catch (thrown) {
       void this.release();

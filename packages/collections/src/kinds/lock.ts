@@ -118,12 +118,15 @@ export function lockWrites(writer: Writer): LockWrites {
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
     return await LockClaim.create(writer, { leaseMs, signal });
   };
+  let waiting: Promise<unknown> = Promise.resolve();
   return {
     async acquire(options = {}) {
       while (true) {
         const own = await claim(options);
+        const served = own.isServed(waiting, options);
+        waiting = Promise.allSettled([waiting, served]).then(() => {});
         // The lease expired while this process was waiting, so it joins the end of the queue again.
-        if (await own.isServed(options)) return own;
+        if (await served) return own;
       }
     },
     async tryAcquire(options = {}) {

@@ -48,7 +48,7 @@ export interface MapWrites<Key, Value> {
   ): Promise<EntryWritten<Value>>;
   /**
    * Replaces a value with the result of `change`, or deletes the entry if `change` returns its second argument. Runs `change` again after a
-   * conflict.
+   * conflict. Concurrent updates of one key on this node take turns.
    *
    * @example
    * await stock.update('lamp', (count = 0, remove) => (count > 1 ? count - 1 : remove));
@@ -122,7 +122,7 @@ export function mapWrites<Key extends CollectionKey, Value>(
     },
     async update(given, change, options) {
       const key = keys(given);
-      while (true) {
+      const attempt = async () => {
         const entry = tableOf(writer).get(key);
         const changed = change(entry === undefined ? undefined : values.decode(entry.value), REMOVE);
         if (changed === undefined)
@@ -131,8 +131,9 @@ export function mapWrites<Key extends CollectionKey, Value>(
           });
         const value = changed === REMOVE ? undefined : changed;
         const written = await writer.run([put(key, value)], options, [{ key, at: entry?.at ?? 0 }]);
-        if (written.failed === undefined) return { version: written.version, value };
-      }
+        return written.failed === undefined ? { version: written.version, value } : undefined;
+      };
+      return await writer.retry(key, attempt, options);
     },
   };
 }

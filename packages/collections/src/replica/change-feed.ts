@@ -1,4 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
+import { type Runtime, TurnBudget } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
@@ -8,9 +8,13 @@ import { BACKLOG_MAX, ChangeSubscription } from './change-subscription.ts';
 /** Maximum number of recent changes that are kept for subscribers that continue from an earlier version. */
 const RECENT_MAX = 1_024;
 
+/** Number of changes that all subscribers together receive before other events run. */
+const CHANGES_PER_TURN = 4_096;
+
 /** Hands the changes of a group to subscribers, and keeps the most recent ones. */
 export class ChangeFeed {
   readonly #runtime: Runtime;
+  readonly #budget: TurnBudget;
   readonly #subscriptions = new Set<ChangeSubscription>();
   #recent: StateChange[] = [];
   /** All changes after this position are in `#recent`. */
@@ -21,6 +25,7 @@ export class ChangeFeed {
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
+    this.#budget = new TurnBudget(runtime, CHANGES_PER_TURN);
   }
 
   /** Discards the recent changes, up to those at a position. */
@@ -60,6 +65,7 @@ export class ChangeFeed {
   ): ChangeSubscription {
     const subscription = new ChangeSubscription(name, {
       runtime: this.#runtime,
+      sharedBudget: this.#budget,
       state: options.state,
       onEnd: () => this.#subscriptions.delete(subscription),
     });

@@ -25,6 +25,8 @@ type QueuedEvent = SingleEvent | { readonly type: 'removed'; readonly changes: I
 
 interface ChangeSubscriptionOptions {
   readonly runtime: Runtime;
+  /** Limits the steps of all subscribers of the group together. */
+  readonly sharedBudget: TurnBudget;
   readonly state: () => GroupState | undefined;
   readonly onEnd: () => void;
 }
@@ -88,8 +90,8 @@ export class ChangeSubscription {
     while (signal?.aborted !== true) {
       const item = this.take();
       if (item !== undefined) return item;
-      if (this.#budget.pause !== undefined) {
-        await this.#budget.pause;
+      if (this.#pause !== undefined) {
+        await this.#pause;
         continue;
       }
       if (this.#isEnded) return undefined;
@@ -103,13 +105,18 @@ export class ChangeSubscription {
 
   /** Returns the next item, unless there is none or other events have to run first. */
   take(): FeedItem | undefined {
-    while (this.#budget.pause === undefined) {
+    while (this.#pause === undefined) {
       const item = this.#step();
       if (item === undefined) break;
       void this.#budget.spendItems();
+      void this.#options.sharedBudget.spendItems();
       if (item !== UNCHANGED) return item;
     }
     return undefined;
+  }
+
+  get #pause(): Promise<void> | undefined {
+    return this.#budget.pause ?? this.#options.sharedBudget.pause;
   }
 
   #step(): FeedItem | typeof UNCHANGED | undefined {

@@ -11,6 +11,7 @@ import type { Kind, Live, Source, WriteCondition, Writer, Written } from '../def
 import type { CollectionKind, LeaseOperation, StoreOperation } from '../state/command.ts';
 import { createStore } from '../state/create-store.ts';
 import { type GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
+import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './change-subscription.ts';
@@ -253,6 +254,10 @@ class LiveSource implements Writer {
     conditions?: readonly WriteCondition[],
   ): Promise<Written> {
     return rejectLater(this.runtime, () => this.#run(operations, options, conditions));
+  }
+
+  retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
+    return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, options?.signal);
   }
 
   async #run(

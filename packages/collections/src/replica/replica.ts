@@ -22,6 +22,7 @@ import type { CollectionsInstance } from '../state/machine.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
+import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
 import { lostWritesOf } from './lost-writes.ts';
 import { reportIfSlow } from './slow-wait.ts';
@@ -70,6 +71,7 @@ const EMPTY = new GroupState();
  */
 export class CollectionsReplica {
   readonly feed: ChangeFeed;
+  readonly conflicts: Conflicts = new Conflicts();
   /** Peer id of this node. */
   readonly by: PeerId;
   readonly runtime: Runtime;

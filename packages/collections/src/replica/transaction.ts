@@ -33,6 +33,7 @@ export class Transactions {
   ): Promise<WriteResult & { readonly value: Value }> {
     const { replica, process, closed } = this.#options;
     const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
+    using turn = replica.conflicts.begin(signal);
     while (true) {
       if (!this.#isComplete())
         await replica
@@ -48,8 +49,15 @@ export class Transactions {
         await replica.migrated({ signal });
         continue;
       }
+      const contended = turn.contended(request.if);
+      if (contended !== undefined) {
+        await turn.take(contended);
+        continue;
+      }
       const { lineage, at, failed } = await replica.execute(request, { signal });
       if (failed === undefined) return { version: versionOf({ lineage, at }), value };
+      const conflict = request.if[failed];
+      if (conflict !== undefined) await turn.take(conflict);
     }
   }
 
@@ -170,6 +178,11 @@ class PartWriter implements Writer {
 
   async until(): Promise<void> {
     throw new InvalidArgumentError('change', 'must not wait', 'one that does');
+  }
+
+  /** The first attempt succeeds, because no other write changes the private copy. */
+  async retry<T>(_key: SortKey, attempt: () => Promise<T | undefined>): Promise<T> {
+    return (await attempt()) as T;
   }
 
   async run(

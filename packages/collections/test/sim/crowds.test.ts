@@ -1,0 +1,120 @@
+import { describe, expect, it, vi } from 'vitest';
+import { lock, map, space } from '../../src/index.ts';
+import { LockClaim } from '../../src/kinds/lock-claim.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
+
+const COUNT = 200;
+const Counters = map<number>('counters');
+const Bank = space('bank', { accounts: map<number>('accounts') });
+
+function times<T>(count: number, create: (index: number) => T): T[] {
+  return Array.from({ length: count }, (_, index) => create(index));
+}
+
+describe('many concurrent writes to one key', () => {
+  it('run the function of each update at most twice, and keep their order', () =>
+    onNode(async ({ collections }) => {
+      const counters = await collections.open(Counters);
+      const increment = vi.fn((count = 0) => count + 1);
+      const results = await Promise.all(times(COUNT, () => counters.update('hits', increment)));
+      expect(results.map(({ value }) => value)).toEqual(times(COUNT, (index) => index + 1));
+      expect(increment.mock.calls.length).toBeLessThan(2 * COUNT);
+    }));
+
+  it('run the function of each transaction at most twice', () =>
+    onNode(async ({ collections }) => {
+      const bank = await collections.open(Bank);
+      let runs = 0;
+      const deposit = () =>
+        bank.transact(({ accounts }) => {
+          runs++;
+          accounts.set('shared', (accounts.get('shared') ?? 0) + 1);
+        });
+      await Promise.all(times(COUNT, deposit));
+      expect(bank.accounts.get('shared')).toBe(COUNT);
+      expect(runs).toBeLessThan(2 * COUNT);
+    }));
+
+  it('do not starve behind a loop that began earlier', () =>
+    onNode(async ({ collections }) => {
+      const counters = await collections.open(Counters);
+      const finished: number[] = [];
+      const loop = async (index: number): Promise<void> => {
+        for (let round = 0; round < 50; round++) {
+          await counters.update('hits', (count = 0) => count + 1);
+          finished.push(index);
+        }
+      };
+      await Promise.all(times(4, loop));
+      expect(new Set(finished.slice(0, 12)).size).toBe(4);
+    }));
+
+  it('continue when one of them throws or is aborted while it waits', () =>
+    onNode(async ({ collections }) => {
+      const counters = await collections.open(Counters);
+      const aborting = new AbortController();
+      const increment = (count = 0): number => count + 1;
+      const results = await Promise.allSettled([
+        counters.update('hits', increment),
+        counters.update('hits', (count) => (count === undefined ? 1 : (undefined as never))),
+        counters.update('hits', (count = 0) => {
+          if (count > 0) aborting.abort();
+          return count + 1;
+        }),
+        counters.update('hits', increment, { signal: aborting.signal }),
+        counters.update('hits', increment),
+      ]);
+      expect(results.map((result) => (result.status === 'rejected' ? result.reason.code : 'done'))).toEqual([
+        'done',
+        'ERR_INVALID_ARGUMENT',
+        'done',
+        'ERR_COMMAND_ABORTED',
+        'done',
+      ]);
+      expect(counters.get('hits')).toBe(3);
+    }));
+
+  it('lose no update when they come from two nodes', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
+      const handles = await Promise.all(nodes.map(({ collections }) => collections.open(Counters)));
+      const updates = handles.flatMap((counters) =>
+        times(COUNT, () => counters.update('hits', (count = 0) => count + 1)),
+      );
+      const values = (await Promise.all(updates)).map(({ value }) => value);
+      expect(new Set(values)).toEqual(new Set(times(2 * COUNT, (index) => index + 1)));
+    }));
+});
+
+it('many subscribers of a map receive their changes over several turns of the event loop', () =>
+  onNode(async ({ collections, host }) => {
+    const counters = await collections.open(Counters);
+    const counts = [0];
+    const readers = times(100, async () => {
+      let received = 0;
+      for await (const _ of counters.changes()) {
+        counts.push((counts.pop() ?? 0) + 1);
+        if (counts.at(-1) === 1) host.runtime.yieldTo(() => counts.push(0));
+        if (++received === COUNT) return;
+      }
+    });
+    await counters.setAll(times(COUNT, (index) => [`key ${index}`, index] as const));
+    await Promise.all(readers);
+    expect(Math.max(...counts)).toBeLessThanOrEqual(2 * 4_096);
+  }));
+
+it('many waiters get a lock in order, and only the first one examines each change', () =>
+  onNode(async ({ collections }) => {
+    const door = await collections.open(lock('door'));
+    using examined = vi.spyOn(LockClaim.prototype, 'isFirst', 'get');
+    const order: number[] = [];
+    const aborted = new AbortController();
+    const waits = times(COUNT, async (index) => {
+      await using _held = await door.acquire(index === 5 ? { signal: aborted.signal } : {});
+      order.push(index);
+      aborted.abort();
+    });
+    await Promise.allSettled(waits);
+    expect(order).toEqual(times(COUNT, (index) => index).filter((index) => index !== 5));
+    expect(examined.mock.calls.length).toBeLessThan(10 * COUNT);
+  }));

@@ -1,34 +1,47 @@
-/**
- * Keeps idle workers for later use. Starting a worker takes some hundredths of a second, and starting and ending many
- * of them occasionally crashes V8 (`jit_page.has_value()`, nodejs/node issue 64500).
- */
 import type { SqliteFailure } from './failure.ts';
 import { WorkerClient } from './worker-client.ts';
 
-/** Maximum number of idle workers. Each costs a thread and a few megabytes. */
-const IDLE_MAX = 4;
+/** Maximum number of workers of a pool. Each costs about 12 MiB. An fsync waits for the disk, so more parallel ones do not make writes faster. */
+const WORKERS_MAX = 4;
 
+/** The place of one database at a worker. */
+export interface WorkerPlace<W, V, F extends { readonly kind: string }> {
+  readonly client: WorkerClient<W, V, F>;
+  /** Identifies the database in requests. */
+  readonly number: number;
+  /** Call this when the database is closed. */
+  release(): void;
+}
+
+/**
+ * Worker threads that the databases of a process share. Each database always uses the same worker. Workers are never ended, because starting and
+ * ending many of them occasionally crashes V8 (`jit_page.has_value()`, nodejs/node issue 64500).
+ */
 export class WorkerPool<W, V, F extends { readonly kind: string } = SqliteFailure> {
   readonly #program: URL;
   readonly #name: string;
-  readonly #idle: WorkerClient<W, V, F>[] = [];
+  #workers: { readonly client: WorkerClient<W, V, F>; databases: number }[] = [];
+  #lastNumber = 0;
 
   constructor(program: URL, name: string) {
     this.#program = program;
     this.#name = name;
   }
 
-  /** Returns a worker for exclusive use by the caller. */
-  take(): WorkerClient<W, V, F> {
-    for (let client = this.#idle.pop(); client !== undefined; client = this.#idle.pop()) {
-      if (!client.hasFailed) return client;
+  /** Assigns a database to the worker with the fewest databases. */
+  acquire(): WorkerPlace<W, V, F> {
+    this.#workers = this.#workers.filter(({ client }) => !client.hasFailed);
+    let [worker] = this.#workers.toSorted((a, b) => a.databases - b.databases);
+    if (worker === undefined || (worker.databases > 0 && this.#workers.length < WORKERS_MAX)) {
+      worker = { client: new WorkerClient(this.#program, this.#name), databases: 0 };
+      this.#workers.push(worker);
     }
-    return new WorkerClient(this.#program, this.#name);
-  }
-
-  /** Returns a worker to the pool. It must not hold any open files. */
-  async giveBack(client: WorkerClient<W, V, F>): Promise<void> {
-    if (client.hasFailed || this.#idle.length >= IDLE_MAX) await client.end();
-    else this.#idle.push(client);
+    worker.databases++;
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) worker.databases--;
+      isHeld = false;
+    };
+    return { client: worker.client, number: ++this.#lastNumber, release };
   }
 }

@@ -22,7 +22,7 @@ export interface SqliteOptions extends StoreTestOptions {
  * `<path>-wal`, `-shm`, `-mark` and `-lock` are created beside it. To copy or move the store, include `-wal` and `-mark`.
  *
  * SQLite runs in WAL mode with `synchronous=FULL`. One thread writes, with one fsync for all pending blocks, and another one reads;
- * neither waits for the other. The file is opened, and the threads are started, on first use.
+ * neither waits for the other. The stores of a process share up to four threads of each kind. The file is opened on first use.
  *
  * Reading a damaged block throws a {@link LogStorageError} with the reason `damaged` and its offsets. The data before and after it stays
  * readable. When the disk is full, pending blocks are rejected with `io`; acknowledged data is not lost. The log can be written again

@@ -22,6 +22,9 @@ export interface OpenStoreOptions extends StoreTestOptions {
   readonly store: string;
 }
 
+/** A request for one of the stores of a worker thread. */
+export type ForStore<Work> = Work & { readonly store: number };
+
 /** A call of a method that a worker thread offers. */
 export interface WorkerCall<Methods> {
   readonly kind: 'call';

@@ -1,4 +1,4 @@
-/** The two worker threads of a store and the requests to them. */
+/** The requests of a store to its two worker threads, which it shares with other stores. */
 
 import type { Runtime } from '@mosaik/primitives';
 import { programBeside, WorkerPool } from '@mosaik/sqlite';
@@ -8,13 +8,14 @@ import { errorOf, type StoreFailure } from './failure.ts';
 import type {
   AppendBlocks,
   ArgumentsOf,
+  ForStore,
   OpenedStoreLog,
   ResultOf,
   StoreTestOptions,
   WorkerCall,
 } from './messages.ts';
 import type { ReaderMethods } from './reading/worker.ts';
-import type { WriterMethods } from './writing/worker.ts';
+import type { WriterMethods } from './writing/store-writer.ts';
 
 const STORE_ID_BYTES = 16;
 /** After these requests, data may exist that is no longer retained. */
@@ -27,11 +28,11 @@ const LEAVES_DATA: ReadonlySet<keyof WriterMethods> = new Set([
   'save',
 ]);
 
-const writers = new WorkerPool<AppendBlocks | WorkerCall<WriterMethods>, unknown, StoreFailure>(
+const writers = new WorkerPool<ForStore<AppendBlocks | WorkerCall<WriterMethods>>, unknown, StoreFailure>(
   programBeside(import.meta.url, './writing/worker'),
   'mosaik-store-writer',
 );
-const readers = new WorkerPool<WorkerCall<ReaderMethods>, unknown, StoreFailure>(
+const readers = new WorkerPool<ForStore<WorkerCall<ReaderMethods>>, unknown, StoreFailure>(
   programBeside(import.meta.url, './reading/worker'),
   'mosaik-store-reader',
 );
@@ -44,9 +45,9 @@ export interface SqliteStoreOptions extends StoreTestOptions {
 export class StoreWorkers {
   readonly where: string;
   readonly #path: string;
-  readonly #writer: ReturnType<typeof writers.take> = writers.take();
+  readonly #writer: ReturnType<typeof writers.acquire> = writers.acquire();
   readonly #appender: Appender;
-  #reader: ReturnType<typeof readers.take> | undefined;
+  #reader: ReturnType<typeof readers.acquire> | undefined;
   #isSweeping = false;
   #isClosing = false;
 
@@ -55,7 +56,10 @@ export class StoreWorkers {
     this.#path = path;
     this.#appender = new Appender((work) => {
       const transfer = [work.heads.buffer, work.bytes.buffer];
-      return this.#writer.send(work, { toError: this.#toError, transfer });
+      return this.#writer.client.send(
+        { ...work, store: this.#writer.number },
+        { toError: this.#toError, transfer },
+      );
     });
   }
 
@@ -73,7 +77,7 @@ export class StoreWorkers {
     try {
       return { workers, logs: await workers.write('open', { path, store, ...test }) };
     } catch (error) {
-      await writers.giveBack(workers.#writer);
+      await workers.close();
       throw error;
     }
   }
@@ -88,8 +92,8 @@ export class StoreWorkers {
     ...args: ArgumentsOf<WriterMethods, Name>
   ): Promise<ResultOf<WriterMethods, Name>> {
     const transfer = args.flatMap((arg) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
-    const result = await this.#writer.send(
-      { kind: 'call', method, args },
+    const result = await this.#writer.client.send(
+      { kind: 'call', method, args, store: this.#writer.number },
       { toError: this.#toError, transfer },
     );
     if (LEAVES_DATA.has(method)) this.#sweep();
@@ -101,11 +105,9 @@ export class StoreWorkers {
     method: Name,
     ...args: ArgumentsOf<ReaderMethods, Name>
   ): Promise<ResultOf<ReaderMethods, Name>> {
-    const call = { kind: 'call', method, args } as const;
-    return (await this.#startReader().send(call, { toError: this.#toError })) as ResultOf<
-      ReaderMethods,
-      Name
-    >;
+    const { client, number: store } = this.#startReader();
+    const call = { kind: 'call', method, args, store } as const;
+    return (await client.send(call, { toError: this.#toError })) as ResultOf<ReaderMethods, Name>;
   }
 
   /**
@@ -132,22 +134,16 @@ export class StoreWorkers {
     const reader = this.#reader;
     // The writer is closed last, because the last connection to a database cleans it up. Earlier errors were already reported to their
     // callers.
-    if (reader !== undefined && !reader.hasFailed) {
-      await this.read('close').then(
-        () => readers.giveBack(reader),
-        () => reader.end(),
-      );
-    }
-    await this.write('close').then(
-      () => writers.giveBack(this.#writer),
-      () => this.#writer.end(),
-    );
+    if (reader !== undefined && !reader.client.hasFailed) await this.read('close').catch(() => {});
+    reader?.release();
+    await this.write('close').catch(() => {});
+    this.#writer.release();
   }
 
-  /** Starts the thread that reads on the first request, and again if it has died. */
-  #startReader(): ReturnType<typeof readers.take> {
-    if (this.#reader !== undefined && !this.#reader.hasFailed) return this.#reader;
-    this.#reader = readers.take();
+  /** Opens the database for reading on the first request, and again if the thread has died. */
+  #startReader(): ReturnType<typeof readers.acquire> {
+    if (this.#reader !== undefined && !this.#reader.client.hasFailed) return this.#reader;
+    this.#reader = readers.acquire();
     // If opening fails, the following requests fail, too.
     this.read('open', this.#path).catch(() => {});
     return this.#reader;

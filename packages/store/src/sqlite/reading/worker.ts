@@ -1,10 +1,10 @@
-/** The thread that reads. It has its own connection, so that reading and writing do not block each other. */
+/** A thread that reads stores. It has its own connection to each, so that reading and writing do not block each other. */
 import { DatabaseSync } from 'node:sqlite';
 import { invariant } from '@mosaik/primitives';
 import { type Reply, rollBack, serve, type WorkerRequest } from '@mosaik/sqlite';
 import type { RetainedBlock } from '../../log/log-storage.ts';
 import { failureOf, type StoreFailure } from '../failure.ts';
-import type { WorkerCall } from '../messages.ts';
+import type { ForStore, WorkerCall } from '../messages.ts';
 import { type LogRecord, type StoredPlace, StoreRecords } from '../records.ts';
 import { readSnapshot } from '../snapshot-table.ts';
 import { LogReader } from './log-reader.ts';
@@ -12,20 +12,27 @@ import { LogReader } from './log-reader.ts';
 /** Time to wait while the writer restarts the write-ahead log. */
 const BUSY_TIMEOUT_MS = 5_000;
 
-let database: DatabaseSync | undefined;
-let records: StoreRecords | undefined;
-const logs = new Map<number, LogReader>();
+/** An open database, and the readers of its logs. */
+interface OpenStore {
+  readonly database: DatabaseSync;
+  readonly records: StoreRecords;
+  readonly logs: Map<number, LogReader>;
+}
 
-serve<WorkerCall<ReaderMethods>, unknown, StoreFailure>((requests, reply) => {
+type ReaderWork = ForStore<WorkerCall<ReaderMethods>>;
+
+const stores = new Map<number, OpenStore>();
+
+serve<ReaderWork, unknown, StoreFailure>((requests, reply) => {
   for (const request of requests) {
     const answered = answer(request);
     reply([answered], buffersOf(answered));
   }
 });
 
-function answer({ id, work }: WorkerRequest<WorkerCall<ReaderMethods>>): Reply<unknown, StoreFailure> {
+function answer({ id, work }: WorkerRequest<ReaderWork>): Reply<unknown, StoreFailure> {
   try {
-    const method = methods[work.method] as (...args: readonly unknown[]) => unknown;
+    const method = methodsOf(work.store)[work.method] as (...args: readonly unknown[]) => unknown;
     return { id, value: method(...work.args) };
   } catch (thrown) {
     return { id, failure: failureOf(thrown) };
@@ -42,61 +49,57 @@ export interface ReaderMethods {
   close(): void;
 }
 
-const methods: ReaderMethods = {
-  open(path) {
-    database = new DatabaseSync(path, { readOnly: true });
-    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
-    records = new StoreRecords(database, { isReadOnly: true });
-  },
-  read: (log, end, from, maxBytes) =>
-    readLog(log, (reader, record) => reader.read({ record, end }, from, maxBytes)),
-  offsetAt: (log, end, timeMs) => readLog(log, (reader, record) => reader.offsetAt({ record, end }, timeMs)),
-  offsetWithin: (log, end, maxBytes) =>
-    readLog(log, (reader, record) => reader.offsetWithin({ record, end }, maxBytes)),
-  load: (view) =>
-    inTransaction(() => {
-      const open = opened();
-      const saved = new Map(open.records.snapshots.views).get(view);
-      return saved === undefined ? undefined : readSnapshot(open.database, saved);
-    }),
-  close,
-};
+function methodsOf(store: number): ReaderMethods {
+  return {
+    open: (path) => void stores.set(store, open(path)),
+    read: (log, end, from, maxBytes) =>
+      readLog(store, log, (reader, record) => reader.read({ record, end }, from, maxBytes)),
+    offsetAt: (log, end, timeMs) =>
+      readLog(store, log, (reader, record) => reader.offsetAt({ record, end }, timeMs)),
+    offsetWithin: (log, end, maxBytes) =>
+      readLog(store, log, (reader, record) => reader.offsetWithin({ record, end }, maxBytes)),
+    load: (view) =>
+      inTransaction(store, ({ database, records }) => {
+        const saved = new Map(records.snapshots.views).get(view);
+        return saved === undefined ? undefined : readSnapshot(database, saved);
+      }),
+    close() {
+      const opened = stores.get(store);
+      stores.delete(store);
+      opened?.database.close();
+    },
+  };
+}
 
-/** Closes the database, so that the thread can be used for another store. */
-function close(): void {
-  logs.clear();
-  records = undefined;
-  database?.close();
-  database = undefined;
+function open(path: string): OpenStore {
+  const database = new DatabaseSync(path, { readOnly: true });
+  try {
+    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    return { database, records: new StoreRecords(database, { isReadOnly: true }), logs: new Map() };
+  } catch (error) {
+    database.close();
+    throw error;
+  }
 }
 
 /** Reads in a transaction, so that all parts of an answer are consistent. */
-function inTransaction<T>(read: () => T): T {
-  const open = opened().database;
-  open.exec('BEGIN');
+function inTransaction<T>(store: number, read: (opened: OpenStore) => T): T {
+  const opened = stores.get(store);
+  invariant(opened !== undefined, 'the reader is opened first');
+  opened.database.exec('BEGIN');
   try {
-    return read();
+    return read(opened);
   } finally {
-    rollBack(open);
+    rollBack(opened.database);
   }
 }
 
-function readLog<T>(log: number, read: (reader: LogReader, record: LogRecord) => T): T {
-  return inTransaction(() => read(readerOf(log), opened().records.log(log)));
-}
-
-function readerOf(log: number): LogReader {
-  let reader = logs.get(log);
-  if (reader === undefined) {
-    reader = new LogReader(opened().database, log);
+function readLog<T>(store: number, log: number, read: (reader: LogReader, record: LogRecord) => T): T {
+  return inTransaction(store, ({ database, records, logs }) => {
+    const reader = logs.get(log) ?? new LogReader(database, log);
     logs.set(log, reader);
-  }
-  return reader;
-}
-
-function opened(): { readonly database: DatabaseSync; readonly records: StoreRecords } {
-  invariant(database !== undefined && records !== undefined, 'the reader is opened first');
-  return { database, records };
+    return read(reader, records.log(log));
+  });
 }
 
 function buffersOf(reply: Reply<unknown, StoreFailure>): ArrayBuffer[] {

@@ -237,7 +237,9 @@ export class StoreNode extends Closable implements Store {
     this.#storages.set(storage, (this.#storages.get(storage) ?? 0) + 1);
     return async () => {
       const users = (this.#storages.get(storage) ?? 1) - 1;
-      this.#storages.set(storage, users);
+      // A storage that is released needs no closing, and one in memory could not be collected.
+      if (users === 0 && storage.release !== undefined && !this.isClosing) this.#storages.delete(storage);
+      else this.#storages.set(storage, users);
       if (users === 0) await storage.release?.();
     };
   }

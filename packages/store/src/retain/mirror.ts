@@ -7,7 +7,7 @@ import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import { MirrorLog } from './mirror-log.ts';
 
-/** Maximum number of logs that one mirror copies. Further ones are ignored. */
+/** Maximum number of logs that one mirror copies. Further ones are reported, and copied when retention has removed others. */
 const LOGS_MAX = 1_024;
 /** Interval at which empty copies are removed. */
 const SWEEP_EVERY_MS = 30_000;
@@ -17,6 +17,8 @@ const REOPEN_AFTER_MS = 1_000;
 export interface MirrorOptions {
   readonly scope: Scope;
   readonly stream: StreamId;
+  /** Name of the stream. */
+  readonly name: string;
   readonly reach: Reach;
   readonly replicas: Replicas;
   readonly storage: LogStore;
@@ -35,6 +37,8 @@ export class Mirror {
   readonly #options: MirrorOptions;
   /** The copies by producer and log. Undefined while a copy is being opened or removed. */
   readonly #copies = new Map<string, MirrorLog | undefined>();
+  /** Whether a log is offered for which there is no room. */
+  #isFull = false;
 
   constructor(options: MirrorOptions) {
     this.#options = options;
@@ -42,6 +46,12 @@ export class Mirror {
 
   get copies(): readonly MirrorLog[] {
     return [...this.#copies.values()].filter((copy) => copy !== undefined);
+  }
+
+  /** Explains why some logs are not copied. Undefined if all are. */
+  get obstacle(): string | undefined {
+    if (!this.#isFull) return undefined;
+    return `has reached its limit of ${LOGS_MAX} logs, and does not copy further ones. Set a retention that empties old logs, or store the logs of producers on disk, so that a restart continues them`;
   }
 
   /** Opens the existing copies, and copies all logs that are offered from then on. */
@@ -56,14 +66,22 @@ export class Mirror {
   #evaluate(): void {
     const { scope, replicas, own } = this.#options;
     if (scope.isClosing || !replicas.isSettled) return;
+    const wasFull = this.#isFull;
+    this.#isFull = false;
     for (const { offer } of replicas.offers) {
       const { producer, log } = offer;
       if (own?.producer === producer && own.log === log) continue;
       const key = keyOf({ producer, log });
-      if (this.#copies.has(key) || this.#copies.size >= LOGS_MAX) continue;
+      if (this.#copies.has(key)) continue;
+      if (this.#copies.size >= LOGS_MAX) {
+        this.#isFull = true;
+        break;
+      }
       this.#copies.set(key, undefined);
       scope.spawn(`open the copy of ${shortId(producer)}`, () => this.#begin({ producer, log }));
     }
+    if (this.#isFull && !wasFull)
+      this.#options.log.alert('the mirror of "%s" %s', this.#options.name, this.obstacle);
   }
 
   /** Removes copies that retention has emptied and whose producer no longer writes them. */

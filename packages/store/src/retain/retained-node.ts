@@ -148,6 +148,8 @@ export class RetainedNode extends Closable implements Retained, Served {
     const facts = { logs: logs.length, mirrorsNeeded: needed, mirrorsConnected: connected };
     if (failure !== undefined)
       return { isOnline: false, text: `cannot store data: ${failure.message}`, facts };
+    const uncopied = this.#mirror?.obstacle;
+    if (uncopied !== undefined) return { isOnline: false, text: uncopied, facts };
     const obstacle = replication?.obstacle;
     if (obstacle !== undefined) return { isOnline: connected >= needed, text: obstacle, facts };
     const stored = `stores ${plural(logs.length, 'log')}`;
@@ -252,6 +254,7 @@ export class RetainedNode extends Closable implements Retained, Served {
     this.#mirror = new Mirror({
       scope: this.#scope.child('mirror'),
       stream: definition.id,
+      name: definition.name,
       reach,
       replicas,
       storage,

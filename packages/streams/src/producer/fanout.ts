@@ -31,6 +31,9 @@ const SAME_TURN_MS = 0.05;
  */
 const FEW_CONSUMERS = 4;
 
+/** Time for criteria after which a block counts as full, so that other events run. Hundreds of different criteria take 0.1 ms for each datum. */
+const CRITERIA_MS_PER_BLOCK = 10;
+
 /** Consumers with equal criteria. */
 interface CriteriaGroup {
   readonly filter: MeasuredFilter;
@@ -68,6 +71,10 @@ export class Fanout {
   #next: Sequence;
   /** End of the data that was passed to the consumers. If there is a journal, all of this data is persisted. */
   #dispatchedTo: Sequence;
+  /** Estimated time that criteria have taken for the current block. */
+  #criteriaMs = 0;
+  /** Whether the consumers are on more than one node. Undefined after they have changed. */
+  #hasSeveralPeers: boolean | undefined;
   #isHeld = false;
   #isSealPending = false;
   #isDispatching = false;
@@ -152,7 +159,7 @@ export class Fanout {
     const persisted = this.#journalWriter?.current;
     // Creating an iterator for each datum, even over an empty map, would take 1 % of a producer's time.
     if (this.#selected.size > 0) this.#select(sequence, datum);
-    if (this.#writer.isFull) {
+    if (this.#writer.isFull || this.#criteriaMs >= CRITERIA_MS_PER_BLOCK) {
       this.seal();
       this.#endTurn();
     } else if (!this.#isSealPending) {
@@ -179,14 +186,16 @@ export class Fanout {
    * is the only one.
    */
   #charge(channels: ReadonlySet<Subscriber>, ms: number): void {
+    this.#criteriaMs += ms;
     const nowMs = this.#runtime.now();
     const each = ms / channels.size;
     const overdrawn = [...channels].filter((channel) => channel.account.criteria.spend(each, nowMs) < 0);
     if (overdrawn.length === 0 || !this.#options.disconnectLagging) return;
-    const costly = overdrawn.filter(({ info }) => hasOthers(this.#channels, info.peer));
+    this.#hasSeveralPeers ??= hasOthers(this.#channels, (overdrawn[0] as Subscriber).info.peer);
+    if (!this.#hasSeveralPeers) return;
     // Not now, because senders could continue before this datum was offered to all consumers.
     queueMicrotask(() => {
-      for (const channel of costly)
+      for (const channel of overdrawn)
         if (this.#channels.has(channel)) this.#drop(channel, StreamCode.CostlyCriteria);
     });
   }
@@ -194,6 +203,7 @@ export class Fanout {
   /** Adds a consumer. It receives all data from {@link Fanout.next} on. Call {@link Fanout.seal} before reading `next`. */
   add(channel: Subscriber): void {
     this.#channels.add(channel);
+    this.#hasSeveralPeers = undefined;
     channel.begin(this.#dispatchedTo);
     const { selector } = channel;
     if (selector !== undefined) {
@@ -208,6 +218,7 @@ export class Fanout {
     channel.drop();
     this.#deselect(channel);
     if (!this.#channels.delete(channel)) return false;
+    this.#hasSeveralPeers = undefined;
     // The next assessment charges the peer again if it has another subscription.
     channel.account.waiting.setWaiting(false, this.#runtime.now());
     this.levelChanged();
@@ -236,6 +247,7 @@ export class Fanout {
   seal(): void {
     if (this.#writer.isEmpty) return;
     const block: Block = this.#writer.seal();
+    this.#criteriaMs = 0;
     this.#sealedAtMs = this.#runtime.now();
     if (this.#journalWriter === undefined) this.#dispatch(block);
     else this.#journalWriter.write(block);

@@ -41,11 +41,18 @@ function allMatches(pattern: RegExp): RegExpMatchArray[] {
 }
 
 describe('the wire protocol', () => {
-  const protocols = allMatches(/\bprotocol(?:<[^(]*>)?\(\{(?<options>[^}]*)/g).map(({ groups }) => {
-    const [, name] = /name: '([^']+)'/.exec(groups?.['options'] ?? '') ?? [];
-    const [, version = '1'] = /version: (\d+)/.exec(groups?.['options'] ?? '') ?? [];
-    return `${name}/${version}`;
-  });
+  // The names of shared links are derived from those of other protocols.
+  const defined = allMatches(/\bprotocol(?:<[^(]*>)?\(\{(?!\s*name: `)(?<options>[^}]*)/g).map(
+    ({ groups }) => {
+      const [, name] = /name: '([^']+)'/.exec(groups?.['options'] ?? '') ?? [];
+      const [, version = '1'] = /version: (\d+)/.exec(groups?.['options'] ?? '') ?? [];
+      return `${name}/${version}`;
+    },
+  );
+  const shared = defined
+    .filter((id) => /^(stream|store\/log)\/\d+$/.test(id))
+    .map((id) => id.replace(/\d+$/, 'shared/$&'));
+  const protocols = [...defined, ...shared];
 
   it('has protocols', () => {
     expect(protocols).toEqual(

@@ -27,6 +27,7 @@ import type { CallContext, Handler, HandlerOptions } from './handler/handler.ts'
 import { HandlerNode, type RunCall } from './handler/handler-node.ts';
 import { serveCalls } from './handler/serve.ts';
 import { handlerSettings } from './handler/settings.ts';
+import { FAILURES_PER_TURN } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
 import { functionMetrics } from './metrics.ts';
 
@@ -43,6 +44,7 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #pending = new Set<PendingCall>();
   /** Changes with the catalog and with the handlers of this node. */
   readonly #changes = createWatch(0);
+  #refusesCalls = false;
 
   constructor(options: FunctionsOptions) {
     super();
@@ -133,6 +135,7 @@ export class FunctionsNode extends Closable implements Functions {
       settings,
       tickets,
       scope: this.#scope,
+      isClosed: () => this.#refusesCalls,
       links: this.#links,
       metrics: functionMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
@@ -150,8 +153,11 @@ export class FunctionsNode extends Closable implements Functions {
   protected override async onClose(): Promise<void> {
     // The running calls of the handlers may need other functions until they have ended.
     await inTurns(this.#scope.runtime, this.handlers, (handler) => handler.close());
+    this.#refusesCalls = true;
     const closed = new ClosedError('the functions of this node are closed');
-    for (const call of [...this.#pending]) call.abort(closed);
+    await inTurns(this.#scope.runtime, this.#pending, (call) => call.abort(closed), {
+      perTurn: FAILURES_PER_TURN,
+    });
     await this.#scope.close();
     this.#changes.close();
   }

@@ -40,6 +40,8 @@ interface CallerNodeOptions {
   /** Checks the tickets of handlers. */
   readonly tickets: TicketCheck;
   readonly scope: Scope;
+  /** Whether the node accepts no further calls. */
+  readonly isClosed: () => boolean;
   readonly links: CallLinks;
   readonly metrics: FunctionMetrics;
   /** Returns the known handlers of the function, this node included. */
@@ -214,7 +216,8 @@ export class CallerNode {
     const timeoutMs = requirePositive('timeoutMs', options.timeoutMs ?? settings.timeoutMs ?? defaultMs);
     const deadlineMs = deadlineOf(signal);
     const leftMs = deadlineMs === undefined ? Number.POSITIVE_INFINITY : deadlineMs - scope.runtime.now();
-    if (scope.isClosing) throw this.#error('ERR_CALL_ABORTED', 'was not sent, because this node is closed');
+    if (this.#options.isClosed())
+      throw this.#error('ERR_CALL_ABORTED', 'was not sent, because this node is closed');
     if (pending.size >= PENDING_MAX)
       throw this.#error(
         'ERR_CALL_REFUSED',

@@ -50,7 +50,7 @@ export class CallLinks {
   }
 
   #open(peer: PeerId): CallLink {
-    const multiplexer = new Multiplexer(() => undefined);
+    const multiplexer = new Multiplexer(this.#options.scope.runtime, () => undefined);
     const link: CallLink = { multiplexer, closing: new AbortController(), entry: undefined, isUsed: true };
     this.#links.set(peer, link);
     this.#options.scope.spawn('calls', async (closed) => {
@@ -58,7 +58,7 @@ export class CallLinks {
       const reason = await this.#run(peer, multiplexer, signal);
       // Removed first, because the calls may be repeated at once.
       if (this.#links.get(peer) === link) this.#links.delete(peer);
-      multiplexer.lose(reason);
+      await multiplexer.lose(reason);
     });
     return link;
   }

@@ -28,12 +28,12 @@ interface ServeOptions {
 
 /** Receives the calls of one peer, until its link has ended. */
 export async function serveCalls(link: Link<Uint8Array>, options: ServeOptions): Promise<void> {
-  const multiplexer: Multiplexer = new Multiplexer((frame) => {
+  const multiplexer: Multiplexer = new Multiplexer(options.runtime, (frame) => {
     if (frame.kind === Kind.Entry) return options.introduce(frame.body, link.peer);
     // Other frames belong to calls that have ended before the caller knew.
     return frame.kind === Kind.Call ? begin(frame, { link, multiplexer, options }) : undefined;
   });
-  multiplexer.lose(await multiplexer.run(link));
+  await multiplexer.lose(await multiplexer.run(link));
 }
 
 /** What is known about a call before its request is complete. */

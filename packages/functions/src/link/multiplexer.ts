@@ -1,6 +1,18 @@
-import { AbortedError, DecodeError, type WaitOptions } from '@mosaik/primitives';
+import {
+  AbortedError,
+  DecodeError,
+  inTurns,
+  type Runtime,
+  TurnBudget,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import { decodeFrame, type Frame } from './frame.ts';
+
+/** Number of received frames after which other events run. Each takes about 10 µs. */
+const FRAMES_PER_TURN = 1_024;
+/** Number of calls that end with an error in one turn of the event loop. */
+export const FAILURES_PER_TURN = 512;
 
 /** One side of a call on a link. */
 export interface LinkCall {
@@ -24,6 +36,7 @@ export type UnknownFrameHandler = (frame: Frame) => Promise<void> | undefined;
 export class Multiplexer {
   /** Total size of the received requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
+  readonly #runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
   readonly #calls = new Map<number, LinkCall>();
   /** Frames that must be sent before those of the calls. */
@@ -37,7 +50,8 @@ export class Multiplexer {
   #accepted: Promise<void> | undefined;
   #lastId = 0;
 
-  constructor(onUnknown: UnknownFrameHandler) {
+  constructor(runtime: Runtime, onUnknown: UnknownFrameHandler) {
+    this.#runtime = runtime;
     this.#onUnknown = onUnknown;
   }
 
@@ -86,10 +100,11 @@ export class Multiplexer {
   async run(link: Link<Uint8Array>, options?: WaitOptions): Promise<string> {
     this.#link = link;
     this.#flush();
+    const budget = new TurnBudget(this.#runtime, FRAMES_PER_TURN);
     try {
       for await (const batch of link.batches(options)) {
         for (const frame of batch) {
-          const waiting = this.#take(decodeFrame(frame));
+          const waiting = this.#take(decodeFrame(frame)) ?? budget.spendItems();
           if (waiting !== undefined) await waiting;
         }
       }
@@ -103,8 +118,10 @@ export class Multiplexer {
   }
 
   /** Ends all calls, because the link has ended or could not be opened. */
-  lose(reason: string): void {
-    for (const call of [...this.#calls.values()]) call.lose(reason);
+  lose(reason: string): Promise<void> {
+    return inTurns(this.#runtime, this.#calls.values(), (call) => call.lose(reason), {
+      perTurn: FAILURES_PER_TURN,
+    });
   }
 
   #take(frame: Frame): Promise<void> | undefined {

@@ -26,7 +26,7 @@ const ignored = (): void => {};
 function callWith(request: Uint8Array | undefined): OutgoingCall {
   const events = { onAccepted: ignored, onResponse: ignored, onFailure: ignored, onLost: ignored };
   return new OutgoingCall({
-    multiplexer: new Multiplexer(() => undefined),
+    multiplexer: new Multiplexer(systemRuntime, () => undefined),
     functionId: new Uint8Array(32),
     trace: undefined,
     request,
@@ -132,7 +132,11 @@ describe('a peer that ignores the credit of a stream', () => {
 
   it('is refused by the handler, also before the call runs', () => {
     const listener = { onRequest: ignored, onCancelled: ignored };
-    const call = new IncomingCall({ id: 1, multiplexer: new Multiplexer(() => undefined), listener });
+    const call = new IncomingCall({
+      id: 1,
+      multiplexer: new Multiplexer(systemRuntime, () => undefined),
+      listener,
+    });
     call.begin(new Uint8Array(0), Flag.Empty);
     expect(() => call.receive(message)).toThrow('that were allowed');
     call.acceptStream();

@@ -150,3 +150,20 @@ describe('hedgeAfterMs', () => {
     });
   });
 });
+
+it('a node ends thousands of calls over several turns when it closes, and refuses those that are made in between', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const work = node.functions.caller(Work, { timeoutMs: Number.POSITIVE_INFINITY });
+    const codes: string[] = [];
+    const calls = Array.from({ length: 2_000 }, () =>
+      work('first')
+        .catch(() => work('again'))
+        .catch(({ code }) => codes.push(code)),
+    );
+    const closed = node.functions.close();
+    await calls[0];
+    expect(codes.length).toBeLessThan(calls.length);
+    await Promise.all([closed, ...calls]);
+    expect(new Set(codes)).toEqual(new Set(['ERR_CALL_ABORTED']));
+  }));

@@ -47,6 +47,8 @@ export class ChangeSubscription {
   #items: Iterator<FeedItem | typeof UNCHANGED> | undefined;
   /** Set when the queue is full: the state after the last queued event. No further events are queued then. */
   #overflow: GroupState | undefined;
+  /** Whether a part of the backlog is due to other subscribers. It may then be twice as long. */
+  #hasWaitedForOthers = false;
   #isEnded = false;
   readonly #budget: TurnBudget;
   /** Resumes the pending calls of `next`, in their order. */
@@ -80,9 +82,10 @@ export class ChangeSubscription {
   }
 
   flush(state: GroupState): void {
-    if (this.#hasRemoval || this.#queue.length - this.#next > BACKLOG_MAX) this.#overflow ??= state.clone();
+    const backlogMax = this.#hasWaitedForOthers ? 2 * BACKLOG_MAX : BACKLOG_MAX;
+    if (this.#hasRemoval || this.#backlog > backlogMax) this.#overflow ??= state.clone();
     this.#hasRemoval = false;
-    if (this.#queue.length > this.#next) this.#wake();
+    if (this.#backlog > 0) this.#wake();
   }
 
   /** Returns the next item, or undefined when the feed has ended or `signal` fires. */
@@ -115,8 +118,15 @@ export class ChangeSubscription {
     return undefined;
   }
 
+  /** Writes do not wait for subscribers. One that has fallen far behind therefore no longer waits for the others, or it would lose changes. */
   get #pause(): Promise<void> | undefined {
-    return this.#budget.pause ?? this.#options.sharedBudget.pause;
+    const shared = this.#backlog > BACKLOG_MAX ? undefined : this.#options.sharedBudget.pause;
+    this.#hasWaitedForOthers ||= shared !== undefined && this.#backlog > 0;
+    return this.#budget.pause ?? shared;
+  }
+
+  get #backlog(): number {
+    return this.#queue.length - this.#next;
   }
 
   #step(): FeedItem | typeof UNCHANGED | undefined {
@@ -158,6 +168,7 @@ export class ChangeSubscription {
     if (this.#ahead === undefined) {
       this.#queue = [];
       this.#next = 0;
+      this.#hasWaitedForOthers = false;
     }
     return this.#ahead;
   }

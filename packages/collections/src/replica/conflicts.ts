@@ -1,8 +1,11 @@
 import { onAbort } from '@mosaik/primitives';
-import type { CommandCondition } from '../state/command.ts';
+import type { CommandCondition, CommandOperation } from '../state/command.ts';
 
 /** An entry, or without a key a whole collection. */
 type Contended = Pick<CommandCondition, 'in' | 'key'>;
+
+/** The signal of the caller, and that of the handle. Each ends the wait for a turn. */
+type Signals = readonly (AbortSignal | undefined)[];
 
 /**
  * Lets the optimistic writes of this node take turns for data on which they have had a conflict. If n of them tried again at once, only one would
@@ -13,18 +16,14 @@ export class Conflicts {
   readonly #waiting = new Map<string, Set<() => void>>();
 
   /** Begins a write. Dispose the result when it has ended. */
-  begin(signal: AbortSignal | undefined): ConflictTurn {
-    return new ConflictTurn(this.#waiting, signal);
+  begin(signals: Signals): ConflictTurn {
+    return new ConflictTurn(this.#waiting, signals);
   }
 
   /** Repeats an attempt to write to one place until it returns a result. */
-  async retry<T>(
-    place: Contended,
-    attempt: () => Promise<T | undefined>,
-    signal: AbortSignal | undefined,
-  ): Promise<T> {
-    using turn = this.begin(signal);
-    if (turn.contended([place]) !== undefined) await turn.take(place);
+  async retry<T>(place: Contended, attempt: () => Promise<T | undefined>, signals: Signals): Promise<T> {
+    using turn = this.begin(signals);
+    if (turn.contended([place]).length > 0) await turn.take(place);
     while (true) {
       const result = await attempt();
       if (result !== undefined) return result;
@@ -36,25 +35,41 @@ export class Conflicts {
 /** The turn of one write. It has at most one at a time, so writes cannot wait for each other in a cycle. */
 class ConflictTurn implements Disposable {
   readonly #waiting: Map<string, Set<() => void>>;
-  readonly #signal: AbortSignal | undefined;
+  readonly #signals: Signals;
   #held: string | undefined;
 
-  constructor(waiting: Map<string, Set<() => void>>, signal: AbortSignal | undefined) {
+  constructor(waiting: Map<string, Set<() => void>>, signals: Signals) {
     this.#waiting = waiting;
-    this.#signal = signal;
+    this.#signals = signals;
   }
 
-  /** Returns the first of these places at which other writes take turns, unless this write has a turn or was aborted. */
-  contended<T extends Contended>(places: readonly T[]): T | undefined {
-    if (this.#waiting.size === 0 || this.#held !== undefined || this.#signal?.aborted === true)
-      return undefined;
-    return places.find((place) => this.#waiting.has(idOf(place)));
+  get #isAborted(): boolean {
+    return this.#signals.some((signal) => signal?.aborted === true);
   }
 
-  /** Waits until earlier writes to a place have ended. Also resolves when the signal is aborted, which the next attempt reports. */
+  /** Returns those of these places at which other writes take turns. Returns none if this write has a turn or was aborted. */
+  contended<T extends Contended>(places: readonly T[]): readonly T[] {
+    if (this.#waiting.size === 0 || this.#held !== undefined || this.#isAborted) return [];
+    return places.filter((place) => this.#waiting.has(idOf(place)));
+  }
+
+  /**
+   * Takes the turn for the first of these places that the operations may write. Returns whether there is one. Commands that only read the same
+   * data do not conflict with each other, and would never stop taking turns under load.
+   */
+  async takeIfWritten(
+    places: readonly Contended[],
+    operations: readonly CommandOperation[],
+  ): Promise<boolean> {
+    const written = places.find((place) => mayWrite(operations, place));
+    if (written !== undefined) await this.take(written);
+    return written !== undefined;
+  }
+
+  /** Waits until earlier writes to a place have ended. Also resolves when a signal is aborted, which the next attempt reports. */
   async take(place: Contended): Promise<void> {
     const id = idOf(place);
-    if (id === this.#held || this.#signal?.aborted === true) return;
+    if (id === this.#held || this.#isAborted) return;
     this[Symbol.dispose]();
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) {
@@ -64,14 +79,16 @@ class ConflictTurn implements Disposable {
     }
     await new Promise<void>((resolve) => {
       const start = (): void => {
-        cancel();
+        for (const cancel of cancels) cancel();
         this.#held = id;
         resolve();
       };
-      const cancel = onAbort(this.#signal, () => {
+      const abort = (): void => {
+        for (const cancel of cancels) cancel();
         waiting.delete(start);
         resolve();
-      });
+      };
+      const cancels = this.#signals.map((signal) => onAbort(signal, abort));
       waiting.add(start);
     });
   }
@@ -88,6 +105,14 @@ class ConflictTurn implements Disposable {
       next();
     }
   }
+}
+
+function mayWrite(operations: readonly CommandOperation[], place: Contended): boolean {
+  return operations.some(
+    (operation) =>
+      operation.in === place.in &&
+      (place.key === undefined || !('key' in operation) || idOf(operation) === idOf(place)),
+  );
 }
 
 /** Different keys may have the same id. Their writes then take turns without need. */

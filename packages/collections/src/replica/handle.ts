@@ -257,7 +257,7 @@ class LiveSource implements Writer {
   }
 
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
-    return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, options?.signal);
+    return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.#closed]);
   }
 
   async #run(

@@ -33,7 +33,7 @@ export class Transactions {
   ): Promise<WriteResult & { readonly value: Value }> {
     const { replica, process, closed } = this.#options;
     const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
-    using turn = replica.conflicts.begin(signal);
+    using turn = replica.conflicts.begin([signal, closed]);
     while (true) {
       if (!this.#isComplete())
         await replica
@@ -50,14 +50,10 @@ export class Transactions {
         continue;
       }
       const contended = turn.contended(request.if);
-      if (contended !== undefined) {
-        await turn.take(contended);
-        continue;
-      }
+      if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) continue;
       const { lineage, at, failed } = await replica.execute(request, { signal });
       if (failed === undefined) return { version: versionOf({ lineage, at }), value };
-      const conflict = request.if[failed];
-      if (conflict !== undefined) await turn.take(conflict);
+      await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
     }
   }
 

@@ -1,3 +1,4 @@
+import { yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
 import { lock, map, space } from '../../src/index.ts';
 import { LockClaim } from '../../src/kinds/lock-claim.ts';
@@ -117,4 +118,48 @@ it('many waiters get a lock in order, and only the first one examines each chang
     await Promise.allSettled(waits);
     expect(order).toEqual(times(COUNT, (index) => index).filter((index) => index !== 5));
     expect(examined.mock.calls.length).toBeLessThan(10 * COUNT);
+  }));
+
+it('many subscribers that read at once lose no changes of a busy writer', () =>
+  onNode(async ({ collections, host }) => {
+    const counters = await collections.open(Counters);
+    const readers = times(20, async () => {
+      let received = 0;
+      for await (const { type } of counters.changes()) if (type === 'reset' || ++received === 12_000) break;
+      return received;
+    });
+    for (let round = 0; round < 24; round++) {
+      await counters.setAll(times(500, (index) => [`key ${index}`, round] as const));
+      await yieldNow(host.runtime);
+    }
+    expect(await Promise.all(readers)).toEqual(times(20, () => 12_000));
+  }));
+
+it('transactions that only read the same key do not take turns after it has changed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
+    const [bank] = await Promise.all(nodes.map(({ collections }) => collections.open(Bank)));
+    await world.sleep(3_000);
+    const durationOf = async (write?: Promise<unknown>): Promise<number> => {
+      const startMs = world.now;
+      const charge = (index: number) =>
+        bank?.transact(({ accounts }) => accounts.set(`customer ${index}`, accounts.get('fee') ?? 0));
+      await Promise.all([write, ...times(50, charge)]);
+      return world.now - startMs;
+    };
+    const undisturbedMs = await durationOf();
+    expect(await durationOf(bank?.accounts.set('fee', 2))).toBeLessThan(5 * undisturbedMs);
+  }));
+
+it('an update that waits for its turn rejects when its handle is closed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [node, other] = [await startNode(world, 'node'), await startNode(world, 'other')];
+    const [counters] = await Promise.all([node.collections.open(Counters), other.collections.open(Counters)]);
+    const closing = await node.collections.open(Counters);
+    await world.sleep(3_000);
+    const updates = times(20, () => counters.update('hits', (count = 0) => count + 1).catch(() => {}));
+    await updates[2];
+    other.host.crash({ mode: 'kill' });
+    const waiting = expect(closing.update('hits', () => 0)).rejects.toMatchObject({ code: 'ERR_CLOSED' });
+    await Promise.all([closing.close(), waiting]);
   }));

@@ -171,7 +171,8 @@ export class FunctionsNode extends Closable implements Functions {
     const { transport, discovery } = this.#options;
     return serveCalls(link, {
       runtime: transport.runtime,
-      find: (id) => this.#handlers.get(id),
+      // The handlers of a closing node end over several turns.
+      find: (id) => (this.isClosing ? undefined : this.#handlers.get(id)),
       // An entry that is not newer than the known one is refused before its signature is checked.
       introduce: (entry, peer) =>
         discovery.feed(entry, peer).then(

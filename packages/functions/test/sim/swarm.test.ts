@@ -32,7 +32,7 @@ describe('a planted bug is detected by the swarm', () => {
       shows: /ran more than once|ran although its caller was told otherwise|the requests of a call ended at/,
     },
     'a caller does not learn that its link was lost': {
-      plant: () => vi.spyOn(Multiplexer.prototype, 'lose').mockReturnValue(),
+      plant: () => vi.spyOn(Multiplexer.prototype, 'lose').mockResolvedValue(),
       shows: /calls without an end/,
     },
     'a link gives two calls the same number': {

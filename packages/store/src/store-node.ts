@@ -16,6 +16,7 @@ import {
 import { LinkPool, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
 import { Introductions } from './fetch/introductions.ts';
+import { introduce } from './fetch/requests.ts';
 import type { LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
 import { observeReplay, observeView, storeMetrics } from './metrics.ts';
@@ -79,6 +80,9 @@ export class StoreNode extends Closable implements Store {
         open: (peer, wait) => links.open(peer, wait),
         introductions: new Introductions({
           runtime,
+          self: local.peerId,
+          introduce: (peer, entry) =>
+            introduce(this.#context.reach, { peer, signal: this.#scope.signal }, entry),
           sharedLinkOf: (link) => links.sharedLinkOf(link),
           signedMe: () => discovery.signedMe,
         }),

@@ -1,73 +1,59 @@
-import { abortable, type Runtime } from '@mosaik/primitives';
+import { abortable, type PeerId, type Runtime } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 
 /** Time after which a peer receives the same entry again, in case it has removed this node from its catalog. */
 const VALID_MS = 5_000;
-/** Replaces this node's catalog entry in a request to a peer that has it. */
-export const NO_ENTRY: Uint8Array = new Uint8Array(0);
+const NO_ENTRY = new Uint8Array(0);
 
 interface IntroductionsOptions {
   readonly runtime: Runtime;
+  readonly self: PeerId;
   /** Returns the shared link of which a link is a part, if there is one. */
   readonly sharedLinkOf: (link: Link<Uint8Array>) => object | undefined;
   readonly signedMe: () => Uint8Array;
+  /** Sends an entry to a peer. Resolves when the peer has read it. */
+  readonly introduce: (peer: PeerId, entry: Uint8Array) => Promise<void>;
 }
 
-/** Sends a request with an entry, which may be empty. Calls `onRead` if the answer shows that the peer has read the entry. */
-export type IntroducedRequest<T> = (entry: Uint8Array, onRead: () => void) => Promise<T>;
-
-/** What the peer of a shared link knows about this node. */
-interface Acquaintance {
-  /** Number of requests so far that contained an entry. */
-  sent: number;
-  /** The last of these requests whose entry the peer has read. */
-  read: { readonly number: number; readonly entry: Uint8Array; readonly atMs: number } | undefined;
-  /** Resolves when the current one of these requests has ended. */
-  pending: Promise<unknown> | undefined;
+/** The last entry that was sent to the peer of a shared link. */
+interface Introduction {
+  readonly entry: Uint8Array;
+  readonly sentAtMs: number;
+  readonly read: Promise<void>;
 }
 
 /**
  * Decides which requests contain this node's catalog entry. A replica admits readers by their entries, and gossip may be slower than a request.
- * But the entry of a node with thousands of views has 64 KiB. On a shared link, one request therefore contains it, and the others wait for its
- * answer.
+ * But the entry of a node with thousands of views has 64 KiB. For all requests on a shared link, it is therefore sent once, before them.
  */
 export class Introductions {
   readonly #options: IntroductionsOptions;
-  readonly #bySharedLink = new WeakMap<object, Acquaintance>();
+  readonly #bySharedLink = new WeakMap<object, Introduction>();
 
   constructor(options: IntroductionsOptions) {
     this.#options = options;
   }
 
-  async run<T>(link: Link<Uint8Array>, request: IntroducedRequest<T>, signal: AbortSignal): Promise<T> {
-    const { runtime, sharedLinkOf, signedMe } = this.#options;
-    const entry = signedMe();
+  /** Resolves to the entry for a request, which is empty if the peer has read it. */
+  async entryFor(link: Link<Uint8Array>, signal: AbortSignal): Promise<Uint8Array> {
+    const { self, sharedLinkOf, signedMe } = this.#options;
+    if (link.peer === self) return NO_ENTRY;
     const shared = sharedLinkOf(link);
-    if (shared === undefined) return await request(entry, () => {});
-    const peer = this.#bySharedLink.get(shared) ?? { sent: 0, read: undefined, pending: undefined };
-    this.#bySharedLink.set(shared, peer);
-    const sentBefore = peer.sent;
-    // A request that was sent later had the same entry or a newer one.
-    const isKnown = ({ read }: Acquaintance): boolean =>
-      read !== undefined &&
-      (read.number > sentBefore || (read.entry === entry && runtime.now() - read.atMs < VALID_MS));
-    while (!isKnown(peer)) {
-      if (peer.pending === undefined) return await this.#introduce(peer, request);
-      await abortable(peer.pending, 'waiting for another request', { signal });
-    }
-    return await request(NO_ENTRY, () => {});
+    if (shared === undefined) return signedMe();
+    await abortable(this.#current(shared, link.peer).read, 'introducing this node', { signal });
+    return NO_ENTRY;
   }
 
-  #introduce<T>(peer: Acquaintance, request: IntroducedRequest<T>): Promise<T> {
-    const { runtime, signedMe } = this.#options;
-    const [number, entry] = [++peer.sent, signedMe()];
-    const answer = request(entry, () => {
-      peer.read = { number, entry, atMs: runtime.now() };
+  #current(shared: object, peer: PeerId): Introduction {
+    const { runtime, signedMe, introduce } = this.#options;
+    const entry = signedMe();
+    const last = this.#bySharedLink.get(shared);
+    if (last?.entry === entry && runtime.now() - last.sentAtMs < VALID_MS) return last;
+    const next = { entry, sentAtMs: runtime.now(), read: introduce(peer, entry) };
+    this.#bySharedLink.set(shared, next);
+    next.read.catch(() => {
+      if (this.#bySharedLink.get(shared) === next) this.#bySharedLink.delete(shared);
     });
-    const end = (): void => {
-      peer.pending = undefined;
-    };
-    peer.pending = answer.then(end, end);
-    return answer;
+    return next;
   }
 }

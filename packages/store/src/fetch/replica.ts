@@ -16,6 +16,8 @@ import { codeOf, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has. */
 const ASK_AGAIN_MS = 5_000;
+/** Time after which a replica that is always busy counts as refusing. Otherwise it would stop all replays of its stream. */
+const BUSY_MS_MAX = 30_000;
 const BACKOFF = { baseMs: 100, maxMs: 5_000 } as const;
 
 /** `unanswered`: not asked yet, or the last request failed. `refused`: the replica does not admit this node. */
@@ -39,6 +41,7 @@ export class LogReplica {
   #offers: readonly LogOffer[] = [];
   #error: Error | undefined;
   #failures = 0;
+  #busySinceMs: number | undefined;
   #wake = new AbortController();
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
@@ -55,7 +58,7 @@ export class LogReplica {
     return this.#state;
   }
 
-  /** Number of failed attempts since the last answer, without those for which the replica was too busy. */
+  /** Number of failed attempts since the last answer, without the first ones for which the replica was too busy. */
   get failures(): number {
     return this.#failures;
   }
@@ -108,6 +111,7 @@ export class LogReplica {
       this.#state = 'answered';
       this.#error = undefined;
       this.#failures = 0;
+      this.#busySinceMs = undefined;
       this.#backoff.reset();
       this.#answered(token);
       using either = anySignal(signal, ended.signal);
@@ -130,15 +134,22 @@ export class LogReplica {
   #failed(error: Error): void {
     const end = error instanceof LinkEndedError ? error.end : undefined;
     const code = codeOf(error) ?? 0;
-    // The data of a replica that refuses or keeps failing counts as missing. That of a busy one must not.
-    const isBusy = code === StoreCode.TooMany || code === CloseCode.TooMany;
     const isClosed = end?.kind === 'closed' && end.by === 'remote';
+    // The data of a replica that refuses or keeps failing counts as missing. That of one that is busy for a while must not.
+    const isBusy = (code === StoreCode.TooMany || code === CloseCode.TooMany) && this.#busyMs() < BUSY_MS_MAX;
     const isRefused = isClosed && code >= 40_000 && code !== StoreCode.Timeout && !isBusy;
     if (!isBusy) this.#failures++;
     this.#offers = [];
     this.#state = isRefused ? 'refused' : 'unanswered';
     this.#error = error;
     this.#answered(this.#wanted);
+  }
+
+  /** Returns the time since the first request for which the replica was too busy. */
+  #busyMs(): number {
+    const nowMs = this.#options.scope.runtime.now();
+    this.#busySinceMs ??= nowMs;
+    return nowMs - this.#busySinceMs;
   }
 
   #answered(token: number): void {

@@ -11,9 +11,9 @@ import type { Sequence } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
-import { decodeOpened, encodeRead, type ReadStart } from '../wire/messages.ts';
+import { decodeOpened, encodeIntroduce, encodeRead, type ReadStart } from '../wire/messages.ts';
 import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
-import { type IntroducedRequest, type Introductions, NO_ENTRY } from './introductions.ts';
+import type { Introductions } from './introductions.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
 export const ANSWER_MS = 5_000;
@@ -71,27 +71,37 @@ export function codeOf(error: unknown): number | undefined {
 }
 
 /** Sends a request, which `encode` creates from this node's catalog entry. Resolves to the first message of the answer. */
-export function request(
-  { runtime, self, introductions }: Reach,
+export async function request(
+  reach: Reach,
   { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
   encode: (entry: Uint8Array) => Uint8Array,
 ): Promise<Uint8Array> {
+  return await exchange(reach, { link, signal }, encode(await reach.introductions.entryFor(link, signal)));
+}
+
+/** Sends this node's catalog entry over a link of its own. Resolves when the peer has read it. */
+export async function introduce(
+  reach: Reach,
+  { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
+  entry: Uint8Array,
+): Promise<void> {
+  await withLink(reach, { peer, signal }, (link) =>
+    exchange(reach, { link, signal }, encodeIntroduce(entry)),
+  );
+}
+
+async function exchange(
+  { runtime }: Reach,
+  { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
+  message: Uint8Array,
+): Promise<Uint8Array> {
   const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
-  return withTimeout(runtime, limits, (limit) => {
-    const exchange: IntroducedRequest<Uint8Array> = async (entry, onRead) => {
-      try {
-        await link.sendEncoded(encode(entry), { signal: limit });
-        const answer = await link.receive({ signal: limit });
-        if (answer === undefined) throw unanswered(link);
-        onRead();
-        return answer;
-      } catch (error) {
-        if (codeOf(error) === StoreCode.NotAllowed) onRead();
-        throw error;
-      }
-    };
-    return link.peer === self ? exchange(NO_ENTRY, () => {}) : introductions.run(link, exchange, limit);
+  const answer = await withTimeout(runtime, limits, async (limit) => {
+    await link.sendEncoded(message, { signal: limit });
+    return await link.receive({ signal: limit });
   });
+  if (answer === undefined) throw unanswered(link);
+  return answer;
 }
 
 /** Requests a log on an open link. Resolves when the replica has begun to answer. */

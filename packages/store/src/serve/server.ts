@@ -16,8 +16,10 @@ import { StoreCode } from '../codes.ts';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import {
+  decodeIntroduce,
   decodeList,
   decodeRead,
+  encodeIntroduced,
   encodeLogs,
   Kind,
   type ListRequest,
@@ -185,7 +187,10 @@ export class LogServer {
     if (message[0] === Kind.Read) return await this.#startOf(link, decodeRead(message));
     if (message[0] === Kind.List) await this.#list(link, decodeList(message), signal);
     else if (message[0] === Kind.AskSnapshot) await this.#snapshot(link, decodeAskSnapshot(message), signal);
-    else throw new DecodeError('malformed', `a request of kind ${message[0]}`);
+    else if (message[0] === Kind.Introduce) {
+      await this.#feed(link, decodeIntroduce(message));
+      await link.sendEncoded(encodeIntroduced(), { signal });
+    } else throw new DecodeError('malformed', `a request of kind ${message[0]}`);
     await link.flushed({ signal });
     return undefined;
   }
@@ -227,15 +232,16 @@ export class LogServer {
     await serveSnapshot({ link, request, offer: served.servedSnapshot(request.hash) }, signal);
   }
 
-  /**
-   * Checks whether a peer may read. Adds the peer's own catalog entry first, because its request, or a change of its tags, may arrive before the
-   * gossip about it.
-   */
+  /** Adds a peer's own entry to the catalog. Its request, or a change of its tags, may arrive before the gossip about it. */
+  async #feed({ peer }: Link<Uint8Array>, entry: Uint8Array): Promise<void> {
+    // An entry that is not newer than the known one is rejected before its signature is checked.
+    if (entry.length > 0) await this.#options.discovery.feed(entry, peer).catch(() => {});
+  }
+
+  /** Checks whether a peer may read. */
   async #admit(link: Link<Uint8Array>, entry: Uint8Array, guarded: Guarded): Promise<void> {
-    const { discovery, lookUp } = this.#options;
-    // An entry that is not newer than the known one is rejected before its signature is checked. This node's own is not even decoded.
-    if (entry.length > 0 && link.peer !== discovery.me.peer)
-      await discovery.feed(entry, link.peer).catch(() => {});
+    const { lookUp } = this.#options;
+    await this.#feed(link, entry);
     const tickets = this.#ticketsOf(guarded);
     await tickets.settled(link.peer);
     const info = lookUp(link.peer);

@@ -15,6 +15,7 @@ export const Kind = {
   Read: 4,
   AskSnapshot: 5,
   Stored: 6,
+  Introduce: 7,
   Logs: 16,
   Opened: 17,
   Time: 18,
@@ -22,6 +23,7 @@ export const Kind = {
   Reached: 20,
   Snapshot: 21,
   Chunk: 22,
+  Introduced: 23,
 } as const;
 
 /** Request for the logs of a stream. */
@@ -105,6 +107,23 @@ export function decodeRead(message: Uint8Array): ReadLogRequest {
     entry: readBytes(entry),
     from: readInteger(from),
   };
+}
+
+export function encodeIntroduce(entry: Uint8Array): Uint8Array {
+  return encodeMessage(Kind.Introduce, [entry]);
+}
+
+/**
+ * Returns the signed catalog entry of the sender.
+ *
+ * @throws {DecodeError} when the message is malformed.
+ */
+export function decodeIntroduce(message: Uint8Array): Uint8Array {
+  return readBytes(decodeBody(message, 1, REQUEST_LIMITS)[0]);
+}
+
+export function encodeIntroduced(): Uint8Array {
+  return encodeMessage(Kind.Introduced, []);
 }
 
 export function encodeLogs(logs: readonly LogOffer[]): Uint8Array {

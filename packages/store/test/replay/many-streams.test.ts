@@ -6,7 +6,16 @@ import { memory, StoreCode } from '../../src/index.ts';
 import { MemoryLog } from '../../src/memory/memory-log.ts';
 import { REQUESTS_MAX } from '../../src/serve/reader-account.ts';
 import { logProtocol, storeIdOf } from '../../src/wire/protocol.ts';
-import { addressOf, dataIn, inWorld, range, startNode, startNodes, takeToMark } from '../support/cluster.ts';
+import {
+  addressOf,
+  dataIn,
+  inWorld,
+  type Node,
+  range,
+  startNode,
+  startNodes,
+  takeToMark,
+} from '../support/cluster.ts';
 
 /** Starts a node with retained streams of one datum each, and another one with a view of the sum of each. */
 async function manyViews(world: World, count: number) {
@@ -30,6 +39,17 @@ it('a node follows 600 retained streams of one peer within a second', () =>
 
 const Numbers = stream<number>('numbers');
 
+/** Starts a replica that answers each request by closing its link. */
+async function startClosingReplica(world: World, known: Node, code: number): Promise<void> {
+  const transport = world.host('replica').transport();
+  const discovery = await createDiscovery({ transport, bootstrap: [addressOf(known.host)] });
+  discovery.advertise({ kind: 'store', id: storeIdOf(Numbers.id) });
+  transport.accept(logProtocol, async (link) => {
+    await link.receive();
+    await link.close(code);
+  });
+}
+
 it.for([
   ['TooMany', 0],
   ['Timeout', 0],
@@ -37,13 +57,7 @@ it.for([
 ] as const)('a replica that closes links with %s counts as %i refusing replicas', async ([code, refused]) => {
   await inWorld({ seed: 1 }, async (world) => {
     const { readerNode } = await startNodes(world, 'readerNode');
-    const transport = world.host('replica').transport();
-    const discovery = await createDiscovery({ transport, bootstrap: [addressOf(readerNode.host)] });
-    discovery.advertise({ kind: 'store', id: storeIdOf(Numbers.id) });
-    transport.accept(logProtocol, async (link) => {
-      await link.receive();
-      await link.close(StoreCode[code]);
-    });
+    await startClosingReplica(world, readerNode, StoreCode[code]);
     const replay = readerNode.store.replay(Numbers);
     await world.sleep(3_000);
     expect(replay.why().facts).toMatchObject({ replicas: 1, refused });
@@ -120,4 +134,33 @@ it('a replay waits for a busy mirror instead of reporting its data as a gap', ()
     await world.sleep(50);
     const records = await takeToMark(readerNode.store.replay(Numbers, { from: { offset: 0 } }));
     expect(dataIn(records)).toEqual(range(0, 100));
+  }));
+
+it('slow requests for one stream do not delay the replay of another one on the same shared link', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    const Other = stream<number>('other');
+    for (const definition of [Numbers, Other])
+      await producerNode.store.retain(definition, { storage: memory() });
+    await world.sleep(1_000);
+    using _slow = vi
+      .spyOn(MemoryLog.prototype, 'offsetAt')
+      .mockImplementation(() => world.sleep(6_000).then(() => 0));
+    for (const _ of range(0, 40)) readerNode.store.replay(Other, { from: { since: 0 } });
+    await world.sleep(50);
+    const startMs = world.now;
+    await takeToMark(readerNode.store.replay(Numbers));
+    expect(world.now - startMs).toBeLessThan(100);
+  }));
+
+it('a replay continues without a replica that is always busy', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    await producerNode.store.retain(Numbers, { storage: memory() });
+    await producerNode.streams.producer(Numbers).send(1);
+    await startClosingReplica(world, readerNode, StoreCode.TooMany);
+    await world.sleep(1_000);
+    const startMs = world.now;
+    expect(dataIn(await takeToMark(readerNode.store.replay(Numbers)))).toEqual([1]);
+    expect(world.now - startMs).toBeLessThan(60_000);
   }));

@@ -55,6 +55,7 @@ export class SubChannel implements Channel {
     },
   };
   #isGrantDue = false;
+  #isAnnouncementDue = false;
   #isPaused = false;
   #isDelivering = false;
   #own: 'open' | 'ending' | 'ended' = 'open';
@@ -66,6 +67,12 @@ export class SubChannel implements Channel {
     this.id = options.id;
     this.#options = options;
     options.windows.tune(this.#window);
+  }
+
+  /** Opens the channel at the other side before its owner writes. That side ignores a new channel after one with a higher id. */
+  announce(): void {
+    this.#isAnnouncementDue = true;
+    this.#options.onReady(this);
   }
 
   /** Stores the frame until it is the channel's turn on the shared link. `drain` is called afterwards. */
@@ -106,7 +113,9 @@ export class SubChannel implements Channel {
     }
     if (this.#isClosed) return undefined;
     const granted = this.#grant();
-    if (granted > 0) return encodeCredit(this.id, granted);
+    const isAnnouncement = this.#isAnnouncementDue;
+    this.#isAnnouncementDue = false;
+    if (granted > 0 || isAnnouncement) return encodeCredit(this.id, granted);
     if (this.#held !== undefined) return this.#credit > 0 ? this.#nextFrame(this.#held) : undefined;
     if (this.#own !== 'ending') return undefined;
     this.#own = 'ended';

@@ -6,6 +6,7 @@ import {
   type TicketRules,
 } from '@mosaik/discovery';
 import {
+  createLog,
   createWatch,
   type MosaikError,
   type PeerId,
@@ -59,6 +60,8 @@ interface ProducerNodeOptions<In> {
 
 /** Time for which a closing producer still delivers the data that it has accepted. */
 const FINISH_MS = 5_000;
+const log = createLog('streams');
+
 /** The producer of one stream on this node. Owns its subscriptions, its epoch and its sequence numbers. */
 export class ProducerNode<In> {
   readonly definition: StreamDefinition<In, unknown>;
@@ -210,6 +213,13 @@ export class ProducerNode<In> {
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
   async close(): Promise<void> {
     this.stopAccepting();
+    this.#scope.after(FINISH_MS, () => {
+      if (this.#shares.abandon())
+        log.alert(
+          'the producer of "%s" was closed before its shares had processed all data',
+          this.definition.name,
+        );
+    });
     await this.#fanout.finish(FINISH_MS);
     await this.#shares.ended();
     await this.#scope.close();

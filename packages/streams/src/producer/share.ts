@@ -17,7 +17,7 @@ import type { ShareEntry, ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
 const KEEP_MS = 10_000;
-/** Time that the members have for processing the last data of a producer that is closed. */
+/** Time that the members have for processing the last data of an epoch. */
 const FINISH_MS = 5_000;
 
 interface ShareOptions {
@@ -82,13 +82,18 @@ export class Share {
     this.#distribute();
   }
 
+  /** Ends the share although its members have not processed all data. */
+  abandon(): void {
+    this.#end(StreamCode.TooSlow);
+  }
+
   /** Receives the data of the share, and waits until the members have processed it. */
   async #run(closing: AbortSignal): Promise<void> {
     const { source, scope } = this.#options;
     closing.addEventListener('abort', () => this.#end(0), { once: true });
     try {
       for await (const batch of source.batches()) for (const message of batch) await this.#take(message);
-      const late = scope.after(FINISH_MS, () => this.#end(StreamCode.TooSlow));
+      const late = scope.after(FINISH_MS, () => this.abandon());
       await this.#until(() => this.members.size === 0 || this.#firstUnread === undefined);
       late.cancel();
     } catch (thrown) {

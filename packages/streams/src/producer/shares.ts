@@ -57,6 +57,13 @@ export class Shares {
     await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
   }
 
+  /** Ends all shares at once. Returns whether there were any. */
+  abandon(): boolean {
+    const shares = [...this.#shares.values()];
+    for (const share of shares) share.abandon();
+    return shares.length > 0;
+  }
+
   #create(key: string, candidate: ShareCandidate): Share {
     const { scope, epoch, subscribe, onChange } = this.#options;
     const share = new Share({

@@ -1,6 +1,6 @@
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Gap } from '../../src/index.ts';
+import { type Gap, stream } from '../../src/index.ts';
 import { ShareMember } from '../../src/producer/share-member.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { Items, range, type Seen, sendItems } from '../support/traffic.ts';
@@ -124,4 +124,32 @@ describe('consumers that share a stream while they crash, leave and are cut off'
       await runShareSwarm(seed).catch((error: Error) => problems.push(error.message));
     expect(problems[0]).toMatch(/were lost without a gap/);
   }, 600_000);
+});
+
+it.each([
+  ['reads nothing', Number.POSITIVE_INFINITY],
+  ['is slow', 100],
+])('a producer closes within five seconds although a share with a backlog %s', async (_, perDatumMs) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const Backlog = stream<number>('backlog');
+    const consumer = consumerNode.streams.consumer(Backlog, { share: 'workers' });
+    const producer = producerNode.streams.producer(Backlog);
+    await producer.when().subscribed();
+    const types: string[] = [];
+    const read = async (): Promise<void> => {
+      for await (const { type } of consumer.records()) {
+        types.push(type);
+        await world.sleep(100);
+      }
+    };
+    if (Number.isFinite(perDatumMs)) void read();
+    await producer.sendMany(Array.from({ length: 200 }, (_, index) => index));
+    const startMs = world.now;
+    await producer.close();
+    expect(world.now - startMs).toBeLessThan(5_100);
+    if (!Number.isFinite(perDatumMs)) void read();
+    producerNode.streams.producer(Backlog);
+    await world.until(() => types.includes('gap'), { withinMs: 30_000 });
+  });
 });

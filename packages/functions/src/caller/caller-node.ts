@@ -170,9 +170,24 @@ export class CallerNode {
   }
 
   /** Makes a call with a stream of responses. */
-  async *stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
-    const span = startSpan(this.definition.name, { kind: 'CLIENT' });
+  stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
     const responses = new ReceivedMessages();
+    const generator = this.#stream(request, options, responses);
+    const finish = generator.return.bind(generator);
+    // A generator only returns after a pending `next`, which waits as long as the handler sends nothing.
+    generator.return = (value) => {
+      responses.add(undefined, true);
+      return finish(value);
+    };
+    return generator;
+  }
+
+  async *#stream(
+    request: unknown,
+    options: CallOptions,
+    responses: ReceivedMessages,
+  ): AsyncGenerator<unknown, void, void> {
+    const span = startSpan(this.definition.name, { kind: 'CLIENT' });
     let call: PendingCall | undefined;
     let error: unknown;
     try {

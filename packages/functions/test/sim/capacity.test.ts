@@ -167,3 +167,18 @@ it('a node ends thousands of calls over several turns when it closes, and refuse
     await Promise.all([closed, ...calls]);
     expect(new Set(codes)).toEqual(new Set(['ERR_CALL_ABORTED']));
   }));
+
+it('leaving a stream of responses cancels its call although a read is pending', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, node } = await startNodes(world, 'caller', 'node');
+    const handler = node.functions.handler(Watch, async function* (_, { signal }) {
+      yield 'first';
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    });
+    const responses = caller.functions.caller(Watch)('quiet')[Symbol.asyncIterator]();
+    await responses.next();
+    const pending = responses.next();
+    await responses.return?.();
+    expect(await pending).toMatchObject({ done: true });
+    await world.until(() => handler.stats.running === 0, { withinMs: 100 });
+  }));

@@ -1,5 +1,5 @@
 import type { JobOperation, JobStore, Schedule, Writer } from '@mosaik/collections/extension';
-import { createLog, InvalidArgumentError, jitter, type Timer, toError } from '@mosaik/primitives';
+import { createLog, InvalidArgumentError, jitter, type Timer, TurnBudget, toError } from '@mosaik/primitives';
 import { Cron } from 'croner';
 
 /** Time after which a node that does not lead computes the next time of a schedule, because the leader may not have the queue open. */
@@ -66,7 +66,12 @@ export class SchedulePlanner {
 
   async #plan(): Promise<void> {
     const { table } = this.#writer.store as JobStore;
-    const operations = [...table.schedules()].filter(({ nextMs }) => nextMs === null).flatMap(planOf);
+    const unplanned = [...table.schedules()].filter(({ nextMs }) => nextMs === null);
+    const operations: JobOperation[] = [];
+    // Thousands of schedules may be due together, and computing a time in a time zone takes 0.2 ms.
+    await new TurnBudget(this.#writer.runtime).forEach(unplanned, (schedule) =>
+      operations.push(...planOf(schedule)),
+    );
     const isDone =
       operations.length > 0 &&
       (await this.#writer.run(operations).then(

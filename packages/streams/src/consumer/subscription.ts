@@ -52,6 +52,7 @@ export interface SubscriptionOptions {
   readonly position: Position;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
+  /** Whether the producer at a link should already have this node's catalog entry. */
   readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
   readonly signedMe: () => Uint8Array;
   /** Called when `state` has changed. */
@@ -178,8 +179,8 @@ export class Subscription {
     const limits = { what: 'subscribing', timeoutMs: ANSWER_MS, signal };
     const accepted = await withTimeout(scope.runtime, limits, (limit) => this.#ask(limit));
     // This may wait until the reader makes room. The position must not advance before the gaps are reported.
-    const isIntroduced = this.#options.share !== undefined;
-    const gaps = isIntroduced ? position.missedByShare(accepted) : position.missedBefore(accepted);
+    const isShared = this.#options.share !== undefined;
+    const gaps = isShared ? position.missedByShare(accepted) : position.missedBefore(accepted);
     if (gaps.length > 0) await source.put({ gaps }, { signal });
     position.begin(accepted);
     this.#failures = 0;

@@ -1,4 +1,13 @@
-import type { Cursor, LogStore, Replay, ReplayRecord, Retained, View, ViewOptions } from '@mosaik/store';
+import type {
+  Cursor,
+  LogStore,
+  Replay,
+  ReplayGap,
+  ReplayRecord,
+  Retained,
+  View,
+  ViewOptions,
+} from '@mosaik/store';
 import { LogDisk } from '@mosaik/store/simulated';
 import type { Epoch, Producer, StreamDefinition } from '@mosaik/streams';
 import { stream } from '@mosaik/streams';
@@ -41,6 +50,12 @@ export class OrderBook {
   /** Everything from this offset on is retained. */
   get keptFrom(): number {
     return Math.max(0, this.given.length - this.maxItems);
+  }
+
+  /** Throws unless the retention has removed all data of a gap. */
+  requireRemoved({ log, from, to }: ReplayGap): void {
+    if (to === undefined || to <= from || to > this.keptFrom)
+      throw new Error(`a gap in ${log} from ${from} to ${to}, but it is retained from ${this.keptFrom}`);
   }
 }
 
@@ -170,8 +185,7 @@ export class Replayer implements Part {
     this.#nextOf.set(record.log, record.type === 'gap' ? (record.to ?? at) : at + 1);
     if (record.type === 'gap') {
       this.gaps++;
-      if (record.to === undefined || record.to <= at || record.to > book.keptFrom)
-        throw new Error(`${where}: a gap from ${at} to ${record.to}, and ${book.keptFrom} is kept`);
+      book.requireRemoved(record);
       return;
     }
     this.data++;
@@ -200,8 +214,18 @@ export class OrderView implements Part {
   view: View<Sums> | undefined;
   readonly #disk = new LogDisk();
 
-  begin({ network }: Life): void {
+  begin(life: Life): void {
+    const { network, churn } = life;
     this.view = network.store.view(Orders, { ...sums, storage: this.#disk.mount(network.runtime) });
+    churn.watch(this.#checkGaps(this.view, life));
+  }
+
+  /** A view that was away for long lacks what the retention has removed (seed 3177652135), but nothing else. */
+  async #checkGaps(view: View<Sums>, { churn, signal }: Life): Promise<void> {
+    for await (const event of view.events) {
+      if (signal.aborted) return;
+      if (event.type === 'missing') churn.retainerOf(event.gap.producer).book.requireRemoved(event.gap);
+    }
   }
 
   /** Compares the view with the retained data up to its position. */

@@ -103,12 +103,16 @@ export class ByteReader {
     return a * 2 ** 24 + (b << 16) + (c << 8) + d;
   }
 
-  /** Returns the next `count` bytes as a view. */
-  raw(count: number): Uint8Array {
+  skip(count: number): void {
     if (count > this.remaining)
       throw this.#error(`ends early: ${count} bytes expected, ${this.remaining} left`);
-    const start = this.offset;
     this.offset += count;
+  }
+
+  /** Returns the next `count` bytes as a view. */
+  raw(count: number): Uint8Array {
+    const start = this.offset;
+    this.skip(count);
     // Takes half the time of `subarray`.
     this.#buffer ??= this.bytes.buffer;
     return new Uint8Array(this.#buffer, this.bytes.byteOffset + start, count);

@@ -5,6 +5,7 @@
  */
 export { DONE, iteratorOf, readableOf } from './async-iterator.ts';
 export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from './backoff.ts';
+export { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';
 export { ByteReader, ByteWriter } from './bytes.ts';
 export { Closable } from './closable.ts';
 export { requireSpread } from './codec/colliding-keys.ts';

@@ -146,7 +146,12 @@ class CommandOfMany implements PendingCommand {
 }
 
 function settledOf({ index, sequence, result }: Extract<SessionOutcome, { kind: 'applied' }>): Settled {
-  return { index, sequence, result };
+  // Not a literal with these fields. V8 would create it among its old objects, where it keeps the result until a full garbage collection.
+  const settled = {} as { -readonly [Key in keyof Settled]: Settled[Key] };
+  settled.index = index;
+  settled.sequence = sequence;
+  settled.result = result;
+  return settled;
 }
 
 type CommandFailure = Exclude<SessionOutcome, { kind: 'applied' | 'unsent' }>;

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, DecodeError } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import { EncodedCommands } from './encoded-commands.ts';
 
 /*
  * Data of an entry of kind `command`: records from several members, with one timestamp from the leader.
@@ -29,7 +30,7 @@ export const NONCE_BYTES = 16;
 const ENTRY_HEAD_BYTES_MAX = 9;
 
 /** Consecutive commands of one session. */
-export interface CommandRun {
+export interface CommandRun<Commands = readonly Uint8Array[]> {
   /** The number that the session received when it was opened. */
   readonly session: number;
   /** Sequence number of the first command. The first command of a session has 1. */
@@ -42,21 +43,25 @@ export interface CommandRun {
   /** Version of the state machine for which the commands were encoded. Only this version applies them. Default 1. */
   readonly version?: number;
   /** The commands, encoded by the state machine's codec. An empty run only reports settled commands and keeps the session alive. */
-  readonly commands: readonly Uint8Array[];
+  readonly commands: Commands;
 }
 
 /** A request of a member to the group. */
-export type CommandRecord =
+export type CommandRecord<Commands = readonly Uint8Array[]> =
   /** Opens a session. The applier reports its number. A request that is sent twice opens two sessions. */
   | { readonly kind: 'open'; readonly nonce: Uint8Array }
-  | ({ readonly kind: 'run' } & CommandRun)
+  | ({ readonly kind: 'run' } & CommandRun<Commands>)
   | { readonly kind: 'close'; readonly session: number };
+
+/** A record as it is read from the log. */
+export type DecodedRecord = CommandRecord<EncodedCommands>;
+export type DecodedRun = CommandRun<EncodedCommands>;
 
 /** The decoded data of an entry. */
 export interface CommandEntry {
   /** Wall clock of the leader that created the entry, in whole ms since the Unix epoch. */
   readonly nowMs: number;
-  readonly records: readonly CommandRecord[];
+  readonly records: readonly DecodedRecord[];
 }
 
 /** Encodes a record, to be sent to the leader or written into an entry. */
@@ -106,7 +111,7 @@ export function encodeEntry(nowMs: number, records: readonly Uint8Array[]): Uint
 }
 
 /**
- * Decodes the data of an entry. The commands are views of it.
+ * Decodes the data of an entry. The commands refer to it.
  *
  * @throws {DecodeError} when the data is malformed. Nothing else is thrown.
  */
@@ -149,7 +154,7 @@ export function isSwitch(data: Uint8Array): boolean {
  *
  * @throws {DecodeError} when the records are malformed. Nothing else is thrown.
  */
-export function decodeRecords(bytes: Uint8Array): CommandRecord[] {
+export function decodeRecords(bytes: Uint8Array): DecodedRecord[] {
   return readRecords(new ByteReader(bytes));
 }
 
@@ -182,13 +187,13 @@ export function nonceText(nonce: Uint8Array): string {
   return bytesToHex(nonce);
 }
 
-function readRecords(reader: ByteReader): CommandRecord[] {
-  const records: CommandRecord[] = [];
+function readRecords(reader: ByteReader): DecodedRecord[] {
+  const records: DecodedRecord[] = [];
   while (reader.remaining > 0) records.push(readRecord(reader));
   return records;
 }
 
-function readRecord(reader: ByteReader): CommandRecord {
+function readRecord(reader: ByteReader): DecodedRecord {
   const kind = reader.byte();
   if (kind === RUN) return readRun(reader);
   if (kind === VERSIONED_RUN) return readVersionedRun(reader);
@@ -197,21 +202,20 @@ function readRecord(reader: ByteReader): CommandRecord {
   throw new DecodeError('malformed', `a record of kind ${kind}`, { offset: reader.offset });
 }
 
-function readVersionedRun(reader: ByteReader): CommandRecord {
+function readVersionedRun(reader: ByteReader): DecodedRecord {
   const version = reader.varint();
   if (version < 2) throw new DecodeError('malformed', `commands of version ${version}`);
   return { ...readRun(reader), version };
 }
 
-function readRun(reader: ByteReader): Extract<CommandRecord, { kind: 'run' }> {
+function readRun(reader: ByteReader): Extract<DecodedRecord, { kind: 'run' }> {
   const session = reader.varint();
   const sequence = reader.varint();
   const settled = reader.varint();
-  const count = reader.count();
+  const commands = new EncodedCommands(reader);
   if (sequence < 1) throw new DecodeError('malformed', 'sequences begin at 1');
   if (settled >= sequence) throw new DecodeError('malformed', 'a command that is sent again is not settled');
-  if (!Number.isSafeInteger(sequence + count)) throw new DecodeError('malformed', 'a sequence beyond 2^53');
-  const commands: Uint8Array[] = [];
-  for (let at = 0; at < count; at++) commands.push(reader.sized());
+  if (!Number.isSafeInteger(sequence + commands.length))
+    throw new DecodeError('malformed', 'a sequence beyond 2^53');
   return { kind: 'run', session, sequence, settled, commands };
 }

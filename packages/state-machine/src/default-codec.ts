@@ -1,13 +1,13 @@
 import {
   type Codec,
   cborCodec,
+  type InPlaceCodec,
   isScalar,
   requireLossless,
   type Scalar,
-  scalarBytes,
+  withInPlace,
 } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import type { EncodedResult } from './machine.ts';
 import { NO_LIMITS } from './state-pieces.ts';
 
 /** Creates a CBOR codec that rejects values which would be decoded differently, such as instances of classes. */
@@ -17,44 +17,22 @@ export function losslessCodec<T>(schema?: StandardSchemaV1<unknown, T>): Codec<T
 }
 
 function createCodec<T>(schema?: StandardSchemaV1<unknown, T>): Codec<T> {
-  const { encode, decode } = cborCodec({ ...NO_LIMITS, schema });
-  return {
-    name: 'cbor',
-    encode(value) {
-      requireLossless(value);
-      return encode(value);
-    },
-    decode,
-  };
+  const { encode, decode, inPlace } = cborCodec({ ...NO_LIMITS, schema });
+  const { encodeInto, decodeWithin } = inPlace as InPlaceCodec<T>;
+  return withInPlace<T>(
+    { name: 'cbor', encode: (value) => encode(checked(value)), decode },
+    { encodeInto: (value, ...place) => encodeInto(checked(value), ...place), decodeWithin },
+  );
+}
+
+function checked<T>(value: T): T {
+  requireLossless(value);
+  return value;
 }
 
 const WITHOUT_SCHEMA = createCodec<unknown>();
 
 /** Encodes the result of a command, unless later commands cannot change it and the default codec would restore it exactly. */
-export function encodeResult<Result>(
-  result: Result,
-  codec: Codec<Result>,
-): Uint8Array | EncodedResult<Result> {
-  return codec === WITHOUT_SCHEMA && isScalar(result) ? new ScalarResult(result) : codec.encode(result);
-}
-
-/** The most common kind of result. Only a snapshot needs its bytes. */
-class ScalarResult<Result extends Scalar> implements EncodedResult<Result> {
-  readonly #value: Result;
-
-  constructor(value: Result) {
-    this.#value = value;
-  }
-
-  get byteLength(): number {
-    return scalarBytes(this.#value);
-  }
-
-  encode(): Uint8Array {
-    return WITHOUT_SCHEMA.encode(this.#value);
-  }
-
-  value(): Result {
-    return this.#value;
-  }
+export function encodeResult<Result>(result: Result, codec: Codec<Result>): Uint8Array | Scalar {
+  return codec === WITHOUT_SCHEMA && isScalar(result) ? result : codec.encode(result);
 }

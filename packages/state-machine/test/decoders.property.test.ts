@@ -6,6 +6,7 @@ import { decodeError, encodeError } from '../src/applier/error-codec.ts';
 import { SESSION_LIMITS, SessionTable } from '../src/applier/session-table.ts';
 import {
   type CommandRecord,
+  type DecodedRecord,
   decodeEntry,
   decodeRecords,
   encodeEntry,
@@ -57,12 +58,7 @@ const samples: Record<string, { decode: (bytes: Uint8Array) => unknown; sample: 
 function someTable(): Uint8Array {
   const table = new SessionTable(SESSION_LIMITS);
   table.open({ index: 5 as never, nowMs: 1_000 });
-  table
-    .get(1)
-    ?.settle(
-      { kind: 'applied', index: 5 as never, sequence: 7, encoded: Uint8Array.of(1, 2) },
-      SESSION_LIMITS,
-    );
+  table.get(1)?.settle({ index: 5 as never, sequence: 7, results: [Uint8Array.of(1, 2)] }, SESSION_LIMITS);
   return table.encode();
 }
 
@@ -94,12 +90,17 @@ describe.each(Object.entries(samples))('the decoder of %s', (_name, { decode, sa
 });
 
 describe('the decoder of entries of commands', () => {
+  const plain = (one: DecodedRecord) => (one.kind === 'run' ? { ...one, commands: [...one.commands] } : one);
+
   it('decodes its own output', () => {
     fc.assert(
       fc.property(safe, fc.array(record, { maxLength: 8 }), (nowMs, records) => {
         const decoded = decodeEntry(encodeEntry(nowMs, records.map(encodeRecord)));
-        expect(decoded).toEqual({ nowMs, records });
-        expect(decodeRecords(Uint8Array.from(Buffer.concat(records.map(encodeRecord))))).toEqual(records);
+        expect(decoded.nowMs).toBe(nowMs);
+        expect(decoded.records.map(plain)).toEqual(records);
+        expect(decodeRecords(Uint8Array.from(Buffer.concat(records.map(encodeRecord)))).map(plain)).toEqual(
+          records,
+        );
       }),
       { numRuns: RUNS },
     );

@@ -1,9 +1,9 @@
-import { DecodeError, decodeCbor, encodeCbor, textCodec } from '@mosaik/primitives';
+import { DecodeError, decodeCbor, encodeCbor, textCodec, viewOf } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { keyValue, type MapCommand } from '../src/builtin/map.ts';
-import { readPut } from '../src/builtin/put-bytes.ts';
+import { type EncodedPut, readPut } from '../src/builtin/put-bytes.ts';
 import { CommandRejectedError } from '../src/errors.ts';
 import type { ApplyContext } from '../src/machine.ts';
 import { commandEntry, open, run } from './support.ts';
@@ -86,8 +86,9 @@ describe('the replicated map, applied to encoded commands', () => {
 
   it('recognizes an encoded put, and keeps no memory of the command', () => {
     const bytes = encodeCbor({ put: 'key-1', value: new Uint8Array(64).fill(7) });
-    expect(readPut(bytes)?.key).toEqual(textCodec.encode('key-1'));
-    expect(decodeCbor(readPut(bytes)?.value as Uint8Array)).toEqual(new Uint8Array(64).fill(7));
+    const put = readPut(bytes) as EncodedPut;
+    expect(viewOf(put.key)).toEqual(textCodec.encode('key-1'));
+    expect(decodeCbor(viewOf(put.value))).toEqual(new Uint8Array(64).fill(7));
     const map = keyValue<Uint8Array>().create();
     map.applyEncoded?.(bytes, contextAt(1));
     bytes.fill(0);

@@ -2,7 +2,7 @@ import { createLog, shortId, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage, StorageDamagedError } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
-import { type CommandRun, decodeEntry, definitionOf, isSkip, isSwitch } from '@mosaik/state-machine/applier';
+import { type DecodedRun, decodeEntry, definitionOf, isSkip, isSwitch } from '@mosaik/state-machine/applier';
 import type { Lineage } from '../wire/lineage.ts';
 import type { MemberContext } from './context.ts';
 
@@ -182,11 +182,11 @@ class LineageReading {
     });
   }
 
-  #takeRun(index: LogIndex, { session, sequence: first, version = 1, commands }: CommandRun): void {
+  #takeRun(index: LogIndex, { session, sequence: first, version = 1, commands }: DecodedRun): void {
     const { codecs } = definitionOf(this.#machine, version) ?? this.#machine;
     const taken = this.#taken.get(session) ?? new Set();
     this.#taken.set(session, taken);
-    for (const [place, bytes] of commands.entries()) {
+    for (const [place, bytes] of [...commands].entries()) {
       const sequence = first + place;
       if (taken.has(sequence)) continue;
       taken.add(sequence);

@@ -4,7 +4,7 @@ import { CommandRejectedError, machine, type StateMachine } from '@mosaik/state-
 import {
   type Applier,
   type ApplierTestOptions,
-  type CommandRecord,
+  type DecodedRecord,
   decodeRecords,
   encodeEntry,
   encodeRecord,
@@ -85,7 +85,7 @@ export class LoneGroup {
   }
 
   /** Commands that were sent but not delivered, in order. */
-  async offered(): Promise<CommandRecord[]> {
+  async offered(): Promise<DecodedRecord[]> {
     await this.#flushed();
     return this.#offered.flatMap((record) => decodeRecords(record));
   }

@@ -1,10 +1,11 @@
 import { ByteReader, ByteWriter, type Codec, type Sliced } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
+import type { EncodedCommands } from '../encoded-commands.ts';
 import type { DeterminismGuard } from '../guard.ts';
 import type { MachineInstance, StateMachine } from '../machine.ts';
 import { definitionOf, migrate, requireDefinition, translate, versionOf } from '../versions.ts';
 import { type ApplyPlace, CommandRunner } from './runner.ts';
-import type { Settlement } from './session.ts';
+import type { SettledRun } from './session.ts';
 import type { ApplierRules } from './test-overrides.ts';
 
 /** Entries after `index` are applied by `version`. */
@@ -73,8 +74,8 @@ export class ActiveMachine {
     return this.#running;
   }
 
-  run(commands: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Settlement[] {
-    return this.require().runner.run(commands, place, firstPlace);
+  run(commands: EncodedCommands, skipped: number, place: ApplyPlace): SettledRun {
+    return this.require().runner.run(commands, skipped, place);
   }
 
   /**

@@ -6,6 +6,8 @@ export type { Applier, ApplyObserver, Outcome } from '../applier.ts';
 export {
   type CommandRecord,
   type CommandRun,
+  type DecodedRecord,
+  type DecodedRun,
   decodeEntry,
   decodeRecords,
   encodeEntry,
@@ -17,6 +19,7 @@ export {
   NONCE_BYTES,
   nonceText,
 } from '../commands.ts';
+export type { EncodedCommands } from '../encoded-commands.ts';
 export { definitionOf, type EncodedCommand, encodeFor, oldestVersionOf, versionOf } from '../versions.ts';
 export { type ApplierTestOptions, MachineApplier } from './machine-applier.ts';
 export type { ApplierRules } from './test-overrides.ts';

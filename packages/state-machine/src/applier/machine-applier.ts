@@ -1,9 +1,17 @@
-import { invariant, type Runtime, runAtOnce, type Sliced, toError, unreachable } from '@mosaik/primitives';
+import {
+  invariant,
+  isScalar,
+  type Runtime,
+  runAtOnce,
+  type Sliced,
+  toError,
+  unreachable,
+} from '@mosaik/primitives';
 import type { Entry, LogIndex, LogPosition, Term } from '@mosaik/raft';
 import type { AppliedSnapshot, Applier, ApplierOptions, ApplyObserver, Outcome } from '../applier.ts';
 import {
-  type CommandRecord,
-  type CommandRun,
+  type DecodedRecord,
+  type DecodedRun,
   decodeEntry,
   decodeSkip,
   decodeSwitch,
@@ -18,11 +26,12 @@ import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
 import { decodeError } from './error-codec.ts';
 import { isExpected } from './runner.ts';
-import { bytesOf, type Session, type Settlement } from './session.ts';
+import type { Session, SettledRun } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
 import { readHeader, writeHeader } from './snapshot-header.ts';
 import { asFormatError, StreamReader, writeStream } from './snapshot-stream.ts';
 import { AgreedHashes, hashOf } from './state-hash.ts';
+import { StoredError } from './stored-result.ts';
 import { type ApplierRules, safeApplierRules } from './test-overrides.ts';
 
 /**
@@ -189,7 +198,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     }
   }
 
-  #applyRecord(record: CommandRecord, entry: Entry, place: number): void {
+  #applyRecord(record: DecodedRecord, entry: Entry, place: number): void {
     const moment = { index: entry.index, nowMs: this.#nowMs };
     switch (record.kind) {
       case 'open': {
@@ -211,51 +220,44 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     }
   }
 
-  #applyRun(run: CommandRun, entry: Entry, place: number): void {
+  #applyRun(run: DecodedRun, entry: Entry, place: number): void {
     const session = this.#sessionOf(run, entry.index);
     const before = session?.next ?? 0;
     session?.forgetUpTo(run.settled);
-    const results = session === undefined ? [] : this.#applyFresh(run, { session, entry, place });
+    const fresh = session && this.#applyFresh(run, { session, entry, place });
     if (this.#observer.wants?.(run.session) !== true) return;
-    for (let at = 0; at < run.commands.length; at++) {
-      const sequence = run.sequence + at;
-      const fresh = sequence >= before ? results[sequence - before] : undefined;
-      const outcome = fresh === undefined ? this.#outcomeIn(session, sequence) : this.#outcomeOf(fresh);
+    for (let sequence = run.sequence; sequence < run.sequence + run.commands.length; sequence++) {
+      const outcome =
+        fresh !== undefined && sequence >= before && sequence - before < fresh.results.length
+          ? this.#outcomeOf(fresh, sequence - before)
+          : this.#outcomeIn(session, sequence);
       this.#observer.outcome?.(run.session, sequence, outcome);
     }
   }
 
-  #sessionOf({ session, sequence }: CommandRun, index: LogIndex): Session | undefined {
+  #sessionOf({ session, sequence }: DecodedRun, index: LogIndex): Session | undefined {
     const moment = { index, nowMs: this.#nowMs };
     const known = this.#sessions.use(session, moment);
     if (known !== undefined || this.#rules.refusesUnknownSessions) return known;
     return this.#sessions.adopt(session, sequence, moment);
   }
 
-  /** Applies the commands of a run that come next in their session. Returns their outcomes in order. */
+  /** Applies the commands of a run that come next in their session, and stores their outcomes in case they are sent again. */
   #applyFresh(
-    run: CommandRun,
+    run: DecodedRun,
     { session, entry, place }: { readonly session: Session; readonly entry: Entry; readonly place: number },
-  ): readonly Settlement[] {
+  ): SettledRun | undefined {
     // The commands were encoded for another version. Their sender encodes them again for this one.
-    if (this.#rules.matchesVersions && (run.version ?? 1) !== this.version) return [];
+    if (this.#rules.matchesVersions && (run.version ?? 1) !== this.version) return undefined;
     const skipped = this.#rules.appliesOnce ? session.next - run.sequence : 0;
-    if (skipped < 0 || skipped >= run.commands.length) return [];
-    const fresh = skipped === 0 ? run.commands : run.commands.slice(skipped);
-    const settlements = this.#machine.run(
-      fresh,
-      { entry, commandsBefore: this.#commands, nowMs: this.#nowMs },
-      place + skipped,
-    );
-    for (const settlement of settlements) this.#settle(session, settlement);
-    return settlements;
-  }
-
-  /** Stores the outcome of a command, in case it is sent again. */
-  #settle(session: Session, settlement: Settlement): void {
-    const { cause, index } = settlement;
-    session.settle(settlement, this.#sessions.limits);
-    if (cause !== undefined && !isExpected(cause)) this.#observer.fault?.(index, cause);
+    if (skipped < 0 || skipped >= run.commands.length) return undefined;
+    const where = { entry, commandsBefore: this.#commands, first: place, nowMs: this.#nowMs };
+    const settled = this.#machine.run(run.commands, skipped, where);
+    session.settle(settled, this.#sessions.limits);
+    for (const result of settled.results)
+      if (result instanceof StoredError && result.cause !== undefined && !isExpected(result.cause))
+        this.#observer.fault?.(entry.index, result.cause);
+    return settled;
   }
 
   outcomeOf(session: number, sequence: number): Outcome<Result> | undefined {
@@ -267,18 +269,20 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   #outcomeIn(session: Session | undefined, sequence: number): Outcome<Result> {
     if (session === undefined) return { kind: 'expired' };
     if (sequence >= session.next) return { kind: 'gap', expected: session.next };
-    const settlement = session.settlementOf(sequence);
-    return settlement === undefined ? { kind: 'forgotten' } : this.#outcomeOf(settlement);
+    const found = session.find(sequence);
+    return found === undefined ? { kind: 'forgotten' } : this.#outcomeOf(found.run, found.place);
   }
 
   /** Decodes the result for each caller, so that no caller gets a reference to the state. */
-  #outcomeOf(settlement: Settlement): Outcome<Result> {
-    const { kind, index, sequence, encoded, cause } = settlement;
-    if (kind === 'failed') return { kind, index, error: decodeError(bytesOf(settlement), cause) };
+  #outcomeOf({ index, sequence, results }: SettledRun, place: number): Outcome<Result> {
+    const stored = results[place];
+    if (stored instanceof StoredError)
+      return { kind: 'failed', index, error: decodeError(stored.bytes, stored.cause) };
     try {
-      const result =
-        encoded instanceof Uint8Array ? this.#machine.resultCodecAt(index).decode(encoded) : encoded.value();
-      return { kind, index, sequence, result: result as Result };
+      let result: unknown = stored;
+      if (stored instanceof Uint8Array) result = this.#machine.resultCodecAt(index).decode(stored);
+      else if (!isScalar(stored)) result = stored.value();
+      return { kind: 'applied', index, sequence: sequence + place, result: result as Result };
     } catch (thrown) {
       // The codec cannot decode its own output. The command was applied nevertheless.
       this.#observer.fault?.(index, toError(thrown));

@@ -1,6 +1,7 @@
-import { DecodeError, invariant, toError } from '@mosaik/primitives';
+import { DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { encodeResult } from '../default-codec.ts';
+import type { EncodedCommands } from '../encoded-commands.ts';
 import {
   CommandMalformedError,
   CommandRejectedError,
@@ -11,13 +12,16 @@ import type { DeterminismGuard } from '../guard.ts';
 import type { ApplyContext, EncodedResult, MachineCodecs, MachineInstance } from '../machine.ts';
 import { encodeError } from './error-codec.ts';
 import { randomAt } from './random.ts';
-import type { Settlement } from './session.ts';
+import type { SettledRun } from './session.ts';
+import { StoredError, type StoredResult } from './stored-result.ts';
 
 /** The entry in which commands are applied, and its time. */
 export interface ApplyPlace {
   readonly entry: Pick<Entry, 'index' | 'term'>;
   /** Number of commands in all earlier entries. */
   readonly commandsBefore: number;
+  /** Position of the first command of the run in its entry. */
+  readonly first: number;
   readonly nowMs: number;
 }
 
@@ -38,31 +42,30 @@ export class CommandRunner<Command, Result, Query, Answer> {
   }
 
   /**
-   * Applies encoded commands in order.
+   * Applies the commands of a run in order, except for the first `skipped` ones.
    *
-   * @param firstPlace Position of the first command in its entry.
    * @throws {NondeterminismError} when the guard detects a nondeterministic call.
    * @throws {StateNotRestorableError} when a snapshot could not restore the state.
    */
-  run(encoded: readonly Uint8Array[], place: ApplyPlace, firstPlace: number): readonly Settlement[] {
+  run(encoded: EncodedCommands, skipped: number, place: ApplyPlace): SettledRun {
     const context = new PlacedContext(place);
-    const isEncoded = this.#instance.applyEncoded !== undefined;
-    const commands = isEncoded ? encoded : this.#decodeAll(encoded);
-    const settlements: Settlement[] = [];
+    const commands = this.#instance.applyEncoded === undefined ? this.#decode(encoded, skipped) : undefined;
+    const results = new Array<StoredResult>(encoded.length - skipped);
+    const { index, sequence } = context.movedTo(place.first + skipped);
     this.#guard.run(() => {
-      for (let at = 0; at < commands.length; at++) {
-        const { index, sequence } = context.movedTo(firstPlace + at);
+      for (let at = 0; at < results.length; at++) {
+        context.movedTo(place.first + skipped + at);
         try {
-          const result = isEncoded
-            ? this.#applyEncoded(commands[at] as Uint8Array, context)
-            : this.#apply(commands[at] as Command, context);
-          settlements.push({ kind: 'applied', index, sequence, encoded: result, cause: undefined });
+          results[at] =
+            commands === undefined
+              ? this.#applyEncoded(encoded.at(skipped + at), context)
+              : this.#apply(commands[at] as Command, context);
         } catch (thrown) {
-          settlements.push(failed(thrown, context));
+          results[at] = failed(thrown);
         }
       }
     });
-    return settlements;
+    return { index, sequence, results };
   }
 
   #applyEncoded(bytes: Uint8Array, context: ApplyContext): EncodedResult<Result> {
@@ -75,20 +78,25 @@ export class CommandRunner<Command, Result, Query, Answer> {
     }
   }
 
-  #decodeAll(encoded: readonly Uint8Array[]): (Command | CommandMalformedError)[] {
-    const commands: (Command | CommandMalformedError)[] = [];
-    for (const bytes of encoded) {
+  #decode(encoded: EncodedCommands, skipped: number): (Command | CommandMalformedError)[] {
+    const codec = this.#codecs.command;
+    const inPlace = inPlaceOf(codec);
+    const commands = new Array<Command | CommandMalformedError>(encoded.length - skipped);
+    for (let at = skipped; at < encoded.length; at++) {
       try {
-        commands.push(this.#codecs.command.decode(bytes));
+        commands[at - skipped] =
+          inPlace === undefined
+            ? codec.decode(encoded.at(at))
+            : inPlace.decodeWithin(encoded.bytes, encoded.startOf(at), encoded.endOf(at));
       } catch (thrown) {
-        commands.push(new CommandMalformedError(toError(thrown).message));
+        commands[at - skipped] = new CommandMalformedError(toError(thrown).message);
       }
     }
     return commands;
   }
 
   /** Encodes the result before the next command can change data to which it refers. If that fails, the command fails on all members. */
-  #apply(command: Command | CommandMalformedError, context: ApplyContext): Settlement['encoded'] {
+  #apply(command: Command | CommandMalformedError, context: ApplyContext): StoredResult {
     if (command instanceof CommandMalformedError) throw command;
     const result = this.#instance.apply(command, context);
     requireAtOnce(result);
@@ -102,11 +110,11 @@ export function isExpected(error: Error): boolean {
 }
 
 /** Returns the outcome of a command that threw. */
-function failed(thrown: unknown, { index, sequence }: ApplyContext): Settlement {
+function failed(thrown: unknown): StoredError {
   // After these errors the state cannot be trusted, so the member must fail and not only the command.
   if (thrown instanceof NondeterminismError || thrown instanceof StateNotRestorableError) throw thrown;
   const cause = toError(thrown);
-  return { kind: 'failed', index, sequence, encoded: encodeError(cause), cause };
+  return new StoredError(encodeError(cause), cause);
 }
 
 function requireAtOnce(result: unknown): void {

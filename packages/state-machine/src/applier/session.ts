@@ -1,30 +1,28 @@
 import { type ByteReader, type ByteWriter, IndexedQueue, invariant } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
-import type { EncodedResult } from '../machine.ts';
+import { bytesOf, StoredError, type StoredResult, sizeOf } from './stored-result.ts';
 
-/** The stored outcome of a command. */
-export interface Settlement {
-  readonly kind: 'applied' | 'failed';
-  /** Index of the log entry with which the command was applied. */
+/** The outcomes of commands of one session that were applied one after the other. */
+export interface SettledRun {
+  /** Index of the log entry with which the commands were applied. */
   readonly index: LogIndex;
-  /** The number that the command had as `ApplyContext.sequence`. */
+  /** The number that the first command had as `ApplyContext.sequence`. */
   readonly sequence: number;
-  /** The result or the error of the command, encoded. */
-  readonly encoded: Uint8Array | EncodedResult<unknown>;
-  /** The original error. Only members that have applied the command since their start have it. */
-  readonly cause?: Error | undefined;
+  readonly results: readonly StoredResult[];
 }
 
-/** Returns the encoded result or error of a settlement. */
-export function bytesOf({ encoded }: Settlement): Uint8Array {
-  if (encoded instanceof Uint8Array) return encoded;
-  const bytes = encoded.encode();
-  invariant(bytes.length === encoded.byteLength, 'an encoded result must have its announced length');
-  return bytes;
+interface KeptRun {
+  /** Has its own array, from which dropped results are removed. */
+  readonly run: SettledRun & { readonly results: StoredResult[] };
+  /** Sequence number of the first command in its session. */
+  readonly first: number;
+  /** Size of the outcomes that were not dropped. */
+  bytes: number;
 }
 
-/** Encoded kinds of settlements. 0 and 1 were those without a sequence number. */
-const KINDS = [undefined, undefined, 'applied', 'failed'] as const;
+/** Encoded kinds of outcomes. 0 and 1 were those without a sequence number. */
+const APPLIED = 2;
+const FAILED = 3;
 
 /** Limits for the stored results of one session. Beyond them, the oldest results are dropped. */
 export interface ResultLimits {
@@ -32,7 +30,7 @@ export interface ResultLimits {
   readonly maxResultBytes: number;
 }
 
-/** Number of bytes that are added to the size of each settlement. */
+/** Number of bytes that are added to the size of each outcome. */
 const OVERHEAD_BYTES = 16;
 
 /** The replicated data of one session. */
@@ -41,15 +39,18 @@ export class Session {
   lastIndex: LogIndex;
   /** Timestamp of that entry, in ms. */
   lastMs: number;
+  /** Sequence number of the first command whose outcome is stored. Earlier ones are settled or dropped. */
+  #first: number;
   /** Sequence number of the command that must be applied next. */
   #next: number;
-  /** Invariant: contains the outcomes of the latest commands before `#next`, in order. Earlier ones are settled or dropped. */
-  readonly #kept = new IndexedQueue<Settlement>();
+  /** Invariant: the runs with the commands from `#first` up to `#next`, in order. Only the first run can have earlier commands. */
+  readonly #kept = new IndexedQueue<KeptRun>();
   #bytes = 0;
 
   constructor(index: LogIndex, nowMs: number, next = 1) {
     this.lastIndex = index;
     this.lastMs = nowMs;
+    this.#first = next;
     this.#next = next;
   }
 
@@ -57,66 +58,93 @@ export class Session {
     return this.#next;
   }
 
-  /** Sequence number of the first command whose outcome is stored. */
-  get #first(): number {
-    return this.#next - this.#kept.length;
-  }
-
-  /** Returns the outcome of a command before `next`, or undefined if it is no longer stored. */
-  settlementOf(sequence: number): Settlement | undefined {
+  /** Returns the run of a command before `next` and its position in it, or undefined if its outcome is no longer stored. */
+  find(sequence: number): { readonly run: SettledRun; readonly place: number } | undefined {
     invariant(sequence < this.#next, 'the command has not been applied yet');
-    return this.#kept.at(sequence - this.#first);
+    if (sequence < this.#first) return undefined;
+    let [low, high] = [0, this.#kept.length - 1];
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (this.#keptAt(middle).first <= sequence) low = middle;
+      else high = middle - 1;
+    }
+    const { run, first } = this.#keptAt(low);
+    return { run, place: sequence - first };
   }
 
-  /** Stores the outcome of the next command. */
-  settle(settlement: Settlement, limits: ResultLimits): void {
-    this.#kept.push(settlement);
-    this.#next++;
-    this.#bytes += settlement.encoded.byteLength + OVERHEAD_BYTES;
-    while (this.#kept.length > limits.maxResults || this.#bytes > limits.maxResultBytes) this.#drop();
+  /** Stores the outcomes of the next commands. */
+  settle(run: SettledRun, { maxResults, maxResultBytes }: ResultLimits): void {
+    this.#keep(run);
+    this.forgetUpTo(this.#next - 1 - maxResults);
+    while (this.#bytes > maxResultBytes) this.forgetUpTo(this.#first);
   }
 
   /** Drops the outcomes up to a sequence number, as they will not be requested again. */
   forgetUpTo(sequence: number): void {
     const upTo = Math.min(sequence, this.#next - 1);
-    while (this.#first <= upTo) this.#drop();
+    while (this.#first <= upTo) {
+      const kept = this.#keptAt(0);
+      const { results } = kept.run;
+      const isLast = upTo >= kept.first + results.length - 1;
+      const bytes = isLast ? kept.bytes : dropAt(results, this.#first - kept.first);
+      kept.bytes -= bytes;
+      this.#bytes -= bytes;
+      this.#first = isLast ? kept.first + results.length : this.#first + 1;
+      if (isLast) this.#kept.shift();
+    }
   }
 
-  #drop(): void {
-    const dropped = this.#kept.shift();
-    invariant(dropped !== undefined, 'no outcome is left to drop');
-    this.#bytes -= dropped.encoded.byteLength + OVERHEAD_BYTES;
+  #keep({ index, sequence, results }: SettledRun): void {
+    let bytes = 0;
+    for (const result of results) bytes += sizeOf(result) + OVERHEAD_BYTES;
+    this.#kept.push({ run: { index, sequence, results: results.slice() }, first: this.#next, bytes });
+    this.#next += results.length;
+    this.#bytes += bytes;
+  }
+
+  #keptAt(place: number): KeptRun {
+    return this.#kept.at(place) as KeptRun;
   }
 
   write(writer: ByteWriter): void {
     writer.varint(this.lastIndex);
     writer.varint(this.lastMs);
     writer.varint(this.#next);
-    writer.varint(this.#kept.length);
-    for (let place = 0; place < this.#kept.length; place++) {
-      const settlement = this.#kept.at(place) as Settlement;
-      writer.byte(KINDS.indexOf(settlement.kind));
-      writer.varint(settlement.index);
-      writer.varint(settlement.sequence);
-      writer.sized(bytesOf(settlement));
+    writer.varint(this.#next - this.#first);
+    for (let at = 0; at < this.#kept.length; at++) {
+      const { run, first } = this.#keptAt(at);
+      for (let place = Math.max(0, this.#first - first); place < run.results.length; place++) {
+        const result = run.results[place];
+        writer.byte(result instanceof StoredError ? FAILED : APPLIED);
+        writer.varint(run.index);
+        writer.varint(run.sequence + place);
+        writer.sized(bytesOf(result));
+      }
     }
   }
 
   /** @throws {DecodeError} */
   static read(reader: ByteReader): Session {
-    const session = new Session(reader.varint() as LogIndex, reader.varint());
-    session.#next = reader.varint();
-    const count = reader.count(3);
-    for (let at = 0; at < count; at++) {
-      const kind = KINDS[reader.byte()];
+    const [lastIndex, lastMs, next] = [reader.varint(), reader.varint(), reader.varint()];
+    const runs: SettledRun[] = [];
+    for (let left = reader.count(3); left > 0; left--) {
+      const kind = reader.byte();
       const index = reader.varint() as LogIndex;
-      const sequence = kind === undefined ? 0 : reader.varint();
+      const sequence = kind === APPLIED || kind === FAILED ? reader.varint() : undefined;
       const bytes = reader.sized().slice();
       // Without its number, a result counts as dropped. Later results always have one.
-      if (kind === undefined) continue;
-      session.#kept.push({ kind, index, sequence, encoded: bytes });
-      session.#bytes += bytes.length + OVERHEAD_BYTES;
+      if (sequence !== undefined)
+        runs.push({ index, sequence, results: [kind === FAILED ? new StoredError(bytes) : bytes] });
     }
+    const session = new Session(lastIndex as LogIndex, lastMs, next - runs.length);
+    for (const run of runs) session.#keep(run);
     return session;
   }
+}
+
+/** Releases one result of a run that is kept, which may be large. Returns its size. */
+function dropAt(results: StoredResult[], place: number): number {
+  const bytes = sizeOf(results[place]) + OVERHEAD_BYTES;
+  results[place] = undefined;
+  return bytes;
 }

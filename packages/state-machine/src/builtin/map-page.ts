@@ -1,4 +1,11 @@
-import { freeMemory, readVarint, varintBytes, writeVarint } from '@mosaik/primitives';
+import {
+  type ByteSpan,
+  copySpan,
+  freeMemory,
+  readVarint,
+  varintBytes,
+  writeVarint,
+} from '@mosaik/primitives';
 
 /** A page is divided when it exceeds one of these limits, because a write that changes the size of a record moves all later ones. */
 const PAGE_BYTES_MAX = 40 * 1024;
@@ -7,14 +14,14 @@ const PAGE_RECORDS_MAX = 256;
 /** Maximum length of a key in bytes. Its varint then has one or two bytes. */
 export const KEY_BYTES_MAX: number = 2 ** 14 - 1;
 
-/** An entry of the replicated map. The arrays are views, which are valid until the map changes. */
+/** An entry of the replicated map. The spans are valid until the map changes. */
 export interface MapRecord {
   /** The key in UTF-8. */
-  readonly key: Uint8Array;
+  readonly key: ByteSpan;
   /** Sequence number of the command that wrote the value. */
   readonly version: number;
   /** The encoded value. */
-  readonly value: Uint8Array;
+  readonly value: ByteSpan;
 }
 
 /**
@@ -55,7 +62,7 @@ export class MapPage {
   }
 
   /** Returns the index of a key. If the page does not have it, returns the complement (`~`) of the index where it belongs. */
-  find(key: Uint8Array): number {
+  find(key: ByteSpan): number {
     let low = 0;
     let high = this.size;
     while (low < high) {
@@ -69,47 +76,50 @@ export class MapPage {
   }
 
   /** Negative if the key of a record comes before `key`, in the order of UTF-16 code units. */
-  compare(index: number, key: Uint8Array): number {
+  compare(index: number, { bytes: key, start, end }: ByteSpan): number {
     const { bytes } = this.#cursor;
     let offset = this.startOf(index);
     let length = bytes[offset++] as number;
     // Faster than `readVarint`. See KEY_BYTES_MAX.
     if (length >= 0x80) length += ((bytes[offset++] as number) - 1) * 0x80;
-    const shared = Math.min(length, key.length);
+    const shared = Math.min(length, end - start);
     for (let at = 0; at < shared; at++) {
       const stored = bytes[offset + at] as number;
-      if (stored !== key[at]) return rankOf(stored) - rankOf(key[at] as number);
+      const wanted = key[start + at] as number;
+      if (stored !== wanted) return rankOf(stored) - rankOf(wanted);
     }
-    return length - key.length;
+    return length - (end - start);
   }
 
   recordAt(index: number): MapRecord {
     const cursor = this.#cursor;
     const keyEnd = this.#enter(index) + cursor.offset;
-    const key = cursor.bytes.subarray(cursor.offset, keyEnd);
+    const key = { bytes: cursor.bytes, start: cursor.offset, end: keyEnd };
     cursor.offset = keyEnd;
     return { key, version: readVarint(cursor), value: this.valueAt(index) };
   }
 
-  /** Returns a view of the value of a record. */
-  valueAt(index: number): Uint8Array {
+  /** Returns the value of a record. */
+  valueAt(index: number): ByteSpan {
     const cursor = this.#cursor;
     cursor.offset = this.#enter(index) + cursor.offset;
     readVarint(cursor);
     const length = readVarint(cursor);
-    return cursor.bytes.subarray(cursor.offset, cursor.offset + length);
+    return { bytes: cursor.bytes, start: cursor.offset, end: cursor.offset + length };
   }
 
   /** Replaces or inserts a record. `found` is the result of {@link MapPage.find} for its key. */
   write(found: number, { key, version, value }: MapRecord): void {
     const index = found < 0 ? ~found : found;
     if (found < 0) this.#starts.splice(index, 0, this.startOf(index));
-    const varints = varintBytes(key.length) + varintBytes(version) + varintBytes(value.length);
-    this.#resize(index, varints + key.length + value.length);
+    const keyLength = key.end - key.start;
+    const valueLength = value.end - value.start;
+    const varints = varintBytes(keyLength) + varintBytes(version) + varintBytes(valueLength);
+    this.#resize(index, varints + keyLength + valueLength);
     const { bytes } = this.#cursor;
-    const keyAt = writeVarint(bytes, this.startOf(index), key.length);
-    if (found < 0) bytes.set(key, keyAt);
-    bytes.set(value, writeVarint(bytes, writeVarint(bytes, keyAt + key.length, version), value.length));
+    const keyAt = writeVarint(bytes, this.startOf(index), keyLength);
+    if (found < 0) copySpan(key, bytes, keyAt);
+    copySpan(value, bytes, writeVarint(bytes, writeVarint(bytes, keyAt + keyLength, version), valueLength));
   }
 
   remove(index: number): void {

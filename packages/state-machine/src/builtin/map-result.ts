@@ -1,4 +1,4 @@
-import { decodeCbor, encodeCbor } from '@mosaik/primitives';
+import { type ByteSpan, cborDecoder, copySpan, encodeCbor } from '@mosaik/primitives';
 import type { EncodedResult } from '../machine.ts';
 
 /** The result of a {@link MapCommand}. */
@@ -15,19 +15,28 @@ const BEFORE = encodeCbor('before');
 /** CBOR: the head of a map of two entries. */
 const TWO = 0xa2;
 
+const decodeWithin = cborDecoder();
+
+/** Decodes a value of the map. */
+export function decodeValue({ bytes, start, end }: ByteSpan): unknown {
+  return decodeWithin(bytes, start, end);
+}
+
 /** A {@link MapResult} that keeps the previous value encoded. */
 export class EncodedMapResult<Value> implements EncodedResult<MapResult<Value>> {
   readonly #isDone: boolean;
-  readonly #before: Uint8Array | undefined;
+  readonly #before: ByteSpan | undefined;
 
-  constructor(isDone: boolean, before: Uint8Array | undefined) {
+  constructor(isDone: boolean, before: ByteSpan | undefined) {
     this.#isDone = isDone;
     this.#before = before;
   }
 
   get byteLength(): number {
     const before = this.#before;
-    return before === undefined ? this.#head.length : this.#head.length + BEFORE.length + before.length;
+    return before === undefined
+      ? this.#head.length
+      : this.#head.length + BEFORE.length + before.end - before.start;
   }
 
   encode(): Uint8Array {
@@ -38,13 +47,13 @@ export class EncodedMapResult<Value> implements EncodedResult<MapResult<Value>> 
     bytes.set(head);
     bytes[0] = TWO;
     bytes.set(BEFORE, head.length);
-    bytes.set(before, head.length + BEFORE.length);
+    copySpan(before, bytes, head.length + BEFORE.length);
     return bytes;
   }
 
   value(): MapResult<Value> {
     const done = this.#isDone;
-    return this.#before === undefined ? { done } : { done, before: decodeCbor(this.#before) as Value };
+    return this.#before === undefined ? { done } : { done, before: decodeValue(this.#before) as Value };
   }
 
   get #head(): Uint8Array {

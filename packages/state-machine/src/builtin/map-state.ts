@@ -1,4 +1,11 @@
-import { ByteReader, ByteWriter, DecodeError, SlabAllocator, textCodec } from '@mosaik/primitives';
+import {
+  ByteReader,
+  type ByteSpan,
+  ByteWriter,
+  DecodeError,
+  SlabAllocator,
+  textCodec,
+} from '@mosaik/primitives';
 import { KEY_BYTES_MAX, MapPage, type MapRecord } from './map-page.ts';
 
 /** Target size of a snapshot chunk, in bytes. A chunk ends with the record that exceeds it. */
@@ -20,14 +27,14 @@ export class MapState {
     this.#pages = pages.length > 0 ? pages : [new MapPage()];
   }
 
-  get(key: Uint8Array): MapRecord | undefined {
+  get(key: ByteSpan): MapRecord | undefined {
     const page = this.#pageAt(this.#placeOf(key));
     const found = page.find(key);
     return found < 0 ? undefined : page.recordAt(found);
   }
 
   /** Yields the records from a key on, in ascending order. The state must not change in the meantime. */
-  *records(from: Uint8Array): Generator<MapRecord, void, void> {
+  *records(from: ByteSpan): Generator<MapRecord, void, void> {
     const first = this.#placeOf(from);
     const found = this.#pageAt(first).find(from);
     let index = found < 0 ? ~found : found;
@@ -36,23 +43,23 @@ export class MapState {
   }
 
   /** Stores a copy of a record. Returns a copy of the previous value. */
-  put(record: MapRecord): Uint8Array | undefined {
+  put(record: MapRecord): ByteSpan | undefined {
     const place = this.#placeOf(record.key);
     const page = this.#writable(place);
     const found = page.find(record.key);
-    const before = found < 0 ? undefined : this.#copies.copyOf(page.valueAt(found));
+    const before = found < 0 ? undefined : this.#copies.copy(page.valueAt(found));
     page.write(found, record);
     if (page.isTooLarge) this.#pages.splice(place, 1, ...page.divide());
     return before;
   }
 
   /** Deletes a key. Returns a copy of its value. */
-  delete(key: Uint8Array): Uint8Array | undefined {
+  delete(key: ByteSpan): ByteSpan | undefined {
     const place = this.#placeOf(key);
     const found = this.#pageAt(place).find(key);
     if (found < 0) return undefined;
     const page = this.#writable(place);
-    const before = this.#copies.copyOf(page.valueAt(found));
+    const before = this.#copies.copy(page.valueAt(found));
     page.remove(found);
     if (page.size === 0 && this.#pages.length > 1) this.#pages.splice(place, 1);
     return before;
@@ -85,7 +92,7 @@ export class MapState {
   }
 
   /** Returns the position of the page in which a key belongs: the last one that does not begin after it, or the first one. */
-  #placeOf(key: Uint8Array): number {
+  #placeOf(key: ByteSpan): number {
     let low = 0;
     let high = this.#pages.length - 1;
     while (low < high) {

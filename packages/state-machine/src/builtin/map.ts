@@ -1,17 +1,20 @@
 import {
+  type ByteSpan,
   decodeCbor,
   encodeCanonical,
   encodeCbor,
   equalBytes,
   InvalidArgumentError,
+  spanOf,
   textCodec,
   toError,
+  viewOf,
 } from '@mosaik/primitives';
 import { machine } from '../define.ts';
 import { CommandRejectedError } from '../errors.ts';
 import type { EncodedResult, StateMachine } from '../machine.ts';
 import type { MapRecord } from './map-page.ts';
-import { EncodedMapResult, type MapResult } from './map-result.ts';
+import { decodeValue, EncodedMapResult, type MapResult } from './map-result.ts';
 import { MapState } from './map-state.ts';
 import { readPut } from './put-bytes.ts';
 
@@ -93,10 +96,11 @@ function applyTo<Value>(
   command: MapCommand<Value>,
   version: number,
 ): EncodedMapResult<Value> {
-  const key = textCodec.encode(keyOf(command));
+  const key = encodeKey(keyOf(command));
   if ('compareAndSet' in command) {
     const current = state.get(key);
-    if (!holds(current, command.expected)) return new EncodedMapResult(false, current?.value.slice());
+    if (!holds(current, command.expected))
+      return new EncodedMapResult(false, current && spanOf(viewOf(current.value).slice()));
   }
   const value = bytesOf(command);
   const before = value === undefined ? state.delete(key) : state.put({ key, version, value });
@@ -115,10 +119,14 @@ function keyOf<Value>(command: MapCommand<Value>): string {
   return key;
 }
 
+function encodeKey(key: string): ByteSpan {
+  return spanOf(textCodec.encode(key));
+}
+
 /** Returns the encoded value that a command writes, or undefined if it deletes the key. */
-function bytesOf<Value>(command: MapCommand<Value>): Uint8Array | undefined {
+function bytesOf<Value>(command: MapCommand<Value>): ByteSpan | undefined {
   if ('delete' in command) return undefined;
-  if (command.value !== undefined) return encodeCbor(command.value);
+  if (command.value !== undefined) return spanOf(encodeCbor(command.value));
   if ('put' in command) throw new CommandRejectedError('bad-value', 'a put requires a value');
   return undefined;
 }
@@ -126,7 +134,7 @@ function bytesOf<Value>(command: MapCommand<Value>): Uint8Array | undefined {
 /** Whether a record contains the expected value. `undefined` means that no record exists. */
 function holds<Value>(record: MapRecord | undefined, expected: Value | undefined): boolean {
   if (record === undefined || expected === undefined) return record === undefined && expected === undefined;
-  return equalBytes(canonical(decodeCbor(record.value)), canonical(expected));
+  return equalBytes(canonical(decodeValue(record.value)), canonical(expected));
 }
 
 /** Returns the canonical encoding of a value, which does not depend on the order of its keys. */
@@ -146,7 +154,7 @@ function answerFrom<Value>(state: MapState, query: MapQuery): MapAnswer<Value> {
         'must be well-formed Unicode, without half an emoji',
         JSON.stringify(query.get),
       );
-    const record = state.get(textCodec.encode(query.get));
+    const record = state.get(encodeKey(query.get));
     return { entries: record === undefined ? [] : [entryOf<Value>(query.get, record)], more: false };
   }
   return rangeFrom<Value>(state, query);
@@ -159,7 +167,7 @@ function rangeFrom<Value>(
   const most = Math.min(limit ?? RANGE_LIMIT, RANGE_LIMIT);
   const entries: MapEntry<Value>[] = [];
   for (const record of state.records(firstKeyFor(from))) {
-    const key = textCodec.decode(record.key);
+    const key = textCodec.decode(viewOf(record.key));
     if (key < from) continue;
     if (until !== undefined && key >= until) break;
     if (entries.length >= most) return { entries, more: true };
@@ -169,11 +177,11 @@ function rangeFrom<Value>(
 }
 
 /** Encodes the key at which a search begins. A lone surrogate has no UTF-8, so it is replaced by the next character that has. */
-function firstKeyFor(from: string): Uint8Array {
+function firstKeyFor(from: string): ByteSpan {
   const next = ([half = '']: string): string => (half < '\udc00' ? `${half}\udc00` : '\ue000');
-  return textCodec.encode(from.replace(/\p{Surrogate}.*/su, next));
+  return encodeKey(from.replace(/\p{Surrogate}.*/su, next));
 }
 
 function entryOf<Value>(key: string, { value, version }: MapRecord): MapEntry<Value> {
-  return { key, value: decodeCbor(value) as Value, version };
+  return { key, value: decodeValue(value) as Value, version };
 }

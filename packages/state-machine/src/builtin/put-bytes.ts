@@ -1,4 +1,4 @@
-import { decodeCbor } from '@mosaik/primitives';
+import { type ByteSpan, decodeCbor } from '@mosaik/primitives';
 
 /** CBOR: a map of two entries, followed by the key `put`. */
 const PUT = [0xa2, 0x63, 0x70, 0x75, 0x74] as const;
@@ -14,12 +14,12 @@ const ARGUMENT_FOLLOWS = 24;
 const ARGUMENT_IS_8_BYTES = 27;
 const UNDEFINED = 0xf7;
 
-/** A put command that is still encoded. The arrays are views of the command. */
+/** A put command that is still encoded. The spans refer to the command. */
 export interface EncodedPut {
   /** The key in UTF-8. */
-  readonly key: Uint8Array;
+  readonly key: ByteSpan;
   /** The encoded value. */
-  readonly value: Uint8Array;
+  readonly value: ByteSpan;
 }
 
 /**
@@ -37,7 +37,10 @@ export function readPut(command: Uint8Array): EncodedPut | undefined {
   if (command[valueAt] === UNDEFINED) return undefined;
   // Integers and byte strings can be validated by their head. Other values are decoded for validation.
   if (!isPlain(command, valueAt)) decodeCbor(command);
-  return { key: command.subarray(keyAt, keyAt + keyLength), value: command.subarray(valueAt) };
+  return {
+    key: { bytes: command, start: keyAt, end: keyAt + keyLength },
+    value: { bytes: command, start: valueAt, end: command.length },
+  };
 }
 
 function holds(bytes: Uint8Array, at: number, expected: readonly number[]): boolean {

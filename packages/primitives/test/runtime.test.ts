@@ -113,5 +113,6 @@ describe('random numbers', () => {
     expect(new Set(taken).size).toBe(10);
     expect(sample(systemRuntime, items, 100).toSorted((a, b) => a - b)).toEqual(items);
     expect(sample(systemRuntime, [], 3)).toEqual([]);
+    expect(sample(systemRuntime, items, -1)).toEqual([]);
   });
 });

@@ -113,7 +113,7 @@ export function randomInt(runtime: Pick<Runtime, 'random'>, below: number): numb
 /** Returns up to `count` distinct items in random order, chosen uniformly (partial Fisher–Yates shuffle). */
 export function sample<T>(runtime: Pick<Runtime, 'random'>, items: readonly T[], count: number): T[] {
   const pool = [...items];
-  const taken = Math.min(count, pool.length);
+  const taken = Math.max(0, Math.min(count, pool.length));
   for (let index = 0; index < taken; index++) {
     const other = index + randomInt(runtime, pool.length - index);
     [pool[index], pool[other]] = [pool[other] as T, pool[index] as T];

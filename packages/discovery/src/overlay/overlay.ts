@@ -74,6 +74,8 @@ export class Overlay {
   readonly #bootstrap: Bootstrap;
   readonly #pins = new Map<PeerId, number>();
   readonly #dialling = new Set<PeerId>();
+  /** The dials that add connections, as opposed to those of lost peers. */
+  readonly #growing = new Set<PeerId>();
   readonly #failedAtMs = new Map<PeerId, number>();
   #isSettling = false;
   #nextCheck: Timer | undefined;
@@ -175,8 +177,22 @@ export class Overlay {
         !this.#dialling.has(peer) &&
         nowMs - (this.#failedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) > FAILED_DIAL_MS,
     );
-    const room = Math.min(missing, MAX_DIALS - this.#dialling.size);
-    for (const peer of sample(scope.runtime, candidates, room)) this.#dial(peer);
+    const room = Math.min(missing, MAX_DIALS - this.#dialling.size, this.#dialsAtOnce() - this.#growing.size);
+    for (const peer of sample(scope.runtime, candidates, room)) {
+      this.#growing.add(peer);
+      this.#dial(peer);
+    }
+  }
+
+  /**
+   * A node that has half of its connections makes the others one after the other. Nodes that start at the same time dial it meanwhile, so it
+   * would otherwise get a third more than it needs.
+   */
+  #dialsAtOnce(): number {
+    const { transport, count } = this.#options;
+    const wanted = this.#wanted();
+    if (count() <= wanted) return MAX_DIALS;
+    return Math.max(1, Math.ceil(wanted / 2) - transport.connections.value.size);
   }
 
   #dial(peer: PeerId): void {
@@ -193,6 +209,7 @@ export class Overlay {
         if (!signal.aborted) this.#onUnreachable(peer);
       } finally {
         this.#dialling.delete(peer);
+        this.#growing.delete(peer);
         this.wake();
       }
     });

@@ -1,0 +1,62 @@
+import { createScope, createWatch, type PeerId, sleep } from '@mosaik/primitives';
+import { createWorld, type World } from '@mosaik/testing';
+import type { Address, Connection, Transport } from '@mosaik/transport';
+import { describe, expect, it } from 'vitest';
+import type { Bootstrap } from '../../src/overlay/bootstrap.ts';
+import { degreeFor, Overlay } from '../../src/overlay/overlay.ts';
+import { peerId } from '../support/entries.ts';
+
+const PEERS = Array.from({ length: 1_000 }, (_, index) => peerId(`peer ${index}`));
+const LOST = Array.from({ length: 5 }, (_, index) => peerId(`lost ${index}`));
+const DEGREE = degreeFor(PEERS.length);
+
+/** Runs an overlay for a minute, in which the dials of lost peers time out. Returns the concurrent dials of other peers at each new one. */
+async function dialsOf(world: World, dialMs: number) {
+  const { runtime } = world.host('node');
+  const scope = createScope({ runtime, name: 'test', onError: () => {} });
+  const connections = createWatch<ReadonlyMap<PeerId, Connection>>(new Map());
+  const dials: { readonly connected: number; readonly concurrent: number }[] = [];
+  let concurrent = 0;
+  const reach = async (peer: PeerId, signal: AbortSignal): Promise<void> => {
+    if (LOST.includes(peer)) return await sleep(runtime, 60_000, { signal });
+    dials.push({ connected: connections.value.size, concurrent: ++concurrent });
+    await sleep(runtime, dialMs, { signal }).finally(() => concurrent--);
+    connections.set(new Map(connections.value).set(peer, { peer } as Connection));
+  };
+  const overlay = new Overlay({
+    scope,
+    transport: { connections, setAddresses: () => {} } as unknown as Transport,
+    bootstrap: { wake: () => {} } as Bootstrap,
+    degree: undefined,
+    count: () => PEERS.length,
+    peers: () => PEERS,
+    isKnown: (peer) => PEERS.includes(peer),
+    reach,
+    reachThrough: async () => true,
+    onReached: () => {},
+    used: () => new Set(),
+    prune: async () => {},
+    onUnreachable: () => {},
+  });
+  overlay.start();
+  for (const peer of LOST) overlay.lost(peer, ['/sim/lost' as Address]);
+  await world.sleep(60_000);
+  await scope.close();
+  return { dials, connected: connections.value.size };
+}
+
+describe('the dials of the overlay', () => {
+  it('stay within their limit while no peer answers and lost peers are dialled, too', async () => {
+    const world = createWorld({ seed: 'cut off' });
+    const { dials } = await world.run(() => dialsOf(world, 60_000));
+    expect(Math.max(...dials.map(({ concurrent }) => concurrent))).toBe(4);
+  });
+
+  it('make the second half of the connections one after the other, beside the dials of lost peers', async () => {
+    const world = createWorld({ seed: 'second half' });
+    const { dials, connected } = await world.run(() => dialsOf(world, 500));
+    const late = dials.filter((dial) => dial.connected >= DEGREE / 2);
+    expect(new Set(late.map(({ concurrent }) => concurrent))).toEqual(new Set([1]));
+    expect(connected).toBeGreaterThanOrEqual(DEGREE - 2);
+  });
+});

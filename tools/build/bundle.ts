@@ -37,6 +37,8 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
 const { bin = {}, exports } = manifest.publishConfig;
 /** Dependencies of which packages use little. Their code is bundled without the rest, so that a node starts faster. Declarations need their types. */
 const BUNDLED = ['@scure/base', 'croner', 'valibot'];
+/** Node needs a twentieth of a start to load these. The bundler of a page shares them between packages instead. */
+const BUNDLED_FOR_NODE = ['@noble/hashes', 'sorted-btree'];
 const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
   (name) => !BUNDLED.includes(name),
 );
@@ -49,7 +51,7 @@ const { values, positionals: programs } = parseArgs({
 async function bundle(platform: Platform, folder: string, files: readonly string[]): Promise<void> {
   if (files.length === 0) return;
   const inlined = new Set<string>();
-  const external = platform === 'browser' && values['whole-browser'] ? [] : installed;
+  const external = externalsOf(platform);
   const build = await rolldown({
     input: Object.fromEntries(files.map((file) => [withoutExtension(file), join(SOURCE, file)])),
     platform,
@@ -79,6 +81,11 @@ async function bundle(platform: Platform, folder: string, files: readonly string
     comments: { jsdoc: false },
   });
   await build.close();
+}
+
+function externalsOf(platform: Platform): readonly string[] {
+  if (platform === 'node') return installed.filter((name) => !BUNDLED_FOR_NODE.includes(name));
+  return values['whole-browser'] ? [] : installed;
 }
 
 /** Returns the path of a preserved module. Package managers would not publish a folder `node_modules`. */

@@ -13,7 +13,7 @@ import {
   type StreamId,
   shortId,
 } from '@mosaik/primitives';
-import { LinkPool, type StreamDefinition } from '@mosaik/streams';
+import { LinkPool, ReadBudget, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce } from './fetch/requests.ts';
@@ -44,6 +44,7 @@ export class StoreNode extends Closable implements Store {
   readonly #scope: Scope;
   readonly #context: StoreContext;
   readonly #server: LogServer;
+  readonly #reads: ReadBudget;
   /** Undefined while the stream is being opened. */
   readonly #retained = new Map<StreamId, RetainedNode | undefined>();
   readonly #replays = new Set<ReplayNode<unknown>>();
@@ -58,6 +59,7 @@ export class StoreNode extends Closable implements Store {
     const log = createLog('store');
     const metrics = storeMetrics(transport.metrics);
     this.#options = options;
+    this.#reads = new ReadBudget(runtime);
     this.#scope = createScope({
       runtime,
       name: 'store',
@@ -170,6 +172,7 @@ export class StoreNode extends Closable implements Store {
       scope: this.#scope.child(`replay ${shortId(id)}`),
       discovery: this.#options.discovery,
       reach: this.#context.reach,
+      budget: this.#reads,
       includesSelf: () => this.#retained.get(id) !== undefined,
       onMisbehaviour: this.#context.onMisbehaviour,
       onClosing: () => {

@@ -24,6 +24,7 @@ import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
 import { ProducerNode } from './producer/producer-node.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
+import { ReadBudget } from './reading/read-budget.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
@@ -52,6 +53,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #links: LinkPool;
   readonly #sends: TurnBudget;
   readonly #evaluations: TurnBudget;
+  readonly #reads: ReadBudget;
 
   constructor(options: StreamsOptions) {
     super();
@@ -60,6 +62,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#options = options;
     this.#sends = new TurnBudget(transport.runtime, DATUMS_PER_TURN);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
+    this.#reads = new ReadBudget(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'streams',
@@ -115,6 +118,7 @@ export class StreamsNode extends Closable implements Streams {
       scope: this.#scope.child(`consumer ${shortId(definition.id)}`),
       discovery,
       evaluations: this.#evaluations,
+      budget: this.#reads,
       metrics: streamMetrics(transport.metrics, definition.name),
       open: (peer, wait) => this.#links.open(peer, wait),
       isIntroduced: (link) =>

@@ -105,7 +105,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
 
   fail(error: Error): void {
     this.#error ??= error;
-    this.wake();
+    this.onArrival();
   }
 
   /** Moves to the next datum of the current block. Returns false if there is none. */

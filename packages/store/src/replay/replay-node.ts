@@ -10,7 +10,14 @@ import {
   type WatchSource,
   watchCondition,
 } from '@mosaik/primitives';
-import { type Epoch, Reader, type Sequence, type StreamDefinition, type Why } from '@mosaik/streams';
+import {
+  type Epoch,
+  type ReadBudget,
+  Reader,
+  type Sequence,
+  type StreamDefinition,
+  type Why,
+} from '@mosaik/streams';
 import { LogSource } from '../fetch/log-source.ts';
 import { endOf, firstOf, sinceOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
@@ -41,6 +48,7 @@ interface ReplayNodeOptions<Out> {
   readonly scope: Scope;
   readonly discovery: Discovery;
   readonly reach: Reach;
+  readonly budget: ReadBudget;
   readonly includesSelf: () => boolean;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
   readonly onClosing: () => void;
@@ -65,10 +73,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #misbehaved = 0;
 
   constructor(options: ReplayNodeOptions<Out>) {
-    const { definition, settings, scope, discovery, reach, includesSelf } = options;
+    const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
     const { begin } = settings;
     const merge = new Merge(() => this.#takeMark());
-    super({ definition, queue: merge, runtime: scope.runtime, release: () => this.#release() });
+    super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
     this.#over = begin.kind === 'cursor' ? begin.cursor.positions.filter(({ isOver }) => isOver) : [];
@@ -178,7 +186,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       if (!this.#isKnown(key)) this.#follow(offer.producer, offer.log, this.#laterStart(offers), false);
     }
     // The last replica may have answered without offering anything new.
-    this.#merge.wake();
+    this.#merge.onArrival();
   }
 
   /** The start of the logs, or a time, can lie in data that only some replicas have. So all required ones must have answered. */

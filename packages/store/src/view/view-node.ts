@@ -16,7 +16,6 @@ import {
   type WaitOptions,
   type WatchSource,
   watchCondition,
-  yieldNow,
 } from '@mosaik/primitives';
 import type { StreamDefinition, Why } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
@@ -38,8 +37,6 @@ const COMPARE_EVERY_MS = 30_000;
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
 const JOIN_PEERS = 16;
 const COMPARE_PEERS = 4;
-/** Number of datums to apply before yielding to the event loop. */
-const RUN_DATA = 4_096;
 
 interface ViewNodeOptions<State, Out> {
   readonly definition: StreamDefinition<never, Out>;
@@ -287,10 +284,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await using replay = this.#options.replay(this.#positions.size > 0 ? this.cursor : { offset: 0 });
     this.#replay = replay;
     try {
-      for await (const run of replay.recordBatches({ signal, maxRecords: RUN_DATA })) {
-        await this.#takeAll(run);
-        if (run.length === RUN_DATA) await yieldNow(this.#options.scope.runtime);
-      }
+      for await (const run of replay.recordBatches({ signal })) await this.#takeAll(run);
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;
       // The state keeps the data of a log that no longer exists. The end of the log may be missing in it, so a gap is reported.

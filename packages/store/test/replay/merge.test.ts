@@ -1,6 +1,6 @@
-import { AbortedError, encodeCbor, type Runtime, systemRuntime } from '@mosaik/primitives';
-import { BlockWriter, Reader, type StreamDefinition, stream } from '@mosaik/streams';
-import { describe, expect, it } from 'vitest';
+import { AbortedError, encodeCbor, systemRuntime } from '@mosaik/primitives';
+import { BlockWriter, ReadBudget, Reader, type StreamDefinition, stream } from '@mosaik/streams';
+import { describe, expect, it, vi } from 'vitest';
 import type { CaughtUp, ReplayGap } from '../../src/index.ts';
 import { LogQueue, Merge, type ReplayPlace } from '../../src/replay/merge.ts';
 import { MIRRORED } from '../compliance/kit.ts';
@@ -9,8 +9,8 @@ import { range } from '../support/cluster.ts';
 const Numbers = stream('numbers') as StreamDefinition<never, number>;
 
 class MergeReader extends Reader<number, ReplayPlace, ReplayGap, CaughtUp> {
-  constructor(queue: Merge, runtime: Runtime = systemRuntime) {
-    super({ definition: Numbers, queue, runtime, release: async () => {} });
+  constructor(queue: Merge, budget = new ReadBudget(systemRuntime)) {
+    super({ definition: Numbers, queue, budget, release: async () => {} });
   }
 
   receive(signal: AbortSignal): Promise<unknown> {
@@ -43,7 +43,7 @@ describe('a reader whose data is always available', () => {
     const block = new BlockWriter();
     for (const offset of range(0, COUNT)) block.append(offset, encodeCbor(offset));
     void log.deliver({ ...block.seal(), timeMs: 1 }, 0);
-    return new MergeReader(merge, {
+    const budget = new ReadBudget({
       ...systemRuntime,
       now: () => log.next,
       yieldTo: (callback) => {
@@ -51,6 +51,7 @@ describe('a reader whose data is always available', () => {
         systemRuntime.yieldTo(callback);
       },
     });
+    return new MergeReader(merge, budget);
   }
 
   it.each<[string, (reader: MergeReader) => AsyncIterable<unknown>]>([
@@ -76,5 +77,79 @@ describe('a reader whose data is always available', () => {
     for (const _ of range(0, 64)) await reader.receive(controller.signal);
     await expect(reader.receive(controller.signal)).rejects.toThrow(AbortedError);
     expect(await reader[Symbol.asyncIterator]().next()).toEqual({ done: false, value: 64 });
+  });
+});
+
+/** Creates a reader, and a function that delivers the next `count` offsets to it as data. */
+function numberReader(budget?: ReadBudget) {
+  const merge = new Merge(() => false);
+  const { signal } = new AbortController();
+  const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 100_000, signal });
+  let next = 0;
+  const deliver = (count: number): void => {
+    const block = new BlockWriter();
+    for (const offset of range(next, next + count)) block.append(offset, encodeCbor(offset));
+    void log.deliver({ ...block.seal(), timeMs: 1 }, next);
+    next += count;
+  };
+  return { merge, reader: new MergeReader(merge, budget), deliver };
+}
+
+/** Creates a budget whose clock advances by 1 ms with every 100 calls of `work`. `turns` has their number in each turn of the event loop. */
+function meteredBudget() {
+  let calls = 0;
+  const turns = [0];
+  const work = (): void => {
+    calls++;
+    turns.push((turns.pop() ?? 0) + 1);
+    if (turns.at(-1) === 1) systemRuntime.yieldTo(() => turns.push(0));
+  };
+  return { budget: new ReadBudget({ ...systemRuntime, now: () => calls / 100 }), work, turns };
+}
+
+it('busy readers share the time of a turn of the event loop, and take turns', async () => {
+  const { budget, work, turns } = meteredBudget();
+  const readers = range(0, 50).map(() => numberReader(budget));
+  const counts = readers.map(() => 0);
+  const leastWhenDone = readers.map(async ({ reader, deliver }, index) => {
+    deliver(3_000);
+    for await (const n of reader) {
+      work();
+      counts[index] = n + 1;
+      if (n === 2_999) break;
+    }
+    return Math.min(...counts);
+  });
+  expect(Math.min(...(await Promise.all(leastWhenDone)))).toBeGreaterThan(2_000);
+  // In the first turn, each reader takes 64 datums before it reads the clock.
+  expect(Math.max(...turns.slice(1))).toBeLessThan(1_200);
+});
+
+describe('a reader with thousands of waiting reads', () => {
+  const COUNT = 5_000;
+
+  it('looks for data only for the reads that it can answer, and skips aborted ones', async () => {
+    const { merge, reader, deliver } = numberReader();
+    const controllers = range(0, COUNT).map(() => new AbortController());
+    const reads = controllers.map(({ signal }) => reader.receive(signal).catch(() => 'aborted'));
+    for (const controller of controllers.slice(1, -2)) controller.abort();
+    using takes = vi.spyOn(merge, 'take');
+    deliver(2);
+    expect(await reads.at(-2)).toEqual({ done: false, value: 1 });
+    deliver(1);
+    expect((await Promise.all(reads)).filter((read) => read !== 'aborted')).toEqual(
+      range(0, 3).map((value) => ({ done: false, value })),
+    );
+    expect(takes.mock.calls.length).toBeLessThan(6);
+  });
+
+  it('ends them over several turns of the event loop before it has closed', async () => {
+    const { budget, work, turns } = meteredBudget();
+    const { merge, reader } = numberReader(budget);
+    for (const _ of range(0, COUNT)) void reader[Symbol.asyncIterator]().next().then(work);
+    merge.close();
+    await reader.close();
+    expect(turns.reduce((sum, count) => sum + count)).toBe(COUNT);
+    expect(Math.max(...turns)).toBeLessThan(1_200);
   });
 });

@@ -18,6 +18,7 @@ import { peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { StreamDefinition } from '../definition.ts';
 import type { StreamMetrics } from '../metrics.ts';
+import type { ReadBudget } from '../reading/read-budget.ts';
 import { Reader } from '../reading/reader.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { ChannelView } from '../stats.ts';
@@ -37,6 +38,7 @@ interface ConsumerNodeOptions<Out> {
   readonly discovery: Discovery;
   /** Shared by all consumers of the node. Most changes of the catalog concern all of them, and a node may have thousands. */
   readonly evaluations: TurnBudget;
+  readonly budget: ReadBudget;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   /** Whether a link shares a connection channel with those of other subscriptions to the same peer. */
@@ -78,9 +80,9 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   #isEvaluationDue = false;
 
   constructor(options: ConsumerNodeOptions<Out>) {
-    const { definition, settings, scope, discovery, metrics } = options;
+    const { definition, settings, scope, discovery, metrics, budget } = options;
     const inbox = new ConsumerInbox();
-    super({ definition, queue: inbox, runtime: scope.runtime, metrics, release: () => this.#release() });
+    super({ definition, queue: inbox, budget, metrics, release: () => this.#release() });
     this.#inbox = inbox;
     this.#options = options;
     const { prefer } = settings;

@@ -1,4 +1,4 @@
-import { IndexedQueue, Queue, type QueueBounds, type WaitOptions, waitFor } from '@mosaik/primitives';
+import { IndexedQueue, Queue, type QueueBounds, type WaitOptions } from '@mosaik/primitives';
 
 interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
   /** Called when the source has received an item. */
@@ -44,7 +44,8 @@ export class SourceQueue<Item extends {}> {
 export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item>> {
   /** The sources with unread items, in the order of their turns. A `Set` would allocate a new table for almost each item. */
   readonly #ready = new IndexedQueue<Source>();
-  #waiting: (() => void)[] = [];
+  /** Called when something may have arrived or the queue is closed. */
+  onArrival: () => void = () => {};
   #isClosed = false;
 
   get isClosed(): boolean {
@@ -53,29 +54,13 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
 
   readonly onReady = (source: SourceQueue<Item>): void => {
     this.#enqueue(source as Source);
-    this.wake();
+    this.onArrival();
   };
-
-  /** Resolves when something may have arrived or the queue is closed. */
-  arrival(options: WaitOptions): Promise<void> {
-    return waitFor<void>('waiting for a datum', options.signal, (resolve) => {
-      this.#waiting.push(resolve);
-      return () => {
-        if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter((other) => other !== resolve);
-      };
-    });
-  }
-
-  wake(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const wake of waiting) wake();
-  }
 
   close(): void {
     this.#isClosed = true;
     this.#ready.drain();
-    this.wake();
+    this.onArrival();
   }
 
   protected next(): { readonly source: Source; readonly item: Item } | undefined {

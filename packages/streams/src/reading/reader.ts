@@ -5,18 +5,18 @@ import {
   DONE,
   type EventSource,
   iteratorOf,
-  type Runtime,
   readableOf,
   requireKnownOptions,
   requireWaitOptions,
-  TurnBudget,
-  throwIfAborted,
   toError,
   traceParent,
   type WaitOptions,
+  waitFor,
 } from '@mosaik/primitives';
 import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { BlockCursor } from '../wire/block-reader.ts';
+import type { ReadBudget } from './read-budget.ts';
+import { WaitingReads } from './waiting-reads.ts';
 
 const log = createLog('streams');
 
@@ -41,14 +41,15 @@ interface ReadableQueue<Place, Gap, Mark> {
   readonly gapHere: Gap;
   /** Called before the next datum is read: the data taken so far was processed. */
   acknowledge?(): void;
-  /** Resolves when something may have arrived or the queue is closed. */
-  arrival(options: WaitOptions): Promise<void>;
+  /** Set by the reader. Called when something may have arrived or the queue is closed. */
+  onArrival: () => void;
 }
 
 interface ReaderOptions<Out, Place, Gap, Mark> {
   readonly definition: StreamDefinition<never, Out>;
   readonly queue: ReadableQueue<Place, Gap, Mark>;
-  readonly runtime: Runtime;
+  /** Shared by the readers of the node. */
+  readonly budget: ReadBudget;
   readonly metrics?: { gap(): void; invalid(): void } | undefined;
   /** Ends the subscriptions. */
   readonly release: () => Promise<void>;
@@ -87,16 +88,19 @@ export abstract class Reader<
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
   #hasAlerted = false;
-  /** Includes the time that the application spends on the data. All reads wait for its pause, so that they keep their order. */
-  readonly #budget: TurnBudget;
-  #countedUntilMs: number;
+  readonly #waiting = new WaitingReads();
+  /** Pending while waiting reads are being answered. */
+  #answering: Promise<void> | undefined;
+  /** Pending while other events and readers have their turn. */
+  #pause: Promise<void> | undefined;
+  /** Number of waiting reads that have ended without data. They count like datums, because their errors take time. */
+  #endedReads = 0;
   #readsClockAt = CLOCK_EVERY;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
     this.#options = options;
-    this.#budget = new TurnBudget(options.runtime);
-    this.#countedUntilMs = options.runtime.now();
+    options.queue.onArrival = () => this.#answerSoon();
     this.#decodeDatum = datumDecoder(options.definition as unknown as StreamDefinition<unknown, Out>);
   }
 
@@ -138,8 +142,7 @@ export abstract class Reader<
 
   /** Returns the next datum, or waits for it. */
   protected next(options: WaitOptions): Promise<IteratorResult<Out, void>> {
-    this.#options.queue.acknowledge?.();
-    return this.#isPaused() ? this.#afterPause(() => this.#next(options), options) : this.#next(options);
+    return this.#read(this.#take, options);
   }
 
   /** Returns the next datum if it is available. */
@@ -162,73 +165,82 @@ export abstract class Reader<
 
   /** Waits until `take` returns a result. */
   protected available<T>(take: () => T | undefined, options: WaitOptions): Promise<IteratorResult<T, void>> {
-    this.#options.queue.acknowledge?.();
-    return this.#isPaused()
-      ? this.#afterPause(() => this.#available(take, options), options)
-      : this.#available(take, options);
+    return this.#read(() => take() ?? NONE, options);
   }
 
   protected override async onClose(): Promise<void> {
     await this.#options.release();
+    await this.#answering;
     this.gaps.close();
     this.invalid.close();
   }
 
-  #next(options: WaitOptions): Promise<IteratorResult<Out, void>> {
+  #read<T>(take: () => T | typeof NONE, { signal }: WaitOptions): Promise<IteratorResult<T, void>> {
+    this.#options.queue.acknowledge?.();
+    if (this.#waiting.size > 0 || this.#isPaused()) {
+      const waiting = this.#wait(take, signal);
+      this.#answerSoon();
+      return waiting;
+    }
     try {
-      const value = this.#take();
-      return value === NONE ? this.#wait(options) : Promise.resolve({ done: false, value });
+      const result = this.#resultOf(take);
+      return result === undefined ? this.#wait(take, signal) : Promise.resolve(result);
     } catch (thrown) {
       return Promise.reject(toError(thrown));
     }
   }
 
-  async #available<T>(take: () => T | undefined, options: WaitOptions): Promise<IteratorResult<T, void>> {
-    const { queue } = this.#options;
-    while (!queue.isClosed) {
-      const value = take();
-      if (value !== undefined) return { done: false, value };
-      await queue.arrival(options);
-    }
-    return DONE;
+  /** Returns undefined if the read has to wait. */
+  #resultOf<T>(take: () => T | typeof NONE): IteratorResult<T, void> | undefined {
+    const value = take();
+    if (value !== NONE) return { done: false, value };
+    return this.#options.queue.isClosed ? DONE : undefined;
+  }
+
+  #wait<T>(take: () => T | typeof NONE, signal: AbortSignal | undefined): Promise<IteratorResult<T, void>> {
+    return waitFor('waiting for a datum', signal, (resolve, reject) =>
+      this.#waiting.add(() => {
+        try {
+          const result = this.#resultOf(take);
+          if (result === undefined) return false;
+          if (result.done === true) this.#endedReads++;
+          resolve(result);
+        } catch (thrown) {
+          this.#endedReads++;
+          reject(toError(thrown));
+        }
+        return true;
+      }),
+    );
+  }
+
+  #answerSoon(): void {
+    if (this.#waiting.size > 0) this.#answering ??= this.#answerWaiting();
+  }
+
+  /** Answers the waiting reads in order, as far as data is available. */
+  async #answerWaiting(): Promise<void> {
+    // Without a pause this waits for a microtask, in which the previous caller processes its result.
+    do await (this.#isPaused() ? this.#pause : undefined);
+    while (this.#waiting.answerFirst() && this.#waiting.size > 0);
+    this.#answering = undefined;
   }
 
   /** Begins a pause when the turn is over. Otherwise a loop over data that is always available would block the event loop. */
   #isPaused(): boolean {
     const { datums, gaps, bytes } = this.counts;
-    const read = datums + gaps + bytes / 1024;
+    const read = datums + gaps + bytes / 1024 + this.#endedReads;
     if (read >= this.#readsClockAt) {
       this.#readsClockAt = read + CLOCK_EVERY;
-      void this.#budget.spendMs(this.#takeElapsedMs())?.then(() => this.#takeElapsedMs());
+      this.#pause ??= this.#options.budget.check()?.then(() => {
+        this.#pause = undefined;
+      });
     }
-    return this.#budget.pause !== undefined;
-  }
-
-  /** Returns the time since the previous call. A call after each pause excludes the time of other events. */
-  #takeElapsedMs(): number {
-    const sinceMs = this.#countedUntilMs;
-    this.#countedUntilMs = this.#options.runtime.now();
-    return this.#countedUntilMs - sinceMs;
-  }
-
-  async #afterPause<T>(read: () => Promise<T>, { signal }: WaitOptions): Promise<T> {
-    await this.#budget.pause;
-    throwIfAborted(signal, 'waiting for a datum');
-    return await read();
-  }
-
-  async #wait(options: WaitOptions): Promise<IteratorResult<Out, void>> {
-    const { queue } = this.#options;
-    while (!queue.isClosed) {
-      await queue.arrival(options);
-      const value = this.#take();
-      if (value !== NONE) return { done: false, value };
-    }
-    return DONE;
+    return this.#pause !== undefined;
   }
 
   /** Returns the next available datum, and reports the gaps before it. */
-  #take(): Out | typeof NONE {
+  readonly #take = (): Out | typeof NONE => {
     const { queue } = this.#options;
     for (let taken = queue.take(); taken !== undefined; taken = queue.take()) {
       if (taken.type === 'gap') this.#skip(taken);
@@ -238,7 +250,7 @@ export abstract class Reader<
       this.#skip(queue.gapHere);
     }
     return NONE;
-  }
+  };
 
   #decode(cursor: BlockCursor): Out | typeof NONE {
     try {

@@ -165,6 +165,8 @@ export class LinkPool {
       });
     };
     const shared = this.#share(link, { onIdle });
+    // All callers may have stopped waiting for it.
+    onIdle();
     // Its parts end over several turns. The first ones must not try again on the same link.
     void link.ended.then(() => this.#forget(peer, opening));
     scope.spawn('shared link', (signal) => shared.run({ signal }));

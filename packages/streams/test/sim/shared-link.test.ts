@@ -1,8 +1,8 @@
-import { systemRuntime } from '@mosaik/primitives';
+import { systemRuntime, TurnBudget } from '@mosaik/primitives';
 import { CloseCode } from '@mosaik/transport';
 import { FlowControl } from '@mosaik/transport/link';
 import { describe, expect, it } from 'vitest';
-import { type Consumer, stream } from '../../src/index.ts';
+import { type Consumer, createLoopback, stream } from '../../src/index.ts';
 import {
   decodeShared,
   encodeShared,
@@ -10,6 +10,7 @@ import {
   sharedProtocolOf,
   WINDOW_BYTES,
 } from '../../src/shared-link/messages.ts';
+import { SharedLink } from '../../src/shared-link/shared-link.ts';
 import { SubChannel } from '../../src/shared-link/sub-channel.ts';
 import { streamProtocol } from '../../src/wire/protocol.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
@@ -187,6 +188,55 @@ describe('a shared link', () => {
       await link.close();
       await reading;
       expect(refused.size).toBe(400 - Math.floor((16 * 1_024 * 1_024) / part.length));
+    });
+  });
+
+  it.each([
+    ['leaves them open after they were refused', []],
+    ['resets them', [SharedKind.Reset]],
+  ])('is closed when a peer that reads nothing opens links without end and %s', async (_, further) => {
+    await inWorld({ seed: 8 }, async (world) => {
+      const { runtime, local } = world.host('node').transport();
+      const { peerId: peer, network } = local;
+      const protocol = sharedProtocolOf(streamProtocol);
+      const { outbound, inbound } = createLoopback({ peer, network, runtime, protocol });
+      const unlimited = new TurnBudget(runtime);
+      const shared = new SharedLink({
+        link: inbound,
+        protocol: streamProtocol,
+        budgets: { receivedMessages: unlimited, sentBytes: unlimited },
+        runtime,
+        network,
+        rttMs: () => 1,
+        onOpen: (link) => void link.trySendEncoded(Uint8Array.of(1)),
+      });
+      void shared.run();
+      for (const bytes of [60_000, 100])
+        while (inbound.trySendEncoded(new Uint8Array(bytes))) await world.sleep(1);
+      const thousandFrom = (first: number): Uint8Array[] =>
+        [SharedKind.Credit, ...further].flatMap((kind) =>
+          range(first, first + 1_000).map((id) => encodeShared(kind, id, [Uint8Array.of(0)])),
+        );
+      for (const message of range(0, 40).flatMap((index) => thousandFrom(1_000 * index)))
+        await outbound.sendEncoded(message).catch(() => {});
+      await world.sleep(1);
+      expect(inbound.end).toMatchObject({ kind: 'closed', by: 'local', code: CloseCode.Malformed });
+    });
+  });
+
+  it('is closed when the subscription for which it was opened has ended in the meantime', async () => {
+    await inWorld({ seed: 9 }, async (world) => {
+      const { producerNode, consumerNode } = await startSharing(world);
+      producerNode.streams.producer(Items);
+      const { transport } = consumerNode;
+      const open = transport.open.bind(transport);
+      const consumer = consumerNode.streams.consumer(Items);
+      transport.open = async (peer, protocol, options) => {
+        if (protocol.name.endsWith('/shared')) await consumer.close();
+        return await open(peer, protocol, options);
+      };
+      await world.until(() => linksOf(consumerNode, 'shared') === 1);
+      await world.until(() => linksOf(consumerNode, 'shared') === 0, { withinMs: 5_000 });
     });
   });
 

@@ -158,6 +158,8 @@ export class StreamsNode extends Closable implements Streams {
     const { runtime } = this.#scope;
     await inTurns(runtime, handles, (handle) => handle.close());
     await inTurns(runtime, this.consumers, (consumer) => consumer.close());
+    // Consumers that the application has closed may still wait for their turn.
+    await this.#evaluations.admit();
     await this.#scope.close();
   }
 

@@ -36,7 +36,7 @@ interface ConsumerNodeOptions<Out> {
   readonly settings: ConsumerSettings;
   readonly scope: Scope;
   readonly discovery: Discovery;
-  /** Shared by all consumers of the node. Most changes of the catalog concern all of them, and a node may have thousands. */
+  /** Shared by all consumers of the node. It may have thousands, which a change of the catalog concerns, or which close together. */
   readonly evaluations: TurnBudget;
   readonly budget: ReadBudget;
   readonly metrics: StreamMetrics;
@@ -190,6 +190,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#options.onClosing();
     this.#inbox.acknowledge();
     this.#inbox.close();
+    await this.#options.evaluations.admit();
     await Promise.all(this.subscriptions.map((subscription) => subscription.close()));
     await this.#options.scope.close();
     this.#changes.close();

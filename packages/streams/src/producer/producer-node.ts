@@ -203,7 +203,7 @@ export class ProducerNode<In> {
   stopAccepting(): void {
     this.sendQueue.drain();
     this.#isClosed = true;
-    this.sendQueue.update();
+    void this.sendQueue.close(this.#sends);
   }
 
   flushed(options?: WaitOptions): Promise<void> {
@@ -220,7 +220,7 @@ export class ProducerNode<In> {
           this.definition.name,
         );
     });
-    await this.#fanout.finish(FINISH_MS);
+    await Promise.all([this.#fanout.finish(FINISH_MS), this.sendQueue.close(this.#sends)]);
     await this.#shares.ended();
     await this.#scope.close();
     this.#changes.close();

@@ -4,6 +4,7 @@ import {
   DecodeError,
   type MosaikError,
   requireWaitOptions,
+  type TurnBudget,
   throwIfAborted,
   toError,
   validateSync,
@@ -23,6 +24,9 @@ const WAITING_MAX = 16_384;
 
 /** Number of datums after which `sendMany` lets the other producers of the node take their share of the turn. */
 const SLICE_DATUMS = 128;
+
+/** Number of datums that can be accepted in the time that the error for a waiting call takes. */
+const REJECTION_DATUMS = 16;
 
 /** Receives the data that the queue lets through. */
 export interface SendTarget<In> {
@@ -57,6 +61,7 @@ export class SendQueue<In> {
   /** Functions that resume the waiting calls, with their batches. Each removes itself when later calls may continue. */
   readonly #waiting = new Map<() => void, Batch<In> | undefined>();
   #isOpen = false;
+  #closing: Promise<void> | undefined;
   /** Set while a batch adds data, which may call user code. */
   #isInBatch = false;
   /** Size of the last datum that had to wait. Successive data often has about the same size. */
@@ -105,6 +110,7 @@ export class SendQueue<In> {
   /** Checks whether data can be accepted now, and resumes waiting sends. */
   update(): void {
     this.#isOpen = this.#target.isOpen();
+    if (this.#closing !== undefined) return;
     for (const wake of this.#waiting.keys()) {
       if (!this.#isOpen && !this.#target.isOver()) break;
       wake();
@@ -112,6 +118,16 @@ export class SendQueue<In> {
     }
     if (this.#waiting.size > 0) this.#target.setWanted(true);
     else if (this.#isOpen) this.#target.setWanted(false);
+  }
+
+  /** Rejects the waiting calls of a closed producer in slices. Resolves after the last one. */
+  close(budget: TurnBudget): Promise<void> {
+    this.#isOpen = false;
+    this.#closing ??= budget.forEach([...this.#waiting.keys()], (wake) => {
+      wake();
+      void budget.spendItems(REJECTION_DATUMS);
+    });
+    return this.#closing;
   }
 
   /** Accepts the data of all running calls at once, as far as there is room. A producer calls it before it closes. */

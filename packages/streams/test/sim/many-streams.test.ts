@@ -73,3 +73,31 @@ it('many producers that send without pause let other events run after 4,096 datu
     // Each producer may exceed the limit by the datum with which it learns of it.
     expect(Math.max(...counts)).toBeLessThanOrEqual(4_096 + producers.length);
   }));
+
+it.each(['send', 'sendMany'])(
+  'a closing node rejects thousands of waiting calls of %s over several turns',
+  async (method) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { streams, host } = (await startNodes(world, 'node')).node;
+      const producer = streams.producer(stream<Item>('offline'));
+      const { counts, count } = turnCounter(host.runtime);
+      for (const n of range(0, 10_000))
+        (method === 'send' ? producer.send({ n }) : producer.sendMany([{ n }])).catch(count);
+      await streams.close();
+      expect(counts.reduce((sum, one) => sum + one)).toBe(10_000);
+      expect(Math.max(...counts)).toBeLessThan(300);
+    });
+  },
+);
+
+it('consumers that are closed together end their subscriptions over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { streams, host } = (await startNodes(world, 'node')).node;
+    const Items = stream<Item>('items');
+    streams.producer(Items);
+    const consumers = range(0, 4 * ITEMS_PER_TURN).map(() => streams.consumer(Items));
+    await Promise.all(consumers.map((consumer) => consumer.when().subscribed().wait()));
+    const { counts, count } = turnCounter(host.runtime);
+    await Promise.all(consumers.map((consumer) => consumer.close().then(count)));
+    expect(Math.max(...counts)).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+  }));

@@ -149,7 +149,8 @@ export class LogSource {
     const { replicas, sink, identity } = this.#options;
     this.#why = 'requesting missing data from all peers';
     await replicas.refresh({ signal });
-    if (!replicas.isSettled) return await this.#wait('a replica has not answered', signal);
+    if (!replicas.isSettled || replicas.isAnyBusy)
+      return await this.#wait('a replica has not answered', signal);
     const again = this.#plan();
     if (again.kind === 'gap') {
       const from = this.#position;

@@ -6,6 +6,7 @@ import {
   type Scope,
   type StreamId,
   sleep,
+  TimeoutError,
   toError,
 } from '@mosaik/primitives';
 import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
@@ -16,12 +17,17 @@ import { codeOf, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has. */
 const ASK_AGAIN_MS = 5_000;
-/** Time after which a replica that is always busy counts as refusing. Otherwise it would stop all replays of its stream. */
+/** Time after which replays continue without a replica that is always busy, as far as the others have the data. */
 const BUSY_MS_MAX = 30_000;
+/** Number of failed attempts after which the other replicas no longer wait for one. */
+export const ATTEMPTS_BEFORE_ABSENT = 2;
 const BACKOFF = { baseMs: 100, maxMs: 5_000 } as const;
 
-/** `unanswered`: not asked yet, or the last request failed. `refused`: the replica does not admit this node. */
-export type ReplicaState = 'unanswered' | 'answered' | 'refused';
+/**
+ * `unanswered`: not asked yet, or the last request failed. `refused`: the replica does not admit this node. `overloaded`: it has had too many
+ * requests for {@link BUSY_MS_MAX}.
+ */
+export type ReplicaState = 'unanswered' | 'answered' | 'refused' | 'overloaded';
 
 export interface LogReplicaOptions {
   readonly scope: Scope;
@@ -42,6 +48,8 @@ export class LogReplica {
   #error: Error | undefined;
   #failures = 0;
   #busySinceMs: number | undefined;
+  /** Number of attempts that must fail for other reasons until the replica no longer counts as busy. */
+  #busyAttempts = 0;
   #wake = new AbortController();
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
@@ -58,7 +66,12 @@ export class LogReplica {
     return this.#state;
   }
 
-  /** Number of failed attempts since the last answer, without the first ones for which the replica was too busy. */
+  /** Whether it is reachable, but has too many requests or answers too slowly. Its data must then not count as missing. */
+  get isBusy(): boolean {
+    return this.#busyAttempts > 0;
+  }
+
+  /** Number of failed attempts since the last answer, without those for which the replica had too many requests. */
   get failures(): number {
     return this.#failures;
   }
@@ -90,13 +103,15 @@ export class LogReplica {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
+      let isReached = false;
       try {
-        await withLink(this.#options.reach, { peer: this.peer, signal }, (link) =>
-          this.#exchange(link, signal),
-        );
+        await withLink(this.#options.reach, { peer: this.peer, signal }, (link) => {
+          isReached = true;
+          return this.#exchange(link, signal);
+        });
       } catch (thrown) {
         if (signal.aborted) return;
-        this.#failed(toError(thrown));
+        this.#failed(toError(thrown), isReached);
       }
       await this.#pause(this.#backoff.next(), signal);
     }
@@ -112,6 +127,7 @@ export class LogReplica {
       this.#error = undefined;
       this.#failures = 0;
       this.#busySinceMs = undefined;
+      this.#busyAttempts = 0;
       this.#backoff.reset();
       this.#answered(token);
       using either = anySignal(signal, ended.signal);
@@ -131,16 +147,14 @@ export class LogReplica {
     return offers;
   }
 
-  #failed(error: Error): void {
-    const end = error instanceof LinkEndedError ? error.end : undefined;
-    const code = codeOf(error) ?? 0;
-    const isClosed = end?.kind === 'closed' && end.by === 'remote';
-    // The data of a replica that refuses or keeps failing counts as missing. That of one that is busy for a while must not.
-    const isBusy = (code === StoreCode.TooMany || code === CloseCode.TooMany) && this.#busyMs() < BUSY_MS_MAX;
-    const isRefused = isClosed && code >= 40_000 && code !== StoreCode.Timeout && !isBusy;
-    if (!isBusy) this.#failures++;
+  #failed(error: Error, isReached: boolean): void {
+    const cause = causeOf(error, isReached);
+    if (cause === 'full' || cause === 'slow') this.#busyAttempts = ATTEMPTS_BEFORE_ABSENT;
+    else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
+    if (cause !== 'full') this.#failures++;
     this.#offers = [];
-    this.#state = isRefused ? 'refused' : 'unanswered';
+    if (cause === 'full' && this.#busyMs() >= BUSY_MS_MAX) this.#state = 'overloaded';
+    else this.#state = cause === 'refused' ? 'refused' : 'unanswered';
     this.#error = error;
     this.#answered(this.#wanted);
   }
@@ -164,4 +178,13 @@ export class LogReplica {
     using either = anySignal(signal, this.#wake.signal);
     await sleep(this.#options.scope.runtime, durationMs, either).catch(() => {});
   }
+}
+
+/** Classifies the error of a request. `isReached` is whether its link had opened. */
+function causeOf(error: Error, isReached: boolean): 'full' | 'slow' | 'refused' | 'other' {
+  const code = codeOf(error) ?? 0;
+  if (code === StoreCode.TooMany || code === CloseCode.TooMany) return 'full';
+  if (code === StoreCode.Timeout || (isReached && error instanceof TimeoutError)) return 'slow';
+  const end = error instanceof LinkEndedError ? error.end : undefined;
+  return end?.kind === 'closed' && end.by === 'remote' && code >= 40_000 ? 'refused' : 'other';
 }

@@ -11,14 +11,11 @@ import {
 } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
-import { LogReplica } from './replica.ts';
+import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
 
 /** Maximum number of replicas of one stream to ask. Further ones are ignored. */
 const REPLICAS_MAX = 256;
-
-/** Number of failed attempts after which the other replicas no longer wait for one. */
-const ATTEMPTS_BEFORE_ABSENT = 2;
 
 export interface ReplicasOptions {
   readonly scope: Scope;
@@ -88,7 +85,7 @@ export class Replicas {
     return this.all.filter(({ state }) => state === 'answered').length;
   }
 
-  /** Whether all replicas have answered or refused, and at least one has answered. */
+  /** Whether all replicas have answered, refused or are overloaded, and at least one has answered. */
   get isComplete(): boolean {
     return this.answered > 0 && this.all.every(({ state }) => state !== 'unanswered');
   }
@@ -98,6 +95,11 @@ export class Replicas {
     const isDone = ({ state, failures }: LogReplica): boolean =>
       state !== 'unanswered' || failures >= ATTEMPTS_BEFORE_ABSENT;
     return this.answered > 0 && this.all.every(isDone);
+  }
+
+  /** Whether a busy replica may have data that the others do not offer. */
+  get isAnyBusy(): boolean {
+    return this.all.some(({ isBusy }) => isBusy);
   }
 
   /** The replicas that have a log of a producer. */
@@ -124,7 +126,7 @@ export class Replicas {
     if (replica === undefined)
       return { kind: this.#options.discovery.catalog.get(producer) === undefined ? 'gone' : 'absent' };
     if (replica.state === 'refused') return { kind: 'absent' };
-    if (replica.state === 'unanswered') return { kind: 'unanswered' };
+    if (replica.state !== 'answered') return { kind: 'unanswered' };
     const own = replica.offers.find(({ isOwn }) => isOwn);
     if (own === undefined) return { kind: 'absent' };
     return own.log === log ? { kind: 'writes' } : { kind: 'writesAnother', present: own.log };

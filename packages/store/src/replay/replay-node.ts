@@ -192,8 +192,11 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   /** The start of the logs, or a time, can lie in data that only some replicas have. So all required ones must have answered. */
   get #mayBegin(): boolean {
     const { begin, minReplicas } = this.#options.settings;
-    const isFound = begin.kind === 'start' || begin.kind === 'since';
-    return this.replicas.isSettled && (!isFound || this.replicas.answered >= minReplicas);
+    const { replicas } = this;
+    if (!replicas.isSettled) return false;
+    if (begin.kind !== 'start' && begin.kind !== 'since') return true;
+    const mayLack = replicas.isAnyBusy && [...this.#offered().values()].some((offers) => firstOf(offers) > 0);
+    return replicas.answered >= minReplicas && !mayLack;
   }
 
   #begin(): void {

@@ -37,7 +37,7 @@ function textOf(
         : `; another one was rejected: ${ticketRefusal}`;
     return `${replicas.length} of ${minReplicas} replicas of ${name} known${reason}`;
   }
-  const silent = replicas.filter(({ state }) => state === 'unanswered');
+  const silent = replicas.filter(({ state }) => state === 'unanswered' || state === 'overloaded');
   if (silent.length > 0)
     return `${silent.length} of ${replicas.length} replicas have not answered: ${silent[0]?.error?.message ?? 'the request was just sent'}`;
   if (facts['answered'] === 0)

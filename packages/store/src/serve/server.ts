@@ -1,4 +1,10 @@
-import type { Discovery, PeerInfo, TicketCheck, TicketRules } from '@mosaik/discovery';
+import {
+  type Discovery,
+  EntryRefusedError,
+  type PeerInfo,
+  type TicketCheck,
+  type TicketRules,
+} from '@mosaik/discovery';
 import {
   AbortedError,
   DecodeError,
@@ -234,8 +240,15 @@ export class LogServer {
 
   /** Adds a peer's own entry to the catalog. Its request, or a change of its tags, may arrive before the gossip about it. */
   async #feed({ peer }: Link<Uint8Array>, entry: Uint8Array): Promise<void> {
-    // An entry that is not newer than the known one is rejected before its signature is checked.
-    if (entry.length > 0) await this.#options.discovery.feed(entry, peer).catch(() => {});
+    const { discovery, lookUp } = this.#options;
+    try {
+      // An entry that is not newer than the known one is rejected before its signature is checked.
+      if (entry.length > 0) await discovery.feed(entry, peer);
+    } catch (error) {
+      // An unknown peer would be refused, and would report the data as missing.
+      if (error instanceof EntryRefusedError && error.reason === 'throttled' && lookUp(peer) === undefined)
+        throw new RequestRefusal(StoreCode.TooMany, 'this peer has sent too many catalog entries');
+    }
   }
 
   /** Checks whether a peer may read. */

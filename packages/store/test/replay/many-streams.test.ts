@@ -1,4 +1,4 @@
-import { createDiscovery } from '@mosaik/discovery';
+import { createDiscovery, EntryRefusedError } from '@mosaik/discovery';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
@@ -109,31 +109,64 @@ it('short replays at a high rate do not exceed the limits of the replica', () =>
     }
   }));
 
-it('a replay waits for a busy mirror instead of reporting its data as a gap', () =>
+/** Starts a producer that retains the last 10 of 100 datums, and a mirror that has all. */
+async function startTrimmedProducer(world: World) {
+  const nodes = await startNodes(world, 'producerNode', 'mirrorNode', 'readerNode');
+  const { producerNode, mirrorNode } = nodes;
+  await producerNode.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
+  await mirrorNode.store.retain(Numbers, { storage: memory(), mirror: true });
+  await world.sleep(2_000);
+  for (const n of range(0, 100)) {
+    await producerNode.streams.producer(Numbers).send(n);
+    await world.sleep(10);
+  }
+  await world.sleep(2_000);
+  return nodes;
+}
+
+it.each([1_000, 100_000])(
+  'a replay waits for a mirror that is busy for %i ms instead of reporting a gap',
+  async (busyMs) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { mirrorNode, readerNode } = await startTrimmedProducer(world);
+      const Other = stream<number>('other');
+      await mirrorNode.store.retain(Other, { storage: memory() });
+      await world.sleep(1_000);
+      const done = world.sleep(busyMs).then(() => 0);
+      using _slow = vi.spyOn(MemoryLog.prototype, 'offsetAt').mockImplementation(() => done);
+      const others = range(0, REQUESTS_MAX + 50).map(() =>
+        readerNode.store.replay(Other, { from: { since: 0 } }),
+      );
+      await world.sleep(50);
+      await Promise.all(others.map((other) => other.close()));
+      const replays = ([{ offset: 0 }, 'start'] as const).map((from) =>
+        readerNode.store.replay(Numbers, { from }),
+      );
+      for (const replay of replays) expect(dataIn(await takeToMark(replay))).toEqual(range(0, 100));
+    });
+  },
+);
+
+it('a replay waits for a mirror that answers too slowly instead of reporting a gap', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { producerNode, mirrorNode, readerNode } = await startNodes(
-      world,
-      'producerNode',
-      'mirrorNode',
-      'readerNode',
-    );
-    const Other = stream<number>('other');
-    await mirrorNode.store.retain(Other, { storage: memory() });
-    await producerNode.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
-    await mirrorNode.store.retain(Numbers, { storage: memory(), mirror: true });
-    await world.sleep(2_000);
-    for (const n of range(0, 100)) {
-      await producerNode.streams.producer(Numbers).send(n);
-      await world.sleep(10);
-    }
-    await world.sleep(2_000);
-    using _slow = vi
-      .spyOn(MemoryLog.prototype, 'offsetAt')
-      .mockImplementation(() => world.sleep(1_000).then(() => 0));
-    for (const _ of range(0, REQUESTS_MAX + 50)) readerNode.store.replay(Other, { from: { since: 0 } });
-    await world.sleep(50);
+    const { mirrorNode, readerNode } = await startTrimmedProducer(world);
+    const done = world.sleep(60_000).then(() => Promise.reject(new EntryRefusedError('equal')));
+    using _slow = vi.spyOn(mirrorNode.discovery, 'feed').mockImplementation(() => done);
     const records = await takeToMark(readerNode.store.replay(Numbers, { from: { offset: 0 } }));
     expect(dataIn(records)).toEqual(range(0, 100));
+  }));
+
+it('a replay waits for a mirror that has no time to verify its entry instead of reporting a gap', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { mirrorNode, readerNode } = await startTrimmedProducer(world);
+    const feeds = vi
+      .spyOn(mirrorNode.discovery, 'feed')
+      .mockRejectedValue(new EntryRefusedError('throttled'));
+    const lookUps = vi.spyOn(mirrorNode.discovery.catalog, 'get').mockReturnValue(undefined);
+    const records = takeToMark(readerNode.store.replay(Numbers, { from: { offset: 0 } }));
+    await world.sleep(1_000);
+    for (const spy of [feeds, lookUps]) spy.mockRestore();
+    expect(dataIn(await records)).toEqual(range(0, 100));
   }));
 
 it('slow requests for one stream do not delay the replay of another one on the same shared link', () =>

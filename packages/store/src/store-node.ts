@@ -5,6 +5,7 @@ import {
   createLog,
   createScope,
   InvalidArgumentError,
+  ITEMS_PER_TURN,
   inTurns,
   type PeerId,
   requireObject,
@@ -12,11 +13,12 @@ import {
   type StoreId,
   type StreamId,
   shortId,
+  TurnBudget,
 } from '@mosaik/primitives';
 import { LinkPool, ReadBudget, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
 import { Introductions } from './fetch/introductions.ts';
-import { introduce } from './fetch/requests.ts';
+import { introduce, type Reach } from './fetch/requests.ts';
 import type { LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
 import { observeReplay, observeView, storeMetrics } from './metrics.ts';
@@ -45,6 +47,7 @@ export class StoreNode extends Closable implements Store {
   readonly #context: StoreContext;
   readonly #server: LogServer;
   readonly #reads: ReadBudget;
+  readonly #closes: TurnBudget;
   /** Undefined while the stream is being opened. */
   readonly #retained = new Map<StreamId, RetainedNode | undefined>();
   readonly #replays = new Set<ReplayNode<unknown>>();
@@ -55,11 +58,12 @@ export class StoreNode extends Closable implements Store {
   constructor(options: StoreOptions) {
     super();
     const { transport, discovery, streams } = options;
-    const { runtime, local } = transport;
+    const { runtime } = transport;
     const log = createLog('store');
     const metrics = storeMetrics(transport.metrics);
     this.#options = options;
     this.#reads = new ReadBudget(runtime);
+    this.#closes = new TurnBudget(runtime, CLOSED_PER_TURN);
     this.#scope = createScope({
       runtime,
       name: 'store',
@@ -76,19 +80,7 @@ export class StoreNode extends Closable implements Store {
       ownLinksMax: options.ownLinksPerPeer ?? OWN_LINKS_PER_PEER,
     });
     this.#context = {
-      reach: {
-        runtime,
-        self: local.peerId,
-        open: (peer, wait) => links.open(peer, wait),
-        introductions: new Introductions({
-          runtime,
-          self: local.peerId,
-          introduce: (peer, entry) =>
-            introduce(this.#context.reach, { peer, signal: this.#scope.signal }, entry),
-          sharedLinkOf: (link) => links.sharedLinkOf(link),
-          signedMe: () => discovery.signedMe,
-        }),
-      },
+      reach: this.#reachOver(links),
       discovery,
       streams,
       metrics,
@@ -100,7 +92,7 @@ export class StoreNode extends Closable implements Store {
       },
     };
     this.#server = new LogServer({
-      runtime,
+      scope: this.#scope,
       discovery,
       find: (stream) => this.#retained.get(stream),
       findView: (view) => this.#views.get(view),
@@ -110,7 +102,7 @@ export class StoreNode extends Closable implements Store {
         log.error('%d to %d of the log %s of %s are damaged here', first, next, damaged, producer),
       onRefused: (code) => metrics.refused(code),
     });
-    this.#scope.onClose(discovery.watch().subscribe(() => this.#server.reconsider()));
+    this.#scope.onClose(discovery.watch().subscribe(() => this.#server.admitted.reconsider()));
   }
 
   get stats(): StoreStats {
@@ -118,7 +110,7 @@ export class StoreNode extends Closable implements Store {
       retained: this.#retained.size,
       replays: this.#replays.size,
       views: this.#views.size,
-      readers: this.#server.readers,
+      readers: this.#server.admitted.size,
     };
   }
 
@@ -147,7 +139,7 @@ export class StoreNode extends Closable implements Store {
       onClosing: () => {
         this.#retained.delete(id);
         this.#evaluateReplays(id);
-        this.#server.withdraw(retained);
+        this.#server.admitted.withdraw(retained);
       },
     });
     try {
@@ -166,23 +158,24 @@ export class StoreNode extends Closable implements Store {
     this.#requireOpen();
     const { id } = definition;
     const settings = replaySettings(id, options);
+    const scope = this.#scope.child(`replay ${shortId(id)}`);
     const replay = new ReplayNode<Out>({
       definition: definition as unknown as StreamDefinition<never, Out>,
       settings,
-      scope: this.#scope.child(`replay ${shortId(id)}`),
+      scope,
       discovery: this.#options.discovery,
       reach: this.#context.reach,
       budget: this.#reads,
+      closes: this.#closes,
       includesSelf: () => this.#retained.get(id) !== undefined,
       onMisbehaviour: this.#context.onMisbehaviour,
       onClosing: () => {
-        endMetrics();
         options.signal?.removeEventListener('abort', onAbort);
         this.#replays.delete(replay as ReplayNode<unknown>);
       },
     });
     const { metrics } = this.#options.transport;
-    const endMetrics = observeReplay(metrics, definition.name, () => replay.stats);
+    scope.onClose(observeReplay(metrics, definition.name, () => replay.stats));
     const onAbort = (): void => void replay.close();
     this.#replays.add(replay as ReplayNode<unknown>);
     options.signal?.addEventListener('abort', onAbort, { once: true });
@@ -213,14 +206,13 @@ export class StoreNode extends Closable implements Store {
       replay: (from) => this.replay(definition, { from }),
       isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
       onClosing: () => {
-        endMetrics();
         options.signal?.removeEventListener('abort', onAbort);
         this.#views.delete(id);
-        this.#server.withdraw(view);
+        this.#server.admitted.withdraw(view);
       },
     });
     const { metrics } = this.#options.transport;
-    const endMetrics = observeView(metrics, settings.name, () => view.stats);
+    scope.onClose(observeView(metrics, settings.name, () => view.stats));
     const onAbort = (): void => void view.close();
     this.#views.set(id, view as unknown as ViewNode<unknown, never>);
     options.signal?.addEventListener('abort', onAbort, { once: true });
@@ -233,9 +225,30 @@ export class StoreNode extends Closable implements Store {
       inTurns(this.#scope.runtime, parts, (part) => part?.close(), { perTurn: CLOSED_PER_TURN });
     await closeAll(this.#views.values());
     await closeAll(this.#replays);
+    // Replays that the application has closed may still wait for their turn.
+    await this.#closes.admit();
     await closeAll(this.#retained.values());
     await this.#scope.close();
     await closeAll(this.#storages.keys());
+  }
+
+  #reachOver(links: LinkPool): Reach {
+    const { transport, discovery } = this.#options;
+    const { runtime, local } = transport;
+    const reach: Reach = {
+      runtime,
+      self: local.peerId,
+      open: (peer, wait) => links.open(peer, wait),
+      introductions: new Introductions({
+        runtime,
+        self: local.peerId,
+        introduce: (peer, entry) => introduce(reach, { peer, signal: this.#scope.signal }, entry),
+        sharedLinkOf: (link) => links.sharedLinkOf(link),
+        signedMe: () => discovery.signedMe,
+      }),
+      budget: new TurnBudget(runtime, ITEMS_PER_TURN),
+    };
+    return reach;
   }
 
   /** Counts a user of a storage. Returns a function that ends the use. After the last one, other programs can open the storage. */

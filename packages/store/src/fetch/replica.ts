@@ -132,6 +132,7 @@ export class LogReplica {
       this.#answered(token);
       using either = anySignal(signal, ended.signal);
       await this.#pause(ASK_AGAIN_MS, either.signal, token);
+      await this.#options.reach.budget.admit();
     }
     // The replica has disconnected since its answer, so the answer is no longer valid.
     if (link.end !== undefined) throw new LinkEndedError(link.end);

@@ -50,6 +50,7 @@ export class Replicas {
   readonly #replicas = new Map<PeerId, LogReplica>();
   readonly #tickets: TicketCheck;
   #ticketRefusal: string | undefined;
+  #isEvaluationDue = false;
   readonly changes: WatchSource<number> = createWatch(0);
 
   constructor(options: ReplicasOptions) {
@@ -63,7 +64,7 @@ export class Replicas {
         for (const replica of this.all) if (replica.state === 'refused') replica.refreshOffer();
       }),
     );
-    this.evaluate();
+    this.#evaluate();
   }
 
   get all(): readonly LogReplica[] {
@@ -138,10 +139,21 @@ export class Replicas {
     const isDone = ([replica, token]: readonly [LogReplica, number]): boolean =>
       replica.done >= token || this.#replicas.get(replica.peer) !== replica;
     await this.changes.until(() => asked.every(isDone), options);
+    // A new replica may have the missing data.
+    if (this.#isEvaluationDue) this.#evaluate();
   }
 
-  /** Updates the replicas. Call this when the catalog or the streams retained by this node have changed. */
+  /** Updates the replicas when the node has time. Call this when the catalog or the streams retained by this node have changed. */
   evaluate(): void {
+    if (this.#isEvaluationDue) return;
+    this.#isEvaluationDue = true;
+    void this.#options.reach.budget.admit().then(() => {
+      this.#isEvaluationDue = false;
+      this.#evaluate();
+    });
+  }
+
+  #evaluate(): void {
     const { scope, discovery, store, reach, includesSelf } = this.#options;
     if (scope.isClosing) return;
     const known = discovery.catalog.filter((peer) => peer.offers(store));

@@ -4,6 +4,7 @@ import {
   type PeerId,
   type Runtime,
   shortId,
+  type TurnBudget,
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
@@ -24,6 +25,8 @@ export interface Reach {
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
+  /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
+  readonly budget: TurnBudget;
 }
 
 /** A log, and the offset from which it is requested. */
@@ -41,10 +44,11 @@ export interface ReadSession {
 
 /** Opens a link and closes it when `use` has ended, with a code if the replica violated the protocol. */
 export async function withLink<T>(
-  { runtime, open }: Reach,
+  { runtime, open, budget }: Reach,
   { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
   use: (link: Link<Uint8Array>) => Promise<T>,
 ): Promise<T> {
+  await budget.admit();
   const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs: ANSWER_MS, signal };
   const link = await withTimeout(runtime, limits, (limit) => open(peer, { signal: limit }));
   let code = 0;

@@ -6,6 +6,7 @@ import {
   type PeerId,
   type Scope,
   shortId,
+  type TurnBudget,
   type WaitOptions,
   type WatchSource,
   watchCondition,
@@ -49,6 +50,8 @@ interface ReplayNodeOptions<Out> {
   readonly discovery: Discovery;
   readonly reach: Reach;
   readonly budget: ReadBudget;
+  /** Limits the replays of the node that close in one turn of the event loop. */
+  readonly closes: TurnBudget;
   readonly includesSelf: () => boolean;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
   readonly onClosing: () => void;
@@ -172,6 +175,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   async #release(): Promise<void> {
     this.#options.onClosing();
     this.#merge.close();
+    await this.#options.closes.admit();
     await this.#options.scope.close();
     this.#marks.close();
   }

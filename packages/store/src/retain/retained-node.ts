@@ -19,9 +19,9 @@ import type {
   Retention,
   StoreLog,
 } from '../log/log-storage.ts';
+import type { Served } from '../serve/admitted-links.ts';
 import { Replication } from '../serve/replication.ts';
 import { ServedLog } from '../serve/served-log.ts';
-import type { Served } from '../serve/server.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import { storeIdOf } from '../wire/protocol.ts';
 import { Mirror } from './mirror.ts';

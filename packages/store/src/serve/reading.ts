@@ -1,3 +1,4 @@
+import type { TurnBudget } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
@@ -10,6 +11,8 @@ import type { ServedLog } from './served-log.ts';
 const READ_BYTES = 256 * 1024;
 /** The same for a peer with many links. It is less than a full block. */
 const UNBUFFERED_READ_BYTES = 32 * 1024;
+/** Number of bytes whose transfer takes about as long as waking a reader. */
+const BYTES_PER_ITEM = 32 * 1024;
 
 /** A request to read a log over a link. */
 export interface Reading {
@@ -17,6 +20,8 @@ export interface Reading {
   readonly link: Link<Uint8Array>;
   readonly from: Sequence;
   readonly account: ReaderAccount;
+  /** Shared by all readers of the node. A new block may wake thousands of them. */
+  readonly budget: TurnBudget;
   readonly onSent: (block: RetainedBlock) => void;
   readonly onDamaged: (range: DamagedRange) => void;
 }
@@ -29,7 +34,7 @@ export interface Reading {
  * @throws {LogStorageError} when the log cannot be read.
  */
 export async function serveReading(reading: Reading, signal: AbortSignal): Promise<void> {
-  const { log, link, from, account } = reading;
+  const { log, link, from, account, budget } = reading;
   const { first, next } = log.extent;
   const confirmed = log.replication?.confirmed;
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
@@ -37,6 +42,8 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
   while (!signal.aborted) {
     const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
     if (!mayBuffer) await link.flushed({ signal });
+    await budget.admit();
+    if (signal.aborted) return;
     const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
     if ('first' in found) await pass.skip(found, reading.onDamaged, signal);
     else if (found.length > 0) await pass.send(found, signal);
@@ -80,11 +87,12 @@ class Pass {
   }
 
   async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
-    const { log, link, onSent } = this.#reading;
+    const { log, link, onSent, budget } = this.#reading;
     for (const block of blocks) {
       // Data that retention has removed in the meantime is not sent, even if its block still exists.
       const begin = Math.max(block.first, log.extent.first);
       if (begin >= block.next) continue;
+      void budget.spendItems(block.bytes.length / BYTES_PER_ITEM);
       if (begin > this.#position) await link.sendEncoded(encodeSkipped(begin), { signal });
       if (block.timeMs !== this.#timeMs) await link.sendEncoded(encodeTime(block.timeMs), { signal });
       this.#timeMs = block.timeMs;

@@ -1,19 +1,15 @@
-import {
-  type Discovery,
-  EntryRefusedError,
-  type PeerInfo,
-  type TicketCheck,
-  type TicketRules,
-} from '@mosaik/discovery';
+import { type Discovery, EntryRefusedError, type PeerInfo } from '@mosaik/discovery';
 import {
   AbortedError,
   DecodeError,
+  ITEMS_PER_TURN,
   type PeerId,
-  type Runtime,
+  type Scope,
   type StoreId,
   type StreamId,
   shortId,
   TimeoutError,
+  TurnBudget,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
@@ -35,6 +31,7 @@ import {
 } from '../wire/messages.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
+import { AdmittedLinks, type Guarded, NOT_ACCEPTED, type Served } from './admitted-links.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
 import { type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
@@ -43,24 +40,6 @@ import { serveSnapshot } from './snapshot.ts';
 /** Time that a peer has for its first request. `NEXT_REQUEST_MS` applies between requests. */
 const FIRST_REQUEST_MS = 10_000;
 const NEXT_REQUEST_MS = 120_000;
-const NOT_ACCEPTED = 'not allowed by acceptIf';
-
-/** Something to which `acceptIf` and ticket rules limit the access. */
-export interface Guarded {
-  readonly acceptIf: (peer: PeerInfo) => boolean;
-  readonly ticketRules: readonly TicketRules[];
-}
-
-/** Stream or view that is read over a link, and the last known catalog entry of the reader. */
-interface Active {
-  readonly guarded: Guarded;
-  info: PeerInfo;
-}
-
-/** The logs of one stream on this node. */
-export interface Served extends Guarded {
-  readonly servedLogs: readonly ServedLog[];
-}
 
 /** A view on this node whose snapshots are served. */
 export interface ServedView extends Guarded {
@@ -69,7 +48,7 @@ export interface ServedView extends Guarded {
 }
 
 export interface LogServerOptions {
-  readonly runtime: Runtime;
+  readonly scope: Scope;
   readonly discovery: Discovery;
   readonly find: (stream: StreamId) => Served | undefined;
   readonly findView: (view: StoreId) => ServedView | undefined;
@@ -95,46 +74,15 @@ class RequestRefusal extends Error {
 
 /** Answers the requests of other nodes for logs and snapshots. */
 export class LogServer {
+  readonly admitted: AdmittedLinks;
   readonly #options: LogServerOptions;
-  /** The links over which data is sent, and what they read. */
-  readonly #active = new Map<Link<Uint8Array>, Active>();
   readonly #accounts = new ReaderAccounts();
-  readonly #tickets = new WeakMap<Guarded, TicketCheck>();
+  readonly #reads: TurnBudget;
 
   constructor(options: LogServerOptions) {
     this.#options = options;
-  }
-
-  get readers(): number {
-    return this.#active.size;
-  }
-
-  /** Closes the links of peers that are no longer allowed. Call this when the catalog has changed. */
-  reconsider(): void {
-    for (const [link, active] of [...this.#active]) {
-      // A peer that is missing from the catalog may only be partitioned from other nodes. Its link stays open until its tickets expire.
-      const info = this.#options.lookUp(link.peer) ?? active.info;
-      active.info = info;
-      const reason = this.#ticketsOf(active.guarded).refusalOf(info) ?? rejectionOf(active.guarded, info);
-      if (reason !== undefined) void link.close(StoreCode.NotAllowed, reason);
-    }
-  }
-
-  /** Returns the ticket check of something that is served. It ends with `withdraw`. */
-  #ticketsOf(guarded: Guarded): TicketCheck {
-    const known = this.#tickets.get(guarded);
-    if (known !== undefined) return known;
-    const check = this.#options.discovery.checkTickets(guarded.ticketRules, () => this.reconsider());
-    this.#tickets.set(guarded, check);
-    return check;
-  }
-
-  /** Closes all links that read something that this node no longer retains. The readers continue with other replicas. */
-  withdraw(guarded: Guarded): void {
-    this.#tickets.get(guarded)?.[Symbol.dispose]();
-    for (const [link, active] of [...this.#active]) {
-      if (active.guarded === guarded) void link.close(StoreCode.NotFound, 'no longer retained here');
-    }
+    this.admitted = new AdmittedLinks(options);
+    this.#reads = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN);
   }
 
   readonly serve = async (link: Link<Uint8Array>): Promise<void> => {
@@ -150,7 +98,7 @@ export class LogServer {
       this.#options.onRefused(refusal.code);
       await link.close(refusal.code, refusal.message);
     } finally {
-      this.#active.delete(link);
+      this.admitted.delete(link);
       this.#accounts.release(link.peer);
     }
   };
@@ -160,7 +108,7 @@ export class LogServer {
     for (let timeoutMs = FIRST_REQUEST_MS; !signal.aborted; timeoutMs = NEXT_REQUEST_MS) {
       const next = await this.#answerNext(link, { account, timeoutMs }, signal);
       if (next === 'ended') return;
-      if (next !== undefined) await this.#read({ ...next, link, account }, signal);
+      if (next !== undefined) await this.#read({ ...next, link, account, budget: this.#reads }, signal);
     }
   }
 
@@ -171,7 +119,7 @@ export class LogServer {
     signal: AbortSignal,
   ): Promise<Start | 'ended' | undefined> {
     const limits = { what: `a request of ${shortId(link.peer)}`, timeoutMs, signal };
-    const message = await withTimeout(this.#options.runtime, limits, (limit) =>
+    const message = await withTimeout(this.#options.scope.runtime, limits, (limit) =>
       link.receive({ signal: limit }),
     );
     if (message === undefined) return 'ended';
@@ -202,9 +150,7 @@ export class LogServer {
   }
 
   async #list(link: Link<Uint8Array>, request: ListRequest, signal: AbortSignal): Promise<void> {
-    const served = this.#options.find(request.stream);
-    if (served === undefined) throw notFound(`the stream ${shortId(request.stream)} is not retained here`);
-    await this.#admit(link, request.entry, served);
+    const served = await this.#admitToStream(link, request.entry, request.stream);
     const logs = served.servedLogs.slice(0, LOGS_MAX);
     const offers = await Promise.all(logs.map((log) => offerOf(log, request.sinceMs)));
     await link.sendEncoded(encodeLogs(offers), { signal });
@@ -212,9 +158,7 @@ export class LogServer {
 
   async #startOf(link: Link<Uint8Array>, request: ReadLogRequest): Promise<Start> {
     const { identity, from } = request;
-    const served = this.#options.find(identity.stream);
-    if (served === undefined) throw notFound(`the stream ${shortId(identity.stream)} is not retained here`);
-    await this.#admit(link, request.entry, served);
+    const served = await this.#admitToStream(link, request.entry, identity.stream);
     const log = findLog(served, request);
     const { next } = log.extent;
     if (from > next)
@@ -251,17 +195,25 @@ export class LogServer {
     }
   }
 
+  async #admitToStream(link: Link<Uint8Array>, entry: Uint8Array, stream: StreamId): Promise<Served> {
+    const served = this.#options.find(stream);
+    if (served !== undefined) await this.#admit(link, entry, served);
+    // The stream may have been withdrawn in the meantime. The reader would then wait for ever at the end of a closed log.
+    if (served !== undefined && served === this.#options.find(stream)) return served;
+    throw notFound(`the stream ${shortId(stream)} is not retained here`);
+  }
+
   /** Checks whether a peer may read. */
   async #admit(link: Link<Uint8Array>, entry: Uint8Array, guarded: Guarded): Promise<void> {
     const { lookUp } = this.#options;
+    const tickets = this.admitted.ticketsOf(guarded);
     await this.#feed(link, entry);
-    const tickets = this.#ticketsOf(guarded);
     await tickets.settled(link.peer);
     const info = lookUp(link.peer);
     if (info === undefined) throw new RequestRefusal(StoreCode.NotAllowed, 'this peer is not in the catalog');
     const reason = tickets.refusalOf(info) ?? (guarded.acceptIf(info) ? undefined : NOT_ACCEPTED);
     if (reason !== undefined) throw new RequestRefusal(StoreCode.NotAllowed, reason);
-    this.#active.set(link, { guarded, info });
+    this.admitted.add(link, guarded, info);
   }
 }
 
@@ -301,15 +253,6 @@ function tooMany(limit: string): RequestRefusal {
 
 function notFound(reason: string): RequestRefusal {
   return new RequestRefusal(StoreCode.NotFound, reason);
-}
-
-/** Refuses a peer for which `acceptIf` throws. The peer's next request reports the error. */
-function rejectionOf({ acceptIf }: Guarded, info: PeerInfo): string | undefined {
-  try {
-    return acceptIf(info) ? undefined : NOT_ACCEPTED;
-  } catch {
-    return NOT_ACCEPTED;
-  }
 }
 
 /** Returns undefined if the link has ended by itself. */

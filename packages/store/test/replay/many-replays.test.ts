@@ -1,0 +1,77 @@
+import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { inWorld, range, startNodes, takeData, takeToMark } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const COUNT = 10 * ITEMS_PER_TURN;
+
+/** Counts calls in each turn of the event loop. */
+function turnCounter(runtime: Runtime) {
+  const counts = [0];
+  const count = (): true => {
+    counts.push((counts.pop() ?? 0) + 1);
+    if (counts.at(-1) === 1) runtime.yieldTo(() => counts.push(0));
+    return true;
+  };
+  return { count, most: () => Math.max(...counts) };
+}
+
+/** Starts a node with many replays of a stream that it then begins to retain. */
+async function manyReplays(world: World) {
+  const { node } = await startNodes(world, 'node');
+  const replays = range(0, COUNT).map(() => node.store.replay(Numbers));
+  const requests = turnCounter(node.host.runtime);
+  await node.store.retain(Numbers, { storage: memory(), acceptIf: requests.count });
+  await Promise.all(replays.map(takeToMark));
+  return { node, replays, requests };
+}
+
+it('many replays send their requests to a new replica over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { requests } = await manyReplays(world);
+    expect(requests.most()).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+  }));
+
+it('many replays receive a new datum over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node, replays } = await manyReplays(world);
+    const { count, most } = turnCounter(node.host.runtime);
+    const received = replays.map((replay) => takeData(replay, 1).then(count));
+    await node.streams.producer(Numbers).send(1);
+    await Promise.all(received);
+    expect(most()).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+  }));
+
+it('replays that are closed together end over several turns, also if the store closes meanwhile', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node, replays } = await manyReplays(world);
+    const { count, most } = turnCounter(node.host.runtime);
+    await Promise.all([...replays.map((replay) => replay.close().then(count)), node.store.close()]);
+    expect(most()).toBeLessThanOrEqual(ITEMS_PER_TURN);
+  }));
+
+it('a replay does not follow a log that was closed while the replica admitted it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    const storage = memory();
+    const retained = await producerNode.store.retain(Numbers, { storage });
+    const producer = producerNode.streams.producer(Numbers);
+    await producer.send(1);
+    // The first request is for the list of logs, and the second one for the data.
+    const info = readerNode.discovery.catalog.get(producerNode.transport.local.peerId) as never;
+    using _feeds = vi
+      .spyOn(producerNode.discovery, 'feed')
+      .mockResolvedValueOnce(info)
+      .mockImplementationOnce(async () => {
+        await retained.close();
+        await producerNode.store.retain(Numbers, { storage });
+        return info;
+      });
+    const replay = readerNode.store.replay(Numbers, { from: 'end' });
+    await takeToMark(replay);
+    await producer.send(2);
+    await world.until(() => replay.sources[0]?.next === 2, { withinMs: 10_000 });
+  }));

@@ -46,7 +46,7 @@ const REQUESTS: Readonly<
     return await endOf(link);
   },
   'read a store': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('store/log', 4));
+    await using link = await attacker.open(victim.local.peerId, raw('store/log', 5));
     await link.send(Uint8Array.of(1, ...encodeCbor([idToBytes(Ticks.id), entry, null])));
     return await endOf(link);
   },

@@ -8,6 +8,7 @@ import {
   sleep,
   TimeoutError,
   toError,
+  withTimeout,
 } from '@mosaik/primitives';
 import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
@@ -15,8 +16,10 @@ import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
 import { codeOf, type Reach, request, withLink } from './requests.ts';
 
-/** Interval at which a replica is asked which logs it has. */
+/** Interval at which a replica is asked which logs it has, while it reports that they change. */
 const ASK_AGAIN_MS = 5_000;
+/** Further time after which it is asked without such a report. It closes a link after 120 s without a request. */
+const UNCHANGED_MS = 55_000;
 /** Time after which replays continue without a replica that is always busy, as far as the others have the data. */
 const BUSY_MS_MAX = 30_000;
 /** Number of failed attempts after which the other replicas no longer wait for one. */
@@ -132,10 +135,20 @@ export class LogReplica {
       this.#answered(token);
       using either = anySignal(signal, ended.signal);
       await this.#pause(ASK_AGAIN_MS, either.signal, token);
+      if (this.#wanted === token) await this.#outdated(link, either.signal);
       await this.#options.reach.budget.admit();
     }
     // The replica has disconnected since its answer, so the answer is no longer valid.
     if (link.end !== undefined) throw new LinkEndedError(link.end);
+  }
+
+  /** Waits until the replica reports a change, the link ends, or an answer is wanted. */
+  async #outdated(link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    using either = anySignal(signal, this.#wake.signal);
+    const limits = { what: 'a change of the logs', timeoutMs: UNCHANGED_MS, signal: either.signal };
+    const { runtime } = this.#options.scope;
+    await withTimeout(runtime, limits, (limit) => link.receive({ signal: limit })).catch(() => {});
   }
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {

@@ -12,7 +12,7 @@ import type { Sequence } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
-import { decodeOpened, encodeIntroduce, encodeRead, type ReadStart } from '../wire/messages.ts';
+import { decodeOpened, encodeIntroduce, encodeRead, Kind, type ReadStart } from '../wire/messages.ts';
 import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 import type { Introductions } from './introductions.ts';
 
@@ -102,7 +102,10 @@ async function exchange(
   const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
   const answer = await withTimeout(runtime, limits, async (limit) => {
     await link.sendEncoded(message, { signal: limit });
-    return await link.receive({ signal: limit });
+    let received = await link.receive({ signal: limit });
+    // This message concerns the previous answer.
+    while (received?.[0] === Kind.Outdated) received = await link.receive({ signal: limit });
+    return received;
   });
   if (answer === undefined) throw unanswered(link);
   return answer;

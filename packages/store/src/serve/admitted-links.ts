@@ -2,8 +2,11 @@ import type { Discovery, PeerInfo, TicketCheck, TicketRules } from '@mosaik/disc
 import { ITEMS_PER_TURN, type PeerId, type Scope, TurnBudget } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
+import { encodeOutdated } from '../wire/messages.ts';
 import type { ServedLog } from './served-log.ts';
 
+/** Interval at which the lists that readers have received are compared with the logs. */
+const COMPARE_EVERY_MS = 5_000;
 export const NOT_ACCEPTED = 'not allowed by acceptIf';
 
 /** Something to which `acceptIf` and ticket rules limit the access. */
@@ -17,6 +20,13 @@ export interface Served extends Guarded {
   readonly servedLogs: readonly ServedLog[];
 }
 
+/** A list of logs that a reader has received. */
+interface Listing {
+  readonly served: Served;
+  /** Result of {@link summaryOf} before the list was made. */
+  readonly summary: number;
+}
+
 interface AdmittedLinksOptions {
   readonly scope: Scope;
   readonly discovery: Discovery;
@@ -24,14 +34,16 @@ interface AdmittedLinksOptions {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
 }
 
-/** The links of admitted readers. Closes them when they may no longer read. */
+/** The links of admitted readers. Closes them when they may no longer read, and notifies them when their list of logs is outdated. */
 export class AdmittedLinks {
   readonly #options: AdmittedLinksOptions;
   /** Stream or view that is read over each link, and the last known catalog entry of the reader. */
   readonly #links = new Map<Link<Uint8Array>, { readonly guarded: Guarded; info: PeerInfo }>();
   readonly #byGuarded = new WeakMap<Guarded, Set<Link<Uint8Array>>>();
   readonly #tickets = new WeakMap<Guarded, TicketCheck>();
+  readonly #listings = new Map<Link<Uint8Array>, Listing>();
   readonly #budget: TurnBudget;
+  #isComparisonDue = false;
 
   constructor(options: AdmittedLinksOptions) {
     this.#options = options;
@@ -52,6 +64,7 @@ export class AdmittedLinks {
     const guarded = this.#links.get(link)?.guarded;
     if (guarded !== undefined) this.#byGuarded.get(guarded)?.delete(link);
     this.#links.delete(link);
+    this.#listings.delete(link);
   }
 
   /** Returns the ticket check of something that is served. It ends with `withdraw`. */
@@ -88,6 +101,41 @@ export class AdmittedLinks {
       (link) => void link.close(StoreCode.NotFound, 'no longer retained here'),
     );
   }
+
+  /** Records the list that was sent over a link. Without a listing, the link is not notified until its next list. */
+  setListing(link: Link<Uint8Array>, listing: Listing | undefined): void {
+    if (listing === undefined) this.#listings.delete(link);
+    else this.#listings.set(link, listing);
+    this.#compareLater();
+  }
+
+  #compareLater(): void {
+    if (this.#isComparisonDue || this.#listings.size === 0) return;
+    this.#isComparisonDue = true;
+    const { scope } = this.#options;
+    scope.after(COMPARE_EVERY_MS, () => scope.spawn('compare lists', () => this.#compare()));
+  }
+
+  async #compare(): Promise<void> {
+    const summaries = new Map<Served, number>();
+    await this.#budget.forEach([...this.#listings], ([link, listing]) => {
+      if (this.#listings.get(link) !== listing) return;
+      const summary = summaries.get(listing.served) ?? summaryOf(listing.served);
+      summaries.set(listing.served, summary);
+      if (summary !== listing.summary && link.trySendEncoded(encodeOutdated())) this.#listings.delete(link);
+    });
+    this.#isComparisonDue = false;
+    this.#compareLater();
+  }
+}
+
+/** Returns a hash of the logs of a stream and their bounds. After a collision, the reader sees the change with its next regular request. */
+export function summaryOf({ servedLogs }: Served): number {
+  let hash = 0;
+  for (const { identity, extent } of servedLogs)
+    for (const part of [Number.parseInt(identity.log.slice(0, 8), 16), extent.first, extent.next])
+      hash = Math.imul(hash ^ part, 0x0100_0193);
+  return hash;
 }
 
 /** Refuses a peer for which `acceptIf` throws. The peer's next request reports the error. */

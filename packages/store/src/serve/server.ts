@@ -31,7 +31,7 @@ import {
 } from '../wire/messages.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
-import { AdmittedLinks, type Guarded, NOT_ACCEPTED, type Served } from './admitted-links.ts';
+import { AdmittedLinks, type Guarded, NOT_ACCEPTED, type Served, summaryOf } from './admitted-links.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
 import { type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
@@ -123,6 +123,7 @@ export class LogServer {
       link.receive({ signal: limit }),
     );
     if (message === undefined) return 'ended';
+    this.admitted.setListing(link, undefined);
     if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
     account.requests++;
     try {
@@ -151,9 +152,11 @@ export class LogServer {
 
   async #list(link: Link<Uint8Array>, request: ListRequest, signal: AbortSignal): Promise<void> {
     const served = await this.#admitToStream(link, request.entry, request.stream);
+    const summary = summaryOf(served);
     const logs = served.servedLogs.slice(0, LOGS_MAX);
     const offers = await Promise.all(logs.map((log) => offerOf(log, request.sinceMs)));
     await link.sendEncoded(encodeLogs(offers), { signal });
+    this.admitted.setListing(link, { served, summary });
   }
 
   async #startOf(link: Link<Uint8Array>, request: ReadLogRequest): Promise<Start> {

@@ -24,6 +24,7 @@ export const Kind = {
   Snapshot: 21,
   Chunk: 22,
   Introduced: 23,
+  Outdated: 24,
 } as const;
 
 /** Request for the logs of a stream. */
@@ -124,6 +125,10 @@ export function decodeIntroduce(message: Uint8Array): Uint8Array {
 
 export function encodeIntroduced(): Uint8Array {
   return encodeMessage(Kind.Introduced, []);
+}
+
+export function encodeOutdated(): Uint8Array {
+  return encodeMessage(Kind.Outdated, []);
 }
 
 export function encodeLogs(logs: readonly LogOffer[]): Uint8Array {

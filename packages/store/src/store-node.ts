@@ -5,7 +5,6 @@ import {
   createLog,
   createScope,
   InvalidArgumentError,
-  ITEMS_PER_TURN,
   inTurns,
   type PeerId,
   requireObject,
@@ -37,6 +36,9 @@ import { logProtocol, viewIdOf } from './wire/protocol.ts';
 
 /** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
 export const CLOSED_PER_TURN = 8;
+
+/** Number of requests that begin in one turn. One to this node itself takes about a millisecond, with its answer and first data. */
+const REQUESTS_PER_TURN = 16;
 
 const OWN_LINKS_PER_PEER = 16;
 
@@ -246,7 +248,7 @@ export class StoreNode extends Closable implements Store {
         sharedLinkOf: (link) => links.sharedLinkOf(link),
         signedMe: () => discovery.signedMe,
       }),
-      budget: new TurnBudget(runtime, ITEMS_PER_TURN),
+      budget: new TurnBudget(runtime, REQUESTS_PER_TURN),
     };
     return reach;
   }

@@ -21,6 +21,7 @@ import type {
 } from './state/command.ts';
 import type { Convert } from './state/conversion.ts';
 import type { JobRules } from './state/jobs/job.ts';
+import type { StateEvent } from './state/machine.ts';
 import type { CollectionKey } from './state/sort-key.ts';
 import type { EntryStore } from './state/store.ts';
 import type { Version } from './version.ts';
@@ -87,7 +88,9 @@ export interface Live {
   readonly metrics: Metrics;
   /** Calls `listener` after each change of the state. */
   subscribe(listener: () => void): () => void;
-  /** Returns the further changes of the collection. */
+  /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */
+  observe(observer: (events: readonly StateEvent[]) => void): () => void;
+  /** Returns the further changes of the collection, until the handle is closed. */
   changes(): ChangeSubscription;
 }
 

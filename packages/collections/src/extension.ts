@@ -19,6 +19,7 @@ export type * from './state/jobs/operations.ts';
 export { jobRulesForTests } from './state/jobs/test-overrides.ts';
 export type * from './state/lease.ts';
 export type * from './state/machine.ts';
+export type { StateEvent } from './state/machine.ts';
 export type * from './state/page.ts';
 export type * from './state/records.ts';
 export type * from './state/sort-key.ts';

@@ -9,7 +9,7 @@ import {
   toError,
 } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { type JobEvent, jobEvent } from './events.ts';
+import { type JobEvent, jobEvents } from './events.ts';
 import { type JobReads, jobReads } from './reads.ts';
 import { SchedulePlanner } from './schedules.ts';
 import { whyJobsWait } from './why.ts';
@@ -124,7 +124,7 @@ function queueKind<Data, Result>(
     writes: (writer) => jobWrites(writer, policy),
     why: whyJobsWait,
     start: (writer) => void new SchedulePlanner(writer),
-    change: (change, version) => jobEvent(change, version, policy.values),
+    change: jobEvents(policy.values),
   };
 }
 

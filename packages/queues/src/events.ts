@@ -30,20 +30,22 @@ export type JobEvent<Data, Result> =
       readonly version: Version;
     };
 
-export function jobEvent<Data, Result>(
-  { before, after }: StateChange,
-  version: Version,
+/** Returns a function that describes changes. Subscribers share the description of a job, which takes longer to create than the rest. */
+export function jobEvents<Data, Result>(
   values: JobValues<Data, Result>,
-): JobEvent<Data, Result> {
-  const entry = (after ?? before) as Job | Worker;
-  if (!('order' in entry)) {
-    const isGone = after === undefined || (after as Worker).isLost;
-    return { type: isGone ? 'workerLeft' : 'workerJoined', peer: entry.by as PeerId, version };
-  }
-  return {
-    type: typeOf(before as Job | undefined, after as Job | undefined),
-    job: jobInfo(entry, values),
-    version,
+): (change: StateChange, version: Version) => JobEvent<Data, Result> {
+  const described = new WeakMap<StateChange, JobInfo<Data, Result>>();
+  return (change, version) => {
+    const { before, after } = change;
+    const entry = (after ?? before) as Job | Worker;
+    if (!('order' in entry)) {
+      const isGone = after === undefined || (after as Worker).isLost;
+      return { type: isGone ? 'workerLeft' : 'workerJoined', peer: entry.by as PeerId, version };
+    }
+    const known = described.get(change);
+    const job = known ?? jobInfo(entry, values);
+    if (known === undefined) described.set(change, job);
+    return { type: typeOf(before as Job | undefined, after as Job | undefined), job, version };
   };
 }
 

@@ -72,8 +72,9 @@ export class FinishedJobs {
     const changes = live.changes();
     try {
       do {
+        const next = changes.next();
         // Waiting for each change would take longer than processing it.
-        const item = changes.take() ?? (await changes.next(live.closed));
+        const item = next instanceof Promise ? await next : next;
         if (item?.type !== 'change') return item !== undefined;
         this.#notify(String(item.change.key), item.change.after as Job | undefined);
       } while (this.#listeners.size > 0);

@@ -1,21 +1,40 @@
-import { type Runtime, TurnBudget } from '@mosaik/primitives';
+import type { Runtime } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
 import type { VersionContent } from '../version.ts';
 import { BACKLOG_MAX, ChangeSubscription } from './change-subscription.ts';
+import { SubscriberScheduler } from './subscriber-scheduler.ts';
 
 /** Maximum number of recent changes that are kept for subscribers that continue from an earlier version. */
 const RECENT_MAX = 1_024;
 
-/** Number of changes that all subscribers together receive before other events run. */
-const CHANGES_PER_TURN = 4_096;
+type Subscriber = Pick<ChangeSubscription, 'receive' | 'end'>;
+
+/** The subscribers of one collection. */
+interface Topic {
+  readonly subscribers: Set<Subscriber>;
+  /** The events that the subscribers have not received yet. */
+  unpublished: StateEvent[];
+}
+
+interface SubscribeOptions {
+  readonly from?: VersionContent | undefined;
+  /** Each of them ends the subscription at once. */
+  readonly signals: readonly (AbortSignal | undefined)[];
+  /** Whether a kind of collection needs the changes for its own work. It then does not wait for the subscribers of the program. */
+  readonly isInternal?: boolean;
+}
 
 /** Hands the changes of a group to subscribers, and keeps the most recent ones. */
 export class ChangeFeed {
   readonly #runtime: Runtime;
-  readonly #budget: TurnBudget;
-  readonly #subscriptions = new Set<ChangeSubscription>();
+  readonly #state: () => GroupState;
+  readonly #schedulers: Readonly<Record<'program' | 'internal', SubscriberScheduler>>;
+  /** By the name of the collection. */
+  readonly #topics = new Map<string, Topic>();
+  /** The topics with unpublished events. */
+  readonly #changed = new Set<Topic>();
   #recent: StateChange[] = [];
   /** All changes after this position are in `#recent`. */
   #completeSince = Number.POSITIVE_INFINITY;
@@ -23,9 +42,14 @@ export class ChangeFeed {
   /** Called with each entry that was deleted because its lease ended. Runs inside `apply`, so it must not send commands. */
   onLeaseEnded: ((change: StateChange) => void) | undefined;
 
-  constructor(runtime: Runtime) {
+  /** @param state returns the state after the last event. */
+  constructor(runtime: Runtime, state: () => GroupState) {
     this.#runtime = runtime;
-    this.#budget = new TurnBudget(runtime, CHANGES_PER_TURN);
+    this.#state = state;
+    this.#schedulers = {
+      program: new SubscriberScheduler(runtime),
+      internal: new SubscriberScheduler(runtime),
+    };
   }
 
   /** Discards the recent changes, up to those at a position. */
@@ -44,7 +68,14 @@ export class ChangeFeed {
       this.#keep(event.change);
       if (event.change.leaseEnded !== undefined) this.onLeaseEnded?.(event.change);
     } else this.#restart(event.type === 'removed' ? event.removal : event.after);
-    for (const subscription of this.#subscriptions) subscription.push(event);
+    for (const topic of this.#topicsOf(event))
+      if (topic.unpublished.push(event) === 1) this.#changed.add(topic);
+  }
+
+  #topicsOf(event: StateEvent): Iterable<Topic> {
+    if (event.type === 'replaced') return this.#topics.values();
+    const topic = this.#topics.get(event.type === 'change' ? event.change.in : event.removal.in);
+    return topic === undefined ? [] : [topic];
   }
 
   #keep(change: StateChange): void {
@@ -54,27 +85,49 @@ export class ChangeFeed {
     this.#recent = this.#recent.slice(RECENT_MAX);
   }
 
-  /** Notifies subscribers. `state` is the state after the last event. */
-  flush(state: GroupState): void {
-    for (const subscription of this.#subscriptions) subscription.flush(state);
+  /** Publishes the new events. All subscribers of a collection share one array of them. */
+  flush(): void {
+    if (this.#changed.size === 0) return;
+    for (const topic of this.#changed) {
+      const events = topic.unpublished;
+      const hasRemoval = events.some(({ type }) => type === 'removed');
+      topic.unpublished = [];
+      for (const subscriber of topic.subscribers) subscriber.receive(events, hasRemoval);
+    }
+    this.#changed.clear();
   }
 
-  subscribe(
-    name: string,
-    options: { readonly from?: VersionContent | undefined; readonly state: () => GroupState | undefined },
-  ): ChangeSubscription {
+  subscribe(name: string, { from, signals, isInternal }: SubscribeOptions): ChangeSubscription {
     const subscription = new ChangeSubscription(name, {
       runtime: this.#runtime,
-      sharedBudget: this.#budget,
-      state: options.state,
-      onEnd: () => this.#subscriptions.delete(subscription),
+      scheduler: this.#schedulers[isInternal === true ? 'internal' : 'program'],
+      state: this.#state,
+      flush: () => this.flush(),
+      onEnd: () => unsubscribe(),
     });
-    const { from, state } = options;
-    const isOurs = from?.lineage === state()?.lineage;
+    const unsubscribe = this.#add(name, subscription);
+    const isOurs = from?.lineage === this.#state().lineage;
     if (from !== undefined) subscription.begin(isOurs ? this.#since(from) : undefined, from);
+    subscription.cancelOn(signals);
     if (this.#isClosed) subscription.end();
-    else this.#subscriptions.add(subscription);
     return subscription;
+  }
+
+  /** Calls `observer` with the further events of a collection. It must neither use the feed nor call user code. */
+  observe(name: string, observer: (events: readonly StateEvent[]) => void): () => void {
+    return this.#add(name, { receive: observer, end: () => {} });
+  }
+
+  /** Returns a function that removes the subscriber. */
+  #add(name: string, subscriber: Subscriber): () => void {
+    // The new subscriber must not receive earlier events.
+    this.flush();
+    const topic = this.#topics.get(name) ?? { subscribers: new Set(), unpublished: [] };
+    this.#topics.set(name, topic);
+    topic.subscribers.add(subscriber);
+    return () => {
+      if (topic.subscribers.delete(subscriber) && topic.subscribers.size === 0) this.#topics.delete(name);
+    };
   }
 
   /** Returns the changes after a version, or undefined if some are no longer available. Includes all changes of an incomplete command. */
@@ -86,7 +139,8 @@ export class ChangeFeed {
 
   close(): void {
     this.#isClosed = true;
-    for (const subscription of this.#subscriptions) subscription.end();
-    this.#subscriptions.clear();
+    this.flush();
+    for (const { subscribers } of this.#topics.values())
+      for (const subscriber of subscribers) subscriber.end();
   }
 }

@@ -1,11 +1,14 @@
-import { type Runtime, TurnBudget, waitFor } from '@mosaik/primitives';
+import { onAbort, type Runtime, TurnBudget } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
 import type { VersionContent } from '../version.ts';
+import type { SubscriberScheduler } from './subscriber-scheduler.ts';
 
 /** Maximum number of changes that wait for a slow subscriber. Beyond that, it receives the differences between two states instead. */
 export const BACKLOG_MAX = 4_096;
+/** Maximum number of changes that wait for a subscriber that was delayed by other subscribers. */
+const DELAYED_BACKLOG_MAX = 8 * BACKLOG_MAX;
 /** Number of entries that are returned or compared before other events run. */
 const STEPS_PER_TURN = 1_024;
 
@@ -21,13 +24,13 @@ export type FeedItem =
   | { readonly type: 'reverted' };
 
 type SingleEvent = Exclude<StateEvent, { type: 'removed' }>;
-type QueuedEvent = SingleEvent | { readonly type: 'removed'; readonly changes: Iterator<StateChange, void> };
 
 interface ChangeSubscriptionOptions {
   readonly runtime: Runtime;
-  /** Limits the steps of all subscribers of the group together. */
-  readonly sharedBudget: TurnBudget;
-  readonly state: () => GroupState | undefined;
+  readonly scheduler: SubscriberScheduler;
+  readonly state: () => GroupState;
+  /** Publishes all events that the state contains. */
+  readonly flush: () => void;
   readonly onEnd: () => void;
 }
 
@@ -35,24 +38,32 @@ interface ChangeSubscriptionOptions {
 export class ChangeSubscription {
   readonly #name: string;
   readonly #options: ChangeSubscriptionOptions;
-  #queue: QueuedEvent[] = [];
+  /** The arrays of events that were received, which are shared with other subscribers. */
+  readonly #received: (readonly StateEvent[])[] = [];
+  /** Earlier arrays in reverse order. The last one is being read. */
+  #reading: (readonly StateEvent[])[] = [];
+  /** Position in the array that is being read. */
   #next = 0;
+  /** Number of queued events. */
+  #backlog = 0;
+  /** The remaining changes of a removal that was taken from the queue. */
+  #removed: Iterator<StateChange, void> | undefined;
   /** The next event, if it was already taken from the queue. */
   #ahead: SingleEvent | undefined;
-  /** Whether the queue has got a removal since the last flush. It stands for more changes than the backlog may have. */
-  #hasRemoval = false;
   /** The command of the last event, and how many of its changes were returned. */
   #last = { at: -1, seen: 0 };
   /** Items that come before the queue. */
   #items: Iterator<FeedItem | typeof UNCHANGED> | undefined;
   /** Set when the queue is full: the state after the last queued event. No further events are queued then. */
   #overflow: GroupState | undefined;
-  /** Whether a part of the backlog is due to other subscribers. It may then be twice as long. */
+  /** Whether a part of the backlog is due to other subscribers. */
   #hasWaitedForOthers = false;
   #isEnded = false;
+  #isCancelled = false;
+  #stopListening: readonly (() => void)[] = [];
   readonly #budget: TurnBudget;
-  /** Resumes the pending calls of `next`, in their order. */
-  readonly #waiting = new Set<() => void>();
+  /** Resolves the pending calls of `next`, in their order. */
+  readonly #waiting: ((item: FeedItem | undefined) => void)[] = [];
 
   constructor(name: string, options: ChangeSubscriptionOptions) {
     this.#name = name;
@@ -63,70 +74,85 @@ export class ChangeSubscription {
   /** Starts with the given earlier changes that follow `from`, or with all entries if they are undefined. */
   begin(changes: readonly StateChange[] | undefined, { at, seen = 0 }: VersionContent): void {
     if (changes !== undefined) {
-      for (const change of changes) this.push({ type: 'change', change });
+      const own = changes.filter((change) => change.in === this.#name);
+      if (own.length > 0)
+        this.receive(
+          own.map((change) => ({ type: 'change', change })),
+          false,
+        );
       while (this.#last.seen < seen && this.#isNextOf(at)) this.#step();
       return;
     }
-    const after = this.#options.state()?.clone();
-    if (after !== undefined) this.#items = this.#resetTo({ before: undefined, after });
+    this.#items = this.#resetTo({ before: undefined, after: this.#copyOfState() });
   }
 
-  push(event: StateEvent): void {
+  /** Ends the subscription when one of the signals fires. The queued changes are then not returned. */
+  cancelOn(signals: readonly (AbortSignal | undefined)[]): void {
+    const cancel = (): void => {
+      this.#isCancelled = true;
+      this.end();
+    };
+    this.#stopListening = signals.map((signal) => onAbort(signal, cancel));
+    if (signals.some((signal) => signal?.aborted)) cancel();
+  }
+
+  /** Queues at least one event. A removal stands for more changes than the backlog may have. */
+  receive(events: readonly StateEvent[], hasRemoval: boolean): void {
     if (this.#overflow !== undefined) return;
-    if (event.type !== 'removed') {
-      if (event.type === 'replaced' || event.change.in === this.#name) this.#queue.push(event);
-    } else if (event.removal.in === this.#name) {
-      this.#queue.push({ type: 'removed', changes: event.removal.changes() });
-      this.#hasRemoval = true;
-    }
+    this.#hasWaitedForOthers ||=
+      this.#backlog > 0 && this.#waiting.length > 0 && this.#budget.pause === undefined;
+    this.#received.push(events);
+    this.#backlog += events.length;
+    const backlogMax = this.#hasWaitedForOthers ? DELAYED_BACKLOG_MAX : BACKLOG_MAX;
+    if (hasRemoval || this.#backlog > backlogMax) this.#overflow = this.#copyOfState();
+    this.#wake();
   }
 
-  flush(state: GroupState): void {
-    const backlogMax = this.#hasWaitedForOthers ? 2 * BACKLOG_MAX : BACKLOG_MAX;
-    if (this.#hasRemoval || this.#backlog > backlogMax) this.#overflow ??= state.clone();
-    this.#hasRemoval = false;
-    if (this.#backlog > 0) this.#wake();
+  /** Returns the next item, or undefined when the subscription has ended. */
+  next(): FeedItem | Promise<FeedItem | undefined> {
+    const item = this.#waiting.length === 0 ? this.#take() : undefined;
+    if (item !== undefined) return item;
+    return new Promise((resolve) => {
+      this.#waiting.push(resolve);
+      if (this.#isEnded || this.#isPaused) this.#wake();
+    });
   }
 
-  /** Returns the next item, or undefined when the feed has ended or `signal` fires. */
-  async next(signal: AbortSignal | undefined): Promise<FeedItem | undefined> {
-    while (signal?.aborted !== true) {
-      const item = this.take();
-      if (item !== undefined) return item;
-      if (this.#pause !== undefined) {
-        await this.#pause;
-        continue;
+  /** Resolves pending calls of `next`. Only the scheduler calls this. */
+  serve(): void {
+    while (this.#waiting.length > 0) {
+      const item = this.#take();
+      if (item === undefined && !this.#isCancelled) {
+        if (this.#isPaused) this.#wake();
+        if (this.#isPaused || !this.#isEnded) return;
       }
-      if (this.#isEnded) return undefined;
-      await waitFor<void>('waiting for a change', signal, (resolve) => {
-        this.#waiting.add(resolve);
-        return () => this.#waiting.delete(resolve);
-      }).catch(() => {});
+      this.#waiting.shift()?.(item);
     }
-    return undefined;
   }
 
   /** Returns the next item, unless there is none or other events have to run first. */
-  take(): FeedItem | undefined {
-    while (this.#pause === undefined) {
+  #take(): FeedItem | undefined {
+    while (!this.#isPaused && !this.#isCancelled) {
       const item = this.#step();
       if (item === undefined) break;
       void this.#budget.spendItems();
-      void this.#options.sharedBudget.spendItems();
+      this.#options.scheduler.spend(this.#backlog > BACKLOG_MAX);
       if (item !== UNCHANGED) return item;
     }
     return undefined;
   }
 
-  /** Writes do not wait for subscribers. One that has fallen far behind therefore no longer waits for the others, or it would lose changes. */
-  get #pause(): Promise<void> | undefined {
-    const shared = this.#backlog > BACKLOG_MAX ? undefined : this.#options.sharedBudget.pause;
-    this.#hasWaitedForOthers ||= shared !== undefined && this.#backlog > 0;
-    return this.#budget.pause ?? shared;
+  get #isPaused(): boolean {
+    return this.#budget.pause !== undefined || this.#options.scheduler.isPaused;
   }
 
-  get #backlog(): number {
-    return this.#queue.length - this.#next;
+  /** Has the pending calls of `next` served as soon as the budgets permit. */
+  #wake(): void {
+    if (this.#waiting.length === 0) return;
+    const { scheduler } = this.#options;
+    const { pause } = this.#budget;
+    if (pause === undefined) scheduler.add(this);
+    else void pause.then(() => scheduler.add(this));
   }
 
   #step(): FeedItem | typeof UNCHANGED | undefined {
@@ -148,7 +174,7 @@ export class ChangeSubscription {
     const { at } = event.change;
     const seen = at === this.#last.at ? this.#last.seen + 1 : 1;
     this.#last = { at, seen };
-    return this.#isNextOf(at) ? { ...event, seen } : event;
+    return this.#isNextOf(at) ? { type: 'change', change: event.change, seen } : event;
   }
 
   /** Whether the next event is a change by the command at this position. */
@@ -158,26 +184,43 @@ export class ChangeSubscription {
   }
 
   #peek(): SingleEvent | undefined {
-    while (this.#ahead === undefined && this.#next < this.#queue.length) {
-      const event = this.#queue[this.#next] as QueuedEvent;
-      const change = event.type === 'removed' ? event.changes.next().value : undefined;
-      if (change !== undefined) this.#ahead = { type: 'change', change };
-      else this.#next++;
-      if (event.type !== 'removed') this.#ahead = event;
-    }
-    if (this.#ahead === undefined) {
-      this.#queue = [];
-      this.#next = 0;
-      this.#hasWaitedForOthers = false;
+    while (this.#ahead === undefined) {
+      const change = this.#removed?.next().value;
+      if (change === undefined) this.#removed = undefined;
+      const event = change === undefined ? this.#dequeue() : ({ type: 'change', change } as const);
+      if (event === undefined) break;
+      if (event.type === 'removed') this.#removed = event.removal.changes();
+      else this.#ahead = event;
     }
     return this.#ahead;
   }
 
+  #dequeue(): StateEvent | undefined {
+    if (this.#backlog === 0) {
+      this.#hasWaitedForOthers = false;
+      return undefined;
+    }
+    if (this.#reading.length === 0) this.#reading = this.#received.splice(0).reverse();
+    const events = this.#reading.at(-1) as readonly StateEvent[];
+    const event = events[this.#next++];
+    this.#backlog--;
+    if (this.#next === events.length) {
+      this.#reading.pop();
+      this.#next = 0;
+    }
+    return event;
+  }
+
   /** Continues with the differences to the current state, and starts to queue events again. */
   #catchUp(before: GroupState): void {
+    // The differences include the unpublished events, which are ignored as long as the queue is full.
+    this.#options.flush();
     this.#overflow = undefined;
-    const after = this.#options.state()?.clone();
-    if (after !== undefined) this.#items = this.#resetTo({ before, after });
+    this.#items = this.#resetTo({ before, after: this.#copyOfState() });
+  }
+
+  #copyOfState(): GroupState {
+    return this.#options.state().clone([this.#name]);
   }
 
   *#resetTo(states: {
@@ -194,12 +237,9 @@ export class ChangeSubscription {
       yield change === undefined ? UNCHANGED : { type: 'change', change, seen: 0 };
   }
 
-  #wake(): void {
-    for (const resume of this.#waiting) resume();
-  }
-
   end(): void {
     this.#isEnded = true;
+    for (const stop of this.#stopListening) stop();
     this.#options.onEnd();
     this.#wake();
   }

@@ -126,35 +126,31 @@ function changesOf<Change>(
   requireKnownOptions(options, { from, signal });
   const subscription = replica.feed.subscribe(name, {
     from: from === undefined ? undefined : positionOf(from),
-    state: () => replica.state,
+    signals: [signal, closed],
   });
-  const ended = signal === undefined ? closed : AbortSignal.any([signal, closed]);
-  return userChanges(kind, { subscription, ended, runtime: replica.runtime });
+  return userChanges(kind, subscription, replica.runtime);
 }
 
 /** Not a generator function, because the subscription must start before the first call of `next`. */
 function userChanges<Change>(
   kind: Kind<unknown, unknown, Change>,
-  options: {
-    readonly subscription: ChangeSubscription;
-    readonly ended: AbortSignal;
-    readonly runtime: Runtime;
-  },
+  subscription: ChangeSubscription,
+  runtime: Runtime,
 ): AsyncIterableIterator<Change | Notice, undefined> {
-  const { subscription, ended, runtime } = options;
   const finish = async (): Promise<IteratorReturnResult<undefined>> => {
     subscription.end();
     return { done: true, value: undefined };
   };
   const iterator: AsyncIterableIterator<Change | Notice, undefined> = {
     async next() {
-      const item = await subscription.next(ended);
+      const item = await subscription.next();
       if (item === undefined) {
         await endLater(runtime);
         return await finish();
       }
       if (item.type !== 'change') return { done: false, value: item };
-      const version = versionOf({ ...item.change, seen: item.seen });
+      const { lineage, at } = item.change;
+      const version = versionOf({ lineage, at, seen: item.seen });
       try {
         return { done: false, value: kind.change(item.change, version) };
       } catch (thrown) {
@@ -209,7 +205,8 @@ class LiveSource implements Writer {
       },
       metrics: replica.metrics,
       subscribe: (listener) => replica.subscribe(listener),
-      changes: () => replica.feed.subscribe(this.#name, { state: () => replica.state }),
+      observe: (observer) => replica.feed.observe(this.#name, observer),
+      changes: () => replica.feed.subscribe(this.#name, { signals: [this.#closed], isInternal: true }),
     };
     return this.#live;
   }

@@ -105,7 +105,7 @@ export class CollectionsReplica {
     readonly name: string;
   }) {
     this.#name = options.name;
-    this.feed = new ChangeFeed(options.runtime);
+    this.feed = new ChangeFeed(options.runtime, () => this.state);
     this.by = options.by;
     this.#dataVersion = options.dataVersion;
     this.runtime = options.runtime;
@@ -399,7 +399,7 @@ export class CollectionsReplica {
   }
 
   #flush(): void {
-    this.feed.flush(this.state);
+    this.feed.flush();
     this.notify();
   }
 

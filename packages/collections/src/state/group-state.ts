@@ -90,14 +90,13 @@ export class GroupState {
     this.lineageFrom = lineageFrom;
   }
 
-  /** Returns an independent copy of the state. Takes O(1) for each collection. */
-  clone(): GroupState {
-    const collections = new Map(
-      [...this.collections].map(([name, collection]) => [
-        name,
-        { ...collection, store: collection.store.clone() },
-      ]),
-    );
+  /** Returns an independent copy of the state, with all collections or only the named ones. Takes O(1) for each collection. */
+  clone(names: Iterable<string> = this.collections.keys()): GroupState {
+    const collections = new Map<string, StoredCollection>();
+    for (const name of names) {
+      const collection = this.collections.get(name);
+      if (collection !== undefined) collections.set(name, { ...collection, store: collection.store.clone() });
+    }
     return new GroupState({
       collections,
       at: this.at,

@@ -2,7 +2,8 @@ import { yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
 import { lock, map, space } from '../../src/index.ts';
 import { LockClaim } from '../../src/kinds/lock-claim.ts';
-import { inWorld, onNode, startNode } from '../support/cluster.ts';
+import { ChangeSubscription } from '../../src/replica/change-subscription.ts';
+import { countPerTurn, inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const COUNT = 200;
 const Counters = map<number>('counters');
@@ -90,18 +91,47 @@ describe('many concurrent writes to one key', () => {
 it('many subscribers of a map receive their changes over several turns of the event loop', () =>
   onNode(async ({ collections, host }) => {
     const counters = await collections.open(Counters);
-    const counts = [0];
+    const turns = countPerTurn(host.runtime);
     const readers = times(100, async () => {
       let received = 0;
       for await (const _ of counters.changes()) {
-        counts.push((counts.pop() ?? 0) + 1);
-        if (counts.at(-1) === 1) host.runtime.yieldTo(() => counts.push(0));
+        turns.count();
         if (++received === COUNT) return;
       }
     });
     await counters.setAll(times(COUNT, (index) => [`key ${index}`, index] as const));
     await Promise.all(readers);
-    expect(Math.max(...counts)).toBeLessThanOrEqual(2 * 4_096);
+    expect(turns.max).toBeLessThanOrEqual(2 * 2_048);
+  }));
+
+it('many subscribers that are far behind catch up over several turns, and lose no changes', () =>
+  onNode(async ({ collections, host }) => {
+    const counters = await collections.open(Counters);
+    const turns = countPerTurn(host.runtime);
+    const readers = times(40, async () => {
+      let received = 0;
+      for await (const { type } of counters.changes()) {
+        turns.count();
+        if (type === 'reset' || ++received === 10_000) break;
+      }
+      return received;
+    });
+    for (let round = 0; round < 5; round++) {
+      await counters.setAll(times(2_000, (index) => [`key ${index}`, round] as const));
+      await yieldNow(host.runtime);
+    }
+    expect(await Promise.all(readers)).toEqual(times(40, () => 10_000));
+    expect(turns.max).toBeLessThanOrEqual(16_384);
+  }));
+
+it('a subscriber is notified once for all changes of a command, and not for those of other collections', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map('stock'), prices: map('prices') }));
+    const changes = [shop.stock.changes(), shop.prices.changes()];
+    using received = vi.spyOn(ChangeSubscription.prototype, 'receive');
+    await shop.stock.setAll(times(COUNT, (index) => [`key ${index}`, index] as const));
+    expect(received).toHaveBeenCalledTimes(1);
+    expect((await changes[0]?.next())?.value).toMatchObject({ key: 'key 0' });
   }));
 
 it('many waiters get a lock in order, and only the first one examines each change', () =>

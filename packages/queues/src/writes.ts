@@ -15,7 +15,7 @@ import type { JobValues } from './job.ts';
 import { closedError, FinishedJobs } from './results.ts';
 import { requireCron } from './schedules.ts';
 import type { JobHandler } from './worker/handler.ts';
-import { type QueueWorker, WorkerNode } from './worker/worker.ts';
+import { type QueueWorker, type SharedByWorkers, sharedByWorkers, WorkerNode } from './worker/worker.ts';
 
 export interface AddOptions extends WaitOptions {
   /** Id of the job. If the queue contains a job with this id, nothing is added. Default: a random id. */
@@ -263,6 +263,7 @@ function workerWrites<Data, Result>(
   writer: Writer,
   { name, values, attempts, backoff, timeoutMs }: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'work' | 'complete'> {
+  let shared: SharedByWorkers | undefined;
   return {
     work(handler, options = {}) {
       if (typeof handler !== 'function')
@@ -278,8 +279,10 @@ function workerWrites<Data, Result>(
         throw new InvalidArgumentError('change', 'must not start workers', 'one that does');
       if (writer.live.closed.aborted) throw closedError();
       const settings = { concurrency, leaseMs, closeTimeoutMs };
+      shared ??= sharedByWorkers(writer.runtime, writer.live);
       return new WorkerNode({
         ...settings,
+        ...shared,
         name,
         writer,
         values,

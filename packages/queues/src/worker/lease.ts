@@ -1,5 +1,5 @@
 import type { CompletedJob, Writer } from '@mosaik/collections/extension';
-import { sleep, type Timer, untraced } from '@mosaik/primitives';
+import { sleep, type Timer, type TurnBudget, untraced } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
 
@@ -21,6 +21,8 @@ export interface WorkerLeaseOptions {
   readonly leaseMs: number;
   /** Returns the number of jobs that the worker can process at a time. */
   readonly capacity: () => number;
+  /** Limits the commands that all workers of a queue send in one turn of the event loop. */
+  readonly commands: TurnBudget;
 }
 
 /**
@@ -149,7 +151,10 @@ export class WorkerLease {
 
   async #send(isNew: boolean): Promise<void> {
     const { runtime, process } = this.#writer;
-    const { leaseMs } = this.#options;
+    const { leaseMs, commands } = this.#options;
+    if (commands.spendItems() !== undefined) await commands.admit();
+    // The command that removes the worker may have been sent in the meantime.
+    if (this.signal.aborted || (isNew && this.#isLeaving)) return;
     const sentAtMs = runtime.now();
     const capacity = this.#isLeaving ? 0 : this.#options.capacity();
     const { results } = await this.#writer.run(

@@ -1,14 +1,18 @@
-import type { HeldJob, JobStore, Worker, Writer } from '@mosaik/collections/extension';
+import type { HeldJob, Job, JobStore, Live, Writer } from '@mosaik/collections/extension';
 import {
   type BoundHistogram,
   Closable,
   ClosedError,
   createLog,
   type Histogram,
+  onAbort,
+  type Runtime,
   sleep,
+  TurnBudget,
 } from '@mosaik/primitives';
 import { JobLostError } from '../errors.ts';
 import type { JobValues } from '../job.ts';
+import { Assignments } from './assignments.ts';
 import { Attempt, type AttemptLabel, type AttemptOptions } from './attempt.ts';
 import type { JobHandler } from './handler.ts';
 import { WorkerLease } from './lease.ts';
@@ -31,7 +35,30 @@ export interface WorkerSettings {
   readonly closeTimeoutMs: number;
 }
 
-interface WorkerOptions<Data, Result> extends WorkerSettings {
+/** The parts that all workers of a handle have in common. */
+export interface SharedByWorkers {
+  readonly assignments: Assignments;
+  /** Limits the jobs that start in one turn of the event loop. */
+  readonly starts: TurnBudget;
+  /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
+  readonly commands: TurnBudget;
+  /** The reason with which signals fire. Creating an error takes longer than ending a worker. */
+  readonly closedError: ClosedError;
+}
+
+const STARTS_PER_TURN = 128;
+const COMMANDS_PER_TURN = 64;
+
+export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
+  return {
+    assignments: new Assignments(live),
+    starts: new TurnBudget(runtime, STARTS_PER_TURN),
+    commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
+    closedError: new ClosedError('the worker is closed'),
+  };
+}
+
+interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   /** Name of the queue. */
   readonly name: string;
   readonly writer: Writer;
@@ -63,9 +90,11 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   >();
   /** The series of the metric that were used. Finding one by its labels takes longer than the rest of a short attempt. */
   readonly #durations = new Map<AttemptLabel, BoundHistogram>();
-  readonly #unsubscribe: () => void;
+  readonly #stopListening: () => void;
   #lease: WorkerLease;
-  #seen: Worker | undefined;
+  /** The jobs that wait for their start. Some may have started or ended since. */
+  readonly #received: Job[] = [];
+  #isStarting = false;
   #hasRefused = false;
 
   constructor(options: WorkerOptions<Data, Result>) {
@@ -77,8 +106,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     this.closed.addEventListener('abort', () => {
       for (const { attempt } of this.#running.values()) attempt.stop(this.closed.reason);
     });
-    this.#unsubscribe = writer.live?.subscribe(() => this.#update()) ?? (() => {});
-    writer.live?.closed.addEventListener('abort', () => this.#end(), { signal: this.#cancelled.signal });
+    this.#stopListening = onAbort(writer.live?.closed, () => this.#end());
     void this.#join();
   }
 
@@ -97,11 +125,13 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #newLease(): WorkerLease {
-    const { writer, leaseMs, concurrency } = this.#options;
+    const { writer, leaseMs, concurrency, commands, assignments } = this.#options;
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
     const capacity = (): number => concurrency - (this.#running.size - lease.active);
-    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity });
+    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands });
+    const unsubscribe = assignments.subscribe(lease.id, (jobs) => this.#update(jobs));
     lease.signal.addEventListener('abort', () => {
+      unsubscribe();
       for (const { attempt } of this.#running.values())
         if (attempt.held.worker === lease.id) attempt.stop(new JobLostError(attempt.held.id));
     });
@@ -127,35 +157,60 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     }
   }
 
-  /** Starts the jobs that the worker has received. */
-  #update(): void {
+  /** Starts the jobs that the worker has received, and stops those that were cancelled. Without `changed`, examines all of its jobs. */
+  #update(changed?: readonly Job[]): void {
     const lease = this.#lease;
     if (this.#isOver || lease.signal.aborted) return;
     const { table } = this.#options.writer.store as JobStore;
     const worker = table.worker(lease.id);
-    if (worker === this.#seen && worker !== undefined) return;
-    // The leader has considered this process dead. Without jobs, the worker was removed.
-    if (lease.isJoined && (worker === undefined || worker.isLost)) void lease.renew();
-    if (worker === undefined) return;
-    for (const { attempt } of this.#running.values()) attempt.update();
-    const received = [...table.jobsOf(lease.id)].filter((job) => !this.#running.has(keyOf(job)));
-    if (received.length > 0 && !lease.canStart) {
+    // The leader has considered this process dead. Without jobs, the worker was removed. A renewal that is under way may be older than that.
+    if (lease.isJoined && (worker === undefined || worker.isLost))
+      void lease.renew().then(() => this.#update([]));
+    if (changed === undefined) for (const { attempt } of this.#running.values()) attempt.update();
+    for (const job of changed ?? table.jobsOf(lease.id)) {
+      const running = this.#running.get(keyOf(job));
+      if (running === undefined) this.#received.push(job);
+      else running.attempt.update();
+    }
+    if (!this.#isStarting && this.#received.length > 0) void this.#startReceived();
+  }
+
+  /** Starts jobs in their order, over several turns of the event loop if the workers have received many. */
+  async #startReceived(): Promise<void> {
+    this.#isStarting = true;
+    while (this.#received.length > 0) {
+      const lease = this.#lease;
+      const options: AttemptOptions<Data, Result> = {
+        ...this.#options,
+        lease,
+        onRefused: (id, error) => this.#reportRefused(id, error),
+        onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
+      };
+      const postponed: Job[] = [];
+      await this.#options.starts.forEach(this.#received.splice(0), (job) => {
+        if (!this.#isWaiting(job, lease)) return;
+        if (postponed.length > 0 || !lease.canStart) postponed.push(job);
+        else this.#start(job, options);
+      });
+      if (postponed.length === 0) continue;
       // The worker had no jobs for a while, and does not know how old the lease is.
-      void lease.renew().then(() => this.#update());
-      return;
+      await lease.renew();
+      this.#received.unshift(...postponed);
     }
-    this.#seen = worker;
-    const options: AttemptOptions<Data, Result> = {
-      ...this.#options,
-      lease,
-      onRefused: (id, error) => this.#reportRefused(id, error),
-      onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
-    };
-    for (const job of received) {
-      lease.begin();
-      const attempt = new Attempt(job, options);
-      this.#running.set(keyOf(job), { attempt, ended: this.#process(attempt, lease) });
-    }
+    this.#isStarting = false;
+  }
+
+  /** Whether the worker still has a job, and has not started it. */
+  #isWaiting(job: Job, lease: WorkerLease): boolean {
+    if (this.#isOver || lease.signal.aborted || this.#running.has(keyOf(job))) return false;
+    const current = (this.#options.writer.store as JobStore).table.job(job.id);
+    return current?.worker === lease.id && current.token === job.token;
+  }
+
+  #start(job: Job, options: AttemptOptions<Data, Result>): void {
+    options.lease.begin();
+    const attempt = new Attempt(job, options);
+    this.#running.set(keyOf(job), { attempt, ended: this.#process(attempt, options.lease) });
   }
 
   #durationsOf(outcome: AttemptLabel): BoundHistogram {
@@ -184,7 +239,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   protected override async onClose(): Promise<void> {
-    const { writer, closeTimeoutMs } = this.#options;
+    const { writer, closeTimeoutMs, commands } = this.#options;
+    if (commands.spendItems() !== undefined) await commands.admit();
     const lease = this.#lease;
     const running = [...this.#running.values()];
     if (running.length > 0) {
@@ -200,7 +256,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       ]);
       limit.abort();
     }
-    this.#cancelled.abort(new ClosedError('the worker is closed'));
+    this.#cancelled.abort(this.#options.closedError);
     await this.#leave(lease, []);
     this.#end();
   }
@@ -215,9 +271,9 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #end(): void {
-    this.#cancelled.abort(new ClosedError('the worker is closed'));
-    this.#unsubscribe();
-    this.#lease.lose();
+    this.#cancelled.abort(this.#options.closedError);
+    this.#stopListening();
+    this.#lease.lose(this.closed.reason);
   }
 }
 

@@ -1,0 +1,57 @@
+import type { Job, Live, StateEvent, Worker } from '@mosaik/collections/extension';
+
+/** Receives the jobs that a worker has got or lost, as they were while it had them. Undefined if changes were skipped. */
+type Listener = (jobs: readonly Job[] | undefined) => void;
+
+/** Notifies only those workers of a handle that a change concerns. */
+export class Assignments {
+  readonly #live: Live;
+  /** By the id of the worker. */
+  readonly #listeners = new Map<string, Listener>();
+  /** The workers that are yet to be notified, with their jobs. */
+  readonly #changed = new Map<string, Job[] | undefined>();
+  #subscriptions: (() => void)[] = [];
+
+  constructor(live: Live) {
+    this.#live = live;
+  }
+
+  /** Calls `listener` after the worker or its jobs have changed. Returns a function that cancels this. */
+  subscribe(worker: string, listener: Listener): () => void {
+    if (this.#listeners.size === 0)
+      this.#subscriptions = [
+        this.#live.observe((events) => this.#collect(events)),
+        this.#live.subscribe(() => this.#notify()),
+      ];
+    this.#listeners.set(worker, listener);
+    return () => {
+      this.#listeners.delete(worker);
+      if (this.#listeners.size === 0) for (const unsubscribe of this.#subscriptions.splice(0)) unsubscribe();
+    };
+  }
+
+  #collect(events: readonly StateEvent[]): void {
+    for (const event of events) {
+      if (event.type === 'change') {
+        this.#add(event.change.before as Job | Worker | undefined);
+        this.#add(event.change.after as Job | Worker | undefined);
+      } else for (const worker of this.#listeners.keys()) this.#changed.set(worker, undefined);
+    }
+  }
+
+  #add(entry: Job | Worker | undefined): void {
+    if (entry === undefined) return;
+    const isJob = 'order' in entry;
+    const worker = isJob ? entry.worker : entry.id;
+    if (worker === null || !this.#listeners.has(worker)) return;
+    if (!this.#changed.has(worker)) this.#changed.set(worker, []);
+    if (isJob) this.#changed.get(worker)?.push(entry);
+  }
+
+  #notify(): void {
+    for (const [worker, jobs] of this.#changed) {
+      this.#changed.delete(worker);
+      this.#listeners.get(worker)?.(jobs);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+import { JobStore } from '@mosaik/collections/extension';
+import { expect, it, vi } from 'vitest';
+import { queue } from '../../src/index.ts';
+import { countPerTurn, onNode } from '../support/cluster.ts';
+
+const COUNT = 600;
+const Tasks = queue<number, number>('tasks');
+
+function times<T>(count: number, create: (index: number) => T): T[] {
+  return Array.from({ length: count }, (_, index) => create(index));
+}
+
+const jobs = (count: number) => times(count, (data) => ({ data }));
+
+it('many workers renew their leases, start their jobs and close over several turns of the event loop', () =>
+  onNode(async ({ queues, host }, world) => {
+    const tasks = await queues.open(Tasks);
+    const [starts, ends] = [countPerTurn(host.runtime), countPerTurn(host.runtime)];
+    const handler = (): number => {
+      starts.count();
+      return 0;
+    };
+    for (const worker of times(COUNT, () => tasks.work(handler)))
+      worker.closed.addEventListener('abort', ends.count);
+    // In the second round, the leases are too old to start a job.
+    for (const idleMs of [1_000, 60_000]) {
+      await world.sleep(idleMs);
+      const added = await tasks.addAll(jobs(COUNT));
+      await Promise.all(added.map((job) => job.result()));
+      expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
+    }
+    await world.sleep(1_000);
+    await queues.close();
+    expect(starts.max).toBeLessThan(COUNT / 2);
+    expect(ends.max).toBeLessThan(COUNT / 2);
+  }));
+
+it('a job does not make idle workers examine the queue', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(Tasks);
+    times(COUNT, () => tasks.work(({ data }) => data));
+    await world.sleep(1_000);
+    using lookups = vi.spyOn(Object.getPrototypeOf(new JobStore().table), 'worker');
+    expect(await (await tasks.add(1)).result()).toBe(1);
+    expect(lookups.mock.calls.length).toBeLessThan(10);
+  }));
+
+it('a worker starts thousands of jobs in their order, which several commands assign to it', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(Tasks);
+    await tasks.addAll(jobs(2_500));
+    const started: number[] = [];
+    const perToken = new Map<number, number>();
+    tasks.work(
+      ({ data, token }) => {
+        started.push(data);
+        perToken.set(token, (perToken.get(token) ?? 0) + 1);
+        return new Promise(() => {});
+      },
+      { concurrency: 2_500 },
+    );
+    await world.until(() => started.length === 2_500, { withinMs: 100 });
+    expect(started).toEqual(times(2_500, (index) => index));
+    expect([...perToken.values()]).toEqual([1_000, 1_000, 500]);
+  }));
+
+it('a job that is cancelled while it waits for its turn does not start', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(Tasks);
+    const last = (await tasks.addAll(jobs(1_000))).at(-1)?.id as string;
+    const started: string[] = [];
+    tasks.work(
+      ({ id }) => {
+        if (started.push(id) === 1) void tasks.cancel(last);
+        return 0;
+      },
+      { concurrency: 1_000 },
+    );
+    await world.until(() => tasks.counts.completed === 999, { withinMs: 1_000 });
+    expect(started).not.toContain(last);
+  }));
+
+it('workers that are closed while they wait for their turn to register leave nothing behind', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(Tasks);
+    await Promise.all(times(COUNT, () => tasks.work(() => 0).close()));
+    await world.sleep(1_000);
+    expect(tasks.workers).toEqual([]);
+  }));
+
+it('a result does not wait for the subscribers of a queue', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(Tasks);
+    let received = 0;
+    const subscribers = times(COUNT, async () => {
+      for await (const _ of tasks.changes()) received++;
+    });
+    tasks.work(({ data }) => data, { concurrency: 100 });
+    await Promise.all((await tasks.addAll(jobs(100))).map((job) => job.result()));
+    expect(received).toBeLessThan(COUNT * 100);
+    await Promise.all([tasks.close(), ...subscribers]);
+  }));

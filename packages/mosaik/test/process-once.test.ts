@@ -106,6 +106,25 @@ describe('processOnce', () => {
     });
   });
 
+  it('rejects when its space is closed while the stream is idle', async () => {
+    const world = createWorld({ seed: 2, networkName: 'demo' });
+    await world.run(async () => {
+      const host = world.host('node');
+      const { store, collections } = await Network.create('demo', { transport: host.transport() });
+      await store.retain(Payments, { storage: new LogDisk().mount(host.runtime) });
+      const accounts = await collections.open(Accounts);
+      const processing = processOnce(
+        (from) => store.replay(Payments, { from }),
+        accounts,
+        () => {},
+      );
+      const outcome = Promise.race([processing.catch((thrown) => thrown), world.sleep(10_000)]);
+      await world.sleep(5_000);
+      await accounts.close();
+      expect(await outcome).toMatchObject({ code: 'ERR_CLOSED' });
+    });
+  });
+
   it.runIf(isLongSimulation)(
     'would apply data twice if it did not continue at the stored position',
     async () => {

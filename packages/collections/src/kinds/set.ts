@@ -21,6 +21,7 @@ import { requireMigration, type ValueOptions } from '../migration.ts';
 import type { StoreOperation } from '../state/command.ts';
 import { type Convert, convertedStore } from '../state/conversion.ts';
 import { copyKey, isCollectionKey, type OpaqueKey, type SortKey, sortKeyOf } from '../state/sort-key.ts';
+import type { EntryStore } from '../state/store.ts';
 import { checkWith, readable } from '../values.ts';
 import type { Version } from '../version.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
@@ -130,25 +131,16 @@ function setKind<Value>(
   const { keyOf, valueFrom } = membersOf<unknown>(undefined);
   const convertKey = (key: SortKey, from: number): SortKey => keyOf(migrate?.(valueFrom(key), from));
   const convert: Convert = ([key, ...rest], from) => [convertKey(key as SortKey, from), ...rest];
-  /** The set as this definition stores it. While the nodes have different versions, each read converts all values. */
-  const newest = (source: Source): Pick<Source, 'store'> => ({
-    get store() {
-      let { store } = source;
-      for (let from = source.dataVersion; migrate !== undefined && from < own; from++)
-        store = runAtOnce(convertedStore({ kind: 'set', store }, convert, from)).store;
-      return store;
-    },
-  });
   return {
     type: 'set',
-    reads: (source) => setReads(migrate === undefined ? source : newest(source), members),
+    reads: (source) => setReads(migrate === undefined ? source : converted(source, convert, own), members),
     writes: (writer) => setWrites(writer, members),
     change({ key: stored, after, leaseEnded, dataVersion }, version) {
       const key = readable(stored, () => {
-        let converted = stored;
+        let newest = stored;
         for (let from = dataVersion; migrate !== undefined && from < own; from++)
-          converted = convertKey(converted, from);
-        return converted;
+          newest = convertKey(newest, from);
+        return newest;
       });
       return {
         type: after === undefined ? 'delete' : 'add',
@@ -158,6 +150,29 @@ function setKind<Value>(
       };
     },
     convert: migrate && convert,
+  };
+}
+
+/** The set as a definition of this version stores it. While the nodes have different versions, the first read after a change converts all values. */
+function converted(source: Source, convert: Convert, version: number): Pick<Source, 'store'> {
+  let known:
+    | { readonly original: EntryStore; readonly at: number | undefined; readonly store: EntryStore }
+    | undefined;
+  return {
+    get store() {
+      const { store: original, dataVersion } = source;
+      if (dataVersion >= version) {
+        known = undefined;
+        return original;
+      }
+      const at = source.lastWrite?.at;
+      if (known?.original === original && known.at === at) return known.store;
+      let store = original;
+      for (let from = dataVersion; from < version; from++)
+        store = runAtOnce(convertedStore({ kind: 'set', store }, convert, from)).store;
+      known = { original, at, store };
+      return store;
+    },
   };
 }
 

@@ -114,6 +114,22 @@ describe('a new version of a definition', () => {
       expect([...online]).toEqual([{ name: 'bob' }]);
     }));
 
+  it('converts a set once for all reads until it changes, while nodes have the earlier version', () =>
+    inWorld({ seed: 45 }, async (world) => {
+      const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const old = await a.collections.open(set('online'));
+      await old.addAll(['ann', 'bob']);
+      let conversions = 0;
+      const migrate = (name: unknown): string => {
+        conversions++;
+        return `${name}!`;
+      };
+      const online = await b.collections.open(set('online', { version: 2, migrate }));
+      expect([online.size, online.has('ann!'), online.has('bob!'), conversions]).toEqual([2, true, true, 2]);
+      await online.when().reaches((await old.delete('ann')).version);
+      expect([...online]).toEqual(['bob!']);
+    }));
+
   it('reports a value of a set that migrate cannot convert', () =>
     inWorld({ seed: 46 }, async (world) => {
       const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];

@@ -94,7 +94,7 @@ export class LeaseKeeper {
   }
 
   /** Checks the next slice of the leases. */
-  #endedLeases({ leases }: GroupState): CommandOperation[] {
+  #endedLeases({ leases, collections }: GroupState): CommandOperation[] {
     const now = this.#replica.runtime.now();
     const ended: CommandOperation[] = [];
     const slice = Iterator.from(leases.entries(this.#next))
@@ -105,7 +105,10 @@ export class LeaseKeeper {
       const [name, key] = place as readonly [string, SortKey];
       // Both must be called, because each starts its measurement with the first call.
       const [isExpired, isOrphaned] = [this.#isExpired(lease, now), this.#isOrphaned(lease, now)];
-      if (isExpired || isOrphaned) ended.push({ in: name, type: 'endLease', key, at: lease.at });
+      const collection = collections.get(name);
+      // See `deleteRemovedLeases`.
+      const isRemoved = collection?.kind === 'priorityQueue' && collection.store.get(key) === undefined;
+      if (isExpired || isOrphaned || isRemoved) ended.push({ in: name, type: 'endLease', key, at: lease.at });
     }
     return ended;
   }

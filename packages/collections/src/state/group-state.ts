@@ -261,7 +261,7 @@ export class GroupState {
         hasChanged = true;
         const removal = this.#removalOf(name, count, entries);
         changes.push(removal);
-        if (operation.type === 'deleteRange') deleteRemovedLeases(this.leases, removal, collection.store);
+        if (operation.type === 'deleteRange') deleteRemovedLeases(this.leases, removal);
       },
     };
     const result =
@@ -379,6 +379,8 @@ function leasedKeys(
   { kind, changes }: { readonly kind: CollectionKind; readonly changes: readonly StateChange[] },
 ): readonly SortKey[] {
   if (operation.type === 'addAll') return operation.keys;
+  // The entry may have been removed before its lease.
+  if (operation.type === 'endLease') return [operation.key];
   // The worker may get jobs at once, which do not end with its process.
   if (operation.type === 'joinWorker') return [workerKey(operation.worker)];
   const keys: SortKey[] = [];

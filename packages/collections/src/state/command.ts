@@ -176,7 +176,7 @@ const condition: v.GenericSchema<unknown, CommandCondition> = v.strictObject({
   value: v.exactOptional(bytes),
 });
 
-const operation: v.GenericSchema<unknown, CommandOperation> = v.variant('type', [
+const schemas = [
   v.strictObject({ in: name, type: v.literal('put'), key, value: bytes, lease }),
   v.strictObject({ in: name, type: v.literal('renew'), key }),
   v.strictObject({ in: name, type: v.literal('endLease'), key, at: position }),
@@ -217,10 +217,24 @@ const operation: v.GenericSchema<unknown, CommandOperation> = v.variant('type', 
     lineage: v.string(),
     epoch: v.optional(position, 0),
   }),
-]);
+] as const;
 
-const anyOperation: v.GenericSchema<unknown, CommandOperation> = v.lazy(
-  (input) => jobSchemaOf(input) ?? operation,
+type OperationSchema = v.GenericSchema<unknown, CommandOperation>;
+
+/** A variant of valibot compares the type with those of all schemas, which takes longer than the rest. It only describes unknown types. */
+const unknownOperation: OperationSchema = v.variant('type', schemas);
+const schemaOfType = new Map<unknown, OperationSchema>(
+  schemas.flatMap((schema) => {
+    const { type } = schema.entries;
+    return ('literal' in type ? [type.literal] : type.options).map((one) => [one, schema] as const);
+  }),
+);
+
+const anyOperation: OperationSchema = v.lazy(
+  (input) =>
+    schemaOfType.get((input as { readonly type?: unknown } | undefined)?.type) ??
+    jobSchemaOf(input) ??
+    unknownOperation,
 );
 
 const command: v.GenericSchema<unknown, Command> = v.strictObject({

@@ -10,10 +10,12 @@ import {
 import {
   AbortedError,
   type AllOptions,
+  ClosedError,
   InvalidArgumentError,
   inTurns,
   MosaikError,
   requireKnownOptions,
+  TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
@@ -80,6 +82,9 @@ const OPEN_OPTIONS: AllOptions<OpenCollectionOptions> = {
 
 const ROLES: readonly string[] = ['writer', 'reader'];
 
+/** Number of collections that begin to open in one turn of the event loop. Each takes up to half a millisecond. */
+const OPENS_PER_TURN = 16;
+
 /** What identifies the group of a collection, besides its key. */
 interface Terms {
   readonly name: string;
@@ -134,10 +139,14 @@ class CollectionsNode implements Collections {
   readonly #options: CollectionsOptions;
   /** The groups that this node has open, by the name of the collection and then by id. */
   readonly #open = new Map<string, Map<string, OpenGroup>>();
+  readonly #opens: TurnBudget;
   #handles = 0;
+  /** Number of calls of `close`. */
+  #closes = 0;
 
   constructor(options: CollectionsOptions) {
     this.#options = options;
+    this.#opens = new TurnBudget(options.transport.runtime, OPENS_PER_TURN);
   }
 
   async open(
@@ -146,9 +155,17 @@ class CollectionsNode implements Collections {
   ): Promise<never> {
     if (!isDefinition(definition))
       throw new InvalidArgumentError('definition', 'must be a collection, such as map("scores")', definition);
+    if (this.#opens.spendItems() !== undefined) await this.#waitForTurn();
     const opened =
       'parts' in definition ? this.#openSpace(definition, options) : this.#openOne(definition, options);
     return opened as Promise<never>;
+  }
+
+  /** @throws {ClosedError} when the collections are closed in the meantime. */
+  async #waitForTurn(): Promise<void> {
+    const closes = this.#closes;
+    await this.#opens.admit();
+    if (closes !== this.#closes) throw new ClosedError('the collections of this node are closed');
   }
 
   async #openOne(definition: AnyCollection, options: OpenCollectionOptions): Promise<object> {
@@ -302,6 +319,7 @@ class CollectionsNode implements Collections {
   }
 
   async close(options?: WaitOptions): Promise<void> {
+    this.#closes++;
     const close = async (group: OpenGroup): Promise<void> => {
       if (options?.signal?.aborted !== true) await group.replica.endAllLeases();
       await group.close(options);

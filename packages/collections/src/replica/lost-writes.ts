@@ -1,3 +1,4 @@
+import type { Lineage } from '@mosaik/groups';
 import type { EncodedEntry } from '../state/change.ts';
 import type { CollectionKind, CommandCondition, CommandOperation, StoreOperation } from '../state/command.ts';
 import type { GroupState, StoredCollection } from '../state/group-state.ts';
@@ -103,4 +104,9 @@ function isQueued(entry: EncodedEntry): entry is QueueEntry {
 
 function termsOf({ at: _, by: __, ...terms }: Lease): LeaseTerms {
   return terms;
+}
+
+/** Returns the id of the founding from which a log lineage descends, also through recoveries. */
+export function rootOf({ id, recovery }: Lineage): string {
+  return recovery?.root ?? id;
 }

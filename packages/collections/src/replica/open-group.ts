@@ -148,9 +148,6 @@ export class OpenGroup {
     const limitsOf = ({ in: name }: WantedCollection): Limits | undefined =>
       replica.state.collections.get(name)?.limits;
     const isMissing = (one: WantedCollection): boolean => limitsOf(one) === undefined;
-    const isRecovered = (): boolean => replica.group.stats.epoch > replica.state.epoch;
-    const isOlder = (one: WantedCollection): boolean =>
-      isRecovered() || (limitsOf(one)?.version ?? 0) < one.limits.version;
     const requireKinds = (): void => {
       for (const { in: name, kind } of wanted)
         requireSameKind(name, replica.state.collections.get(name)?.kind, kind);
@@ -161,6 +158,9 @@ export class OpenGroup {
     const missing = mustExist && collections.size > 0 ? wanted.find(isMissing) : undefined;
     if (missing !== undefined)
       throw new InvalidArgumentError('parts', `must be of ${[...collections.keys()].join(', ')}`, missing.in);
+    const isRecovered = replica.group.stats.epoch > replica.state.epoch;
+    const isOlder = (one: WantedCollection): boolean =>
+      isRecovered || (limitsOf(one)?.version ?? 0) < one.limits.version;
     const older = isWriter && !mustExist ? wanted.filter(isOlder) : [];
     if (replica.isMigrated || older.some(isMissing)) await replica.create(older, { signal });
     // Programs with the earlier version still run. The new limits apply after the migration.

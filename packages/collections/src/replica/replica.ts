@@ -1,4 +1,4 @@
-import type { Group, GroupReason, Lineage } from '@mosaik/groups';
+import type { Group, GroupReason } from '@mosaik/groups';
 import {
   ClosedError,
   type Condition,
@@ -24,7 +24,7 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
-import { lostWritesOf } from './lost-writes.ts';
+import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { reportIfSlow } from './slow-wait.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
@@ -50,15 +50,13 @@ function* endingsOf(
   if (ended.length > 0) yield { if: [], do: ended };
 }
 
-function rootOf({ id, recovery }: Lineage): string {
-  return recovery?.root ?? id;
-}
-
 const log = createLog('collections');
 
 const LINEAGE_BYTES = 4;
 /** Number of commands that are sent at the same time to repeat writes. */
 const REPEATED_TOGETHER = 1_000;
+/** Maximum number of collections that one command creates. */
+const CREATED_TOGETHER = 256;
 /** Maximum time for which closing a handle waits for the end of its leases. */
 const END_LEASES_MS = 1_000;
 const EMPTY = new GroupState();
@@ -281,7 +279,8 @@ export class CollectionsReplica {
     const lineage = bytesToHex(this.runtime.randomBytes(LINEAGE_BYTES));
     const { epoch } = this.group.stats;
     const operations = wanted.map((creation) => ({ ...creation, type: 'create', lineage, epoch }) as const);
-    await this.execute({ if: [], do: operations }, options);
+    while (operations.length > 0)
+      await this.execute({ if: [], do: operations.splice(0, CREATED_TOGETHER) }, options);
   }
 
   subscribe(listener: () => void): () => void {

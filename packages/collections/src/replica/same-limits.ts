@@ -29,6 +29,7 @@ export function requireSameLimits(known: Limits | undefined, own: Limits): void 
     throw new InvalidArgumentError('version', `must be ${known.version}, as on other nodes`, own.version, {
       remedy: 'Update the definition of the collection in this program',
     });
+  if (JSON.stringify(known) === JSON.stringify(own)) return;
   const expected = optionsOf(known);
   for (const [option, value] of optionsOf(own)) {
     const wanted = expected.get(option);

@@ -1,12 +1,13 @@
 import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
-import { list, type MapReads, type MapWrites, map, priorityQueue } from '../../src/index.ts';
+import { list, type MapReads, type MapWrites, map, priorityQueue, space } from '../../src/index.ts';
 import { OpenGroup } from '../../src/replica/open-group.ts';
 import { CONVERTED_PER_SLICE } from '../../src/state/conversion.ts';
+import { GroupState } from '../../src/state/group-state.ts';
 import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
-import { inWorld, startNode } from '../support/cluster.ts';
+import { countPerTurn, inWorld, onNode, startNode } from '../support/cluster.ts';
 
 /** More than the backlog of a subscriber may have. */
 const COUNT = 5_000;
@@ -168,3 +169,54 @@ it('a node closes many collections over several turns of the event loop', () =>
     await collections.close();
     expect([await closedInFirstTurn, closes.mock.calls.length]).toEqual([ITEMS_PER_TURN, names.length]);
   }));
+
+it('the leases of a large deleted range end later, and do not remove new entries with the same keys', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const tasks = await (await startNode(world, 'node')).collections.open(priorityQueue<number>('tasks'));
+    await Promise.all(entries.map(([key, value]) => tasks.put(key, value, value, { whileAlive: true })));
+    using applied = vi.spyOn(GroupState.prototype, 'apply');
+    using reads = vi.spyOn(Page.prototype, 'entryAt');
+    expect(await tasks.deleteRange({ from: 1 })).toMatchObject({ changed: COUNT - 1 });
+    expect(reads.mock.calls.length).toBeLessThan(COUNT / 10);
+    await tasks.put('key 1', 1, 1);
+    await tasks.put('key 2', 2, 2, { whileAlive: true });
+    const { leases } = applied.mock.contexts[0] as GroupState;
+    expect(leases.size).toBe(COUNT - 1);
+    await world.until(() => leases.size === 2, { withinMs: 5_000 });
+    expect([...tasks.entries()].map(({ key }) => key)).toEqual(['key 0', 'key 1', 'key 2']);
+  }));
+
+describe('many collections', () => {
+  const maps = (count: number) => Array.from({ length: count }, (_, index) => map(`map ${index}`));
+
+  it('open over several turns of the event loop', () =>
+    onNode(async ({ collections, host }) => {
+      const turns = countPerTurn(host.runtime);
+      const { acquire } = OpenGroup.prototype;
+      using _acquired = vi.spyOn(OpenGroup.prototype, 'acquire').mockImplementation(function (
+        this: OpenGroup,
+        options,
+      ) {
+        turns.count();
+        return acquire.call(this, options);
+      });
+      await Promise.all(maps(100).map((definition) => collections.open(definition)));
+      expect(turns.max).toBeLessThanOrEqual(ITEMS_PER_TURN);
+    }));
+
+  it('do not open after the collections of the node were closed', () =>
+    onNode(async ({ collections, groups }) => {
+      const opened = Promise.allSettled(maps(100).map((definition) => collections.open(definition)));
+      await collections.close();
+      using joined = vi.spyOn(groups, 'join');
+      expect((await opened).at(-1)).toMatchObject({ reason: { code: 'ERR_CLOSED' } });
+      expect(joined).not.toHaveBeenCalled();
+    }));
+
+  it('of one space are created by several commands', () =>
+    onNode(async ({ collections }) => {
+      using applied = vi.spyOn(GroupState.prototype, 'apply');
+      await collections.open(space('many', Object.fromEntries(maps(600).map((part) => [part.name, part]))));
+      expect(applied.mock.calls.map(([command]) => command.do.length)).toEqual([256, 256, 88]);
+    }));
+});

@@ -59,7 +59,7 @@ export class ChangeSubscription {
   /** Whether a part of the backlog is due to other subscribers. */
   #hasWaitedForOthers = false;
   #isEnded = false;
-  #isCancelled = false;
+  #signals: readonly (AbortSignal | undefined)[] = [];
   #stopListening: readonly (() => void)[] = [];
   readonly #budget: TurnBudget;
   /** Resolves the pending calls of `next`, in their order. */
@@ -88,12 +88,14 @@ export class ChangeSubscription {
 
   /** Ends the subscription when one of the signals fires. The queued changes are then not returned. */
   cancelOn(signals: readonly (AbortSignal | undefined)[]): void {
-    const cancel = (): void => {
-      this.#isCancelled = true;
-      this.end();
-    };
-    this.#stopListening = signals.map((signal) => onAbort(signal, cancel));
-    if (signals.some((signal) => signal?.aborted)) cancel();
+    this.#signals = signals;
+    this.#stopListening = signals.map((signal) => onAbort(signal, () => this.end()));
+    if (signals.some((signal) => signal?.aborted)) this.end();
+  }
+
+  /** A signal also counts if it fires after the feed was closed. */
+  get #isCancelled(): boolean {
+    return this.#isEnded && this.#signals.some((signal) => signal?.aborted);
   }
 
   /** Queues at least one event. A removal stands for more changes than the backlog may have. */

@@ -225,3 +225,16 @@ function withSlowReads(storage: Storage, wait: () => Promise<void>): Storage {
   slow.quarantine = (reason) => storage.quarantine(reason);
   return slow;
 }
+
+it('a signal ends the changes that remain after the collections were closed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections } = await startNode(world, 'node');
+    const scores = await collections.open(map<number>('remaining'));
+    const aborting = new AbortController();
+    const changes = scores.changes({ signal: aborting.signal });
+    await Promise.all([scores.set('ann', 1), scores.set('bob', 2)]);
+    await collections.close();
+    expect((await changes.next()).value).toMatchObject({ key: 'ann' });
+    aborting.abort();
+    expect((await changes.next()).done).toBe(true);
+  }));

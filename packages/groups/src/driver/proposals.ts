@@ -15,9 +15,14 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
  * with 4 instead of 2, a job of a queue took a quarter more CPU time.
  */
 const ENTRIES_IN_FLIGHT = 2;
+/** If entries are usually applied within this time, in ms, a single one is in flight. A second one would cost more time than it saves. */
+const FAST_COMMIT_MS = 8;
+/** Weight of the latest entry in the usual time until one is applied. */
+const SMOOTHING = 1 / 8;
 
 interface ProposalsOptions {
   readonly propose: (entries: readonly Uint8Array[]) => ProposeResult;
+  readonly now: () => number;
   readonly wallNow: () => number;
   /** Returns the highest applied index. */
   readonly applied: () => number;
@@ -29,6 +34,10 @@ export class Proposals {
   readonly #records = new IndexedQueue<Uint8Array>();
   #bytes = 0;
   #lastProposed = 0;
+  /** The entry whose time is being measured. */
+  #timed: { readonly index: number; readonly sinceMs: number } | undefined;
+  /** Smoothed time from proposing an entry until it is applied. */
+  #commitMs: number | undefined;
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
@@ -48,6 +57,7 @@ export class Proposals {
 
   /** Proposes the waiting records, unless it is better to collect more. */
   flush(): void {
+    this.#measure();
     while (this.#bytes > 0 && this.#isDue()) if (!this.#proposeOne()) return;
   }
 
@@ -56,11 +66,21 @@ export class Proposals {
     this.#records.drain();
     this.#bytes = 0;
     this.#lastProposed = 0;
+    this.#timed = undefined;
+  }
+
+  #measure(): void {
+    const { applied, now } = this.#options;
+    if (this.#timed === undefined || applied() < this.#timed.index) return;
+    const tookMs = now() - this.#timed.sinceMs;
+    this.#commitMs = tookMs * SMOOTHING + (this.#commitMs ?? tookMs) * (1 - SMOOTHING);
+    this.#timed = undefined;
   }
 
   #isDue(): boolean {
     if (this.#bytes >= ENTRY_BYTES) return true;
-    return this.#lastProposed - this.#options.applied() < ENTRIES_IN_FLIGHT;
+    const isFast = this.#commitMs !== undefined && this.#commitMs < FAST_COMMIT_MS;
+    return this.#lastProposed - this.#options.applied() < (isFast ? 1 : ENTRIES_IN_FLIGHT);
   }
 
   #proposeOne(): boolean {
@@ -77,6 +97,7 @@ export class Proposals {
     // leads.
     if (!result.ok) return false;
     this.#lastProposed = result.index + result.count - 1;
+    this.#timed ??= { index: this.#lastProposed, sinceMs: this.#options.now() };
     for (const _ of taken) this.#records.shift();
     this.#bytes -= bytes;
     return true;

@@ -266,6 +266,7 @@ export class LogIncarnation {
     });
     const proposals = new Proposals({
       propose: (entries) => replica.propose(entries),
+      now: () => runtime.now(),
       // Corrected if most clocks agree that this one is wrong.
       wallNow: () => this.#host.options.discovery.wallNow(),
       applied: () => replica.applied,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { type CommandOperation, commandCodec } from '../src/state/command.ts';
-import { GroupState } from '../src/state/group-state.ts';
+import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
+import type { JobStore } from '../src/state/jobs/job-store.ts';
 import { captureState, restoreState } from '../src/state/snapshot.ts';
 
 const rules = {
@@ -75,4 +76,21 @@ it('a job of a lost worker becomes ready again, also if the clock was corrected 
   apply({ in: 'q', type: 'advanceJobs' }, 1_000);
   apply({ in: 'q', type: 'expireWorker', worker: 'w', at: 3 }, 2_000);
   expect(state.collections.get('q')?.store.get('a')).toMatchObject({ state: 'ready', worker: null });
+});
+
+it('a stored log in which one command assigns thousands of jobs completes them again when it is replayed', () => {
+  const ids = Array.from({ length: 2_500 }, (_, index) => `job ${index}`);
+  const large = { ...limits, maxEntries: 10_000, maxBytes: 1_000_000 };
+  const operations: CommandOperation[] = [
+    { in: 'q', type: 'create', kind: 'queue', limits: large, lineage: 'a', epoch: 0 },
+    { in: 'q', type: 'addJobs', jobs: ids.map((id) => ({ ...job, id, key: null })) },
+    { in: 'q', type: 'joinWorker', isNew: true, worker: 'w', capacity: 2_500, leaseMs: 1_000, lease: {} },
+    // Without a time, the token is the position of the command that has assigned the job.
+    { in: 'q', type: 'completeJobs', worker: 'w', jobs: ids.map((id) => [id, 3, null]) },
+  ];
+  const state = new GroupState();
+  for (const [index, operation] of operations.entries())
+    state.apply({ by: 'node', if: [], do: [operation] }, index + 1);
+  const { table } = (state.collections.get('q') as StoredCollection).store as JobStore;
+  expect([table.count('ready'), table.count('active')]).toEqual([0, 0]);
 });

@@ -1,5 +1,5 @@
 import type { CompletedJob, Writer } from '@mosaik/collections/extension';
-import { sleep, type Timer, type TurnBudget, untraced } from '@mosaik/primitives';
+import { sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
 
@@ -10,6 +10,8 @@ const JOB_BYTES = 40;
 const RENEWALS = 3;
 /** Delay after a renewal that could not be sent. */
 const RENEW_AGAIN_MS = 100;
+/** Maximum capacity that one command adds, because all members assign that many jobs in one step. Renewals add the rest. */
+const CAPACITY_STEP = 1_000;
 
 /** Rules that tests replace to verify that they detect violations. */
 export const leaseRules = {
@@ -152,11 +154,13 @@ export class WorkerLease {
   async #send(isNew: boolean): Promise<void> {
     const { runtime, process } = this.#writer;
     const { leaseMs, commands } = this.#options;
+    // A single member applies commands in microtasks, so all steps would otherwise take one turn.
+    if (!isNew && this.#isOutdated) await yieldNow(runtime);
     if (commands.spendItems() !== undefined) await commands.admit();
     // The command that removes the worker may have been sent in the meantime.
     if (this.signal.aborted || (isNew && this.#isLeaving)) return;
     const sentAtMs = runtime.now();
-    const capacity = this.#isLeaving ? 0 : this.#options.capacity();
+    const capacity = this.#isLeaving ? 0 : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
     const { results } = await this.#writer.run(
       [
         {

@@ -62,6 +62,25 @@ it('a worker starts thousands of jobs in their order, which several commands ass
     await world.until(() => started.length === 2_500, { withinMs: 100 });
     expect(started).toEqual(times(2_500, (index) => index));
     expect([...perToken.values()]).toEqual([1_000, 1_000, 500]);
+    expect(tasks.workers).toMatchObject([{ concurrency: 2_500 }]);
+  }));
+
+it('a new worker receives thousands of jobs over several turns of the event loop', () =>
+  onNode(async ({ queues, host }, world) => {
+    const tasks = await queues.open(Tasks);
+    await tasks.addAll(jobs(3_000));
+    const commands = countPerTurn(host.runtime);
+    const { apply } = JobStore.prototype;
+    using _applied = vi.spyOn(JobStore.prototype, 'apply').mockImplementation(function (
+      this: JobStore,
+      ...given
+    ) {
+      commands.count();
+      return apply.apply(this, given);
+    });
+    const worker = tasks.work(() => new Promise(() => {}), { concurrency: 3_000 });
+    await world.until(() => worker.active === 3_000, { withinMs: 100 });
+    expect(commands.max).toBe(1);
   }));
 
 it('a job that is cancelled while it waits for its turn does not start', () =>

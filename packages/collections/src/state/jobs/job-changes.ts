@@ -7,8 +7,6 @@ import type { NewJob } from './operations.ts';
 
 /** Maximum number of items whose time has come that one command processes. The next command continues. */
 const ADVANCE_MAX = 1_000;
-/** Maximum number of jobs that one operation gives to workers. The next command continues. */
-const DISPATCH_MAX = 1_000;
 
 /** Context of an operation on a job queue, which always has rules. */
 export type JobOperationContext = OperationContext & { readonly rules: JobRules };
@@ -133,7 +131,7 @@ export class JobChanges {
 
   /** Gives ready jobs to free workers. */
   dispatch(): void {
-    for (let count = 0; count < DISPATCH_MAX; count++) {
+    while (true) {
       const job = this.table.firstJob('ready');
       const worker = job && this.table.freeWorker();
       if (job === undefined || worker === undefined) return;

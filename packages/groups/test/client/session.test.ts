@@ -1,10 +1,10 @@
-import type { CommandRecord } from '@mosaik/state-machine/applier';
+import type { DecodedRecord } from '@mosaik/state-machine/applier';
 import { describe, expect, it } from 'vitest';
 import { GroupClosedError } from '../../src/errors.ts';
 import { LoneGroup } from './lone-group.ts';
 
 /** Short form of records: their kind, first sequence number and number of commands. */
-function short(records: readonly CommandRecord[]): unknown[] {
+function short(records: readonly DecodedRecord[]): unknown[] {
   return records.map((record) =>
     record.kind === 'run' ? [record.session, record.sequence, record.commands.length] : record.kind,
   );

@@ -91,3 +91,18 @@ describe('a replay', () => {
     });
   });
 });
+
+it('a read that is aborted when the replay catches up returns the records that it has taken', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).sendMany(range(0, 300));
+    const replay = node.store.replay(Numbers);
+    const controller = new AbortController();
+    const caughtUp = replay.when().caughtUp();
+    caughtUp.subscribe(() => controller.abort());
+    const data: number[] = [];
+    for await (const batch of replay.recordBatches({ signal: controller.signal }))
+      data.push(...dataIn(batch));
+    expect(data).toHaveLength(300);
+  }));

@@ -198,8 +198,8 @@ export abstract class Reader<
   }
 
   #wait<T>(take: () => T | typeof NONE, signal: AbortSignal | undefined): Promise<IteratorResult<T, void>> {
-    return waitFor('waiting for a datum', signal, (resolve, reject) =>
-      this.#waiting.add(() => {
+    return new Promise((resolve, reject) => {
+      const answer = (end: () => void): boolean => {
         try {
           const result = this.#resultOf(take);
           if (result === undefined) return false;
@@ -209,9 +209,14 @@ export abstract class Reader<
           this.#endedReads++;
           reject(toError(thrown));
         }
+        end();
         return true;
-      }),
-    );
+      };
+      // `take` runs user code, which may abort the signal. The abort rejects a microtask later, so that the data taken is returned.
+      waitFor<void>('waiting for a datum', signal, (end) => this.#waiting.add(() => answer(end))).catch(
+        reject,
+      );
+    });
   }
 
   #answerSoon(): void {

@@ -119,7 +119,8 @@ export class AdmittedLinks {
   async #compare(): Promise<void> {
     const summaries = new Map<Served, number>();
     await this.#budget.forEach([...this.#listings], ([link, listing]) => {
-      if (this.#listings.get(link) !== listing) return;
+      // A link that is being closed stays listed until the reader has finished too.
+      if (this.#listings.get(link) !== listing || link.end !== undefined) return;
       const summary = summaries.get(listing.served) ?? summaryOf(listing.served);
       summaries.set(listing.served, summary);
       if (summary !== listing.summary && link.trySendEncoded(encodeOutdated())) this.#listings.delete(link);

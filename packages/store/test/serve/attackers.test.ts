@@ -8,7 +8,7 @@ import { memory, type Retained, StoreCode } from '../../src/index.ts';
 import { MemoryLog } from '../../src/memory/memory-log.ts';
 import { BUFFERING_LINKS_MAX, REQUESTS_MAX } from '../../src/serve/reader-account.ts';
 import { ServedLog } from '../../src/serve/served-log.ts';
-import { encodeList, encodeRead } from '../../src/wire/messages.ts';
+import { encodeList, encodeRead, Kind } from '../../src/wire/messages.ts';
 import { logProtocol } from '../../src/wire/protocol.ts';
 import { encodeAskSnapshot } from '../../src/wire/snapshots.ts';
 import { addressOf, inWorld, type Node, range, startNodes, takeToMark } from '../support/cluster.ts';
@@ -123,6 +123,23 @@ describe('a peer that sends its requests by hand', () => {
       await world.until(() => producerNode.store.stats.readers === 0);
       const replay = producerNode.store.replay(Numbers, { from: { offset: 199_900 } });
       expect((await takeToMark(replay)).length).toBe(101);
+    });
+  });
+
+  it('does not end the reports of changed logs to others when it is disconnected for its silence', async () => {
+    await inScene(async ({ open, entry, producerNode }, world) => {
+      const list = encodeList({ stream: Numbers.id, entry, sinceMs: undefined });
+      const producer = producerNode.streams.producer(Numbers);
+      const silent = await open();
+      await answerTo(silent, list);
+      // The replica notices this change while it closes the link, 120 s after the request.
+      await world.sleep(119_000);
+      await producer.send(100);
+      expect(await silent.ended).toMatchObject({ code: StoreCode.Timeout });
+      const other = await open();
+      await answerTo(other, list);
+      await producer.send(101);
+      expect(await answerTo(other)).toEqual({ kind: Kind.Outdated });
     });
   });
 

@@ -148,7 +148,8 @@ export class LogSource {
   async #giveUp(signal: AbortSignal): Promise<void> {
     const { replicas, sink, identity } = this.#options;
     this.#why = 'requesting missing data from all peers';
-    await replicas.refresh({ signal });
+    // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
+    if (!replicas.isAnyBusy) await replicas.refresh({ signal });
     if (!replicas.isSettled || replicas.isAnyBusy)
       return await this.#wait('a replica has not answered', signal);
     const again = this.#plan();

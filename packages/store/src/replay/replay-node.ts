@@ -199,7 +199,11 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { replicas } = this;
     if (!replicas.isSettled) return false;
     if (begin.kind !== 'start' && begin.kind !== 'since') return true;
-    const mayLack = replicas.isAnyBusy && [...this.#offered().values()].some((offers) => firstOf(offers) > 0);
+    const mayBeginEarlier = (offers: readonly LogOffer[]): boolean => {
+      const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
+      return start > 0 && !offers.some(({ first, next }) => first < start && start <= next);
+    };
+    const mayLack = replicas.isAnyBusy && [...this.#offered().values()].some(mayBeginEarlier);
     return replicas.answered >= minReplicas && !mayLack;
   }
 

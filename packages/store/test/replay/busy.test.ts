@@ -4,7 +4,7 @@ import type { World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { memory, StoreCode } from '../../src/index.ts';
 import { logProtocol, storeIdOf } from '../../src/wire/protocol.ts';
-import { addressOf, inWorld, type Node, range, startNodes } from '../support/cluster.ts';
+import { addressOf, inWorld, type Node, range, startNodes, takeData } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -46,3 +46,15 @@ it('a replay that lacks data of two logs keeps its backoff towards a busy replic
     expect(busy.requests).toBeLessThan(20);
   });
 });
+
+it('a replay since a time begins without a busy replica if another one also has older data', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    await sendTrimmed(producerNode);
+    await startBusyReplica(world, readerNode);
+    const since = producerNode.discovery.wallNow();
+    await producerNode.streams.producer(Numbers).send(100);
+    const replay = readerNode.store.replay(Numbers, { from: { since } });
+    await world.until(() => replay.sources.length === 1, { withinMs: 60_000 });
+    expect(await takeData(replay, 1)).toEqual([100]);
+  }));

@@ -89,7 +89,7 @@ export class LogSource {
 
   async #run(signal: AbortSignal): Promise<void> {
     try {
-      while (!signal.aborted && !this.#isOver) await this.#step(this.#plan(), signal);
+      while (!signal.aborted && !this.#isOver) await this.#step(signal);
     } catch (thrown) {
       if (signal.aborted) return;
       this.#isOver = true;
@@ -117,24 +117,26 @@ export class LogSource {
     });
   }
 
-  async #step(plan: Plan, signal: AbortSignal): Promise<void> {
+  async #step(signal: AbortSignal): Promise<void> {
+    // Read before the plan. Otherwise a backoff could end in between, and no timer would end the wait.
+    const { nextInMs } = this.#health;
+    const plan = this.#plan();
     switch (plan.kind) {
       case 'follow':
         return await this.#follow(plan, signal);
       case 'wait':
-        return await this.#wait(plan.why, signal);
+        return await this.#wait(plan.why, nextInMs, signal);
       default:
         return await this.#giveUp(signal);
     }
   }
 
-  async #wait(why: string, signal: AbortSignal): Promise<void> {
+  async #wait(why: string, inMs: number | undefined, signal: AbortSignal): Promise<void> {
     this.#why = why;
     const { replicas, scope } = this.#options;
     const count = replicas.changes.value;
     const over = new AbortController();
     using either = anySignal(signal, over.signal);
-    const inMs = this.#health.nextInMs;
     const changed = replicas.changes.until((value) => value !== count, either);
     const waits = inMs === undefined ? [changed] : [changed, sleep(scope.runtime, inMs, either)];
     try {
@@ -151,7 +153,7 @@ export class LogSource {
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
     if (!replicas.isAnyBusy) await replicas.refresh({ signal });
     if (!replicas.isSettled || replicas.isAnyBusy)
-      return await this.#wait('a replica has not answered', signal);
+      return await this.#wait('a replica has not answered', this.#health.nextInMs, signal);
     const again = this.#plan();
     if (again.kind === 'gap') {
       const from = this.#position;

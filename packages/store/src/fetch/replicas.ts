@@ -126,8 +126,8 @@ export class Replicas {
     const replica = this.#replicas.get(producer);
     if (replica === undefined)
       return { kind: this.#options.discovery.catalog.get(producer) === undefined ? 'gone' : 'absent' };
-    if (replica.state === 'refused') return { kind: 'absent' };
-    if (replica.state !== 'answered') return { kind: 'unanswered' };
+    if (replica.state === 'unanswered') return { kind: 'unanswered' };
+    if (replica.state !== 'answered') return { kind: 'absent' };
     const own = replica.offers.find(({ isOwn }) => isOwn);
     if (own === undefined) return { kind: 'absent' };
     return own.log === log ? { kind: 'writes' } : { kind: 'writesAnother', present: own.log };

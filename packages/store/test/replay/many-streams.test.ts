@@ -169,6 +169,22 @@ it('a replay waits for a mirror that has no time to verify its entry instead of 
     expect(dataIn(await records)).toEqual(range(0, 100));
   }));
 
+it('a replay catches up with a mirror while the producer is always busy', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startTrimmedProducer(world);
+    const { discovery } = producerNode;
+    const { get } = discovery.catalog;
+    const reader = readerNode.discovery.me.peer;
+    using _feeds = vi.spyOn(discovery, 'feed').mockRejectedValue(new EntryRefusedError('throttled'));
+    using _lookUps = vi
+      .spyOn(discovery.catalog, 'get')
+      .mockImplementation((peer) => (peer === reader ? undefined : get.call(discovery.catalog, peer)));
+    const replay = readerNode.store.replay(Numbers, { from: { offset: 0 } });
+    const startMs = world.now;
+    expect(dataIn(await takeToMark(replay))).toEqual(range(0, 100));
+    expect(world.now - startMs).toBeLessThan(60_000);
+  }));
+
 it('slow requests for one stream do not delay the replay of another one on the same shared link', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');

@@ -92,7 +92,7 @@ export function encodeApart<T>(datum: T, codec: Codec<T>, expected: number): Uin
   // A codec may return bytes that belong to the sender, who may change them before the datum is sent.
   if (inPlace === undefined) return codec.encode(datum).slice();
   if (expected <= SHARED_SLAB_BYTES_MAX) return codec.encode(datum);
-  const memory = new Uint8Array(HEAD_BYTES + expected + FIRST_SLAB_BYTES);
+  const memory = takeSlab(HEAD_BYTES + expected + FIRST_SLAB_BYTES);
   const end = inPlace.encodeInto(datum, memory, HEAD_BYTES);
   // A small datum would keep the whole buffer in memory until all consumers have received it.
   if (end === undefined || 2 * end < memory.length || end + HEAD_BYTES + ROOM_BYTES > memory.length)

@@ -10,11 +10,20 @@ it('returned slabs are reused, and former views of them are empty', () => {
   expect([again.length, again[100]]).toEqual([SLAB_BYTES, 7]);
 });
 
-it('only a few are kept, and none of another size', () => {
+it('only a few returned slabs are kept, and no smaller ones', () => {
   const slabs = Array.from({ length: 100 }, () => takeSlab(SLAB_BYTES).fill(7));
   const other = takeSlab(SLAB_BYTES / 4);
   for (const slab of [...slabs, other]) returnSlab(slab);
   const taken = Array.from({ length: 100 }, () => takeSlab(SLAB_BYTES));
   expect(taken.filter(([first]) => first === 7)).toHaveLength(16);
   expect(takeSlab(SLAB_BYTES / 4)[0]).toBe(0);
+});
+
+it('the memory of a large datum is reused for one of a similar size, but not for a larger or much smaller one', () => {
+  const large = 4 * SLAB_BYTES;
+  const firstBytes = [large - 100, large + 1, large / 2].map((bytes) => {
+    returnSlab(takeSlab(large).fill(7));
+    return takeSlab(bytes)[0];
+  });
+  expect(firstBytes).toEqual([7, 0, 0]);
 });

@@ -19,6 +19,11 @@ describe('a collection on nodes that crash and are cut off', () => {
     3_600_000,
   );
 
+  it('becomes equal everywhere if an aborted write is applied after the last operation', async () => {
+    const { operations, answered } = await runSwarm(subjects['map']!, { seed: 4_105_598_862 });
+    expect(answered).toBeLessThan(operations);
+  });
+
   it('returns stale values if reads do not request the newest state, which the simulation detects', async () => {
     for (let seed = 1; seed <= SEEDS_MAX; seed++) {
       try {

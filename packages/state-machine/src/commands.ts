@@ -53,7 +53,7 @@ export type CommandRecord<Commands = readonly Uint8Array[]> =
   | ({ readonly kind: 'run' } & CommandRun<Commands>)
   | { readonly kind: 'close'; readonly session: number };
 
-/** A record as it is read from the log. */
+/** A decoded record. Its commands refer to the decoded bytes. */
 export type DecodedRecord = CommandRecord<EncodedCommands>;
 export type DecodedRun = CommandRun<EncodedCommands>;
 

@@ -1,7 +1,10 @@
 import { readdirSync } from 'node:fs';
-import { mkdtemp, open, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, mkdtempDisposable, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { type GroupId, systemRuntime } from '@mosaik/primitives';
+import { StorageDamagedError } from '@mosaik/raft-log';
+import { sqlite } from '@mosaik/raft-log/sqlite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sharedNowMs } from '../support/clock.ts';
 import {
@@ -111,6 +114,34 @@ async function moveIntoDatabase({ cluster }: Scene, member: number): Promise<voi
   await kill(cluster.members[member] as MemberProcess);
 }
 
+/** Whether a copy of the log without its write-ahead log lacks acknowledged writes. */
+async function needsWriteAheadLog(file: string, group: GroupId): Promise<boolean> {
+  await using scratch = await mkdtempDisposable(join(folder, 'copy-'));
+  const copy = join(scratch.path, 'log.db');
+  for (const ending of ['', '-mark']) await copyFile(file + ending, copy + ending);
+  try {
+    await (await sqlite(copy, { isMoved: true }).open({ group, runtime: systemRuntime })).close();
+    return false;
+  } catch (thrown) {
+    if (thrown instanceof StorageDamagedError) return true;
+    throw thrown;
+  }
+}
+
+/**
+ * A member that is killed right after a checkpoint has all its writes in the database. Damage to its write-ahead log
+ * then loses nothing, so the member runs again until it is killed at another moment.
+ */
+async function leaveInWriteAheadLog({ cluster, load, leader }: Scene, member: number): Promise<void> {
+  const group = await (cluster.members[leader] as MemberProcess).call<GroupId>('groupId');
+  while (!(await needsWriteAheadLog(fileOf(member), group))) {
+    await cluster.restart(member);
+    await cluster.untilWhole(30_000);
+    await untilWritten(load, 100);
+    await kill(cluster.members[member] as MemberProcess);
+  }
+}
+
 async function expectPutAside({ cluster, fileOf }: Scene, place: number): Promise<void> {
   const member = cluster.members[place] as MemberProcess;
   const { damagedLog } = await member.view();
@@ -212,10 +243,14 @@ describe('a member that returns', () => {
     (part) =>
       underLoad(async (scene) => {
         const place = await comesBackAsAnother(scene, async (file, victim) => {
-          if (part === 'database') await moveIntoDatabase(scene, victim);
-          // The first pages of the database identify the file. A write-ahead log that has just been copied contains few new pages.
-          if (part === 'database') await flipBits(file, 2);
-          else await flipBits(`${file}-wal`, 0);
+          if (part === 'database') {
+            await moveIntoDatabase(scene, victim);
+            // The first pages of the database identify the file.
+            await flipBits(file, 2);
+          } else {
+            await leaveInWriteAheadLog(scene, victim);
+            await flipBits(`${file}-wal`, 0);
+          }
         });
         await expectPutAside(scene, place);
       }),

@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
-import type { LeaseTerms } from '../src/state/lease.ts';
+import { LEASES_AT_ONCE, type LeaseTerms } from '../src/state/lease.ts';
 import { QueueStore } from '../src/state/queue-store.ts';
+import { captureState } from '../src/state/snapshot.ts';
 import { Table } from '../src/state/table.ts';
 import { createTree } from '../src/state/tree.ts';
 
-const limits = { version: 1, maxEntries: 1_000, maxBytes: 1_000_000, whenFull: 'reject' } as const;
+const limits = { version: 1, maxEntries: 2_000, maxBytes: 1_000_000, whenFull: 'reject' } as const;
 
 /** A state with the priority queues `a` and `b`. Each key is its own priority. */
 function scene() {
   const state = new GroupState();
-  const apply = (operation: CommandOperation) =>
-    state.apply({ by: 'me', if: [], do: [operation] }, state.at + 1);
+  const apply = (operation: CommandOperation, nowMs = 0) =>
+    state.apply({ by: 'me', lineage: 'first', if: [], do: [operation] }, state.at + 1, undefined, nowMs);
   for (const name of ['a', 'b'])
     apply({ in: name, type: 'create', kind: 'priorityQueue', limits, lineage: 'first', epoch: 0 });
   const put = (name: string, key: number, terms: { readonly lease?: LeaseTerms } = {}) =>
@@ -44,5 +45,36 @@ describe('deleting a range of a priority queue', () => {
     expect(places.size).toBeLessThan(500);
     const kept = [...store.entries()].map(({ key }) => store.get(key)?.priority);
     expect(kept).toEqual([...Array(50).keys(), 4_999]);
+  });
+});
+
+describe('the leases that remain after a large range was deleted', () => {
+  /** Returns the scene after the deletion. The state of earlier releases had none of these leases. */
+  function afterDeletion(hasLeases: boolean) {
+    const { state, apply, put } = scene();
+    for (let key = 0; key <= LEASES_AT_ONCE; key++) put('a', key, { lease: { forMs: 1 } });
+    apply({ in: 'a', type: 'deleteRange' });
+    if (!hasLeases) state.leases.clear();
+    return { state, apply };
+  }
+
+  it('do not change the tokens of later commands when they end', () => {
+    const [withLeases, without] = [true, false].map((hasLeases) => {
+      const { state, apply } = afterDeletion(hasLeases);
+      apply({ in: 'a', type: 'endLease', key: 0, at: 3 }, 1_000);
+      apply({ in: 'b', type: 'enqueue', key: 0, priority: 0, value: new Uint8Array(1) }, 1_000);
+      return state.collections.get('b')?.store.get(0);
+    });
+    expect(withLeases).toEqual(without);
+  });
+
+  it('cannot be renewed', () => {
+    expect(afterDeletion(true).apply({ in: 'a', type: 'renew', key: 0 }).results).toEqual([{ changed: 0 }]);
+  });
+
+  it('are not part of a snapshot', () => {
+    const sizesOf = (hasLeases: boolean) =>
+      Array.from(captureState(afterDeletion(hasLeases).state), ({ length }) => length);
+    expect(sizesOf(true)).toEqual(sizesOf(false));
   });
 });

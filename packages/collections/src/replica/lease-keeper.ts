@@ -4,6 +4,7 @@ import type { StateChange } from '../state/change.ts';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import { LEASES_AT_ONCE, type Lease } from '../state/lease.ts';
+import { isRemoved } from '../state/removed-leases.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { addAgain } from './lost-writes.ts';
 import type { CollectionsReplica } from './replica.ts';
@@ -105,10 +106,8 @@ export class LeaseKeeper {
       const [name, key] = place as readonly [string, SortKey];
       // Both must be called, because each starts its measurement with the first call.
       const [isExpired, isOrphaned] = [this.#isExpired(lease, now), this.#isOrphaned(lease, now)];
-      const collection = collections.get(name);
-      // See `deleteRemovedLeases`.
-      const isRemoved = collection?.kind === 'priorityQueue' && collection.store.get(key) === undefined;
-      if (isExpired || isOrphaned || isRemoved) ended.push({ in: name, type: 'endLease', key, at: lease.at });
+      if (isExpired || isOrphaned || isRemoved(collections.get(name), key))
+        ended.push({ in: name, type: 'endLease', key, at: lease.at });
     }
     return ended;
   }

@@ -15,7 +15,7 @@ import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './convers
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
 import { deleteLeasesOf, type Lease, type Leases, leaseKey } from './lease.ts';
-import { deleteRemovedLeases } from './removed-leases.ts';
+import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
@@ -306,7 +306,7 @@ export class GroupState {
     lease: { in: string; key: SortKey; at: number },
     { lineage }: Pick<Command, 'lineage'>,
   ): boolean {
-    return lineage === this.lineage && this.leases.get(leaseKey(lease))?.at === lease.at;
+    return lineage === this.lineage && currentLease(this, lease)?.at === lease.at;
   }
 
   /** Each write replaces the lease of its entry. Deleting an entry also deletes its lease. */
@@ -328,7 +328,7 @@ export class GroupState {
     entry: { readonly in: string; readonly key: SortKey },
     { at, by }: { readonly at: number; readonly by: string },
   ): OperationResult {
-    const lease = this.leases.get(leaseKey(entry));
+    const lease = currentLease(this, entry);
     if (lease?.by !== by) return { changed: 0 };
     this.leases.set(leaseKey(entry), { ...lease, at });
     return { changed: 1 };
@@ -379,8 +379,6 @@ function leasedKeys(
   { kind, changes }: { readonly kind: CollectionKind; readonly changes: readonly StateChange[] },
 ): readonly SortKey[] {
   if (operation.type === 'addAll') return operation.keys;
-  // The entry may have been removed before its lease.
-  if (operation.type === 'endLease') return [operation.key];
   // The worker may get jobs at once, which do not end with its process.
   if (operation.type === 'joinWorker') return [workerKey(operation.worker)];
   const keys: SortKey[] = [];

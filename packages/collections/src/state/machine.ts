@@ -74,6 +74,7 @@ export function collectionsMachine(options: MachineOptions): CollectionsMachine 
   return {
     version,
     upgrade: conversions && version > 1 ? upgradeTo({ ...options, version }, conversions) : undefined,
+    // Stored commands must keep their effect, including tokens. A new signature is a new group, and `version` belongs to the definition.
     signature: `mosaik.collections.${kind}/4`,
     leadership: isObserver ? 'observer' : 'normal',
     codecs: { command: commandCodec, result: resultCodec, query: cborCodec(), answer: cborCodec() },

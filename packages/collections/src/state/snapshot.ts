@@ -4,7 +4,8 @@ import { collectionKind, limits } from './command.ts';
 import { createStore } from './create-store.ts';
 import { GroupState, type StoredCollection } from './group-state.ts';
 import type { LeaseRow } from './lease.ts';
-import { copyKey } from './sort-key.ts';
+import { isRemoved } from './removed-leases.ts';
+import { copyKey, type SortKey } from './sort-key.ts';
 import type { Row } from './store.ts';
 import type { Table } from './table.ts';
 import { TableStore } from './table-store.ts';
@@ -107,7 +108,11 @@ function* chunksOf({
     if (store instanceof TableStore) yield* chunksOfTable(store.table);
     else yield* chunksOfRows(store.rows());
   }
-  for (const rows of inChunks<LeaseRow>(leases.toArray())) yield encode({ type: 'leases', leases: rows });
+  const current = Iterator.from(leases.entries()).filter(([place]) => {
+    const [name, key] = place as readonly [string, SortKey];
+    return !isRemoved(collections.get(name), key);
+  });
+  for (const rows of inChunks<LeaseRow>(current)) yield encode({ type: 'leases', leases: rows });
 }
 
 function* chunksOfTable(table: Table): Generator<Uint8Array, void, void> {

@@ -28,6 +28,9 @@ import { type CollectionsGroup, CollectionsReplica } from './replica.ts';
 import { requireSameKind, requireSameLimits } from './same-limits.ts';
 import { reportSize } from './size-metrics.ts';
 
+/** Maximum number of collections that one command creates. */
+const CREATED_TOGETHER = 256;
+
 export interface OpenGroupOptions {
   readonly transport: Transport;
   readonly discovery: Discovery;
@@ -162,9 +165,13 @@ export class OpenGroup {
     const isOlder = (one: WantedCollection): boolean =>
       isRecovered || (limitsOf(one)?.version ?? 0) < one.limits.version;
     const older = isWriter && !mustExist ? wanted.filter(isOlder) : [];
-    if (replica.isMigrated || older.some(isMissing)) await replica.create(older, { signal });
+    if (replica.isMigrated || older.some(isMissing)) await this.#create(older, wanted, { signal });
     // Programs with the earlier version still run. The new limits apply after the migration.
-    else void this.#createMigrated(older).catch(() => {});
+    else
+      void replica
+        .migrated({})
+        .then(() => this.#create(older, wanted, {}))
+        .catch(() => {});
     await replica
       .condition('a writer has created the collection', () => !wanted.some(isMissing))
       .wait({ signal });
@@ -173,9 +180,19 @@ export class OpenGroup {
     for (const one of wanted) requireSameLimits(limitsOf(one), one.limits);
   }
 
-  async #createMigrated(wanted: readonly WantedCollection[]): Promise<void> {
-    await this.replica.migrated({});
-    await this.replica.create(wanted, {});
+  /** Creates or updates parts of a definition, until it conflicts with the group. Otherwise no definition would match the mixed parts. */
+  async #create(
+    parts: readonly WantedCollection[],
+    all: readonly WantedCollection[],
+    options: WaitOptions,
+  ): Promise<void> {
+    // Concurrent creators use the same order, so the one that loses the first conflict stops.
+    const left = parts.toSorted((a, b) => (a.in < b.in ? -1 : 1));
+    while (left.length > 0) {
+      const { collections } = this.replica.state;
+      for (const one of all) requireSameLimits(collections.get(one.in)?.limits, one.limits);
+      await this.replica.create(left.splice(0, CREATED_TOGETHER), options);
+    }
   }
 
   why(): CollectionReason {
@@ -258,10 +275,8 @@ export class OpenGroup {
     await recovered;
     // Begins a new lineage, because positions of lost writes are used again.
     await replica.loaded({});
-    await replica.create(
-      [...replica.state.collections].map(([part, { kind, limits }]) => ({ in: part, kind, limits })),
-      {},
-    );
+    for (const [part, { kind, limits }] of replica.state.collections.entries().take(1))
+      await replica.create([{ in: part, kind, limits }], {});
   }
 
   close(options?: WaitOptions): Promise<void> {

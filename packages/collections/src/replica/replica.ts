@@ -55,8 +55,6 @@ const log = createLog('collections');
 const LINEAGE_BYTES = 4;
 /** Number of commands that are sent at the same time to repeat writes. */
 const REPEATED_TOGETHER = 1_000;
-/** Maximum number of collections that one command creates. */
-const CREATED_TOGETHER = 256;
 /** Maximum time for which closing a handle waits for the end of its leases. */
 const END_LEASES_MS = 1_000;
 const EMPTY = new GroupState();
@@ -275,12 +273,10 @@ export class CollectionsReplica {
     wanted: readonly (Omit<Creation, 'type' | 'lineage' | 'epoch'> & { readonly in: string })[],
     options: WaitOptions,
   ): Promise<void> {
-    if (wanted.length === 0) return;
     const lineage = bytesToHex(this.runtime.randomBytes(LINEAGE_BYTES));
     const { epoch } = this.group.stats;
     const operations = wanted.map((creation) => ({ ...creation, type: 'create', lineage, epoch }) as const);
-    while (operations.length > 0)
-      await this.execute({ if: [], do: operations.splice(0, CREATED_TOGETHER) }, options);
+    await this.execute({ if: [], do: operations }, options);
   }
 
   subscribe(listener: () => void): () => void {

@@ -7,6 +7,7 @@
  */
 
 export type { ClockOptions } from './clock/host-clock.ts';
+export { countPerTurn } from './count-per-turn.ts';
 export {
   createDisk,
   type Damage,

@@ -1,9 +1,10 @@
 import { yieldNow } from '@mosaik/primitives';
+import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { lock, map, space } from '../../src/index.ts';
 import { LockClaim } from '../../src/kinds/lock-claim.ts';
 import { ChangeSubscription } from '../../src/replica/change-subscription.ts';
-import { countPerTurn, inWorld, onNode, startNode } from '../support/cluster.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const COUNT = 200;
 const Counters = map<number>('counters');

@@ -1,4 +1,5 @@
 import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
+import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { list, type MapReads, type MapWrites, map, priorityQueue, space } from '../../src/index.ts';
 import { OpenGroup } from '../../src/replica/open-group.ts';
@@ -7,7 +8,7 @@ import { GroupState } from '../../src/state/group-state.ts';
 import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
-import { countPerTurn, inWorld, onNode, startNode } from '../support/cluster.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 /** More than the backlog of a subscriber may have. */
 const COUNT = 5_000;

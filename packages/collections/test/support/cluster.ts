@@ -1,6 +1,6 @@
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import { createGroups, type Groups } from '@mosaik/groups';
-import { type Runtime, setLogSink } from '@mosaik/primitives';
+import { setLogSink } from '@mosaik/primitives';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { type Collections, createCollections } from '../../src/index.ts';
@@ -41,20 +41,4 @@ export async function startNode(world: World, name: string, bootstrap?: readonly
 /** Runs a test on one node, in a world of its own. */
 export function onNode(test: (node: Node) => Promise<void>): Promise<void> {
   return inWorld({ seed: 7 }, async (world) => test(await startNode(world, 'node')));
-}
-
-/** Records how often `count` is called in one turn of the event loop, at most. */
-export function countPerTurn(runtime: Runtime): { readonly max: number; count(): void } {
-  let current = 0;
-  const counter = {
-    max: 0,
-    count() {
-      if (current++ === 0)
-        runtime.yieldTo(() => {
-          current = 0;
-        });
-      counter.max = Math.max(counter.max, current);
-    },
-  };
-  return counter;
 }

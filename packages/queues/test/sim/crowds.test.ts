@@ -1,7 +1,8 @@
 import { JobStore } from '@mosaik/collections/extension';
+import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { queue } from '../../src/index.ts';
-import { countPerTurn, onNode } from '../support/cluster.ts';
+import { onNode } from '../support/cluster.ts';
 
 const COUNT = 600;
 const Tasks = queue<number, number>('tasks');

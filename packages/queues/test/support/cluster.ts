@@ -1,7 +1,7 @@
 import { type Collections, createCollections } from '@mosaik/collections';
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import { createGroups } from '@mosaik/groups';
-import { type Runtime, setLogSink } from '@mosaik/primitives';
+import { setLogSink } from '@mosaik/primitives';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { createQueues, type Queues } from '../../src/index.ts';
@@ -37,20 +37,4 @@ export async function startNode(world: World, name: string): Promise<Node> {
 /** Runs a test on one node, in a world of its own. */
 export function onNode(test: (node: Node, world: World) => Promise<void>): Promise<void> {
   return inWorld({ seed: 7 }, async (world) => test(await startNode(world, 'node'), world));
-}
-
-/** Records how often `count` is called in one turn of the event loop, at most. */
-export function countPerTurn(runtime: Runtime): { readonly max: number; count(): void } {
-  let current = 0;
-  const counter = {
-    max: 0,
-    count() {
-      if (current++ === 0)
-        runtime.yieldTo(() => {
-          current = 0;
-        });
-      counter.max = Math.max(counter.max, current);
-    },
-  };
-  return counter;
 }

@@ -43,7 +43,7 @@ export function jobEvents<Data, Result>(
       return { type: isGone ? 'workerLeft' : 'workerJoined', peer: entry.by as PeerId, version };
     }
     const known = described.get(change);
-    const job = known ?? jobInfo(entry, values);
+    const job = known ?? Object.freeze(jobInfo(entry, values));
     if (known === undefined) described.set(change, job);
     return { type: typeOf(before as Job | undefined, after as Job | undefined), job, version };
   };

@@ -1,7 +1,7 @@
 import { JobStore } from '@mosaik/collections/extension';
 import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
-import { queue } from '../../src/index.ts';
+import { type JobInfo, queue } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
 
 const COUNT = 600;
@@ -119,4 +119,17 @@ it('a result does not wait for the subscribers of a queue', () =>
     await Promise.all((await tasks.addAll(jobs(100))).map((job) => job.result()));
     expect(received).toBeLessThan(COUNT * 100);
     await Promise.all([tasks.close(), ...subscribers]);
+  }));
+
+it('a subscriber cannot change the job that other subscribers receive', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue<number[]>('lists'));
+    const subscriptions = [tasks.changes(), tasks.changes()];
+    await tasks.add([1], { id: 'original' });
+    for (const changes of subscriptions) {
+      const { job } = (await changes.next()).value as { job: JobInfo<number[], unknown> };
+      expect(job).toMatchObject({ id: 'original', data: [1] });
+      Reflect.set(job, 'id', 'changed');
+      job.data.push(2);
+    }
   }));

@@ -6,6 +6,7 @@ import {
   createScope,
   InvalidArgumentError,
   inTurns,
+  type Log,
   type PeerId,
   requireObject,
   type Scope,
@@ -16,6 +17,7 @@ import {
 } from '@mosaik/primitives';
 import { LinkPool, ReadBudget, type StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from './context.ts';
+import { busyAlerts } from './fetch/busy-alerts.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
 import type { LogStore } from './log/log-storage.ts';
@@ -82,7 +84,7 @@ export class StoreNode extends Closable implements Store {
       ownLinksMax: options.ownLinksPerPeer ?? OWN_LINKS_PER_PEER,
     });
     this.#context = {
-      reach: this.#reachOver(links),
+      reach: this.#reachOver(links, log),
       discovery,
       streams,
       metrics,
@@ -234,7 +236,7 @@ export class StoreNode extends Closable implements Store {
     await closeAll(this.#storages.keys());
   }
 
-  #reachOver(links: LinkPool): Reach {
+  #reachOver(links: LinkPool, log: Log): Reach {
     const { transport, discovery } = this.#options;
     const { runtime, local } = transport;
     const reach: Reach = {
@@ -249,6 +251,7 @@ export class StoreNode extends Closable implements Store {
         signedMe: () => discovery.signedMe,
       }),
       budget: new TurnBudget(runtime, REQUESTS_PER_TURN),
+      onStillBusy: busyAlerts(this.#scope, log),
     };
     return reach;
   }

@@ -151,9 +151,15 @@ export class LogSource {
     const { replicas, sink, identity } = this.#options;
     this.#why = 'requesting missing data from all peers';
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
-    if (!replicas.isAnyBusy) await replicas.refresh({ signal });
-    if (!replicas.isSettled || replicas.isAnyBusy)
-      return await this.#wait('a replica has not answered', this.#health.nextInMs, signal);
+    if (replicas.busy === undefined) await replicas.refresh({ signal });
+    const { busy } = replicas;
+    if (!replicas.isSettled || busy !== undefined) {
+      const why =
+        busy === undefined
+          ? 'a replica has not answered'
+          : `the busy replica ${shortId(busy)} may have the missing data`;
+      return await this.#wait(why, this.#health.nextInMs, signal);
+    }
     const again = this.#plan();
     if (again.kind === 'gap') {
       const from = this.#position;

@@ -20,7 +20,7 @@ import { codeOf, type Reach, request, withLink } from './requests.ts';
 const ASK_AGAIN_MS = 5_000;
 /** Further time after which it is asked without such a report. It closes a link after 120 s without a request. */
 const UNCHANGED_MS = 55_000;
-/** Time after which replays continue without a replica that is always busy, as far as the others have the data. */
+/** Time after which replays continue without a replica that is always busy, as far as the others have the data. It is then reported. */
 const BUSY_MS_MAX = 30_000;
 /** Number of failed attempts after which the other replicas no longer wait for one. */
 export const ATTEMPTS_BEFORE_ABSENT = 2;
@@ -28,7 +28,7 @@ const BACKOFF = { baseMs: 100, maxMs: 5_000 } as const;
 
 /**
  * `unanswered`: not asked yet, or the last request failed. `refused`: the replica does not admit this node. `overloaded`: it has had too many
- * requests for {@link BUSY_MS_MAX}.
+ * requests for {@link BUSY_MS_MAX}, or has been busy for `maxBusyMs`.
  */
 export type ReplicaState = 'unanswered' | 'answered' | 'refused' | 'overloaded';
 
@@ -38,6 +38,7 @@ export interface LogReplicaOptions {
   readonly peer: PeerId;
   readonly stream: StreamId;
   readonly sinceMs: number | undefined;
+  readonly maxBusyMs: number;
   readonly onChange: () => void;
 }
 
@@ -50,7 +51,9 @@ export class LogReplica {
   #offers: readonly LogOffer[] = [];
   #error: Error | undefined;
   #failures = 0;
-  #busySinceMs: number | undefined;
+  #busySinceMs = 0;
+  /** Time from the first to the latest of the requests for which it was too busy. */
+  #busyMs = 0;
   /** Number of attempts that must fail for other reasons until the replica no longer counts as busy. */
   #busyAttempts = 0;
   #wake = new AbortController();
@@ -69,9 +72,9 @@ export class LogReplica {
     return this.#state;
   }
 
-  /** Whether it is reachable, but has too many requests or answers too slowly. Its data must then not count as missing. */
+  /** Whether it is reachable, but has too many requests or answers too slowly. Its data must then not count as missing, until `maxBusyMs` has passed. */
   get isBusy(): boolean {
-    return this.#busyAttempts > 0;
+    return this.#busyAttempts > 0 && this.#busyMs < this.#options.maxBusyMs;
   }
 
   /** Number of failed attempts since the last answer, without those for which the replica had too many requests. */
@@ -129,7 +132,6 @@ export class LogReplica {
       this.#state = 'answered';
       this.#error = undefined;
       this.#failures = 0;
-      this.#busySinceMs = undefined;
       this.#busyAttempts = 0;
       this.#backoff.reset();
       this.#answered(token);
@@ -163,21 +165,25 @@ export class LogReplica {
 
   #failed(error: Error, isReached: boolean): void {
     const cause = causeOf(error, isReached);
-    if (cause === 'full' || cause === 'slow') this.#busyAttempts = ATTEMPTS_BEFORE_ABSENT;
+    const wasBusy = cause === 'full' || cause === 'slow';
+    if (wasBusy) this.#countBusy(error);
     else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
     if (cause !== 'full') this.#failures++;
     this.#offers = [];
-    if (cause === 'full' && this.#busyMs() >= BUSY_MS_MAX) this.#state = 'overloaded';
+    const isOverloaded = (cause === 'full' && this.#busyMs >= BUSY_MS_MAX) || (wasBusy && !this.isBusy);
+    if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';
     this.#error = error;
     this.#answered(this.#wanted);
   }
 
-  /** Returns the time since the first request for which the replica was too busy. */
-  #busyMs(): number {
-    const nowMs = this.#options.scope.runtime.now();
-    this.#busySinceMs ??= nowMs;
-    return nowMs - this.#busySinceMs;
+  #countBusy(error: Error): void {
+    const { runtime, onStillBusy } = this.#options.reach;
+    const nowMs = runtime.now();
+    if (this.#busyAttempts <= 0) this.#busySinceMs = nowMs;
+    this.#busyAttempts = ATTEMPTS_BEFORE_ABSENT;
+    this.#busyMs = nowMs - this.#busySinceMs;
+    if (this.#busyMs >= BUSY_MS_MAX) onStillBusy(this.peer, error);
   }
 
   #answered(token: number): void {

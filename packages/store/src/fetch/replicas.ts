@@ -26,6 +26,8 @@ export interface ReplicasOptions {
   /** Whether this node itself is one of the replicas. */
   readonly includesSelf: () => boolean;
   readonly sinceMs: number | undefined;
+  /** Time after which the data of a busy replica counts as missing. */
+  readonly maxBusyMs: number;
   /** Rules for the tickets of replicas. */
   readonly ticketRules: readonly TicketRules[];
 }
@@ -98,9 +100,9 @@ export class Replicas {
     return this.answered > 0 && this.all.every(isDone);
   }
 
-  /** Whether a busy replica may have data that the others do not offer. */
-  get isAnyBusy(): boolean {
-    return this.all.some(({ isBusy }) => isBusy);
+  /** A busy replica, if there is one. It may have data that the others do not offer. */
+  get busy(): PeerId | undefined {
+    return this.all.find(({ isBusy }) => isBusy)?.peer;
   }
 
   /** The replicas that have a log of a producer. */
@@ -178,13 +180,14 @@ export class Replicas {
   }
 
   #begin(peer: PeerId): LogReplica {
-    const { scope, reach, stream, sinceMs } = this.#options;
+    const { scope, reach, stream, sinceMs, maxBusyMs } = this.#options;
     return new LogReplica({
       scope: scope.child(`replica ${shortId(peer)}`),
       reach,
       peer,
       stream,
       sinceMs,
+      maxBusyMs,
       onChange: () => this.#changed(),
     });
   }

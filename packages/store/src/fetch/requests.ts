@@ -27,6 +27,8 @@ export interface Reach {
   readonly introductions: Introductions;
   /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
   readonly budget: TurnBudget;
+  /** Called for each failed request to a replica that has been busy for a long time. */
+  readonly onStillBusy: (peer: PeerId, error: Error) => void;
 }
 
 /** A log, and the offset from which it is requested. */

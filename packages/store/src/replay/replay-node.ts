@@ -98,6 +98,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ticketRules: definition.producersNeed,
       includesSelf,
       sinceMs: begin.kind === 'since' ? begin.sinceMs : undefined,
+      maxBusyMs: settings.maxBusyMs,
     });
     scope.onClose(this.replicas.changes.subscribe(() => this.#evaluate()));
     this.#evaluate();
@@ -203,7 +204,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
       return start > 0 && !offers.some(({ first, next }) => first < start && start <= next);
     };
-    const mayLack = replicas.isAnyBusy && [...this.#offered().values()].some(mayBeginEarlier);
+    const mayLack = replicas.busy !== undefined && [...this.#offered().values()].some(mayBeginEarlier);
     return replicas.answered >= minReplicas && !mayLack;
   }
 

@@ -43,6 +43,11 @@ export interface ReplayOptions {
    * waits for them before it begins, as each of them may have the oldest data. Default 1.
    */
   readonly minReplicas?: number | undefined;
+  /**
+   * Time in ms after which the replay no longer waits for a replica that stays busy. Data that only this replica has is then treated as if no
+   * node retained it. Default: no limit.
+   */
+  readonly maxBusyMs?: number | undefined;
 }
 
 /** A datum with its position in the log. */

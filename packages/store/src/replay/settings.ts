@@ -24,6 +24,7 @@ export interface ReplaySettings {
   readonly backoff: BackoffOptions;
   readonly maxBuffer: number;
   readonly minReplicas: number;
+  readonly maxBusyMs: number;
 }
 
 /**
@@ -39,6 +40,7 @@ export function replaySettings(stream: StreamId, options: ReplayOptions): Replay
     backoff: checkedBackoff(options.backoff ?? { baseMs: 100, maxMs: 5_000 }),
     maxBuffer: requireAtLeast('maxBuffer', 1, options.maxBuffer ?? 4 * 1024 * 1024),
     minReplicas: requireAtLeast('minReplicas', 1, options.minReplicas ?? 1),
+    maxBusyMs: requireAtLeast('maxBusyMs', 0, options.maxBusyMs ?? Number.POSITIVE_INFINITY),
   };
   requireKnownOptions(options, { ...settings, from, signal });
   return settings;

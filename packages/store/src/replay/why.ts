@@ -1,3 +1,4 @@
+import { shortId } from '@mosaik/primitives';
 import type { Why } from '@mosaik/streams';
 import type { LogReplica } from '../fetch/replica.ts';
 import type { ReplaySource } from './replay.ts';
@@ -38,8 +39,8 @@ function textOf(
     return `${replicas.length} of ${minReplicas} replicas of ${name} known${reason}`;
   }
   const silent = replicas.filter(({ state }) => state === 'unanswered' || state === 'overloaded');
-  if (silent.length > 0)
-    return `${silent.length} of ${replicas.length} replicas have not answered: ${silent[0]?.error?.message ?? 'the request was just sent'}`;
+  if (silent[0] !== undefined)
+    return `${silent.length} of ${replicas.length} replicas have not answered, such as ${shortId(silent[0].peer)}: ${silent[0].error?.message ?? 'the request was just sent'}`;
   if (facts['answered'] === 0)
     return `all ${replicas.length} replicas refuse: ${replicas[0]?.error?.message}`;
   const behind = sources.filter((source) => !source.isCaughtUp);

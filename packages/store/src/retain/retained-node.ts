@@ -30,6 +30,8 @@ import type { Retained, RetainedLog, RetainedStats } from './retained.ts';
 
 /** Interval at which a log is opened again after a write error, such as on a full disk. */
 const REOPEN_EVERY_MS = 1_000;
+/** Time after which a mirror leaves out data that only a busy replica may have. While it waits, it copies no newer data of that log. */
+const MIRROR_BUSY_MS_MAX = 300_000;
 
 /** Data that is written to test whether a full disk has room again. */
 const PROBE = { name: 'room for data', bytes: 256 * 1024 } as const;
@@ -250,6 +252,7 @@ export class RetainedNode extends Closable implements Retained, Served {
       ticketRules: definition.producersNeed,
       includesSelf: () => false,
       sinceMs: undefined,
+      maxBusyMs: MIRROR_BUSY_MS_MAX,
     });
     this.#mirror = new Mirror({
       scope: this.#scope.child('mirror'),

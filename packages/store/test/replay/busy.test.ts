@@ -1,17 +1,27 @@
 import { createDiscovery } from '@mosaik/discovery';
+import { type PeerId, setLogSink, shortId } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { memory, StoreCode } from '../../src/index.ts';
 import { logProtocol, storeIdOf } from '../../src/wire/protocol.ts';
-import { addressOf, inWorld, type Node, range, startNodes, takeData } from '../support/cluster.ts';
+import {
+  addressOf,
+  dataIn,
+  inWorld,
+  type Node,
+  range,
+  startNodes,
+  takeData,
+  takeToMark,
+} from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
 /** Starts a replica that always has too many requests, and counts them. */
-async function startBusyReplica(world: World, known: Node): Promise<{ requests: number }> {
-  const stats = { requests: 0 };
+async function startBusyReplica(world: World, known: Node): Promise<{ requests: number; peer: PeerId }> {
   const transport = world.host('busy').transport();
+  const stats = { requests: 0, peer: transport.local.peerId };
   const discovery = await createDiscovery({ transport, bootstrap: [addressOf(known.host)] });
   discovery.advertise({ kind: 'store', id: storeIdOf(Numbers.id) });
   transport.accept(logProtocol, async (link) => {
@@ -58,3 +68,54 @@ it('a replay since a time begins without a busy replica if another one also has 
     await world.until(() => replay.sources.length === 1, { withinMs: 60_000 });
     expect(await takeData(replay, 1)).toEqual([100]);
   }));
+
+describe('a replica that is always busy', () => {
+  it('is named by the replays that wait for it, and in one alert', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const lines: string[] = [];
+      onTestFinished(setLogSink(({ message }) => void lines.push(message)));
+      const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+      await sendTrimmed(producerNode);
+      const name = shortId((await startBusyReplica(world, readerNode)).peer);
+      const fromOffset = readerNode.store.replay(Numbers, { from: { offset: 0 } });
+      const fromStart = readerNode.store.replay(Numbers);
+      await world.sleep(120_000);
+      expect(lines).toEqual([expect.stringContaining(name)]);
+      for (const text of [fromStart.why().text, fromOffset.sources[0]?.state]) expect(text).toContain(name);
+    }));
+
+  it.each([10_000, 100_000])(
+    'delays a gap and the start of a replay for maxBusyMs: %i',
+    async (maxBusyMs) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+        await sendTrimmed(producerNode);
+        await startBusyReplica(world, readerNode);
+        const fromOffset = readerNode.store.replay(Numbers, { from: { offset: 0 }, maxBusyMs });
+        const fromStart = readerNode.store.replay(Numbers, { maxBusyMs });
+        const records = Promise.all([takeToMark(fromOffset), takeToMark(fromStart)]);
+        await world.sleep(maxBusyMs - 1);
+        expect([fromOffset.stats.gaps, fromStart.stats.datums]).toEqual([0, 0]);
+        await world.until(() => fromOffset.stats.gaps === 1, { withinMs: 10_000 });
+        expect((await records).map(dataIn)).toEqual([range(90, 100), range(90, 100)]);
+      });
+    },
+  );
+
+  it('does not stop a mirror for ever at data that the producer has removed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, mirrorNode } = await startNodes(world, 'producerNode', 'mirrorNode');
+      await sendTrimmed(producerNode);
+      const options = { storage: memory(), mirror: true };
+      const first = await mirrorNode.store.retain(Numbers, options);
+      await world.until(() => first.logs.some(({ extent }) => extent.next === 100));
+      await first.close();
+      await producerNode.streams.producer(Numbers).sendMany(range(100, 200));
+      await startBusyReplica(world, mirrorNode);
+      const mirror = await mirrorNode.store.retain(Numbers, options);
+      await world.sleep(290_000);
+      expect(mirror.stats.gaps).toBe(0);
+      await world.until(() => mirror.logs.some(({ extent }) => extent.next === 200), { withinMs: 30_000 });
+      expect(mirror.stats.gaps).toBe(1);
+    }));
+});

@@ -114,8 +114,8 @@ export interface ConsensusOptions {
    */
   readonly retainFetchedEntries?: number | undefined;
   /**
-   * Size of the applied entries that a leader keeps in memory, in bytes. Members that are further behind fetch entries from all members.
-   * Default 16 MiB.
+   * Maximum size of the applied entries that a leader keeps in memory for members that lag behind, in bytes. Members that are further behind
+   * fetch entries from all members. Default 16 MiB.
    */
   readonly retainBytes?: number | undefined;
   /**

@@ -75,7 +75,17 @@ function appliedTo(s: State, index: LogIndex): void {
   invariant(index <= s.delivered, `index ${index} was reported as applied, but was never returned`);
   if (index <= s.applied) return;
   s.applied = index;
-  s.applyingBytes = Math.max(0, s.applyingBytes - s.log.applied(index));
+  s.applyingBytes = Math.max(0, s.applyingBytes - s.log.applied(index, lastUnneeded(s)));
+}
+
+/**
+ * Returns the last applied entry that may leave the memory. Entries that are kept for longer reach the old generation of the heap, where they
+ * cause a full garbage collection every few seconds.
+ */
+function lastUnneeded(s: State): LogIndex {
+  let last = s.applied - s.options.recentEntries;
+  for (const { match } of s.lead?.followers ?? []) last = Math.min(last, match);
+  return last as LogIndex;
 }
 
 function snapshotAt(s: State, index: LogIndex): SnapshotMeta | undefined {

@@ -24,13 +24,11 @@ export interface RaftLog {
   truncateFrom(index: LogIndex): void;
   /** Returns the entries from one index to another (inclusive), up to `bytesMax` but at least one. */
   slice(from: LogIndex, to: LogIndex, bytesMax: number): Entry[];
-  /** Marks entries as applied and returns their size. They stay in memory up to the limit `retainedBytesMax`. */
-  applied(upTo: LogIndex): number;
+  /** Marks entries as applied and returns their size. Those after `unneeded` stay in memory, up to the limit `retainedBytesMax`. */
+  applied(upTo: LogIndex, unneeded: LogIndex): number;
   /** Makes the log start after a position. Later entries stay if the log contains that position. */
   restart(after: LogPosition): void;
 }
-
-const NO_DATA = new Uint8Array(0);
 
 interface LogOptions {
   readonly base: LogPosition;
@@ -45,7 +43,7 @@ export function createLog({ base, entries, retainedBytesMax }: LogOptions): Raft
 class MemoryRaftLog implements RaftLog {
   base: LogPosition;
   unappliedBytes = 0;
-  #entries: Entry[] = [];
+  #entries: (Entry | undefined)[] = [];
   /** Array index of the first entry. Removed entries before it are cut off from time to time. */
   #head = 0;
   #appliedIndex: LogIndex;
@@ -95,16 +93,16 @@ class MemoryRaftLog implements RaftLog {
       bytes += sizeOf(this.#entries[place] as Entry);
       if (bytes > bytesMax && place > first) break;
     }
-    return this.#entries.slice(first, place);
+    return this.#entries.slice(first, place) as Entry[];
   }
 
-  applied(upTo: LogIndex): number {
+  applied(upTo: LogIndex, unneeded: LogIndex): number {
     if (upTo <= this.#appliedIndex) return 0;
     const bytes = this.#bytesOf(this.#appliedIndex, upTo);
     this.unappliedBytes -= bytes;
     this.#retainedBytes += bytes;
     this.#appliedIndex = upTo;
-    while (this.#retainedBytes > this.#retainedBytesMax) this.#dropFirst();
+    while (this.base.index < unneeded || this.#retainedBytes > this.#retainedBytesMax) this.#dropFirst();
     this.#cutOff();
     return bytes;
   }
@@ -112,7 +110,7 @@ class MemoryRaftLog implements RaftLog {
   restart(after: LogPosition): void {
     const keepsRest = this.termAt(after.index) === after.term;
     if (keepsRest) {
-      if (after.index > this.#appliedIndex) this.applied(after.index);
+      if (after.index > this.#appliedIndex) this.applied(after.index, after.index);
       while (this.base.index < after.index) this.#dropFirst();
       this.#cutOff();
       return;
@@ -144,7 +142,7 @@ class MemoryRaftLog implements RaftLog {
     invariant(entry.index <= this.#appliedIndex, `entry ${entry.index} is still needed in memory`);
     this.#retainedBytes -= sizeOf(entry);
     // Frees its data now, although the array still has the place.
-    this.#entries[this.#head] = { ...entry, data: NO_DATA };
+    this.#entries[this.#head] = undefined;
     this.#head++;
     this.base = { index: entry.index, term: entry.term };
   }

@@ -26,6 +26,7 @@ const defaults = {
   applyingBytesMax: 4 * mebibyte,
   unwrittenBytesMax: 4 * mebibyte,
   retainedBytesMax: 16 * mebibyte,
+  recentEntries: 64,
   readsMax: 65_536,
 } as const;
 

@@ -76,7 +76,9 @@ function appendFirst(s: State): void {
 
 /** Appends an entry in the current term. */
 export function appendOwn(s: State, kind: EntryKind, data: Uint8Array): void {
-  const entry: Entry = { index: (s.log.last.index + 1) as LogIndex, term: s.term, kind, data };
+  const fields = { index: (s.log.last.index + 1) as LogIndex, term: s.term, kind, data };
+  // After a burst, V8 would create all objects of this literal in the old generation, where they keep their data until a full collection.
+  const entry: Entry = Object.assign({}, fields);
   s.log.append(entry);
   if (kind === 'configuration') s.outbox.hasConfigurationChanged = s.configurations.appended(entry);
 }

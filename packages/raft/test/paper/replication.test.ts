@@ -295,6 +295,22 @@ describe('catching up', () => {
     expect(cluster.node('c').applied.map(({ data }) => text(data))).toEqual(['', 'x', 'y', 'z']);
   });
 
+  it('a leader keeps applied entries until all followers have them, and then only recent ones', () => {
+    const cluster = founded('abc', { recentEntries: 2 });
+    const firstIndices = () => [...'abc'].map((id) => cluster.raft(id).status.firstIndex);
+    cluster.elect('a');
+    cluster.separate('c', 'ab');
+    cluster.input('a', (raft) => raft.propose([...'uvwxy'].map(bytes)));
+    cluster.deliver();
+    expect(firstIndices()).toEqual([2, 5, 1]);
+    cluster.cut.clear();
+    cluster.pass(2);
+    cluster.input('a', (raft) => raft.propose([bytes('z')]));
+    cluster.deliver();
+    expect(firstIndices()).toEqual([6, 6, 6]);
+    expect(cluster.node('c').outputs.flatMap(({ catchUp }) => catchUp ?? [])).toEqual([]);
+  });
+
   it('a heartbeat does not refer to an entry that a snapshot has replaced before it was sent', () => {
     const cluster = founded('abc', { inflightMessagesMax: 1 });
     cluster.elect('a');

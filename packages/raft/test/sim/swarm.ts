@@ -263,6 +263,7 @@ function drawTuning(random: Random, electionTicks: number): Partial<RaftOptions>
     unappliedBytesMax: random.int(2000, 50_000),
     applyingBytesMax: random.int(200, 5000),
     retainedBytesMax: random.chance(0.5) ? random.int(0, 1000) : 100_000,
+    recentEntries: electionTicks % 2 === 0 ? 2 : 64,
     readsMax: random.int(2, 100),
   };
 }

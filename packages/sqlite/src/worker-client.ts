@@ -30,7 +30,7 @@ export function programBeside(importMetaUrl: string, path: string): URL {
 /** A worker thread that processes operations of type W and returns results of type V or failures of type F. */
 export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFailure> {
   readonly #worker: Worker;
-  readonly #waiting = new Map<number, PendingRequest<V, F>>();
+  #waiting = new Map<number, PendingRequest<V, F>>();
   #outbox: WorkerRequest<W>[] = [];
   #transfers: ArrayBuffer[] = [];
   #lastId = 0;
@@ -90,7 +90,10 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
       if ('value' in reply) waiting?.resolve(reply.value);
       else waiting?.reject(waiting.toError(reply.failure));
     }
-    if (this.#waiting.size === 0) this.#worker.unref();
+    if (this.#waiting.size > 0) return;
+    this.#worker.unref();
+    // Each deletion from a long-lived map can leave garbage in the old generation of the heap.
+    this.#waiting = new Map();
   }
 
   #end(detail: string): void {

@@ -135,8 +135,14 @@ class PlacedContext implements ApplyContext {
   readonly index: LogIndex;
   readonly term: Term;
   readonly now: number;
-  /** An own function, so that callers can destructure it from the context. */
-  readonly random: () => number;
+  /**
+   * An own function, so that callers can destructure it from the context. If the constructor assigned it, V8 would create it in the old
+   * generation of the heap.
+   */
+  readonly random = (): number => {
+    this.#nextRandom ??= randomAt(this.index, this.term, this.#place);
+    return this.#nextRandom();
+  };
   readonly #commandsBefore: number;
   #place = 0;
   #nextRandom: (() => number) | undefined;
@@ -146,10 +152,6 @@ class PlacedContext implements ApplyContext {
     this.index = entry.index;
     this.term = entry.term;
     this.now = nowMs;
-    this.random = () => {
-      this.#nextRandom ??= randomAt(this.index, this.term, this.#place);
-      return this.#nextRandom();
-    };
   }
 
   get sequence(): number {

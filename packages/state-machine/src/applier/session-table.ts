@@ -43,6 +43,8 @@ export class SessionTable {
   readonly #sessions = new Map<number, Session>();
   /** The last session number. Numbers are never reused. */
   #lastNumber = 0;
+  /** The last session of the map, unless it has ended. */
+  #lastUsed: Session | undefined;
 
   constructor(limits: SessionLimits) {
     this.#limits = limits;
@@ -64,7 +66,7 @@ export class SessionTable {
   /** Opens a session and returns its number. */
   open({ index, nowMs }: LogMoment): number {
     const number = ++this.#lastNumber;
-    this.#sessions.set(number, new Session(index, nowMs));
+    this.#add(number, new Session(index, nowMs));
     if (this.#sessions.size > this.#limits.maxSessions) this.#expireOldest();
     return number;
   }
@@ -84,15 +86,17 @@ export class SessionTable {
     if (session === undefined) return undefined;
     session.lastIndex = index;
     session.lastMs = nowMs;
+    // Moving an entry of a long-lived map leaves garbage in the old generation of the heap.
+    if (session === this.#lastUsed) return session;
     this.#sessions.delete(number);
-    this.#sessions.set(number, session);
+    this.#add(number, session);
     return session;
   }
 
   /** Creates an unknown session that continues with the given command. Only for tests: see `ApplierRules`. */
   adopt(number: number, next: number, { index, nowMs }: LogMoment): Session {
     const session = new Session(index, nowMs, next);
-    this.#sessions.set(number, session);
+    this.#add(number, session);
     return session;
   }
 
@@ -104,6 +108,11 @@ export class SessionTable {
       if (nowMs - session.lastMs <= idleMs || index - session.lastIndex <= idleEntries) return;
       this.#sessions.delete(number);
     }
+  }
+
+  #add(number: number, session: Session): void {
+    this.#sessions.set(number, session);
+    this.#lastUsed = session;
   }
 
   #expireOldest(): void {
@@ -133,7 +142,7 @@ export class SessionTable {
       if (number > table.#lastNumber || table.#sessions.has(number)) {
         throw new DecodeError('malformed', `session ${number} twice, or never opened`);
       }
-      table.#sessions.set(number, Session.read(reader));
+      table.#add(number, Session.read(reader));
     }
     reader.end();
     return table;

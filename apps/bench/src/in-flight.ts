@@ -30,22 +30,32 @@ export async function atRate(
   signal?: AbortSignal,
 ): Promise<number[]> {
   const count = Math.round(perSecond * seconds);
-  const times: Promise<number>[] = [];
+  // A promise for each call would outlive the young generation of the heap, and cause full garbage collections during the measurement.
+  const times = new Float64Array(count);
+  const ended = Promise.withResolvers<void>();
   const startedAt = performance.now();
-  while (times.length < count && signal?.aborted !== true) {
+  let [started, pending] = [0, 1];
+  const release = (): void => {
+    if (--pending === 0) ended.resolve();
+  };
+  const end = (index: number, atMs: number): void => {
+    times[index] = atMs - (startedAt + (index * 1000) / perSecond);
+    release();
+  };
+  while (started < count && signal?.aborted !== true) {
     const due = Math.min(count, ((performance.now() - startedAt) * perSecond) / 1000);
-    while (times.length < due) {
-      const dueAt = startedAt + (times.length * 1000) / perSecond;
-      times.push(
-        work(times.length).then(
-          () => performance.now() - dueAt,
-          () => Number.POSITIVE_INFINITY,
-        ),
+    for (; started < due; pending++) {
+      const index = started++;
+      void work(index).then(
+        () => end(index, performance.now()),
+        () => end(index, Number.POSITIVE_INFINITY),
       );
     }
     await new Promise((resolve) => setTimeout(resolve, DUE_EVERY_MS));
   }
-  return await Promise.all(times);
+  release();
+  await ended.promise;
+  return [...times.subarray(0, started)];
 }
 
 /** Calls `work` a number of times sequentially. Returns the duration of each call in ms. */

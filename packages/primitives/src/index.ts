@@ -36,6 +36,7 @@ export {
   type Lagged,
 } from './event-stream.ts';
 export * from './ids/index.ts';
+export { InFlightMap, InFlightSet } from './in-flight.ts';
 export { IndexedQueue } from './indexed-queue.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { keyBytes, keyText } from './key-text.ts';

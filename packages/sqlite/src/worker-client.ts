@@ -1,7 +1,7 @@
 /** The main thread's side of a worker. Sends operations in order and waits for their results. */
 import { isBuiltin } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { UnsupportedRuntimeError } from '@mosaik/primitives';
+import { InFlightMap, UnsupportedRuntimeError } from '@mosaik/primitives';
 import { describe, type SqliteFailure } from './failure.ts';
 import type { Reply, WorkerRequest } from './worker-server.ts';
 
@@ -30,7 +30,7 @@ export function programBeside(importMetaUrl: string, path: string): URL {
 /** A worker thread that processes operations of type W and returns results of type V or failures of type F. */
 export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFailure> {
   readonly #worker: Worker;
-  #waiting = new Map<number, PendingRequest<V, F>>();
+  readonly #waiting = new InFlightMap<number, PendingRequest<V, F>>();
   #outbox: WorkerRequest<W>[] = [];
   #transfers: ArrayBuffer[] = [];
   #lastId = 0;
@@ -90,15 +90,14 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
       if ('value' in reply) waiting?.resolve(reply.value);
       else waiting?.reject(waiting.toError(reply.failure));
     }
-    if (this.#waiting.size > 0) return;
-    this.#worker.unref();
-    // Each deletion from a long-lived map can leave garbage in the old generation of the heap.
-    this.#waiting = new Map();
+    if (this.#waiting.size === 0) this.#worker.unref();
   }
 
   #end(detail: string): void {
     this.#failure ??= { kind: 'io', detail };
-    for (const { reject, toError } of this.#waiting.values()) reject(toError(this.#failure));
-    this.#waiting.clear();
+    for (const [id, { reject, toError }] of this.#waiting) {
+      this.#waiting.delete(id);
+      reject(toError(this.#failure));
+    }
   }
 }

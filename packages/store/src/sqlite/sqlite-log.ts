@@ -1,4 +1,4 @@
-import { Closable } from '@mosaik/primitives';
+import { Closable, InFlightSet } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { LogStorageError } from '../log/errors.ts';
 import type { LogExtent, LogIdentity, RetainedBlock, StoreLog } from '../log/log-storage.ts';
@@ -25,7 +25,7 @@ export class SqliteStoreLog extends Closable implements StoreLog, AppendOrigin {
   #taken: { readonly next: Sequence; readonly newestMs: number; readonly position: number };
   #failure: Error | undefined;
   /** Pending requests. Closing waits for them. */
-  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #underWay = new InFlightSet<Promise<unknown>>();
   #lastAppend: Promise<void> | undefined;
 
   constructor(workers: StoreWorkers, { log, record }: OpenedStoreLog, onClosed: () => void) {

@@ -6,6 +6,7 @@ import {
   createScope,
   createWatch,
   type FunctionId,
+  InFlightSet,
   InvalidArgumentError,
   inTurns,
   type Log,
@@ -41,7 +42,7 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #scope: Scope;
   readonly #handlers = new Map<FunctionId, HandlerNode>();
   readonly #links: CallLinks;
-  readonly #pending = new Set<PendingCall>();
+  readonly #pending = new InFlightSet<PendingCall>();
   /** Changes with the catalog and with the handlers of this node. */
   readonly #changes = createWatch(0);
   #refusesCalls = false;

@@ -2,6 +2,7 @@ import type { PeerInfo, TicketCheck } from '@mosaik/discovery';
 import {
   activeTrace,
   checkedPredicate,
+  type InFlightSet,
   InvalidArgumentError,
   idToBytes,
   type PeerId,
@@ -49,7 +50,7 @@ interface CallerNodeOptions {
   /** Changes with the catalog and with the handlers of this node. */
   readonly changes: WatchSource<number>;
   /** The pending calls of all callers of this node. */
-  readonly pending: Set<PendingCall>;
+  readonly pending: InFlightSet<PendingCall>;
 }
 
 interface CallStart {

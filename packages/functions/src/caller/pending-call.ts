@@ -4,6 +4,7 @@ import {
   createBackoff,
   DecodeError,
   EncodeError,
+  type InFlightSet,
   onAbort,
   type PeerId,
   type Runtime,
@@ -72,7 +73,7 @@ interface PendingCallOptions {
   /** A handler that must not get the call. */
   readonly except: PeerId | undefined;
   /** The pending calls of this node, which the call leaves when it has ended. */
-  readonly pending: Set<PendingCall>;
+  readonly pending: InFlightSet<PendingCall>;
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   Closable,
   ClosedError,
   EncodeError,
+  InFlightMap,
   type Log,
   type PeerId,
   randomId,
@@ -48,7 +49,7 @@ export class HandlerNode extends Closable implements Handler {
   readonly #callers = new CountsByCaller();
   readonly #queue: CallQueue;
   /** The running and waiting calls. */
-  readonly #calls = new Map<IncomingCall, HandledCall>();
+  readonly #calls = new InFlightMap<IncomingCall, HandledCall>();
   #running = 0;
   #ended = 0;
   #failed = 0;

@@ -1,6 +1,7 @@
 import {
   AbortedError,
   DecodeError,
+  InFlightMap,
   inTurns,
   type Runtime,
   TurnBudget,
@@ -38,7 +39,7 @@ export class Multiplexer {
   requestBytes = 0;
   readonly #runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
-  readonly #calls = new Map<number, LinkCall>();
+  readonly #calls = new InFlightMap<number, LinkCall>();
   /** Frames that must be sent before those of the calls. */
   readonly #first: Uint8Array[] = [];
   /** Calls that may have something to send. */

@@ -50,8 +50,8 @@ export class Attempt<Data, Result> {
   #timeout: Timer | undefined;
   /** Whether the handler has ended. The outcome may not be recorded yet. */
   hasEnded = false;
-  /** Fires the signal of the handler, and stops waiting for it. */
-  #interrupt: (reason: Error) => void = () => {};
+  /** Stops waiting for the handler. Undefined until it has started. */
+  #reject: ((reason: Error) => void) | undefined;
 
   constructor(job: Job, options: AttemptOptions<Data, Result>) {
     this.#job = job;
@@ -114,10 +114,7 @@ export class Attempt<Data, Result> {
     const { name, handler, timeoutMs, writer } = this.#options;
     const { trace, starts } = this.#job;
     return new Promise((resolve, reject) => {
-      this.#interrupt = (reason) => {
-        reject(reason);
-        this.#stopped.abort(reason);
-      };
+      this.#reject = reject;
       if (timeoutMs !== undefined)
         this.#timeout = writer.runtime.setTimer(timeoutMs, () =>
           this.#interrupt(new TimeoutError('the handler', timeoutMs)),
@@ -133,6 +130,13 @@ export class Attempt<Data, Result> {
           : traced(name, { kind: 'CONSUMER', parent: trace }, async () => handler(job, context));
       Promise.resolve(outcome).then(resolve, reject);
     });
+  }
+
+  /** Fires the signal of the handler, and stops waiting for it. */
+  #interrupt(reason: Error): void {
+    if (this.#reject === undefined) return;
+    this.#reject(reason);
+    this.#stopped.abort(reason);
   }
 
   #failure(error: Error): JobOperation {

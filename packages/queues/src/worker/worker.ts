@@ -5,6 +5,7 @@ import {
   ClosedError,
   createLog,
   type Histogram,
+  InFlightMap,
   onAbort,
   type Runtime,
   sleep,
@@ -84,7 +85,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   readonly #options: WorkerOptions<Data, Result>;
   readonly #cancelled = new AbortController();
   /** The attempts whose handlers have not ended. A job can have two if the worker has lost it and received it again. */
-  readonly #running = new Map<
+  readonly #running = new InFlightMap<
     string,
     { readonly attempt: Attempt<Data, Result>; readonly ended: Promise<void> }
   >();

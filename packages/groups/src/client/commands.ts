@@ -1,4 +1,11 @@
-import { type Codec, onAbort, requireWaitOptions, toError, type WaitOptions } from '@mosaik/primitives';
+import {
+  type Codec,
+  InFlightSet,
+  onAbort,
+  requireWaitOptions,
+  toError,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import {
   CommandAbortedError,
   CommandInvalidError,
@@ -25,7 +32,7 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /** Encodes the commands of calls, submits them to the session, and returns their results to the callers. */
 export class Commands {
   readonly #options: CommandsOptions;
-  readonly #calls = new Set<ManyCall>();
+  readonly #calls = new InFlightSet<ManyCall>();
 
   constructor(options: CommandsOptions) {
     this.#options = options;

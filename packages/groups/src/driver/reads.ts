@@ -1,7 +1,8 @@
+import { InFlightMap } from '@mosaik/primitives';
+
 interface Waiter {
-  readonly ready: () => void;
-  /** The read was answered or cancelled. */
-  isOver: boolean;
+  /** Undefined when the read was answered or cancelled. A waiter in the old generation of the heap would otherwise keep its query alive. */
+  ready: (() => void) | undefined;
 }
 
 interface Asked {
@@ -23,7 +24,7 @@ interface ReadsOptions {
  */
 export class Reads {
   readonly #options: ReadsOptions;
-  readonly #asked = new Map<number, Asked>();
+  readonly #asked = new InFlightMap<number, Asked>();
   #waiting: Waiter[] = [];
   #lastContext = 0;
   #count = 0;
@@ -38,16 +39,16 @@ export class Reads {
 
   /** Calls `ready` once, when the state of the state machine is recent enough to answer a read that begins now. */
   begin(ready: () => void): { cancel(): void } {
-    const waiter: Waiter = { ready, isOver: false };
+    const waiter: Waiter = { ready };
     this.#waiting.push(waiter);
     this.#count++;
-    return { cancel: () => this.#end(waiter) };
+    return { cancel: () => void this.#end(waiter) };
   }
 
   /** Sends a request for the waiting reads. */
   flush(): void {
     if (this.#waiting.length === 0) return;
-    this.#waiting = this.#waiting.filter(({ isOver }) => !isOver);
+    this.#waiting = this.#waiting.filter(({ ready }) => ready !== undefined);
     if (this.#waiting.length === 0) return;
     const context = ++this.#lastContext;
     if (!this.#options.ask(context)) return;
@@ -59,7 +60,7 @@ export class Reads {
     for (const context of contexts) {
       const asked = this.#asked.get(context);
       this.#asked.delete(context);
-      for (const waiter of asked?.waiters ?? []) if (this.#end(waiter)) waiter.ready();
+      for (const waiter of asked?.waiters ?? []) this.#end(waiter)?.();
     }
   }
 
@@ -75,12 +76,12 @@ export class Reads {
     this.flush();
   }
 
-  /** Returns false if the read was already answered or cancelled. */
-  #end(waiter: Waiter): boolean {
-    if (waiter.isOver) return false;
-    waiter.isOver = true;
-    this.#count--;
-    return true;
+  /** Returns the callback of the read, or undefined if it was already answered or cancelled. */
+  #end(waiter: Waiter): Waiter['ready'] {
+    const { ready } = waiter;
+    waiter.ready = undefined;
+    if (ready !== undefined) this.#count--;
+    return ready;
   }
 
   #takeBack(context: number): void {

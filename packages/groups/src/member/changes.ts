@@ -1,8 +1,8 @@
-import { type Condition, type ConditionSource, createCondition } from '@mosaik/primitives';
+import { type Condition, type ConditionSource, createCondition, InFlightSet } from '@mosaik/primitives';
 
 /** Notifies listeners that something has changed. The listeners check for themselves what it was. */
 export class Changes {
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new InFlightSet<() => void>();
 
   get hasListeners(): boolean {
     return this.#listeners.size > 0;

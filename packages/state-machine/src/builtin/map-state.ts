@@ -21,7 +21,7 @@ const CHUNK_MEMORY_BYTES = CHUNK_BYTES + 4 * 1024;
  */
 export class MapState {
   readonly #pages: MapPage[];
-  readonly #copies = new SlabAllocator();
+  readonly #copies = new SlabAllocator(16 * 1024);
 
   constructor(pages: MapPage[] = []) {
     this.#pages = pages.length > 0 ? pages : [new MapPage()];

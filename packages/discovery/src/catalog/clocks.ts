@@ -65,8 +65,11 @@ export class Clocks {
    * majority, the last known difference counts, or else 0: of two clocks that differ, either may be wrong.
    */
   get aheadMs(): number {
-    const known = this.#correctMs === undefined ? [] : [this.#correctMs - this.#ownMs];
-    const all = [...this.#all().map((clock) => clock.aheadMs), 0, ...known].sort((a, b) => a - b);
+    const ownMs = this.#ownMs;
+    const known = this.#correctMs === undefined ? [] : [this.#correctMs - ownMs];
+    const all = [0, ...known];
+    for (const offsetMs of this.#offsets.values()) all.push(offsetMs - ownMs);
+    all.sort((a, b) => a - b);
     const lower = all[(all.length - 1) >> 1] as number;
     const upper = all[all.length >> 1] as number;
     const medianMs = Math.min(Math.max(known[0] ?? 0, lower), upper);

@@ -6,6 +6,7 @@ import { functionsSuite } from './functions/suite.ts';
 import { groupsSuite } from './groups/suite.ts';
 import { linkSuite } from './link/suite.ts';
 import { nodeSuite } from './node/suite.ts';
+import { pausesSuite } from './pauses/suite.ts';
 import { queuesSuite } from './queues/suite.ts';
 import { storeSuite } from './store/suite.ts';
 import { streamsSuite } from './streams/suite.ts';
@@ -25,6 +26,7 @@ export const suites: readonly Suite[] = [
   collectionsSuite,
   queuesSuite,
   storeSuite,
+  pausesSuite,
   nodeSuite,
   tracingSuite,
 ];

@@ -1,0 +1,151 @@
+import { type JobQueue, map, type Network, queue, register, space, stream } from 'mosaik';
+import { inTurns, systemRuntime } from 'mosaik/primitives';
+import { sqlite } from 'mosaik/sqlite';
+import { memory } from 'mosaik/store';
+import { TEXT } from '../collections/text.ts';
+
+/** Work that grows with a size. */
+export interface Load {
+  /** Number of processes that run the load together. Default 1. */
+  readonly nodes?: number;
+  /** Writes a file, in a process that is then killed. */
+  readonly write?: (node: Network, file: string) => Promise<unknown>;
+  /** Returns the work whose pauses are measured. */
+  readonly prepare: (node: Network, file: string) => Promise<() => Promise<unknown>>;
+}
+
+const ALONE = { consensus: { founders: 1 } };
+const Numbers = stream<number>('numbers');
+
+/** The loads, by the names of their results. */
+export const loads: Readonly<Record<string, Load>> = {
+  'open-map-1000000': {
+    async write(node, file) {
+      const large = await openMap(node, file);
+      for (const batch of range(200))
+        await large.setAll(range(5_000).map((index) => [`key ${batch * 5_000 + index}`, TEXT] as const));
+    },
+    prepare: async (node, file) => () => openMap(node, file),
+  },
+  'open-collections-2000': collections(1),
+  'open-collections-2000-pair': collections(2),
+  'open-space-2000': {
+    async prepare(node) {
+      const parts = Object.fromEntries(range(2_000).map((index) => [`part${index}`, map(`map ${index}`)]));
+      const definition = space('parts', parts);
+      return () => node.collections.open(definition, ALONE);
+    },
+  },
+  'open-groups-5000': groups(1),
+  'open-groups-5000-pair': groups(2),
+  'transaction-2000': transactions(2_000),
+  'transaction-5000': transactions(5_000),
+  'workers-1000': {
+    async prepare(node) {
+      const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
+      return async () => {
+        await sliced(range(1_000), () => jobs.work(({ data }) => data));
+        await runJobs(jobs, 20);
+        await node.queues.close();
+      };
+    },
+  },
+  'subscribers-1000': {
+    async prepare(node) {
+      const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
+      jobs.work(({ data }) => data, { concurrency: 100 });
+      const subscribers = range(1_000).map(() => jobs.changes());
+      const follow = async (changes: (typeof subscribers)[number]): Promise<void> => {
+        let left = 3_000;
+        for await (const { type } of changes) if (type === 'completed' && --left === 0) return;
+      };
+      return () => Promise.all([...subscribers.map(follow), runJobs(jobs, 3)]);
+    },
+  },
+  'replays-4000': readers(4_000, async (node) => {
+    const records = node.store.replay(Numbers, { from: 'start' })[Symbol.asyncIterator]();
+    for (const _ of range(100)) await records.next();
+  }),
+  'views-2000': readers(2_000, async (node, index) => {
+    const sum = {
+      name: `sum ${index}`,
+      version: 1,
+      initial: () => 0,
+      apply: (total: number, one: number) => total + one,
+    };
+    await node.store.view(Numbers, sum).when().reaches(100);
+  }),
+};
+
+function openMap(node: Network, file: string) {
+  return node.collections.open(map<string>('large'), { ...ALONE, storage: sqlite(file) });
+}
+
+function collections(nodes: number): Load {
+  const options = { consensus: { founders: nodes } };
+  return {
+    nodes,
+    async prepare(node) {
+      const definitions = range(2_000).map((index) => map(`map ${index}`));
+      return () => Promise.all(definitions.map((definition) => node.collections.open(definition, options)));
+    },
+  };
+}
+
+function groups(nodes: number): Load {
+  const options = { machine: register(), consensus: { founders: nodes }, waitUntilCaughtUp: true };
+  return {
+    nodes,
+    prepare: async (node) => () =>
+      Promise.all(range(5_000).map((index) => node.groups.join({ key: `group ${index}`, ...options }))),
+  };
+}
+
+/** Five transactions that read and write this many entries each. */
+function transactions(writes: number): Load {
+  return {
+    async prepare(node) {
+      const bank = await node.collections.open(space('bank', { accounts: map<number>('accounts') }), ALONE);
+      const keys = range(writes).map((index) => `key ${index}`);
+      return async () => {
+        for (const _ of range(5)) {
+          await bank.transact(({ accounts }) => {
+            for (const key of keys) accounts.set(key, (accounts.get(key) ?? 0) + 1);
+          });
+          await new Promise((resolve) => setTimeout(resolve, 10));
+        }
+      };
+    },
+  };
+}
+
+/** Adds a thousand jobs at a time, and waits for their results. */
+async function runJobs(jobs: JobQueue<number, number>, thousands: number): Promise<void> {
+  for (const _ of range(thousands)) {
+    const added = await jobs.addAll(range(1_000).map((data) => ({ data })));
+    await sliced(added, (job) => job.result());
+  }
+}
+
+/** Opens readers of a retained stream with 100 datums, and closes the store when all have read them. */
+function readers(count: number, read: (node: Network, index: number) => Promise<void>): Load {
+  return {
+    async prepare(node) {
+      await node.store.retain(Numbers, { storage: memory() });
+      await node.streams.producer(Numbers).sendMany(range(100));
+      return async () => {
+        await sliced(range(count), (index) => read(node, index));
+        await node.store.close();
+      };
+    },
+  };
+}
+
+/** Makes synchronous calls over several turns. A loop with thousands of them would be a pause of the benchmark itself. */
+function sliced<T>(items: readonly T[], each: (item: T) => unknown): Promise<void> {
+  return inTurns(systemRuntime, items, each, { perTurn: 8 });
+}
+
+function range(length: number): number[] {
+  return Array.from({ length }, (_, index) => index);
+}

@@ -1,0 +1,29 @@
+/** A node that runs one load: `member.ts LOAD FILE BOOTSTRAP`. */
+import { setTimeout } from 'node:timers/promises';
+import { Network } from 'mosaik';
+import { reportReady } from '../../child.ts';
+import { takeLongestPause, watchPauses } from '../../pauses.ts';
+import { type Load, loads } from './loads.ts';
+
+/** A timer measures the time since the one before. So one has to fire before the work, and one after it. */
+const TIMER_MS = 20;
+
+const [name = '', file = '', bootstrap = ''] = process.argv.slice(2);
+const load = loads[name] as Load;
+const node = await Network.create('bench', {
+  listen: ['127.0.0.1:0'],
+  ...(bootstrap === '' ? { secretKey: 'first' } : { bootstrap: [bootstrap] }),
+});
+
+reportReady(node.local.addresses.value[0] ?? '', {
+  write: async () => void (await load.write?.(node, file)),
+  /** Returns the longest pause during the work, in ms. */
+  async measure() {
+    const work = await load.prepare(node, file);
+    watchPauses();
+    await setTimeout(TIMER_MS);
+    await work();
+    await setTimeout(TIMER_MS);
+    return takeLongestPause();
+  },
+});

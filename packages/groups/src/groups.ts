@@ -16,6 +16,7 @@ import {
   requirePositive,
   type Scope,
   shortId,
+  TurnBudget,
   throwIfAborted,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -44,6 +45,9 @@ const log = createLog('groups');
 
 /** Names the way in which members transfer state to each other. Part of every group's id. */
 const SYNC_SIGNATURE = 'log-and-snapshots/1';
+
+/** Number of groups that begin to join in one turn of the event loop. Each takes up to half a millisecond. */
+const JOINS_PER_TURN = 16;
 
 /** The groups that this node is a member of. */
 export interface Groups extends AsyncDisposable {
@@ -138,6 +142,7 @@ class GroupsNode implements Groups {
   readonly #scope: Scope;
   readonly #manager: BondManager;
   readonly #ticker: Ticker;
+  readonly #joins: TurnBudget;
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
   #closing: Promise<void> | undefined;
@@ -154,11 +159,13 @@ class GroupsNode implements Groups {
     this.#manager = new BondManager({ scope: this.#scope, transport, discovery, options: options.bonds });
     this.#manager.start();
     this.#ticker = new Ticker(this.#scope, tickMs);
+    this.#joins = new TurnBudget(transport.runtime, JOINS_PER_TURN);
   }
 
   async join<Command, Result, Query, Answer>(
     options: JoinOptions<Command, Result, Query, Answer>,
   ): Promise<Group<Command, Result, Query, Answer>> {
+    if (this.#joins.spendItems() !== undefined) await this.#joins.admit();
     requireJoinOptions(options);
     throwIfAborted(options.signal, 'joining a group');
     const settings = consensusSettings(options.consensus, this.#options);

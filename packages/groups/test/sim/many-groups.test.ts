@@ -1,4 +1,4 @@
-import { ITEMS_PER_TURN } from '@mosaik/primitives';
+import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { keyValue } from '@mosaik/state-machine';
 import { expect, it } from 'vitest';
 import { GroupClosedError } from '../../src/errors.ts';
@@ -37,5 +37,20 @@ it('a node leaves many groups over several turns, and rejects calls of all group
     expect(last?.when().online().isMet).toBe(true);
     await expect(last?.execute({ put: 'late', value: 1 })).rejects.toThrow(GroupClosedError);
     await closed;
+    expect(groups.joined.size).toBe(0);
+  }));
+
+it('a node joins many groups over several turns, and joins no more once it closes', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('n0');
+    const groups = createGroups(await startBase(host, []));
+    const join = (_: unknown, index: number) =>
+      groups.join({ key: `tenant ${index}`, machine: keyValue<number>() });
+    const joins = Promise.allSettled(Array.from({ length: 10 * ITEMS_PER_TURN }, join));
+    await yieldNow(host.runtime);
+    await groups.close();
+    const joined = (await joins).filter(({ status }) => status === 'fulfilled');
+    expect(joined.length).toBeGreaterThan(0);
+    expect(joined.length).toBeLessThanOrEqual(ITEMS_PER_TURN);
     expect(groups.joined.size).toBe(0);
   }));

@@ -65,6 +65,8 @@ export interface ReplicaOptions {
  */
 const BYTES_PER_TURN = 16 * 1024;
 const ENTRIES_PER_TURN = 512;
+/** Size above which an entry may have a command with thousands of writes, which takes tens of milliseconds to create and to apply. */
+const LARGE_ENTRY_BYTES = 2 * BYTES_PER_TURN;
 /**
  * Number of outputs after which other events are processed. The only member of a group, with its log in memory, works
  * in microtasks alone: a caller that awaits one command after the other would otherwise stop timers, signals and
@@ -258,7 +260,10 @@ export class Replica {
       this.#isTurnDue = false;
       const output = this.#options.raft.takeOutput({ withholdsCommit: !this.#reportsCommit });
       this.#reportsCommit = false;
+      const wasIdle = this.#backlog.length === 0;
       this.#take(output);
+      // A single yield would end before timers run, so they would wait for the entry and for the work that led to it.
+      if (wasIdle && this.#backlog.some(({ data }) => data.length > LARGE_ENTRY_BYTES)) this.#yield(2);
       // Messages are sent, and a log in memory is written, with the current microtasks. They take precedence over
       // applying entries.
       if (output.messages.length > 0 || output.persist !== undefined) this.#yield();
@@ -342,12 +347,13 @@ export class Replica {
   }
 
   /** Continues to apply entries after other events were processed. */
-  #yield(): void {
+  #yield(times = 1): void {
     if (this.#isYielding || this.#backlog.length === 0) return;
     this.#isYielding = true;
     this.#options.runtime.yieldTo(() => {
       this.#isYielding = false;
-      this.poke();
+      if (times > 1) this.#yield(times - 1);
+      else this.poke();
     });
   }
 

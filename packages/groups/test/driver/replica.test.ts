@@ -67,3 +67,31 @@ describe('a replica that works without waiting for other members or a disk', () 
     },
   );
 });
+
+it.for([
+  { bytes: 16 * 1024, turns: 0 },
+  { bytes: 64 * 1024, turns: 2 },
+])('a replica yields $turns times before it applies an entry of $bytes bytes', async ({ bytes, turns }) => {
+  const committed = [{ index: 1, data: new Uint8Array(bytes) }];
+  const applied = Promise.withResolvers<number>();
+  let yields = 0;
+  const options = {
+    raft: {
+      takeOutput: () => ({ committed: committed.splice(0), messages: [], reads: [], refusedReads: [] }),
+      appliedTo: () => {},
+    },
+    applier: { applied: { index: 0, term: 0 }, apply: () => applied.resolve(yields) },
+    observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: applied.reject },
+    pauseEvery: 1_000,
+    bytesUntilPause: () => 0,
+    runtime: {
+      now: () => 0,
+      yieldTo(callback: () => void) {
+        yields++;
+        queueMicrotask(callback);
+      },
+    },
+  };
+  new Replica(options as unknown as ReplicaOptions).poke();
+  expect(await applied.promise).toBe(turns);
+});

@@ -28,9 +28,8 @@ export function leaseOf(
   writer: Writer,
   { whileAlive = false, graceMs, forMs }: LeaseOptions,
 ): { readonly lease?: LeaseTerms } {
-  for (const [name, duration] of Object.entries({ forMs, graceMs })) {
-    if (duration !== undefined) requireInteger(name, 1, duration);
-  }
+  if (forMs !== undefined) requireInteger('forMs', 1, forMs);
+  if (graceMs !== undefined) requireInteger('graceMs', 1, graceMs);
   if (!whileAlive && forMs === undefined) return {};
   return {
     lease: {

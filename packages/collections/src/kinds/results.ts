@@ -108,11 +108,13 @@ export function entryWritten<Value>(
   values: Values<Value>,
 ): EntryWritten<Value> {
   const before = results[0] === undefined ? found : results[0].before;
+  // An object with a getter takes as long to create as the rest of a write in a transaction.
+  if (before === undefined) return { version, done, before };
   return printable({
     version,
     done,
     get before() {
-      return before === undefined ? undefined : values.decode(before);
+      return values.decode(before);
     },
   });
 }

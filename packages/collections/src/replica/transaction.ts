@@ -3,8 +3,10 @@ import { ClosedError, InvalidArgumentError, requireWaitOptions, type WaitOptions
 import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { WriteResult } from '../kinds/results.ts';
 import type { SpaceParts } from '../space.ts';
+import type { EncodedEntry } from '../state/change.ts';
 import type { CommandCondition, CommandOperation, LeaseOperation, StoreOperation } from '../state/command.ts';
 import { GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
+import { isSimpleKey, type SimpleKey } from '../state/place-cache.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import type { Table } from '../state/table.ts';
@@ -51,7 +53,8 @@ export class Transactions {
       }
       const contended = turn.contended(request.if);
       if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) continue;
-      const { lineage, at, failed } = await replica.execute(request, { signal });
+      const command = { if: request.if, do: withPutsJoined(request.do) };
+      const { lineage, at, failed } = await replica.execute(command, { signal });
       if (failed === undefined) return { version: versionOf({ lineage, at }), value };
       await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
     }
@@ -66,6 +69,26 @@ export class Transactions {
       this.#complete = state;
     return this.#complete === state;
   }
+}
+
+/** Replaces puts that follow each other by one `putAll`, which all members decode and apply several times faster. */
+function withPutsJoined(operations: readonly CommandOperation[]): readonly CommandOperation[] {
+  // A single put needs no savepoint.
+  if (operations.length === 1) return operations;
+  const joined: CommandOperation[] = [];
+  let entries: (readonly [SortKey, Uint8Array])[] | undefined;
+  for (const operation of operations) {
+    if (operation.type !== 'put' || operation.lease !== undefined) {
+      joined.push(operation);
+      entries = undefined;
+    } else if (entries !== undefined && joined.at(-1)?.in === operation.in) {
+      entries.push([operation.key, operation.value]);
+    } else {
+      entries = [[operation.key, operation.value]];
+      joined.push({ in: operation.in, type: 'putAll', entries });
+    }
+  }
+  return joined;
 }
 
 type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
@@ -130,13 +153,18 @@ class TransactionAttempt {
   }
 }
 
-/** One collection in a transaction. Writes take effect on a private copy at once. */
+/** One collection in a transaction. Writes take effect on a private copy, which is created only if a read or write depends on them. */
 class PartWriter implements Writer {
   readonly live = undefined;
   readonly #attempt: TransactionAttempt;
   readonly #name: string;
-  readonly #readKeys = createTree<true>();
+  readonly #readSimpleKeys = new Set<SimpleKey>();
+  readonly #readOtherKeys = createTree<true>();
   #hasReadAll = false;
+  #copy: StoredCollection | undefined;
+  /** The puts from before the private copy exists, by their keys. */
+  readonly #deferred = new Map<SortKey, CommandOperation>();
+  #tracked: EntryStore | undefined;
 
   constructor(attempt: TransactionAttempt, name: string) {
     this.#attempt = attempt;
@@ -162,10 +190,12 @@ class PartWriter implements Writer {
 
   /** Store that records each read as a condition. */
   get store(): EntryStore {
-    const { store } = this.#own;
-    if (store instanceof TableStore) return this.#tracked(store);
+    if (this.#base.store instanceof TableStore) {
+      this.#tracked ??= this.#trackedTable();
+      return this.#tracked;
+    }
     this.#readAll();
-    return store;
+    return this.#own.store;
   }
 
   get lineage(): string {
@@ -193,84 +223,107 @@ class PartWriter implements Writer {
       if (key === undefined) this.#readAll();
       else this.#readKey(key);
     }
-    void this.#own;
-    const command = {
-      by: attempt.context.replica.by,
-      lineage: attempt.own.lineage,
-      if: conditions.map((condition) => ({ in: this.#name, ...condition })),
-      do: operations.map((operation) => ({ in: this.#name, ...operation })),
-    };
-    const { failed, found, results } = applyTo(attempt.own, command);
-    if (failed === undefined) attempt.operations.push(...command.do);
+    const named = operations.map((operation) => ({ in: this.#name, ...operation }));
+    const isDeferred =
+      conditions.length === 0 && named.length === 1 && this.#defer(named[0] as CommandOperation);
+    const { failed, found, results } = isDeferred ? NO_RESULTS : this.#apply(named, conditions);
+    if (failed === undefined) attempt.operations.push(...named);
     return { version: attempt.version, failed, found, results };
   }
 
-  get #base(): StoredCollection | undefined {
-    return this.#attempt.base.collections.get(this.#name);
+  /** Returns whether the operation can wait for the private copy. A transaction does not return the results of its writes. */
+  #defer(operation: CommandOperation): boolean {
+    if (operation.type !== 'put' || !this.#isUnchanged(operation.key)) return false;
+    this.#deferred.set(operation.key, operation);
+    return true;
+  }
+
+  /** Whether the transaction has certainly not written an entry. */
+  #isUnchanged(key: SortKey): boolean {
+    return this.#copy === undefined && isSimpleKey(key) && !this.#deferred.has(key);
+  }
+
+  #apply(operations: readonly CommandOperation[], conditions: readonly WriteCondition[] = []): Applied {
+    const { context, own } = this.#attempt;
+    void this.#own;
+    return applyTo(own, {
+      by: context.replica.by,
+      lineage: own.lineage,
+      if: conditions.map((condition) => ({ in: this.#name, ...condition })),
+      do: operations,
+    });
+  }
+
+  get #base(): StoredCollection {
+    const base = this.#attempt.base.collections.get(this.#name);
+    if (base === undefined) throw new ClosedError(`the group has no collection "${this.#name}" yet`);
+    return base;
   }
 
   get #own(): StoredCollection {
-    const { collections } = this.#attempt.own;
-    const known = collections.get(this.#name);
-    if (known !== undefined) return known;
+    if (this.#copy !== undefined) return this.#copy;
     const base = this.#base;
-    if (base === undefined) throw new ClosedError(`the group has no collection "${this.#name}" yet`);
-    const copy = { ...base, store: base.store.clone() };
-    collections.set(this.#name, copy);
-    return copy;
+    this.#copy = { ...base, store: base.store.clone() };
+    this.#attempt.own.collections.set(this.#name, this.#copy);
+    for (const operation of this.#deferred.values()) this.#apply([operation]);
+    return this.#copy;
   }
 
-  #tracked(store: TableStore): EntryStore {
+  #trackedTable(): EntryStore {
+    const whole = (): TableStore => {
+      this.#readAll();
+      return this.#own.store as TableStore;
+    };
     const table: Pick<Table, 'get' | 'known' | 'entries'> = {
       // Each read must be tracked by `get`.
       known: () => undefined,
       get: (key) => {
-        this.#readKey(key);
-        return store.table.get(key);
+        const stored = this.#readKey(key);
+        return this.#isUnchanged(key) ? stored : this.#own.store.get(key);
       },
-      entries: (range) => {
-        this.#readAll();
-        return store.table.entries(range);
-      },
+      entries: (range) => whole().table.entries(range),
     };
-    const readAll = (): void => this.#readAll();
     const tracked = {
       table,
       get size() {
-        readAll();
-        return store.size;
+        return whole().size;
       },
-      rows: () => {
-        readAll();
-        return store.rows();
-      },
+      rows: () => whole().rows(),
     };
     return tracked as unknown as EntryStore;
   }
 
-  #readKey(key: SortKey): void {
-    if (this.#hasReadAll || !this.#readKeys.set(key, true)) return;
-    const at = this.#base?.store.get(key)?.at ?? 0;
-    this.#attempt.conditions.push({ in: this.#name, key, at });
+  /** Records the read of an entry. Returns the entry as it was before the transaction. */
+  #readKey(key: SortKey): EncodedEntry | undefined {
+    const stored = this.#base.store.get(key);
+    if (!this.#hasReadAll && this.#isFirstRead(key))
+      this.#attempt.conditions.push({ in: this.#name, key, at: stored?.at ?? 0 });
+    return stored;
+  }
+
+  #isFirstRead(key: SortKey): boolean {
+    if (!isSimpleKey(key)) return this.#readOtherKeys.set(key, true);
+    return this.#readSimpleKeys.size < this.#readSimpleKeys.add(key).size;
   }
 
   #readAll(): void {
     if (this.#hasReadAll) return;
     this.#hasReadAll = true;
-    this.#attempt.conditions.push({ in: this.#name, at: this.#base?.changedAt ?? 0 });
+    this.#attempt.conditions.push({ in: this.#name, at: this.#base.changedAt });
   }
 }
 
+type Applied = Pick<Written, 'failed' | 'found' | 'results'>;
+
+const NO_RESULTS: Applied = { failed: undefined, found: undefined, results: [] };
+
 /** Applies a command to the private state. Ignores rejections, because the group decides with its own, possibly newer state. */
-function applyTo(
-  state: GroupState,
-  command: Parameters<GroupState['apply']>[0],
-): Pick<Written, 'failed' | 'found' | 'results'> {
+function applyTo(state: GroupState, command: Parameters<GroupState['apply']>[0]): Applied {
   try {
     const { failed, found, results } = state.apply(command, state.at + 1);
     return { failed, found, results };
   } catch (thrown) {
     if (!(thrown instanceof CommandRejectedError)) throw thrown;
-    return { failed: undefined, found: undefined, results: [] };
+    return NO_RESULTS;
   }
 }

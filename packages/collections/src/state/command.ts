@@ -154,6 +154,10 @@ const entries = v.custom<readonly (readonly [SortKey, Uint8Array])[]>(
   (list) => Array.isArray(list) && list.every(isEntry),
   'not entries',
 );
+const conditions = v.custom<readonly CommandCondition[]>(
+  (list) => Array.isArray(list) && list.every(isCondition),
+  'not conditions',
+);
 const integer = v.pipe(v.number(), v.safeInteger());
 const lease = v.exactOptional(leaseTerms);
 const element: v.GenericSchema<unknown, ElementReference> = v.union([v.string(), integer]);
@@ -167,14 +171,6 @@ export const limits: v.GenericSchema<unknown, Limits> = v.strictObject({
 });
 
 export const collectionKind: v.GenericSchema<unknown, CollectionKind> = v.picklist(KINDS);
-
-const condition: v.GenericSchema<unknown, CommandCondition> = v.strictObject({
-  in: name,
-  key: v.exactOptional(key),
-  // -1 stands for a version of another log lineage. No entry has this position.
-  at: v.exactOptional(integer),
-  value: v.exactOptional(bytes),
-});
 
 const schemas = [
   v.strictObject({ in: name, type: v.literal('put'), key, value: bytes, lease }),
@@ -240,9 +236,23 @@ const anyOperation: OperationSchema = v.lazy(
 const command: v.GenericSchema<unknown, Command> = v.strictObject({
   by: v.string(),
   lineage: v.exactOptional(v.string()),
-  if: v.array(condition),
+  if: conditions,
   do: v.array(anyOperation),
 });
+
+function isCondition(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || !('in' in value)) return false;
+  for (const field in value) if (!isFieldOfCondition(field, value[field as 'in'])) return false;
+  return true;
+}
+
+function isFieldOfCondition(field: string, value: unknown): boolean {
+  if (field === 'in') return typeof value === 'string';
+  if (field === 'key') return isSortKey(value);
+  // -1 stands for a version of another log lineage. No entry has this position.
+  if (field === 'at') return Number.isSafeInteger(value);
+  return field === 'value' && value instanceof Uint8Array;
+}
 
 function isEntry(entry: unknown): boolean {
   return Array.isArray(entry) && entry.length === 2 && isSortKey(entry[0]) && entry[1] instanceof Uint8Array;

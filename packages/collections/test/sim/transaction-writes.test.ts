@@ -1,0 +1,66 @@
+import { describe, expect, it, vi } from 'vitest';
+import { map, space } from '../../src/index.ts';
+import { GroupState } from '../../src/state/group-state.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
+
+const Bank = space('bank', { accounts: map<number>('accounts'), limits: map<number>('limits') });
+
+describe('a transaction', () => {
+  it('that reads none of its writes is applied once, with one operation for puts that follow each other', () =>
+    onNode(async ({ collections }) => {
+      const bank = await collections.open(Bank);
+      using applied = vi.spyOn(GroupState.prototype, 'apply');
+      await bank.transact(({ accounts, limits }) => {
+        for (const key of ['a', 'b', 'c']) accounts.set(key, (accounts.get(key) ?? 0) + 1);
+        limits.set('a', 5);
+      });
+      expect(applied.mock.calls.map(([command]) => command)).toMatchObject([
+        {
+          if: ['a', 'b', 'c'].map((key) => ({ in: 'accounts', key, at: 0 })),
+          do: ['accounts', 'limits'].map((name) => ({ in: name, type: 'putAll' })),
+        },
+      ]);
+      expect([bank.accounts.size, [...bank.limits]]).toEqual([3, [['a', 5]]]);
+    }));
+
+  it('sees its earlier puts in each kind of read and condition', () =>
+    onNode(async ({ collections }) => {
+      const bank = await collections.open(Bank);
+      type Accounts = Parameters<Parameters<typeof bank.transact>[0]>[0]['accounts'];
+      const afterPut = async <T>(read: (accounts: Accounts) => T): Promise<T> => {
+        await bank.accounts.clear();
+        const { value } = await bank.transact(({ accounts }) => {
+          accounts.set('a', 1);
+          return read(accounts);
+        });
+        return value;
+      };
+      expect(await afterPut((accounts) => accounts.get('a'))).toBe(1);
+      expect(await afterPut((accounts) => accounts.size)).toBe(1);
+      expect(await afterPut((accounts) => [...accounts])).toEqual([['a', 1]]);
+      await afterPut((accounts) => accounts.set('a', 2, { ifAbsent: true }));
+      expect(bank.accounts.get('a')).toBe(1);
+      const afterClear = (accounts: Accounts): boolean => {
+        accounts.clear();
+        return accounts.has('a');
+      };
+      expect(await afterPut(afterClear)).toBe(false);
+    }));
+
+  it('keeps the order of its puts and deletions, and the leases of its puts', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections } = await startNode(world, 'node');
+      const bank = await collections.open(Bank);
+      await bank.accounts.set('kept', 0, { forMs: 100 });
+      await bank.transact(({ accounts }) => {
+        accounts.set('deleted', 1);
+        accounts.delete('deleted');
+        accounts.set('kept', 1);
+        accounts.set('leased', 1, { forMs: 100 });
+        accounts.set('kept', 2);
+      });
+      expect([...bank.accounts.keys()]).toEqual(['kept', 'leased']);
+      await world.until(() => !bank.accounts.has('leased'), { withinMs: 5_000 });
+      expect([...bank.accounts]).toEqual([['kept', 2]]);
+    }));
+});

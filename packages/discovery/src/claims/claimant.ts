@@ -1,5 +1,4 @@
 import {
-  ITEMS_PER_TURN,
   inTurns,
   type PeerId,
   type Runtime,
@@ -13,6 +12,9 @@ import type { OwnEntry } from '../entry/own-entry.ts';
 import type { Arbiter, Redirect } from './arbiter.ts';
 import type { Claim, ClaimOptions, ClaimState } from './claims.ts';
 import { type ClaimReply, type ClaimRequest, claimProtocol, MAX_KEYS } from './messages.ts';
+
+/** Number of answers that are applied in one turn of the event loop. Founding a collection takes more than a millisecond at first. */
+export const ANSWERS_PER_TURN = 8;
 
 /** Initial interval in ms between requests while a claim waits. It grows up to {@link SLOW_MS}. */
 const FAST_MS = 100;
@@ -131,10 +133,13 @@ export class Claimant {
     const reply = await this.#follow(request, signal);
     if (reply.kind === 'unreachable') for (const key of returned) this.#returned.add(key);
     // If this node is the arbiter, it has just decided all claims in this turn.
-    if (seeking.length > ITEMS_PER_TURN) await yieldNow(this.#runtime);
+    if (seeking.length > ANSWERS_PER_TURN) await yieldNow(this.#runtime);
     // Each granted claim founds a group. For a claim, a later turn is the same as a slower answer.
-    await inTurns(this.#runtime, seeking.entries(), ([place, claim]) =>
-      this.#answer(claim, reply.kind === 'answers' ? reply.answers[place] : reply),
+    await inTurns(
+      this.#runtime,
+      seeking.entries(),
+      ([place, claim]) => this.#answer(claim, reply.kind === 'answers' ? reply.answers[place] : reply),
+      { perTurn: ANSWERS_PER_TURN },
     );
     return reply;
   }

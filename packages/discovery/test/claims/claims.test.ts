@@ -1,7 +1,8 @@
 import type { PeerId } from '@mosaik/primitives';
-import { ITEMS_PER_TURN, setLogSink, uniqueId } from '@mosaik/primitives';
+import { setLogSink, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
+import { ANSWERS_PER_TURN } from '../../src/claims/claimant.ts';
 import type { Claim, ClaimOptions, ClaimRecord, ClaimState, DiscoveryOptions } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../sim/cluster.ts';
 
@@ -58,12 +59,12 @@ describe('many claims of one node', () => {
         turns.push((turns.pop() ?? 0) + 1);
         if (turns.at(-1) === 1) transport.runtime.yieldTo(() => turns.push(0));
       };
-      const claims = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) =>
+      const claims = Array.from({ length: 3 * ANSWERS_PER_TURN }, (_, index) =>
         discovery.claim({ key: uniqueId(`group ${index}`), isDurable: false, onChange }),
       );
       for (const claim of claims) claim.seek(true);
       await world.until(() => claims.every(({ state }) => state.kind === 'granted'));
-      expect(Math.max(...turns)).toBe(ITEMS_PER_TURN);
+      expect(Math.max(...turns)).toBe(ANSWERS_PER_TURN);
     }));
 });
 

@@ -1,10 +1,12 @@
 import type { Job, Live, StateEvent, Worker } from '@mosaik/collections/extension';
+import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 
 /** Receives the jobs that a worker has got or lost, as they were while it had them. Undefined if changes were skipped. */
 type Listener = (jobs: readonly Job[] | undefined) => void;
 
 /** Notifies only those workers of a handle that a change concerns. */
 export class Assignments {
+  readonly #runtime: Runtime;
   readonly #live: Live;
   /** By the id of the worker. */
   readonly #listeners = new Map<string, Listener>();
@@ -12,7 +14,8 @@ export class Assignments {
   readonly #changed = new Map<string, Job[] | undefined>();
   #subscriptions: (() => void)[] = [];
 
-  constructor(live: Live) {
+  constructor(runtime: Runtime, live: Live) {
+    this.#runtime = runtime;
     this.#live = live;
   }
 
@@ -21,7 +24,7 @@ export class Assignments {
     if (this.#listeners.size === 0)
       this.#subscriptions = [
         this.#live.observe((events) => this.#collect(events)),
-        this.#live.subscribe(() => this.#notify()),
+        this.#live.subscribe(() => this.#onApplied()),
       ];
     this.#listeners.set(worker, listener);
     return () => {
@@ -46,6 +49,12 @@ export class Assignments {
     if (worker === null || !this.#listeners.has(worker)) return;
     if (!this.#changed.has(worker)) this.#changed.set(worker, []);
     if (isJob) this.#changed.get(worker)?.push(entry);
+  }
+
+  /** Commands that concern many workers have used up this turn of the event loop. */
+  #onApplied(): void {
+    if (this.#changed.size <= ITEMS_PER_TURN) this.#notify();
+    else this.#runtime.yieldTo(() => this.#notify());
   }
 
   #notify(): void {

@@ -52,7 +52,7 @@ const COMMANDS_PER_TURN = 64;
 
 export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
   return {
-    assignments: new Assignments(live),
+    assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN),
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
     closedError: new ClosedError('the worker is closed'),

@@ -36,6 +36,18 @@ it('many workers renew their leases, start their jobs and close over several tur
     expect(ends.max).toBeLessThan(COUNT / 2);
   }));
 
+it('jobs for many workers start in a later turn of the event loop than the command that assigns them', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(Tasks);
+    const handler = vi.fn(() => 0);
+    times(100, () => tasks.work(handler));
+    await world.sleep(1_000);
+    const added = await tasks.addAll(jobs(100));
+    expect(handler).not.toHaveBeenCalled();
+    await Promise.all(added.map((job) => job.result()));
+    expect(handler).toHaveBeenCalledTimes(100);
+  }));
+
 it('a job does not make idle workers examine the queue', () =>
   onNode(async ({ queues }, world) => {
     const tasks = await queues.open(Tasks);

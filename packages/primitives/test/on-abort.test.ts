@@ -11,6 +11,13 @@ describe('onAbort', () => {
     expect(getEventListeners(signal, 'abort')).toHaveLength(0);
   });
 
+  it('adds no property to a signal', () => {
+    const { signal } = new AbortController();
+    const keys = Reflect.ownKeys(signal);
+    onAbort(signal, () => {});
+    expect(Reflect.ownKeys(signal)).toEqual(keys);
+  });
+
   it('calls the callbacks in order, without those that an earlier one has cancelled', () => {
     const aborting = new AbortController();
     const called: string[] = [];

@@ -45,7 +45,25 @@ class Subscribers {
   }
 }
 
-const bySignal = new WeakMap<AbortSignal, Subscribers>();
+/** Returns the given object instead of a new one, so that a subclass adds its private fields to that object. */
+class Existing {
+  constructor(object: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is the only way to add a private field to an existing object.
+    return object;
+  }
+}
+
+/**
+ * Stores the subscribers in a private field of their signal. With a `WeakMap`, the signals of finished waits survived collections of young
+ * objects. With those of 4,000 replays, V8 also paused for more than 100 ms to mark them.
+ */
+class WithSubscribers extends Existing {
+  readonly #subscribers = new Subscribers(this as object as AbortSignal);
+
+  static of(signal: AbortSignal): Subscribers {
+    return (#subscribers in signal ? signal : new WithSubscribers(signal)).#subscribers;
+  }
+}
 
 function doNothing(): void {}
 
@@ -56,9 +74,7 @@ function doNothing(): void {}
  */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
   if (signal === undefined || signal.aborted) return doNothing;
-  const known = bySignal.get(signal);
-  const subscribers = known ?? new Subscribers(signal);
-  if (known === undefined) bySignal.set(signal, subscribers);
+  const subscribers = WithSubscribers.of(signal);
   const added = subscribers.add(callback);
   return () => subscribers.remove(added);
 }

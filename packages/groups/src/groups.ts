@@ -163,12 +163,14 @@ class GroupsNode implements Groups {
   }
 
   async join<Command, Result, Query, Answer>(
-    options: JoinOptions<Command, Result, Query, Answer>,
+    given: JoinOptions<Command, Result, Query, Answer>,
   ): Promise<Group<Command, Result, Query, Answer>> {
+    requireJoinOptions(given);
+    const settings = consensusSettings(given.consensus, this.#options);
+    // The caller may change the options, or erase the bytes of the key, while this call waits. Hashing a string is slow, and can wait.
+    const options = { ...given, key: typeof given.key === 'string' ? given.key : groupKey(given.key) };
     if (this.#joins.spendItems() !== undefined) await this.#joins.admit();
-    requireJoinOptions(options);
     throwIfAborted(options.signal, 'joining a group');
-    const settings = consensusSettings(options.consensus, this.#options);
     const key = groupKey(options.key);
     const id = groupIdOf(key, {
       name: options.name ?? '',

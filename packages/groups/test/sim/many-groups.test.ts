@@ -54,3 +54,21 @@ it('a node joins many groups over several turns, and joins no more once it close
     expect(joined.length).toBeLessThanOrEqual(ITEMS_PER_TURN);
     expect(groups.joined.size).toBe(0);
   }));
+
+it('a join that waits for its turn uses the options as they were at the call', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const groups = createGroups(await startBase(world.host('n0'), []));
+    const options = { key: new Uint8Array(32), name: '', machine: keyValue<number>() };
+    const names = Array.from({ length: ITEMS_PER_TURN }, (_, index) => `tenant ${index}`);
+    const joins = names.map((name, index) => {
+      options.key.fill(index + 1);
+      options.name = name;
+      return groups.join(options);
+    });
+    const joined = await Promise.all(joins);
+    for (const [index, name] of names.entries()) {
+      await joined[index]?.close();
+      const again = await groups.join({ ...options, key: new Uint8Array(32).fill(index + 1), name });
+      expect(again.id).toBe(joined[index]?.id);
+    }
+  }));

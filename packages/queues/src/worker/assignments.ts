@@ -1,7 +1,7 @@
 import type { Job, Live, StateEvent, Worker } from '@mosaik/collections/extension';
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 
-/** Receives the jobs that a worker has got or lost, as they were while it had them. Undefined if changes were skipped. */
+/** Receives the jobs that a worker has got or lost, as they were while it had them and when they failed. Undefined if changes were skipped. */
 type Listener = (jobs: readonly Job[] | undefined) => void;
 
 /** Notifies only those workers of a handle that a change concerns. */
@@ -36,19 +36,23 @@ export class Assignments {
   #collect(events: readonly StateEvent[]): void {
     for (const event of events) {
       if (event.type === 'change') {
-        this.#add(event.change.before as Job | Worker | undefined);
-        this.#add(event.change.after as Job | Worker | undefined);
+        const before = event.change.before as Job | Worker | undefined;
+        const after = event.change.after as Job | Worker | undefined;
+        this.#add(before);
+        this.#add(after);
+        // The job may be deleted or retried before its worker is notified.
+        if (isJob(before) && before.worker !== null && isJob(after) && after.state === 'failed')
+          this.#changed.get(before.worker)?.push(after);
       } else for (const worker of this.#listeners.keys()) this.#changed.set(worker, undefined);
     }
   }
 
   #add(entry: Job | Worker | undefined): void {
     if (entry === undefined) return;
-    const isJob = 'order' in entry;
-    const worker = isJob ? entry.worker : entry.id;
+    const worker = isJob(entry) ? entry.worker : entry.id;
     if (worker === null || !this.#listeners.has(worker)) return;
     if (!this.#changed.has(worker)) this.#changed.set(worker, []);
-    if (isJob) this.#changed.get(worker)?.push(entry);
+    if (isJob(entry)) this.#changed.get(worker)?.push(entry);
   }
 
   /** Commands that concern many workers have used up this turn of the event loop. */
@@ -63,4 +67,8 @@ export class Assignments {
       this.#listeners.get(worker)?.(jobs);
     }
   }
+}
+
+function isJob(entry: Job | Worker | undefined): entry is Job {
+  return entry !== undefined && 'order' in entry;
 }

@@ -81,11 +81,11 @@ export class Attempt<Data, Result> {
     if (!this.hasEnded) this.#stopped.abort(reason);
   }
 
-  /** Stops the handler if its job was cancelled. */
-  update(): void {
+  /** Stops the handler if its job was cancelled. Without `changed`, examines the current state of the job. */
+  update(changed?: Job): void {
     if (this.hasEnded) return;
     const { id, token } = this.held;
-    const job = (this.#options.writer.store as JobStore).table.job(id);
+    const job = changed ?? (this.#options.writer.store as JobStore).table.job(id);
     if (job?.state === 'failed' && job.token === token) this.#interrupt(new JobCancelledError(id));
   }
 

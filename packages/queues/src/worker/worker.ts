@@ -171,7 +171,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     for (const job of changed ?? table.jobsOf(lease.id)) {
       const running = this.#running.get(keyOf(job));
       if (running === undefined) this.#received.push(job);
-      else running.attempt.update();
+      else running.attempt.update(job);
     }
     if (!this.#isStarting && this.#received.length > 0) void this.#startReceived();
   }

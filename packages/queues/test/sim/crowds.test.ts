@@ -145,3 +145,24 @@ it('a subscriber cannot change the job that other subscribers receive', () =>
       job.data.push(2);
     }
   }));
+
+it.for(['delete', 'retry'] as const)(
+  'the signal of a handler fires if its job is cancelled together with many others, and %s follows at once',
+  (next) =>
+    onNode(async ({ queues }, world) => {
+      const tasks = await queues.open(Tasks);
+      const signals: AbortSignal[] = [];
+      times(100, () =>
+        tasks.work((_, { signal }) => {
+          signals.push(signal);
+          return new Promise<number>(() => {});
+        }),
+      );
+      const added = await tasks.addAll(jobs(100));
+      await world.until(() => signals.length === 100);
+      await Promise.all(added.map(({ id }) => tasks.cancel(id)));
+      await Promise.all(added.map(({ id }) => tasks[next](id)));
+      await world.sleep(1_000);
+      expect(signals.slice(0, 100).filter(({ aborted }) => aborted)).toHaveLength(100);
+    }),
+);

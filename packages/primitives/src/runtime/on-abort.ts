@@ -61,7 +61,9 @@ class WithSubscribers extends Existing {
   readonly #subscribers = new Subscribers(this as object as AbortSignal);
 
   static of(signal: AbortSignal): Subscribers {
-    return (#subscribers in signal ? signal : new WithSubscribers(signal)).#subscribers;
+    if (#subscribers in signal) return signal.#subscribers;
+    // Future engines may refuse to add a private field to a frozen object.
+    return Object.isExtensible(signal) ? new WithSubscribers(signal).#subscribers : new Subscribers(signal);
   }
 }
 

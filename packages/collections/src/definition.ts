@@ -22,7 +22,7 @@ import type {
 import type { Convert } from './state/conversion.ts';
 import type { JobRules } from './state/jobs/job.ts';
 import type { StateEvent } from './state/machine.ts';
-import type { CollectionKey } from './state/sort-key.ts';
+import type { CollectionKey, SortKey } from './state/sort-key.ts';
 import type { EntryStore } from './state/store.ts';
 import type { Version } from './version.ts';
 
@@ -61,6 +61,8 @@ export interface Source {
   readonly lineage: string;
   /** Resolves when `check` returns true. @throws {ClosedError} when the source is closed. */
   until(description: string, check: (store: EntryStore) => boolean, options: WaitOptions): Promise<void>;
+  /** Only in a transaction: whether the entry existed before it. */
+  isCommitted?(key: SortKey): boolean;
 }
 
 /** Result of a write request. */

@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
 import { type Element, idOf, type ListStore } from '../state/list-store.ts';
 import { sameValueAs } from '../state/same-value.ts';
@@ -57,7 +58,9 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
       const found = store().at(index);
       if (found === undefined) return undefined;
       const version = versionOf({ lineage: source.lineage, at: found.at });
-      return { id: idOf(found), index, value: decode(found), version, writer: found.by };
+      const entry = { id: idOf(found), index, value: decode(found), version, writer: found.by };
+      if (source.isCommitted?.(entry.id) !== false) return entry;
+      return Object.defineProperty(entry, 'id', { get: throwWithoutId, enumerable: false });
     },
     first: () => get(0),
     last: () => get(-1),
@@ -77,7 +80,21 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
       }
       return -1;
     },
-    ids: () => store().elements().map(idOf),
+    ids: () =>
+      store()
+        .elements()
+        .map(idOf)
+        .map((id) => (source.isCommitted?.(id) === false ? throwWithoutId() : id)),
     [Symbol.iterator]: () => store().elements().map(decode),
   };
+}
+
+/** An id contains the log position of its write. A write to a provisional id would find no element, and have no effect. */
+function throwWithoutId(): never {
+  throw new InvalidArgumentError(
+    'change',
+    'must not read the id of an element that it has added',
+    'one that does',
+    { remedy: 'The element gets its id when the transaction is applied. Use its index' },
+  );
 }

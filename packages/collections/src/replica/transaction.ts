@@ -202,6 +202,10 @@ class PartWriter implements Writer {
     return this.#attempt.base.lineage;
   }
 
+  isCommitted(key: SortKey): boolean {
+    return this.#base.store.get(key) !== undefined;
+  }
+
   async until(): Promise<void> {
     throw new InvalidArgumentError('change', 'must not wait', 'one that does');
   }

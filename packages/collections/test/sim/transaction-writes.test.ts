@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { map, space } from '../../src/index.ts';
+import { list, map, space } from '../../src/index.ts';
 import { GroupState } from '../../src/state/group-state.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
@@ -21,6 +21,27 @@ describe('a transaction', () => {
         },
       ]);
       expect([bank.accounts.size, [...bank.limits]]).toEqual([3, [['a', 5]]]);
+    }));
+
+  it('refuses the id of an element that it has added, and accepts its index and other ids', () =>
+    onNode(async ({ collections }) => {
+      const desk = await collections.open(space('desk', { notes: list<string>('notes') }));
+      await desk.notes.push('old');
+      type Notes = Parameters<Parameters<typeof desk.transact>[0]>[0]['notes'];
+      const afterPushes = (change: (notes: Notes) => unknown) =>
+        desk.transact(({ notes }) => {
+          notes.push('a');
+          notes.push('b');
+          change(notes);
+        });
+      const refusal = /must not read the id of an element that it has added/;
+      await expect(afterPushes((notes) => notes.set(notes.entry(2)?.id ?? '', 'c'))).rejects.toThrow(refusal);
+      await expect(afterPushes((notes) => [...notes.ids()])).rejects.toThrow(refusal);
+      await afterPushes((notes) => {
+        notes.set(notes.entry(0)?.id ?? '', 'changed');
+        notes.set(2, `${notes.entry(2)?.value}!`);
+      });
+      expect([...desk.notes]).toEqual(['changed', 'a', 'b!']);
     }));
 
   it('sees its earlier puts in each kind of read and condition', () =>

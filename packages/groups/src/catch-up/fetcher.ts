@@ -12,6 +12,11 @@ const log = createLog('groups:catch-up');
 
 /** Time to wait for members to report what they hold. Without any useful response, the fetcher waits for the first one. */
 const SURVEY_WAIT_MS = 400;
+/**
+ * Number of entries up to which the first member that has them all is used, even the leader. A new leader may need this member for a quorum,
+ * and the previous one does not answer.
+ */
+const FEW_ENTRIES = 4_096;
 
 interface FetcherOptions {
   readonly runtime: Runtime;
@@ -92,6 +97,8 @@ export class Fetcher {
     const holders = await firstResponses(this.#options.runtime, answers, {
       budgetMs: SURVEY_WAIT_MS,
       isUseful,
+      isEnough: (holder) =>
+        need.to - need.from < FEW_ENTRIES && hasEntries(holder) && holder.held.commit >= need.to,
     });
     if (this.#closing.signal.aborted) return;
     const withEntries = holders.filter(hasEntries);

@@ -45,6 +45,22 @@ describe('a voter that lags', () => {
       expect(slow.group.stats.bonds).toBe(3);
     }));
 
+  it('catches up with a new leader without waiting for the failed one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes } = await startOnDisks(world);
+      const leader = leaderOf(nodes) as Node;
+      const [successor, lagging] = nodes.filter((node) => node !== leader) as [Node, Node];
+      await put(successor, 1);
+      world.faults.oneWay(leader.host, lagging.host);
+      await put(leader, 100);
+      leader.host.crash({ mode: 'powerLoss' });
+      await world.until(() => successor.group.stats.role === 'leader', { withinMs: 3_000 });
+      const electedAtMs = world.now;
+      await put(successor, 1);
+      expect(lagging.group.stats.entriesFetched).toBeGreaterThan(0);
+      expect(world.now - electedAtMs).toBeLessThan(100);
+    }));
+
   it('keeps its vote if no learner can replace it', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, disks } = await startOnDisks(world);

@@ -28,6 +28,8 @@ export interface LogSourceOptions {
   readonly start: Sequence;
   /** Whether the start comes from a cursor. If the log no longer exists, this is then an error and not a gap. */
   readonly isResumed: boolean;
+  /** Whether missing data is awaited without a limit while the producer is busy. */
+  readonly waitsForProducer?: boolean;
   readonly sink: Sink;
   readonly backoff: BackoffOptions;
   /** Called when a replica has begun to send the log continuously. */
@@ -146,13 +148,19 @@ export class LogSource {
     }
   }
 
+  /** A busy replica whose data must not count as missing, if there is one. */
+  get #busy(): PeerId | undefined {
+    const { replicas, identity, waitsForProducer } = this.#options;
+    return waitsForProducer && replicas.isBusy(identity.producer) ? identity.producer : replicas.busy;
+  }
+
   /** Handles missing data. It is only reported if it is still missing after all replicas were asked again. */
   async #giveUp(signal: AbortSignal): Promise<void> {
     const { replicas, sink, identity } = this.#options;
     this.#why = 'requesting missing data from all peers';
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
-    if (replicas.busy === undefined) await replicas.refresh({ signal });
-    const { busy } = replicas;
+    if (this.#busy === undefined) await replicas.refresh({ signal });
+    const busy = this.#busy;
     if (!replicas.isSettled || busy !== undefined) {
       const why =
         busy === undefined

@@ -105,6 +105,12 @@ export class Replicas {
     return this.all.find(({ isBusy }) => isBusy)?.peer;
   }
 
+  /** Whether a replica is busy, for however long. */
+  isBusy(peer: PeerId): boolean {
+    const replica = this.#replicas.get(peer);
+    return replica !== undefined && (replica.isBusy || replica.state === 'overloaded');
+  }
+
   /** The replicas that have a log of a producer. */
   offersOf(producer: PeerId, log: Epoch): Offered[] {
     return this.all.flatMap(({ peer, offers }) =>

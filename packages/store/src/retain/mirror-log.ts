@@ -35,17 +35,21 @@ export class MirrorLog implements Sink {
     const { scope, reach, replicas, log, start } = options;
     this.#options = options;
     this.log = log;
+    const isDurable = log.storage.durability === 'fsync';
+    // The producer may wait for this mirror to confirm its data, and a hole is never filled.
+    const mayLackStart = isDurable && replicas.isBusy(log.identity.producer);
     this.#source = new LogSource({
       scope: scope.child('copy'),
       reach,
       replicas,
       identity: log.identity,
-      start,
+      start: mayLackStart ? log.extent.next : start,
       isResumed: false,
+      waitsForProducer: isDurable,
       sink: this,
       backoff: BACKOFF,
       onFollowing: ({ link, opened: { confirmed } }) => {
-        if (confirmed !== undefined && log.storage.durability === 'fsync')
+        if (confirmed !== undefined && isDurable)
           scope.spawn('acknowledge', () =>
             acknowledge({ log, link, from: confirmed, runtime: reach.runtime }),
           );

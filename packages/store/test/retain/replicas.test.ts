@@ -1,9 +1,11 @@
+import type { PeerId } from '@mosaik/primitives';
 import { type Producer, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
-import { memory, type Retained } from '../../src/index.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { memory, type Retained, StoreCode } from '../../src/index.ts';
+import { logProtocol } from '../../src/wire/protocol.ts';
 import { LogDisk } from '../simulated-disk.ts';
-import { inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
+import { addressOf, inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -27,7 +29,51 @@ async function isPending(world: World, promise: Promise<unknown>): Promise<boole
   return (await Promise.race([promise, world.sleep(3_000).then(() => pending)])) === pending;
 }
 
+/** Starts a node that has too many requests for the peers in `busyFor`. */
+function startBusyNode(world: World, known: Node, busyFor: ReadonlySet<PeerId>): Promise<Node> {
+  const host = world.host('busy');
+  const transport = host.transport();
+  const accept = transport.accept.bind(transport);
+  vi.spyOn(host, 'transport').mockReturnValue(transport);
+  vi.spyOn(transport, 'accept').mockImplementation((protocol, handler, options) => {
+    const guarded: typeof handler = (link, ...rest) =>
+      protocol === logProtocol && busyFor.has(link.peer)
+        ? link.close(StoreCode.TooMany)
+        : handler(link, ...rest);
+    return accept(protocol, guarded, options);
+  });
+  return startNode(host, { bootstrap: [addressOf(known.host)] });
+}
+
 describe('retain with replicas', () => {
+  it.each(['new', 'restarted'])(
+    'resolves send after the producer was too busy for a %s mirror for ten minutes',
+    async (kind) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { mirroring, caching } = await startNodes(world, 'mirroring', 'caching');
+        const busyFor = new Set<PeerId>();
+        const { producer } = await produce(await startBusyNode(world, mirroring, busyFor), 2);
+        const disk = new LogDisk();
+        if (kind === 'restarted') {
+          const earlier = await mirrorOn(mirroring, disk);
+          await producer.send(0);
+          await earlier.close();
+        }
+        await caching.store.retain(Numbers, { storage: memory(), mirror: true, retention: { maxItems: 10 } });
+        const sent = Promise.all(
+          range(1, 100).map((value) => world.sleep(50 * value).then(() => producer.send(value))),
+        );
+        await world.sleep(10_000);
+        busyFor.add(mirroring.transport.local.peerId);
+        await mirrorOn(mirroring, disk);
+        await world.sleep(600_000);
+        busyFor.clear();
+        await world.sleep(10_000);
+        expect(await isPending(world, sent)).toBe(false);
+      });
+    },
+  );
+
   it('resolves send when enough mirrors have the datum on disk, and explains what it waits for', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producing, first, second, consuming } = await startNodes(

@@ -13,7 +13,7 @@ const log = createLog('groups:catch-up');
 /** Time to wait for members to report what they hold. Without any useful response, the fetcher waits for the first one. */
 const SURVEY_WAIT_MS = 400;
 /**
- * Number of entries up to which the first member that has them all is used, even the leader. A new leader may need this member for a quorum,
+ * Number of entries up to which a voter uses the first member that has them all, even the leader. A new leader may need this voter for a quorum,
  * and the previous one does not answer.
  */
 const FEW_ENTRIES = 4_096;
@@ -24,6 +24,7 @@ interface FetcherOptions {
   readonly replica: Replica;
   /** Connected members of the same log lineage, in a fixed order. */
   readonly members: () => readonly MemberId[];
+  readonly isVoter: () => boolean;
   readonly send: (to: MemberId, message: GroupMessage) => boolean;
   /** Ensures that only one snapshot is written at a time. Returns undefined while another one is being written. */
   readonly lockSnapshots: () => Disposable | undefined;
@@ -93,12 +94,12 @@ export class Fetcher {
     const asked = [...this.#options.members()];
     const hasEntries = ({ held }: LogHolder): boolean => held.base < need.from && held.commit >= need.from;
     const isUseful = (holder: LogHolder): boolean => hasEntries(holder) || holder.held.snapshot >= need.from;
+    const isUrgent = this.#options.isVoter() && need.to - need.from < FEW_ENTRIES;
     const answers = asked.map((id) => this.#holder(id));
     const holders = await firstResponses(this.#options.runtime, answers, {
       budgetMs: SURVEY_WAIT_MS,
       isUseful,
-      isEnough: (holder) =>
-        need.to - need.from < FEW_ENTRIES && hasEntries(holder) && holder.held.commit >= need.to,
+      isEnough: (holder) => isUrgent && hasEntries(holder) && holder.held.commit >= need.to,
     });
     if (this.#closing.signal.aborted) return;
     const withEntries = holders.filter(hasEntries);

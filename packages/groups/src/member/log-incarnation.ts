@@ -246,6 +246,7 @@ export class LogIncarnation {
           .writers()
           .map(({ status }) => status.member)
           .filter(isOurs),
+      isVoter: () => replica.status.configuration.configuration.voters.includes(replica.status.id),
       send: (to, message) => this.#host.send(to, message),
       lockSnapshots: () => snapshots.lock(),
     });

@@ -87,6 +87,7 @@ async function createPulling(world: World, others: Other[]): Promise<Pulling> {
     log,
     replica: replica as unknown as Replica,
     members: () => others.filter(({ isAway }) => isAway?.() !== true).map(({ id }) => id),
+    isVoter: () => false,
     send: (to, question) => {
       const other = others.find(({ id }) => id === to);
       if (other === undefined || other.isAway?.() === true) return false;

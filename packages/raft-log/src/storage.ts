@@ -230,6 +230,11 @@ export interface SnapshotReader extends AsyncDisposable {
    * @throws {StorageDamagedError} if the chunk is corrupted.
    */
   read(position: number): Promise<Uint8Array>;
+  /**
+   * Frees the memory of a chunk that was read and is no longer used. Only a storage that returns new memory for each read has this method.
+   * Without it, reading a large snapshot causes several full garbage collections per second.
+   */
+  free?(chunk: Uint8Array): void;
   /** Reads all chunks in order. */
   chunks(): AsyncIterable<Uint8Array>;
   /** Releases the snapshot. Idempotent. */

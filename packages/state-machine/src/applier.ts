@@ -116,7 +116,7 @@ export interface Applier<Result, Query, Answer> {
   /** Captures the current state. Its chunks can be read while further entries are applied, once `isCapturing` is false. */
   snapshot(): AppliedSnapshot;
   /**
-   * Replaces the state and the sessions by those of a snapshot.
+   * Replaces the state and the sessions by those of a snapshot. A chunk is not used after the next one is requested.
    *
    * @throws {SnapshotFormatError} when it is not a snapshot of this state machine at this position. The state is undefined then.
    * @throws {MachineVersionError} when this program does not have the snapshot's version.

@@ -20,6 +20,8 @@ export type Question = Extract<
   { kind: 'rangeAsk' | 'entriesAsk' | 'manifestAsk' | 'chunkAsk' }
 >;
 
+type Reply = (answer: GroupMessage) => void;
+
 interface ServerOptions {
   readonly runtime: Runtime;
   readonly log: LogStorage;
@@ -41,13 +43,14 @@ export class CatchUpServer {
     this.#readers = new OpenSnapshots(options.runtime, options.log);
   }
 
-  /** Answers a request. Returns undefined if the member has too many pending requests. */
-  async answer(from: string, question: Question): Promise<GroupMessage | undefined> {
+  /** Answers a request, unless the member has too many pending ones. `reply` must copy the bytes of the answer before it returns. */
+  async answer(from: string, question: Question, reply: Reply): Promise<void> {
     const underWay = this.#underWay.get(from) ?? 0;
-    if (underWay >= UNDER_WAY_MAX) return undefined;
+    if (underWay >= UNDER_WAY_MAX) return;
     this.#underWay.set(from, underWay + 1);
     try {
-      return await this.#answer(from, question);
+      if (question.kind === 'chunkAsk') await this.#sendChunk(from, question, reply);
+      else reply(await this.#answer(from, question));
     } finally {
       const left = (this.#underWay.get(from) ?? 1) - 1;
       if (left > 0) this.#underWay.set(from, left);
@@ -59,7 +62,7 @@ export class CatchUpServer {
     return this.#readers.close();
   }
 
-  #answer(from: string, question: Question): Promise<GroupMessage> {
+  #answer(from: string, question: Exclude<Question, { kind: 'chunkAsk' }>): Promise<GroupMessage> {
     switch (question.kind) {
       case 'rangeAsk':
         return this.#range(question.id);
@@ -67,8 +70,6 @@ export class CatchUpServer {
         return this.#entries(question);
       case 'manifestAsk':
         return this.#manifest(from, question.id);
-      case 'chunkAsk':
-        return this.#chunk(from, question);
     }
   }
 
@@ -127,16 +128,20 @@ export class CatchUpServer {
     return { kind: 'manifest', id, offer: { meta, term: replica.status.term, manifest } };
   }
 
-  async #chunk(
+  async #sendChunk(
     from: string,
     { id, index, position }: Question & { kind: 'chunkAsk' },
-  ): Promise<GroupMessage> {
+    reply: Reply,
+  ): Promise<void> {
     const reader = await this.#readers.at(index, from);
-    if (reader === undefined || position >= reader.manifest.chunkHashes.length)
-      return { kind: 'chunk', id, chunk: new Uint8Array(0) };
+    if (reader === undefined || position >= reader.manifest.chunkHashes.length) {
+      reply({ kind: 'chunk', id, chunk: new Uint8Array(0) });
+      return;
+    }
     this.#options.leases.asked(index);
     const chunk = await reader.read(position);
     this.servedChunks++;
-    return { kind: 'chunk', id, chunk };
+    reply({ kind: 'chunk', id, chunk });
+    reader.free?.(chunk);
   }
 }

@@ -11,7 +11,13 @@ import {
   type StoredState,
   type Term,
 } from '@mosaik/raft';
-import { type Incarnation, type LogStorage, type Storage, StorageDamagedError } from '@mosaik/raft-log';
+import {
+  type Incarnation,
+  type LogStorage,
+  type SnapshotReader,
+  type Storage,
+  StorageDamagedError,
+} from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
 import { decodeLineage, encodeLineage, type Lineage } from '../wire/lineage.ts';
 import { incarnationOf, memberId } from '../wire/member.ts';
@@ -164,16 +170,16 @@ export async function restoreFrom(
   const reader = await opened.openSnapshot();
   if (reader === undefined) return 0;
   await using snapshot = reader;
-  if (snapshot.meta.index > 0)
-    await applier.restore(snapshot.meta, withoutFirst(inSlices(snapshot.chunks(), runtime)));
+  if (snapshot.meta.index > 0) await applier.restore(snapshot.meta, inSlices(stateChunks(snapshot), runtime));
   return snapshot.manifest.bytes;
 }
 
-async function* withoutFirst(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-  let isFirst = true;
-  for await (const chunk of chunks) {
-    if (!isFirst) yield chunk;
-    isFirst = false;
+/** Reads the chunks after the first one, which contains the lineage. Each is valid until the next one is requested. */
+async function* stateChunks(snapshot: SnapshotReader): AsyncGenerator<Uint8Array, void, void> {
+  for (let position = 1; position < snapshot.manifest.chunkHashes.length; position++) {
+    const chunk = await snapshot.read(position);
+    yield chunk;
+    snapshot.free?.(chunk);
   }
 }
 

@@ -144,14 +144,12 @@ export class Router {
   #serve(works: Components, from: MemberId, question: Question): void {
     const { scope } = this.#member.options;
     if (scope.isClosing) return;
-    scope.spawn('catch-up answer', async () => {
-      // A request that cannot be served is not answered. The requester then asks another member.
-      const answer = await works.server.answer(from, question).catch((thrown: unknown) => {
-        this.#unanswered(works, question, toError(thrown));
-        return undefined;
-      });
-      if (answer !== undefined) this.#member.send(from, answer);
-    });
+    // A request that cannot be served is not answered. The requester then asks another member.
+    scope.spawn('catch-up answer', () =>
+      works.server
+        .answer(from, question, (answer) => this.#member.send(from, answer))
+        .catch((thrown: unknown) => this.#unanswered(works, question, toError(thrown))),
+    );
   }
 
   #unanswered({ replica }: Components, { kind }: Question, error: Error): void {

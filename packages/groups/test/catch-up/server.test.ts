@@ -87,7 +87,8 @@ it('A member serves no committed entries while its log still contains others in 
   replica.step({ ...header, type: 'append', previous, entries: entriesFrom(6, 8, 4), commit });
   await expect.poll(() => replica.applied).toBe(commit);
   const server = new CatchUpServer({ runtime, log: disk, replica, leases: new RetentionLeases(runtime) });
-  const ask = (question: Question) => server.answer('c', question);
+  const ask = (question: Question) =>
+    new Promise((reply, reject) => server.answer('c', question, reply).catch(reject));
   expect(await ask({ kind: 'entriesAsk', id: 1, from: 5 as LogIndex, to: commit })).toMatchObject({
     entries: [{ index: 5, term: 1 }],
   });

@@ -1,4 +1,12 @@
-import { Closable, ClosedError, DecodeError, equalBytes, invariant, systemRuntime } from '@mosaik/primitives';
+import {
+  Closable,
+  ClosedError,
+  DecodeError,
+  equalBytes,
+  freeMemory,
+  invariant,
+  systemRuntime,
+} from '@mosaik/primitives';
 import type { Entry, LogIndex, SnapshotMeta, Term } from '@mosaik/raft';
 import { bytesOf, DEFAULT_READ_BYTES, firstBytes } from '../batch.ts';
 import { ChunkReader } from '../chunk-reader.ts';
@@ -31,6 +39,13 @@ interface Held extends SnapshotRecord {
 interface SqliteLogOptions extends Pick<OpenWork, 'fullSince'> {
   readonly port: WorkerPort;
   readonly opened: OpenedState;
+}
+
+/** Reads chunks that the worker has copied from the database. */
+class CopyReader extends ChunkReader {
+  free(chunk: Uint8Array): void {
+    freeMemory(chunk);
+  }
 }
 
 /** The main thread's side of a log. It keeps the log's metadata, validates changes, and sends them to the worker in order. */
@@ -174,7 +189,7 @@ export class SqliteLog extends Closable implements LogStorage {
     const held = this.#snapshot;
     if (held === undefined) return undefined;
     held.readers++;
-    return new ChunkReader(
+    return new CopyReader(
       held,
       (position) => this.#readChunk(held, position),
       () => {

@@ -37,6 +37,8 @@ function contentTests({ test }: Suite): void {
     await using reader = await again.openSnapshot();
     expect(reader?.meta).toEqual(metaAt(12));
     expect(reader?.manifest).toEqual(manifestOf(bytesOf(chunks), chunks.map(hashChunk)));
+    // Freeing a chunk must not change the stored snapshot.
+    reader?.free?.(await reader.read(2));
     expect(await reader?.read(2)).toEqual(chunks[2]);
     await expect(reader?.read(6)).rejects.toBeInstanceOf(InvariantError);
     expect(await readSnapshot(again)).toEqual(chunks);

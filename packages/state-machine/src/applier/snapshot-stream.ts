@@ -72,7 +72,7 @@ class ChunkSplitter {
   }
 }
 
-/** Reads what {@link writeStream} wrote, regardless of how it is cut into chunks. */
+/** Reads what {@link writeStream} wrote, regardless of how it is cut into chunks. A chunk is not used after the next one is requested. */
 export class StreamReader {
   readonly #source: AsyncIterator<Uint8Array>;
   #piece: Uint8Array = new Uint8Array();
@@ -112,22 +112,16 @@ export class StreamReader {
     return length;
   }
 
-  /** Returns a copy of the next bytes. Memory grows with the received data, not with the claimed length. */
+  /** Returns a copy of the next bytes. Beyond the size of a chunk, memory grows with the received data, not with the claimed length. */
   async #take(count: number): Promise<Uint8Array> {
-    const parts: Uint8Array[] = [];
-    let missing = count;
-    while (missing > 0) {
+    let taken = new Uint8Array(Math.min(count, MACHINE_CHUNK_BYTES_MAX));
+    for (let length = 0; length < count; ) {
       if (await this.#isAtEnd()) throw new SnapshotFormatError('the snapshot ends early');
-      const part = this.#piece.subarray(this.#offset, this.#offset + missing);
+      if (length === taken.length) taken = new Uint8Array(taken.buffer.transfer(Math.min(count, 2 * length)));
+      const part = this.#piece.subarray(this.#offset, this.#offset + taken.length - length);
+      taken.set(part, length);
       this.#offset += part.length;
-      missing -= part.length;
-      parts.push(part);
-    }
-    const taken = new Uint8Array(count);
-    let at = 0;
-    for (const part of parts) {
-      taken.set(part, at);
-      at += part.length;
+      length += part.length;
     }
     return taken;
   }

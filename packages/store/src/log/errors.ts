@@ -11,8 +11,17 @@ import type { Sequence } from '@mosaik/streams';
  * - `closed`: the log was closed.
  * - `invalid`: the block does not continue the log.
  * - `io`: reading or writing failed.
+ * - `unreplicated`: with `replicas`, too few mirrors can store the data.
  */
-export type LogStorageFailure = 'damaged' | 'other' | 'format' | 'inUse' | 'closed' | 'invalid' | 'io';
+export type LogStorageFailure =
+  | 'damaged'
+  | 'other'
+  | 'format'
+  | 'inUse'
+  | 'closed'
+  | 'invalid'
+  | 'io'
+  | 'unreplicated';
 
 const CODES: Readonly<Record<LogStorageFailure, string>> = {
   damaged: 'ERR_LOG_DAMAGED',
@@ -22,6 +31,7 @@ const CODES: Readonly<Record<LogStorageFailure, string>> = {
   closed: 'ERR_LOG_CLOSED',
   invalid: 'ERR_LOG_INVALID_BLOCK',
   io: 'ERR_LOG_IO',
+  unreplicated: 'ERR_LOG_UNREPLICATED',
 };
 
 /** Offsets that cannot be read, from `first` up to but not including `next`. Data before and after them may be readable. */

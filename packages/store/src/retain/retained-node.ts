@@ -188,6 +188,7 @@ export class RetainedNode extends Closable implements Retained, Served {
     const tickets = discovery.checkTickets(this.definition.producersNeed, () => {});
     this.#scope.onClose(() => tickets[Symbol.dispose]());
     return new Replication({
+      scope: this.#scope,
       replicas: this.settings.replicas,
       next,
       machineOf: (peer) => {

@@ -91,13 +91,17 @@ export class ServedLog {
       },
       (thrown) => {
         this.#pendingBytes -= block.bytes.length;
-        if (this.#failure === undefined) {
-          this.#failure = toError(thrown);
-          this.#onFailed();
-        }
+        this.fail(toError(thrown));
         throw this.#failure;
       },
     );
+  }
+
+  /** Records and reports the first failure since the log was opened or resumed. */
+  fail(error: Error): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = error;
+    this.#onFailed();
   }
 
   /** Continues after a failure with the same log, which was opened again. Blocks that it does not contain were rejected. */

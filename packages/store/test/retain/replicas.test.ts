@@ -1,11 +1,11 @@
-import type { PeerId } from '@mosaik/primitives';
+import { type PeerId, setLogSink } from '@mosaik/primitives';
 import { type Producer, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it, vi } from 'vitest';
-import { memory, type Retained, StoreCode } from '../../src/index.ts';
-import { logProtocol } from '../../src/wire/protocol.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { memory, type Retained } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
-import { addressOf, inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
+import { startBusyNode } from '../support/busy-node.ts';
+import { inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -29,20 +29,26 @@ async function isPending(world: World, promise: Promise<unknown>): Promise<boole
   return (await Promise.race([promise, world.sleep(3_000).then(() => pending)])) === pending;
 }
 
-/** Starts a node that has too many requests for the peers in `busyFor`. */
-function startBusyNode(world: World, known: Node, busyFor: ReadonlySet<PeerId>): Promise<Node> {
-  const host = world.host('busy');
-  const transport = host.transport();
-  const accept = transport.accept.bind(transport);
-  vi.spyOn(host, 'transport').mockReturnValue(transport);
-  vi.spyOn(transport, 'accept').mockImplementation((protocol, handler, options) => {
-    const guarded: typeof handler = (link, ...rest) =>
-      protocol === logProtocol && busyFor.has(link.peer)
-        ? link.close(StoreCode.TooMany)
-        : handler(link, ...rest);
-    return accept(protocol, guarded, options);
-  });
-  return startNode(host, { bootstrap: [addressOf(known.host)] });
+/** Isolates a producer with unconfirmed data. Its only mirror on disk then copies the last 10 datums from a mirror in memory. */
+async function omitDuringPartition(world: World, kind: string) {
+  const { mirroring, caching, producing } = await startNodes(world, 'mirroring', 'caching', 'producing');
+  const { producer, retained } = await produce(producing, 2);
+  const disk = new LogDisk();
+  if (kind === 'restarted') {
+    await using _earlier = await mirrorOn(mirroring, disk);
+    await producer.send(0);
+  }
+  await caching.store.retain(Numbers, { storage: memory(), mirror: true, retention: { maxItems: 10 } });
+  const outcomes = Promise.allSettled(
+    range(1, 100).map((value) => world.sleep(50 * value).then(() => producer.send(value))),
+  );
+  await world.sleep(10_000);
+  world.faults.partition([producing.host], [mirroring.host, caching.host]);
+  const copy = await mirrorOn(mirroring, disk);
+  await world.sleep(600_000);
+  // The producer may never return, so the mirror copies what is left.
+  expect(copy.logs[0]?.extent.next).toBe(retained.logs[0]?.extent.next);
+  return { producer, retained, outcomes, disk };
 }
 
 describe('retain with replicas', () => {
@@ -73,6 +79,41 @@ describe('retain with replicas', () => {
       });
     },
   );
+
+  it.each(['new', 'restarted'])(
+    'rejects sends whose data a %s mirror omitted during a partition, and resolves later ones',
+    async (kind) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const lines: string[] = [];
+        onTestFinished(setLogSink(({ message }) => void lines.push(message)));
+        const { producer, retained, outcomes, disk } = await omitDuringPartition(world, kind);
+        world.faults.clear();
+        await world.until(() => retained.why().facts['mirrorsConnected'] === 1);
+        expect(retained.why().text).toBe(
+          'waits for another mirror: a connected one has omitted unconfirmed data',
+        );
+        await world.sleep(35_000);
+        expect(await isPending(world, outcomes)).toBe(false);
+        for (const outcome of await outcomes)
+          expect(outcome).toMatchObject({ status: 'rejected', reason: { code: 'ERR_LOG_UNREPLICATED' } });
+        expect(lines).toEqual([expect.stringContaining('Give all mirrors at least the retention')]);
+        await producer.send(100);
+        expect([...disk.logs.values()][0]?.extent.next).toBe(retained.logs[0]?.extent.next);
+      });
+    },
+  );
+
+  it('resolves sends whose data one mirror has omitted if another mirror connects soon after it', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, retained, outcomes } = await omitDuringPartition(world, 'new');
+      world.faults.clear();
+      await world.until(() => retained.why().facts['mirrorsConnected'] === 1);
+      await world.sleep(20_000);
+      await mirrorOn(await startNode(world.host('spare'), { bootstrap: ['sim://producing'] }));
+      expect((await outcomes).filter(({ status }) => status === 'rejected')).toEqual([]);
+      for (const value of range(0, 100)) await Promise.all([producer.send(value), world.sleep(200)]);
+    });
+  });
 
   it('resolves send when enough mirrors have the datum on disk, and explains what it waits for', async () => {
     await inWorld({ seed: 1 }, async (world) => {

@@ -202,7 +202,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (begin.kind !== 'start' && begin.kind !== 'since') return true;
     const mayBeginEarlier = (offers: readonly LogOffer[]): boolean => {
       const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
-      return start > 0 && !offers.some(({ first, next }) => first < start && start <= next);
+      // Older data in a mirror proves nothing, because a hole may lie between it and the start.
+      return start > 0 && !offers.some(({ isOwn, first }) => isOwn && first < start);
     };
     const mayLack = replicas.busy !== undefined && [...this.#offered().values()].some(mayBeginEarlier);
     return replicas.answered >= minReplicas && !mayLack;

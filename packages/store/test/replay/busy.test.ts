@@ -5,6 +5,7 @@ import type { World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { memory, StoreCode } from '../../src/index.ts';
 import { logProtocol, storeIdOf } from '../../src/wire/protocol.ts';
+import { startBusyNode } from '../support/busy-node.ts';
 import {
   addressOf,
   dataIn,
@@ -57,7 +58,7 @@ it('a replay that lacks data of two logs keeps its backoff towards a busy replic
   });
 });
 
-it('a replay since a time begins without a busy replica if another one also has older data', () =>
+it('a replay since a time begins without a busy replica if the producer also has older data', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
     await sendTrimmed(producerNode);
@@ -67,6 +68,35 @@ it('a replay since a time begins without a busy replica if another one also has 
     const replay = readerNode.store.replay(Numbers, { from: { since } });
     await world.until(() => replay.sources.length === 1, { withinMs: 60_000 });
     expect(await takeData(replay, 1)).toEqual([100]);
+  }));
+
+it('a replay since a time does not begin after a hole in a mirror while the producer is busy', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { readerNode, mirrorNode, cacheNode } = await startNodes(
+      world,
+      'readerNode',
+      'mirrorNode',
+      'cacheNode',
+    );
+    const busyFor = new Set<PeerId>();
+    const producerNode = await startBusyNode(world, readerNode, busyFor);
+    await producerNode.store.retain(Numbers, { storage: memory() });
+    const producer = producerNode.streams.producer(Numbers);
+    const options = { storage: memory(), mirror: true };
+    const earlier = await mirrorNode.store.retain(Numbers, options);
+    await cacheNode.store.retain(Numbers, { storage: memory(), mirror: true, retention: { maxItems: 10 } });
+    await producer.sendMany(range(0, 50));
+    await world.sleep(10_000);
+    await earlier.close();
+    const since = producerNode.discovery.wallNow();
+    for (const value of range(50, 100)) await Promise.all([producer.send(value), world.sleep(10)]);
+    for (const { transport } of [mirrorNode, readerNode]) busyFor.add(transport.local.peerId);
+    const mirror = await mirrorNode.store.retain(Numbers, options);
+    await world.until(() => mirror.logs[0]?.extent.next === 100, { withinMs: 600_000 });
+    const records = takeToMark(readerNode.store.replay(Numbers, { from: { since } }));
+    await world.sleep(60_000);
+    busyFor.clear();
+    expect(dataIn(await records)).toEqual(range(50, 100));
   }));
 
 describe('a replica that is always busy', () => {

@@ -14,9 +14,10 @@ import { LogReplacedError, OffsetAheadError } from '../errors.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
+import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import type { Replicas } from './replicas.ts';
-import { ask, codeOf, type Reach, type ReadSession, receive, withLink } from './requests.ts';
+import { ask, codeOf, isTooMany, type Reach, type ReadSession, receive, withLink } from './requests.ts';
 import type { Sink } from './sink.ts';
 import { type Plan, planNext } from './source-selection.ts';
 
@@ -53,6 +54,8 @@ export class LogSource {
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
   #why = 'not begun';
+  /** Set while a replica refuses the log because this node has too many links or requests. */
+  #overload: { readonly sinceMs: number; readonly why: string } | undefined;
 
   constructor(options: LogSourceOptions) {
     this.#options = options;
@@ -82,7 +85,7 @@ export class LogSource {
 
   /** What the source is doing or waiting for. */
   get why(): string {
-    return this.#why;
+    return this.#overload?.why ?? this.#why;
   }
 
   close(): Promise<void> {
@@ -157,6 +160,7 @@ export class LogSource {
   /** Handles missing data. It is only reported if it is still missing after all replicas were asked again. */
   async #giveUp(signal: AbortSignal): Promise<void> {
     const { replicas, sink, identity } = this.#options;
+    this.#overload = undefined;
     this.#why = 'requesting missing data from all peers';
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
     if (this.#busy === undefined) await replicas.refresh({ signal });
@@ -197,6 +201,7 @@ export class LogSource {
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
         const session = await ask(reach, link, { identity, from: this.#position }, either);
+        this.#overload = undefined;
         if (this.#isBelow(peer, session.opened.first)) return true;
         this.#health.succeeded(peer);
         this.#options.onFollowing?.(session);
@@ -260,6 +265,11 @@ export class LogSource {
 
   #failed(plan: Plan & { readonly kind: 'follow' }, error: Error): void {
     const { replicas, identity } = this.#options;
+    if (isTooMany(error)) {
+      this.#overloaded(plan.peer, error);
+      return;
+    }
+    this.#overload = undefined;
     const isOwner = replicas
       .offersOf(identity.producer, identity.log)
       .some(({ peer, offer }) => peer === plan.peer && offer.isOwn);
@@ -267,6 +277,15 @@ export class LogSource {
       throw new OffsetAheadError(identity, this.#position, undefined);
     }
     this.#failedPeer(plan.peer, error);
+  }
+
+  /** Backs off, and reports a replica that keeps refusing. It may still answer requests for its list, and so not count as busy. */
+  #overloaded(peer: PeerId, error: Error): void {
+    const { runtime, onStillBusy } = this.#options.reach;
+    const sinceMs = this.#overload?.sinceMs ?? runtime.now();
+    this.#overload = { sinceMs, why: `the replica ${shortId(peer)} is busy: ${error.message}` };
+    this.#health.failed(peer);
+    if (runtime.now() - sinceMs >= BUSY_MS_MAX) onStillBusy(peer, error);
   }
 
   #failedPeer(peer: PeerId, error: Error): void {

@@ -10,18 +10,18 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
-import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
+import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
-import { codeOf, type Reach, request, withLink } from './requests.ts';
+import { codeOf, isTooMany, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has, while it reports that they change. */
 const ASK_AGAIN_MS = 5_000;
 /** Further time after which it is asked without such a report. It closes a link after 120 s without a request. */
 const UNCHANGED_MS = 55_000;
 /** Time after which replays continue without a replica that is always busy, as far as the others have the data. It is then reported. */
-const BUSY_MS_MAX = 30_000;
+export const BUSY_MS_MAX = 30_000;
 /** Number of failed attempts after which the other replicas no longer wait for one. */
 export const ATTEMPTS_BEFORE_ABSENT = 2;
 const BACKOFF = { baseMs: 100, maxMs: 5_000 } as const;
@@ -202,8 +202,8 @@ export class LogReplica {
 
 /** Classifies the error of a request. `isReached` is whether its link had opened. */
 function causeOf(error: Error, isReached: boolean): 'full' | 'slow' | 'refused' | 'other' {
+  if (isTooMany(error)) return 'full';
   const code = codeOf(error) ?? 0;
-  if (code === StoreCode.TooMany || code === CloseCode.TooMany) return 'full';
   if (code === StoreCode.Timeout || (isReached && error instanceof TimeoutError)) return 'slow';
   const end = error instanceof LinkEndedError ? error.end : undefined;
   return end?.kind === 'closed' && end.by === 'remote' && code >= 40_000 ? 'refused' : 'other';

@@ -9,7 +9,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
-import { type Link, LinkEndedError } from '@mosaik/transport';
+import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
 import { decodeOpened, encodeIntroduce, encodeRead, Kind, type ReadStart } from '../wire/messages.ts';
@@ -44,13 +44,18 @@ export interface ReadSession {
   readonly opened: ReadStart;
 }
 
+/** Like {@link withLinkNow}, but waits for its turn among the requests of the node. */
+export const withLink: typeof withLinkNow = async (reach, target, use) => {
+  await reach.budget.admit();
+  return await withLinkNow(reach, target, use);
+};
+
 /** Opens a link and closes it when `use` has ended, with a code if the replica violated the protocol. */
-export async function withLink<T>(
-  { runtime, open, budget }: Reach,
+async function withLinkNow<T>(
+  { runtime, open }: Reach,
   { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
   use: (link: Link<Uint8Array>) => Promise<T>,
 ): Promise<T> {
-  await budget.admit();
   const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs: ANSWER_MS, signal };
   const link = await withTimeout(runtime, limits, (limit) => open(peer, { signal: limit }));
   let code = 0;
@@ -76,6 +81,12 @@ export function codeOf(error: unknown): number | undefined {
   return end !== undefined && 'code' in end ? end.code : undefined;
 }
 
+/** Whether a replica has closed a link because this node has too many links or requests. */
+export function isTooMany(error: Error): boolean {
+  const code = codeOf(error);
+  return code === StoreCode.TooMany || code === CloseCode.TooMany;
+}
+
 /** Sends a request, which `encode` creates from this node's catalog entry. Resolves to the first message of the answer. */
 export async function request(
   reach: Reach,
@@ -91,7 +102,8 @@ export async function introduce(
   { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
   entry: Uint8Array,
 ): Promise<void> {
-  await withLink(reach, { peer, signal }, (link) =>
+  // Behind thousands of requests, their links would all wait for this one, and might leave no room for it at the replica.
+  await withLinkNow(reach, { peer, signal }, (link) =>
     exchange(reach, { link, signal }, encodeIntroduce(entry)),
   );
 }

@@ -1,6 +1,9 @@
 import type { PeerId } from '@mosaik/primitives';
 
-/** Maximum number of links of one peer. Each of its replays has one for each replica and one for each log. */
+/**
+ * Maximum number of links of one peer that read a log, and of those for lists. A replay has one for the list, and then one for each log. With a
+ * common limit, the lists could leave no room for reading, and no replay would finish.
+ */
 export const LINKS_MAX = 8_192;
 /** Maximum number of requests of one peer that are being answered. The peer can fill the buffers of these links, which are not read meanwhile. */
 export const REQUESTS_MAX = 512;
@@ -10,6 +13,10 @@ export const BUFFERING_LINKS_MAX = 512;
 /** What one peer uses at a replica. */
 export interface ReaderAccount {
   links: number;
+  /** The links on which the peer has requested a list. */
+  readonly lists: Set<object>;
+  /** The links on which the peer has requested a log. */
+  readonly reads: Set<object>;
   requests: number;
 }
 
@@ -19,14 +26,16 @@ export class ReaderAccounts {
 
   /** Counts a link of a peer until `release` is called. */
   add(peer: PeerId): ReaderAccount {
-    const account = this.#accounts.get(peer) ?? { links: 0, requests: 0 };
+    const account = this.#accounts.get(peer) ?? { links: 0, lists: new Set(), reads: new Set(), requests: 0 };
     this.#accounts.set(peer, account);
     account.links++;
     return account;
   }
 
-  release(peer: PeerId): void {
-    const account = this.#accounts.get(peer);
-    if (account !== undefined && --account.links === 0) this.#accounts.delete(peer);
+  release(link: { readonly peer: PeerId }): void {
+    const account = this.#accounts.get(link.peer);
+    account?.lists.delete(link);
+    account?.reads.delete(link);
+    if (account !== undefined && --account.links === 0) this.#accounts.delete(link.peer);
   }
 }

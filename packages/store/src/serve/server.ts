@@ -99,12 +99,12 @@ export class LogServer {
       await link.close(refusal.code, refusal.message);
     } finally {
       this.admitted.delete(link);
-      this.#accounts.release(link.peer);
+      this.#accounts.release(link);
     }
   };
 
   async #answerAll(link: Link<Uint8Array>, account: ReaderAccount, signal: AbortSignal): Promise<void> {
-    if (account.links > LINKS_MAX) throw tooMany(`${LINKS_MAX} links`);
+    if (account.links > 2 * LINKS_MAX) throw tooMany(`${2 * LINKS_MAX} links`);
     for (let timeoutMs = FIRST_REQUEST_MS; !signal.aborted; timeoutMs = NEXT_REQUEST_MS) {
       const next = await this.#answerNext(link, { account, timeoutMs }, signal);
       if (next === 'ended') return;
@@ -125,6 +125,8 @@ export class LogServer {
     if (message === undefined) return 'ended';
     this.admitted.setListing(link, undefined);
     if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
+    if (message[0] === Kind.List) count(account.lists, link, 'replays, views and mirrors');
+    if (message[0] === Kind.Read) count(account.reads, link, 'links that read a log');
     account.requests++;
     try {
       return await this.#answer(link, message, signal);
@@ -248,6 +250,12 @@ function findLog({ servedLogs }: Served, { identity: { producer, log } }: ReadLo
     StoreCode.OtherLog,
     `another log of ${shortId(producer)} is retained here, not ${log}`,
   );
+}
+
+/** Adds a link to those of its kind, unless they have reached their limit. */
+function count(links: Set<object>, link: Link<Uint8Array>, kind: string): void {
+  if (links.size >= LINKS_MAX && !links.has(link)) throw tooMany(`${LINKS_MAX} ${kind}`);
+  links.add(link);
 }
 
 function tooMany(limit: string): RequestRefusal {

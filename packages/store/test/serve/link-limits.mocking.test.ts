@@ -1,0 +1,87 @@
+import { setLogSink } from '@mosaik/primitives';
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { LINKS_MAX } from '../../src/serve/reader-account.ts';
+import { dataIn, inWorld, range, startNode, startNodes, takeToMark } from '../support/cluster.ts';
+
+vi.mock(import('../../src/serve/reader-account.ts'), async (original) => ({
+  ...(await original()),
+  LINKS_MAX: 40 as never,
+}));
+
+const Numbers = stream<number>('numbers');
+
+/** Starts a producer that retains one datum, and a node that reads from it. */
+async function startPair(world: World) {
+  const nodes = await startNodes(world, 'producerNode', 'readerNode');
+  await nodes.producerNode.store.retain(Numbers, { storage: memory() });
+  await nodes.producerNode.streams.producer(Numbers).send(1);
+  await world.sleep(1_000);
+  return nodes;
+}
+
+it('a node can have as many open replays as a replica allows links for lists', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { readerNode } = await startPair(world);
+    const replays = range(0, LINKS_MAX).map(() => readerNode.store.replay(Numbers));
+    for (const replay of replays) void takeToMark(replay);
+    await world.until(() => replays.every(({ stats }) => stats.datums === 1), { withinMs: 10_000 });
+  }));
+
+it('replays beyond the link limit of a replica finish when earlier ones are closed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { readerNode } = await startPair(world);
+    const data: number[] = [];
+    const read = async (): Promise<void> => {
+      await using replay = readerNode.store.replay(Numbers);
+      data.push(...dataIn(await takeToMark(replay)));
+    };
+    for (const _ of range(0, 5 * LINKS_MAX)) void read();
+    await world.until(() => data.length === 5 * LINKS_MAX, { withinMs: 10_000 });
+  }));
+
+it('a replica answers as many replays as it allows at once if far more begin together on a shared link', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    await startPair(world);
+    const { store } = await startNode(world.host('other'), {
+      bootstrap: ['sim://producerNode'],
+      ownLinksPerPeer: 0,
+    });
+    await world.sleep(1_000);
+    // This one keeps the shared link open until the node has to send its entry again.
+    await takeToMark(store.replay(Numbers));
+    await world.sleep(6_000);
+    const replays = range(0, 20 * LINKS_MAX).map(() => store.replay(Numbers));
+    await world.sleep(5);
+    expect(replays.filter((replay) => replay.why().facts['answered'] === 1)).toHaveLength(LINKS_MAX - 1);
+  }));
+
+it('replays that may not read further logs from a replica name the limit, and print one alert', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const lines: string[] = [];
+    onTestFinished(setLogSink(({ message }) => void lines.push(message)));
+    const { producerNode, readerNode } = await startPair(world);
+    // The mirror serves a second log, so each replay needs two links for reading and one for the list.
+    const otherNode = await startNode(world.host('other'), { bootstrap: ['sim://producerNode'] });
+    const Pairs = stream<number>('pairs');
+    await producerNode.store.retain(Pairs, { storage: memory(), mirror: true, own: true });
+    await otherNode.store.retain(Pairs, {
+      storage: memory(),
+      acceptIf: ({ peer }) => peer === producerNode.discovery.me.peer,
+    });
+    for (const { streams } of [producerNode, otherNode]) await streams.producer(Pairs).send(1);
+    await world.sleep(10_000);
+    const replays = range(0, LINKS_MAX / 2 + 1).map(() => readerNode.store.replay(Pairs));
+    const finished = Promise.allSettled(replays.map(takeToMark));
+    await world.sleep(120_000);
+    const limit = `at most ${LINKS_MAX} links that read a log`;
+    expect(lines).toEqual([expect.stringContaining(limit)]);
+    const waiting = replays.filter((replay) => !replay.why().isOnline);
+    expect(waiting).not.toHaveLength(0);
+    for (const replay of waiting) expect(replay.why().text).toContain(limit);
+    await Promise.all(replays.filter((replay) => !waiting.includes(replay)).map((replay) => replay.close()));
+    await finished;
+    for (const { stats } of waiting) expect(stats.datums).toBe(2);
+  }));

@@ -179,11 +179,15 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #run(signal: AbortSignal): Promise<void> {
+    const { context, scope } = this.#options;
     try {
+      // Thousands of views may be opened together, and may then wait for the same replica.
+      await context.reach.budget.admit();
       await this.#restoreSaved(signal);
       await this.#replicaKnown(signal);
+      await context.reach.budget.admit();
       await this.#restoreFromPeers(signal);
-      const { context, scope } = this.#options;
+      if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
       scope.every(COMPARE_EVERY_MS, () => scope.spawn('compare', (ended) => this.#compare(ended)));

@@ -35,6 +35,29 @@ it('many replays send their requests to a new replica over several turns', () =>
     expect(requests.most()).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
   }));
 
+it('views that are opened together begin over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    const { count, most } = turnCounter(node.host.runtime);
+    const replay = node.store.replay.bind(node.store);
+    vi.spyOn(node.store, 'replay').mockImplementation((...args) => count() && replay(...args));
+    const options = { version: 1, initial: () => 0, apply: (total: number) => total };
+    const views = range(0, COUNT).map((index) => node.store.view(Numbers, { ...options, name: `${index}` }));
+    await Promise.all(views.map((view) => view.when().caughtUp()));
+    expect(most()).toBeLessThanOrEqual(ITEMS_PER_TURN);
+  }));
+
+it('a view that is closed before it has begun is not listed in the catalog', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node, other } = await startNodes(world, 'node', 'other');
+    await node.store.retain(Numbers, { storage: memory() });
+    const view = node.store.view(Numbers, { name: 'zero', version: 1, initial: () => 0, apply: () => 0 });
+    await view.close();
+    await world.sleep(5_000);
+    expect(other.discovery.catalog.filter((peer) => peer.offers(view.id))).toEqual([]);
+  }));
+
 it('many replays receive a new datum over several turns', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node, replays } = await manyReplays(world);

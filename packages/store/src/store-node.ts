@@ -207,7 +207,7 @@ export class StoreNode extends Closable implements Store {
       settings,
       scope,
       context: this.#context,
-      replay: (from) => this.replay(definition, { from }),
+      replay: (from) => this.replay(definition, { from, maxBusyMs: settings.maxBusyMs }),
       isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);

@@ -40,10 +40,15 @@ export function replaySettings(stream: StreamId, options: ReplayOptions): Replay
     backoff: checkedBackoff(options.backoff ?? { baseMs: 100, maxMs: 5_000 }),
     maxBuffer: requireAtLeast('maxBuffer', 1, options.maxBuffer ?? 4 * 1024 * 1024),
     minReplicas: requireAtLeast('minReplicas', 1, options.minReplicas ?? 1),
-    maxBusyMs: requireAtLeast('maxBusyMs', 0, options.maxBusyMs ?? Number.POSITIVE_INFINITY),
+    maxBusyMs: checkedMaxBusyMs(options.maxBusyMs),
   };
   requireKnownOptions(options, { ...settings, from, signal });
   return settings;
+}
+
+/** Validates the option `maxBusyMs` of a replay or view, and applies its default. */
+export function checkedMaxBusyMs(maxBusyMs: number | undefined): number {
+  return requireAtLeast('maxBusyMs', 0, maxBusyMs ?? Number.POSITIVE_INFINITY);
 }
 
 function beginOf(stream: StreamId, from: NonNullable<ReplayOptions['from']>): Begin {

@@ -2,6 +2,7 @@ import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discov
 import { checkedPredicate, InvalidArgumentError, requireKnownOptions } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore } from '../log/log-storage.ts';
+import { checkedMaxBusyMs } from '../replay/settings.ts';
 import { canonicalCodec, inOneSlice, type SlicedCodec } from './state-codec.ts';
 import type { ViewContext, ViewOptions } from './view.ts';
 
@@ -12,6 +13,7 @@ export interface ViewSettings<State, Out> {
   readonly initial: () => State;
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
   readonly snapshotEvery: number;
+  readonly maxBusyMs: number;
   readonly storage: LogStore | undefined;
   readonly codec: SlicedCodec<State>;
   readonly acceptIf: (peer: PeerInfo) => boolean;
@@ -38,6 +40,7 @@ export function viewSettings<State, Out>(
     initial,
     apply,
     snapshotEvery,
+    maxBusyMs: checkedMaxBusyMs(options.maxBusyMs),
     storage,
     codec: codec ? inOneSlice(codec) : canonicalCodec(initial),
     acceptIf: checkedPredicate('acceptIf', acceptIf) ?? (() => true),

@@ -30,6 +30,11 @@ export interface ViewOptions<State, Out> {
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
   /** Number of datums after which a snapshot is made. Another one is made when the view is caught up. Default 100,000. */
   readonly snapshotEvery?: number | undefined;
+  /**
+   * Time in ms after which the view no longer waits for a replica that stays busy. Data that only this replica has is then reported as
+   * `missing`, and the state and its snapshots lack it for good. Default: no limit.
+   */
+  readonly maxBusyMs?: number | undefined;
   /** Stores the newest snapshot, so that the view continues from it after a restart. Closed together with the store. */
   readonly storage?: LogStore | undefined;
   /**

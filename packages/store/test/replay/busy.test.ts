@@ -132,6 +132,19 @@ describe('a replica that is always busy', () => {
     },
   );
 
+  it('delays a view for its maxBusyMs', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+      await sendTrimmed(producerNode);
+      await startBusyReplica(world, readerNode);
+      const count = { name: 'count', version: 1, initial: () => 0, apply: (total: number) => total + 1 };
+      const view = readerNode.store.view(Numbers, { ...count, maxBusyMs: 10_000 });
+      await world.sleep(9_999);
+      expect(view.offset).toBe(0);
+      await world.until(() => view.offset === 100, { withinMs: 10_000 });
+      expect([view.state, view.stats.gaps]).toEqual([10, 1]);
+    }));
+
   it('does not stop a mirror for ever at data that the producer has removed', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { producerNode, mirrorNode } = await startNodes(world, 'producerNode', 'mirrorNode');

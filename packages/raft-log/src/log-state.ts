@@ -1,6 +1,7 @@
 import type { GroupId } from '@mosaik/primitives';
 import type { Entry, HardState, LogIndex, LogPosition, Term } from '@mosaik/raft';
 import { firstBytes } from './batch.ts';
+import { copyOf, EntryMemory } from './entry-memory.ts';
 import { LogPrunedError } from './errors.ts';
 import { LogMetadata } from './log-metadata.ts';
 import type { SnapshotRecord } from './snapshot-codec.ts';
@@ -21,6 +22,7 @@ export class LogState {
   #addresses: readonly string[] | undefined;
   /** Invariant: contains exactly the entries after `shape.base`. */
   #entries: Entry[] = [];
+  readonly #memory = new EntryMemory();
   #snapshot: KeptSnapshot | undefined;
 
   /** @param start the beginning of a log that is restored. Its entries are appended afterwards. */
@@ -52,7 +54,7 @@ export class LogState {
     const { hardState, truncateFrom, entries, commit, addresses } = batch;
     if (hardState !== undefined) this.#hardState = hardState;
     if (truncateFrom !== undefined) this.#entries.length = truncateFrom - this.shape.base.index - 1;
-    for (const entry of entries ?? []) this.#entries.push(entry);
+    for (const entry of entries ?? []) this.#entries.push(this.#memory.keep(entry));
     if (commit !== undefined && commit > this.#commit) this.#commit = commit;
     if (addresses !== undefined) this.#addresses = addresses;
   }
@@ -66,14 +68,17 @@ export class LogState {
     const { base } = this.shape;
     if (from <= base.index) throw new LogPrunedError(where, base.index);
     const first = base.index + 1;
-    return firstBytes(this.#entries.slice(from - first, Math.max(to - first + 1, 0)), maxBytes);
+    return firstBytes(this.#entries.slice(from - first, Math.max(to - first + 1, 0)), maxBytes).map(copyOf);
   }
 
   adopt(snapshot: KeptSnapshot): void {
     const { meta } = snapshot;
     const holdsLog = this.shape.holds(meta);
     this.shape.adopt(meta);
-    if (!holdsLog) this.#entries = [];
+    if (!holdsLog) {
+      this.#entries = [];
+      this.#memory.releaseUpTo(Number.POSITIVE_INFINITY);
+    }
     this.#snapshot = snapshot;
     if (this.#commit < meta.index) this.#commit = meta.index;
   }
@@ -83,6 +88,7 @@ export class LogState {
     const first = this.shape.base.index + 1;
     if (!this.shape.prune(upTo)) return false;
     this.#entries.splice(0, upTo - first + 1);
+    this.#memory.releaseUpTo(upTo);
     return true;
   }
 }

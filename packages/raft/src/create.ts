@@ -78,12 +78,9 @@ function appliedTo(s: State, index: LogIndex): void {
   s.applyingBytes = Math.max(0, s.applyingBytes - s.log.applied(index, lastUnneeded(s)));
 }
 
-/**
- * Returns the last applied entry that may leave the memory. Entries that are kept for longer reach the old generation of the heap, where they
- * cause a full garbage collection every few seconds.
- */
+/** Returns the last applied entry that no follower lacks. */
 function lastUnneeded(s: State): LogIndex {
-  let last = s.applied - s.options.recentEntries;
+  let last: number = s.applied;
   for (const { match } of s.lead?.followers ?? []) last = Math.min(last, match);
   return last as LogIndex;
 }

@@ -7,6 +7,12 @@ export function sizeOf(entry: Entry): number {
 }
 
 /**
+ * If the recent entries exceed this size, only an eighth of their number is kept. Entries that are kept for longer reach the old generation of
+ * the heap, where they cause several full garbage collections per second.
+ */
+const RECENT_BYTES = 128 * 1024;
+
+/**
  * The entries that are in memory: all after `base`.
  *
  * Invariant: entries are consecutive, terms never decrease, and `base.index <= appliedIndex <= last.index`.
@@ -24,7 +30,7 @@ export interface RaftLog {
   truncateFrom(index: LogIndex): void;
   /** Returns the entries from one index to another (inclusive), up to `bytesMax` but at least one. */
   slice(from: LogIndex, to: LogIndex, bytesMax: number): Entry[];
-  /** Marks entries as applied and returns their size. Those after `unneeded` stay in memory, up to the limit `retainedBytesMax`. */
+  /** Marks entries as applied and returns their size. Recent ones and those after `unneeded` stay in memory, up to the limit `retainedBytesMax`. */
   applied(upTo: LogIndex, unneeded: LogIndex): number;
   /** Makes the log start after a position. Later entries stay if the log contains that position. */
   restart(after: LogPosition): void;
@@ -34,10 +40,11 @@ interface LogOptions {
   readonly base: LogPosition;
   readonly entries: readonly Entry[];
   readonly retainedBytesMax: number;
+  readonly recentEntries: number;
 }
 
-export function createLog({ base, entries, retainedBytesMax }: LogOptions): RaftLog {
-  return new MemoryRaftLog(base, entries, retainedBytesMax);
+export function createLog(options: LogOptions): RaftLog {
+  return new MemoryRaftLog(options);
 }
 
 class MemoryRaftLog implements RaftLog {
@@ -49,11 +56,13 @@ class MemoryRaftLog implements RaftLog {
   #appliedIndex: LogIndex;
   #retainedBytes = 0;
   readonly #retainedBytesMax: number;
+  readonly #recentEntries: number;
 
-  constructor(base: LogPosition, entries: readonly Entry[], retainedBytesMax: number) {
+  constructor({ base, entries, retainedBytesMax, recentEntries }: LogOptions) {
     this.base = base;
     this.#appliedIndex = base.index;
     this.#retainedBytesMax = retainedBytesMax;
+    this.#recentEntries = recentEntries;
     for (const entry of entries) this.append(entry);
   }
 
@@ -102,7 +111,11 @@ class MemoryRaftLog implements RaftLog {
     this.unappliedBytes -= bytes;
     this.#retainedBytes += bytes;
     this.#appliedIndex = upTo;
-    while (this.base.index < unneeded || this.#retainedBytes > this.#retainedBytesMax) this.#dropFirst();
+    while (
+      this.#retainedBytes > this.#retainedBytesMax ||
+      (this.base.index < unneeded && !this.#hasOnlyRecent())
+    )
+      this.#dropFirst();
     this.#cutOff();
     return bytes;
   }
@@ -121,6 +134,11 @@ class MemoryRaftLog implements RaftLog {
     this.#retainedBytes = 0;
     this.#appliedIndex = after.index;
     this.base = { index: after.index, term: after.term };
+  }
+
+  #hasOnlyRecent(): boolean {
+    const most = this.#retainedBytes > RECENT_BYTES ? this.#recentEntries / 8 : this.#recentEntries;
+    return this.#appliedIndex - this.base.index <= most;
   }
 
   #placeOf(index: LogIndex): number {

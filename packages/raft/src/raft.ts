@@ -89,7 +89,10 @@ export interface RaftOptions {
   readonly unwrittenBytesMax?: number;
   /** Maximum bytes of applied entries that stay in memory for followers that lag behind. Default 16 MiB. */
   readonly retainedBytesMax?: number;
-  /** Number of applied entries that stay in memory within that limit although no follower needs them, in case the leader changes. Default 64. */
+  /**
+   * Number of applied entries that stay in memory within that limit although no follower needs them, in case the leader changes. Beyond 128 KiB,
+   * an eighth of this number stays. Default 64.
+   */
   readonly recentEntries?: number;
   /** Maximum number of pending reads. Each member may use an equal share. Further ones are rejected. Default 65,536. */
   readonly readsMax?: number;

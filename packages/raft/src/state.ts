@@ -107,7 +107,8 @@ export function createState(given: RaftOptions & TestOptions): State {
   checkStored(given.stored ?? {});
   const options = withDefaults(given);
   const base: LogPosition = { index: snapshot?.index ?? zero, term: snapshot?.term ?? (0 as Term) };
-  const log = createLog({ base, entries, retainedBytesMax: options.retainedBytesMax });
+  const { retainedBytesMax, recentEntries } = options;
+  const log = createLog({ base, entries, retainedBytesMax, recentEntries });
   const configuration = snapshot?.configuration ?? emptyConfiguration;
   const commit = Math.max(base.index, Math.min(given.stored?.commit ?? zero, log.last.index)) as LogIndex;
   return {

@@ -311,6 +311,21 @@ describe('catching up', () => {
     expect(cluster.node('c').outputs.flatMap(({ catchUp }) => catchUp ?? [])).toEqual([]);
   });
 
+  it.each([
+    { size: 1_000, kept: 64 },
+    { size: 8_000, kept: 16 },
+    { size: 20_000, kept: 8 },
+  ])('members keep $kept recent entries of $size bytes', ({ size, kept }) => {
+    const cluster = founded('abc');
+    cluster.elect('a');
+    for (let count = 0; count < 100; count++) {
+      cluster.input('a', (raft) => raft.propose([new Uint8Array(size)]));
+      cluster.deliver();
+    }
+    const firstIndices = [...'abc'].map((id) => cluster.raft(id).status.firstIndex);
+    expect(firstIndices).toEqual([102 - kept, 102 - kept, 102 - kept]);
+  });
+
   it('a heartbeat does not refer to an entry that a snapshot has replaced before it was sent', () => {
     const cluster = founded('abc', { inflightMessagesMax: 1 });
     cluster.elect('a');

@@ -1,6 +1,6 @@
 import { createLog, DecodeError, toError } from '@mosaik/primitives';
 import type { MemberId } from '@mosaik/raft';
-import { StorageDamagedError } from '@mosaik/raft-log';
+import { StorageDamagedError, StorageFailedError } from '@mosaik/raft-log';
 import { decodeRecords } from '@mosaik/state-machine/applier';
 import type { Bond } from '../bonds/bond.ts';
 import type { Question } from '../catch-up/server.ts';
@@ -154,7 +154,9 @@ export class Router {
 
   #unanswered({ replica }: Components, { kind }: Question, error: Error): void {
     if (replica.isOver) return;
-    if (error instanceof StorageDamagedError) replica.fail(error);
+    // Otherwise a leader that cannot read what its quorum lacks would report that the group works.
+    const isDiskFailure = error instanceof StorageFailedError && error.reason === 'io';
+    if (error instanceof StorageDamagedError || isDiskFailure) replica.fail(error);
     else log.error('answering %s: %s', kind, error.message);
   }
 }

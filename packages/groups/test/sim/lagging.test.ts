@@ -1,6 +1,7 @@
-import { simulated } from '@mosaik/raft-log/simulated';
-import { createDisk, type World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { StorageFailedError } from '@mosaik/raft-log';
+import { readRecords, simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type Disk, type World } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -10,18 +11,26 @@ const BEHIND = 10;
 /** Nodes with disks that can be blocked. Three of them vote. */
 async function startOnDisks(world: World, names = ['n0', 'n1', 'n2']) {
   const disks = names.map((name) => createDisk(world.host(name), { runtime: world.runtime }));
+  const storages = disks.map((disk) => simulated(disk));
+  const opens = storages.map((storage) => vi.spyOn(storage, 'open'));
   const nodes: Node[] = [];
-  for (const [index, disk] of disks.entries()) {
+  for (const [index, storage] of storages.entries()) {
     const bootstrap = index === 0 ? [] : ['sim://n0'];
     const consensus = { demoteBehindEntries: BEHIND };
-    nodes.push(await startNode(world, `n${index}`, { bootstrap, storage: simulated(disk), consensus }));
+    nodes.push(await startNode(world, `n${index}`, { bootstrap, storage, consensus }));
   }
   await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
-  return { nodes, disks };
+  return { nodes, disks, logs: await Promise.all(opens.map(({ mock }) => mock.results[0]?.value)) };
 }
 
 async function put(node: Node, count: number): Promise<void> {
   for (let value = 0; value < count; value++) await node.group.execute({ put: 'x', value });
+}
+
+function damageEntry(disk: Disk, index: number): void {
+  for (const { record, place } of readRecords(disk.read('log') ?? new Uint8Array()).records)
+    if (record.kind === 'batch' && record.batch.entries?.some((entry) => entry.index === index))
+      disk.damage({ file: 'log', offset: place.to - 3 });
 }
 
 describe('a voter that lags', () => {
@@ -60,6 +69,33 @@ describe('a voter that lags', () => {
       expect(lagging.group.stats.entriesFetched).toBeGreaterThan(0);
       expect(world.now - electedAtMs).toBeLessThan(100);
     }));
+
+  it.each(['damaged', 'failed'])(
+    'continues with the previous leader if the new one cannot read the missing entries and reports %s',
+    (code) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { nodes, disks, logs } = await startOnDisks(world);
+        const leader = leaderOf(nodes) as Node;
+        const [successor, lagging] = nodes.filter((node) => node !== leader) as [Node, Node];
+        await put(successor, 1);
+        const cut = world.faults.oneWay(leader.host, lagging.host);
+        await put(leader, 100);
+        leader.host.crash({ mode: 'powerLoss' });
+        cut.heal();
+        const index = nodes.indexOf(successor);
+        if (code === 'damaged') damageEntry(disks[index] as Disk, 20);
+        else vi.spyOn(logs[index], 'read').mockRejectedValue(new StorageFailedError('log', 'io'));
+        const written = lagging.group.execute({ put: 'x', value: -1 });
+        await world.sleep(20_000);
+        expect([successor, lagging].map(({ group }) => group.why().code)).toEqual([code, 'noQuorum']);
+        leader.host.restart();
+        const storage = simulated(disks[nodes.indexOf(leader)] as Disk);
+        await startNode(world, leader.host.name, { bootstrap: [`sim://${lagging.host.name}`], storage });
+        const restartedAtMs = world.now;
+        expect((await written).result.before).toBe(99);
+        expect(world.now - restartedAtMs).toBeLessThan(5_000);
+      }),
+  );
 
   it('keeps its vote if no learner can replace it', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -160,6 +160,10 @@ export class StoreNode extends Closable implements Store {
 
   replay<In, Out>(definition: StreamDefinition<In, Out>, options: ReplayOptions = {}): Replay<Out> {
     this.#requireOpen();
+    return this.#replay(definition, options);
+  }
+
+  #replay<In, Out>(definition: StreamDefinition<In, Out>, options: ReplayOptions): Replay<Out> {
     const { id } = definition;
     const settings = replaySettings(id, options);
     const scope = this.#scope.child(`replay ${shortId(id)}`);
@@ -207,7 +211,8 @@ export class StoreNode extends Closable implements Store {
       settings,
       scope,
       context: this.#context,
-      replay: (from) => this.replay(definition, { from, maxBusyMs: settings.maxBusyMs }),
+      // A view may begin while the store closes earlier views.
+      replay: (from) => this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }),
       isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);

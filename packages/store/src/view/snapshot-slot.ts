@@ -42,7 +42,7 @@ export class SnapshotSlot {
     const { runtime } = this.#options;
     const { version, hash, data } = await runInSlices(runtime, decodeSaved(saved), { signal });
     if (version !== this.#options.version) return version;
-    if (this.#saving === undefined) this.#hash = hash;
+    this.#hash = hash;
     const chunks = await runInSlices(runtime, chunkHashesOf(data), { signal });
     return { head: { positions: readSnapshot(data).positions, bytes: data.length, hash, chunks }, data };
   }

@@ -60,6 +60,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #history = new SnapshotHistory();
   /** Checks the tickets of nodes that send snapshots. */
   readonly #tickets: TicketCheck;
+  /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
+  readonly #loaded: Promise<void>;
   #state: State;
   #positions: Map<string, ViewPosition> = new Map();
   #offset = 0;
@@ -85,6 +87,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#nextSnapshotAt = settings.snapshotEvery;
     this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
     scope.onClose(() => this.#tickets[Symbol.dispose]());
+    // Thousands of views may be opened together, and may then wait for the same replica.
+    this.#loaded = options.context.reach.budget.admit().then(() => this.#restoreSaved(scope.signal));
     scope.spawn('view', (signal) => this.#run(signal));
   }
 
@@ -150,11 +154,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       const text = gaps === 0 ? why.text : `${why.text}; the state lacks the data of ${gaps} gaps`;
       return { isOnline: this.#isCaughtUp, text, facts: { ...why.facts, gaps } };
     }
-    return {
-      isOnline: false,
-      text: 'waiting for a replica of the stream, or for a node with a snapshot',
-      facts: {},
-    };
+    const text = 'waiting for a replica of the stream, or for a node with a snapshot';
+    return { isOnline: false, text, facts: {} };
   }
 
   servedSnapshot(hash?: Uint8Array): ViewSnapshot | undefined {
@@ -162,6 +163,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async snapshot(): Promise<void> {
+    await this.#loaded;
     await this.#makeSnapshot();
     await this.#slot.saving;
   }
@@ -181,9 +183,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   async #run(signal: AbortSignal): Promise<void> {
     const { context, scope } = this.#options;
     try {
-      // Thousands of views may be opened together, and may then wait for the same replica.
-      await context.reach.budget.admit();
-      await this.#restoreSaved(signal);
+      await this.#loaded;
       await this.#replicaKnown(signal);
       await context.reach.budget.admit();
       await this.#restoreFromPeers(signal);

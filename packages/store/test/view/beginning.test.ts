@@ -1,0 +1,47 @@
+import { yieldNow } from '@mosaik/primitives';
+import { stream } from '@mosaik/streams';
+import { expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { LogDisk } from '../simulated-disk.ts';
+import { inWorld, range, restart, startNodes } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
+
+it.each([0, 500])(
+  'a snapshot of a view that opens after %d others does not replace its stored state',
+  async (count) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Numbers, { storage: memory() });
+      await node.streams.producer(Numbers).sendMany([1, 2, 3]);
+      const disk = new LogDisk();
+      const earlier = node.store.view(Numbers, { ...sum, storage: disk.mount(node.host.runtime) });
+      await earlier.when().caughtUp();
+      await earlier.close();
+      const stored = new Map(disk.snapshots);
+      // Only the snapshot is left, because the log was in memory.
+      const { store, host } = await restart(node);
+      for (const other of range(0, count)) store.view(Numbers, { ...sum, name: `other ${other}` });
+      const view = store.view(Numbers, { ...sum, storage: disk.mount(host.runtime) });
+      await view.snapshot();
+      await world.sleep(1_000);
+      expect(disk.snapshots).toEqual(stored);
+      expect(view.state).toBe(6);
+    });
+  },
+);
+
+it('views that have not begun when their store closes do not fail', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    const views = range(0, 200).map((index) => node.store.view(Numbers, { ...sum, name: `sum ${index}` }));
+    const waits = Promise.allSettled(views.map((view) => view.when().reaches(1)));
+    for (const _ of range(0, 10)) await yieldNow(node.host.runtime);
+    await node.store.close();
+    for (const wait of await waits)
+      expect(wait).toMatchObject({
+        reason: { message: expect.stringMatching(/the view sum \d+ is closed/) },
+      });
+  }));

@@ -10,7 +10,7 @@ interface ServedLogOptions {
   readonly retention: Retention;
   /** Which mirrors have the data of this log, if its producer waits for them. */
   readonly replication?: Replication | undefined;
-  /** Called when a block could not be persisted. No further blocks are accepted until the log is resumed. */
+  /** Called when a block could not be persisted or replicated. The log must then be resumed. */
   readonly onFailed?: () => void;
 }
 
@@ -92,7 +92,7 @@ export class ServedLog {
       (thrown) => {
         this.#pendingBytes -= block.bytes.length;
         this.fail(toError(thrown));
-        throw this.#failure;
+        throw thrown;
       },
     );
   }

@@ -1,7 +1,7 @@
 import { type PeerId, setLogSink } from '@mosaik/primitives';
 import { type Producer, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { memory, type Retained } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { startBusyNode } from '../support/busy-node.ts';
@@ -32,7 +32,9 @@ async function isPending(world: World, promise: Promise<unknown>): Promise<boole
 /** Isolates a producer with unconfirmed data. Its only mirror on disk then copies the last 10 datums from a mirror in memory. */
 async function omitDuringPartition(world: World, kind: string) {
   const { mirroring, caching, producing } = await startNodes(world, 'mirroring', 'caching', 'producing');
-  const { producer, retained } = await produce(producing, 2);
+  const storage = new LogDisk().mount(producing.host.runtime);
+  const retained = await producing.store.retain(Numbers, { storage, replicas: 2 });
+  const producer = producing.streams.producer(Numbers);
   const disk = new LogDisk();
   if (kind === 'restarted') {
     await using _earlier = await mirrorOn(mirroring, disk);
@@ -48,7 +50,7 @@ async function omitDuringPartition(world: World, kind: string) {
   await world.sleep(600_000);
   // The producer may never return, so the mirror copies what is left.
   expect(copy.logs[0]?.extent.next).toBe(retained.logs[0]?.extent.next);
-  return { producer, retained, outcomes, disk };
+  return { producing, producer, retained, storage, outcomes, disk };
 }
 
 describe('retain with replicas', () => {
@@ -102,6 +104,24 @@ describe('retain with replicas', () => {
       });
     },
   );
+
+  it('does not report a datum as unreplicated that is not in the log of the producer', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      onTestFinished(setLogSink(() => {}));
+      const { producing, producer, storage, outcomes } = await omitDuringPartition(world, 'new');
+      const open = storage.openOwn.bind(storage);
+      const slowOpen = vi
+        .spyOn(storage, 'openOwn')
+        .mockImplementation((...args) => world.sleep(100).then(() => open(...args)));
+      world.faults.clear();
+      await outcomes;
+      await producer.close();
+      await world.until(() => slowOpen.mock.calls.length > 0);
+      await expect(producing.streams.producer(Numbers).send(100)).rejects.toMatchObject({
+        code: 'ERR_LOG_CLOSED',
+      });
+    });
+  });
 
   it('resolves sends whose data one mirror has omitted if another mirror connects soon after it', async () => {
     await inWorld({ seed: 1 }, async (world) => {

@@ -55,7 +55,7 @@ export class LogSource {
   #from: PeerId | undefined;
   #why = 'not begun';
   /** Set while a replica refuses the log because this node has too many links or requests. */
-  #overload: { readonly sinceMs: number; readonly why: string } | undefined;
+  #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
 
   constructor(options: LogSourceOptions) {
     this.#options = options;
@@ -108,6 +108,7 @@ export class LogSource {
   #plan(): Plan {
     const { replicas, identity } = this.#options;
     const offers = replicas.offersOf(identity.producer, identity.log);
+    if (!offers.some(({ peer }) => peer === this.#overload?.peer)) this.#overload = undefined;
     return planNext({
       position: this.#position,
       candidates: offers.map(({ peer, offer }) => ({
@@ -283,7 +284,7 @@ export class LogSource {
   #overloaded(peer: PeerId, error: Error): void {
     const { runtime, onStillBusy } = this.#options.reach;
     const sinceMs = this.#overload?.sinceMs ?? runtime.now();
-    this.#overload = { sinceMs, why: `the replica ${shortId(peer)} is busy: ${error.message}` };
+    this.#overload = { peer, sinceMs, why: `the replica ${shortId(peer)} is busy: ${error.message}` };
     this.#health.failed(peer);
     if (runtime.now() - sinceMs >= BUSY_MS_MAX) onStillBusy(peer, error);
   }

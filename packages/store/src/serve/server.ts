@@ -40,6 +40,8 @@ import { serveSnapshot } from './snapshot.ts';
 /** Time that a peer has for its first request. `NEXT_REQUEST_MS` applies between requests. */
 const FIRST_REQUEST_MS = 10_000;
 const NEXT_REQUEST_MS = 120_000;
+/** Maximum number of links of one peer. Lists and reads must leave room for introductions, on which further requests depend. */
+const ALL_LINKS_MAX = 2 * LINKS_MAX + REQUESTS_MAX;
 
 /** A view on this node whose snapshots are served. */
 export interface ServedView extends Guarded {
@@ -104,7 +106,7 @@ export class LogServer {
   };
 
   async #answerAll(link: Link<Uint8Array>, account: ReaderAccount, signal: AbortSignal): Promise<void> {
-    if (account.links > 2 * LINKS_MAX) throw tooMany(`${2 * LINKS_MAX} links`);
+    if (account.links > ALL_LINKS_MAX) throw tooMany(`${ALL_LINKS_MAX} links`);
     for (let timeoutMs = FIRST_REQUEST_MS; !signal.aborted; timeoutMs = NEXT_REQUEST_MS) {
       const next = await this.#answerNext(link, { account, timeoutMs }, signal);
       if (next === 'ended') return;

@@ -12,6 +12,7 @@ vi.mock(import('../../src/serve/reader-account.ts'), async (original) => ({
 }));
 
 const Numbers = stream<number>('numbers');
+const Pairs = stream<number>('pairs');
 
 /** Starts a producer that retains one datum, and a node that reads from it. */
 async function startPair(world: World) {
@@ -20,6 +21,20 @@ async function startPair(world: World) {
   await nodes.producerNode.streams.producer(Numbers).send(1);
   await world.sleep(1_000);
   return nodes;
+}
+
+/** Starts a replica with two logs of `Pairs`, so that each replay needs two links for reading and one for the list. */
+async function startWithTwoLogs(world: World) {
+  const { producerNode, readerNode } = await startPair(world);
+  const otherNode = await startNode(world.host('other'), { bootstrap: ['sim://producerNode'] });
+  await producerNode.store.retain(Pairs, { storage: memory(), mirror: true, own: true });
+  await otherNode.store.retain(Pairs, {
+    storage: memory(),
+    acceptIf: ({ peer }) => peer === producerNode.discovery.me.peer,
+  });
+  for (const { streams } of [producerNode, otherNode]) await streams.producer(Pairs).send(1);
+  await world.sleep(10_000);
+  return { producerNode, readerNode };
 }
 
 it('a node can have as many open replays as a replica allows links for lists', () =>
@@ -62,17 +77,7 @@ it('replays that may not read further logs from a replica name the limit, and pr
   inWorld({ seed: 1 }, async (world) => {
     const lines: string[] = [];
     onTestFinished(setLogSink(({ message }) => void lines.push(message)));
-    const { producerNode, readerNode } = await startPair(world);
-    // The mirror serves a second log, so each replay needs two links for reading and one for the list.
-    const otherNode = await startNode(world.host('other'), { bootstrap: ['sim://producerNode'] });
-    const Pairs = stream<number>('pairs');
-    await producerNode.store.retain(Pairs, { storage: memory(), mirror: true, own: true });
-    await otherNode.store.retain(Pairs, {
-      storage: memory(),
-      acceptIf: ({ peer }) => peer === producerNode.discovery.me.peer,
-    });
-    for (const { streams } of [producerNode, otherNode]) await streams.producer(Pairs).send(1);
-    await world.sleep(10_000);
+    const { readerNode } = await startWithTwoLogs(world);
     const replays = range(0, LINKS_MAX / 2 + 1).map(() => readerNode.store.replay(Pairs));
     const finished = Promise.allSettled(replays.map(takeToMark));
     await world.sleep(120_000);
@@ -84,4 +89,31 @@ it('replays that may not read further logs from a replica name the limit, and pr
     await Promise.all(replays.filter((replay) => !waiting.includes(replay)).map((replay) => replay.close()));
     await finished;
     for (const { stats } of waiting) expect(stats.datums).toBe(2);
+  }));
+
+it('as many replays as a replica allows keep their links while their node sends its entry again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode } = await startPair(world);
+    const options = { bootstrap: ['sim://producerNode'], ownLinksPerPeer: 0 };
+    const { store } = await startNode(world.host('other'), options);
+    const replays = range(0, LINKS_MAX).map(() => store.replay(Numbers));
+    await Promise.all(replays.map(takeToMark));
+    const producer = producerNode.streams.producer(Numbers);
+    for (const value of range(0, 1_200)) {
+      await Promise.all([producer.send(value), world.sleep(10)]);
+      expect(replays.filter((replay) => replay.why().facts['answered'] !== 1)).toHaveLength(0);
+    }
+  }));
+
+it('replays that may not read further logs from a replica no longer call it busy after it has crashed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startWithTwoLogs(world);
+    const emptyNode = await startNode(world.host('empty'), { bootstrap: ['sim://producerNode'] });
+    const replays = range(0, LINKS_MAX / 2 + 1).map(() => readerNode.store.replay(Pairs));
+    const busy = () => replays.map((replay) => replay.why().text).filter((text) => text.includes('busy'));
+    await world.until(() => busy().length > 0, { withinMs: 10_000 });
+    producerNode.host.crash();
+    await emptyNode.store.retain(Pairs, { storage: memory() });
+    await world.sleep(120_000);
+    expect(busy()).toEqual([]);
   }));

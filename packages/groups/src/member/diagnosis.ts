@@ -1,4 +1,4 @@
-import { durationText, type PeerId, shortId } from '@mosaik/primitives';
+import { durationText, shortId } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import { MachineVersionError } from '@mosaik/state-machine';
 import { isCandidate } from '../founding/bootstrap.ts';
@@ -195,7 +195,7 @@ function explainSilence(member: Member, leader: MemberId): Cause {
     code: 'leaderUnreachable',
     text: `${shortId(peer)} leads, and this member cannot reach it`,
     remedy: 'check the network between the two nodes',
-    sinceMs: Math.max(goneAtMs(member, peer), member.leading.sinceMs),
+    sinceMs: Math.max(goneAtMs(member, leader), member.leading.sinceMs),
   };
 }
 
@@ -218,7 +218,7 @@ function explainQuorum(member: Member): Cause | undefined {
   const names = missing.map((id) => shortId(peers.peerOf(id))).join(', ');
   const { startedAtMs } = member.lineages;
   const nowMs = member.runtime.now();
-  const isNew = missing.every((id) => peers.goneAtMs(peers.peerOf(id), nowMs) === undefined);
+  const isNew = missing.every((id) => peers.goneAtMs(id, nowMs) === undefined);
   if (isNew && nowMs - startedAtMs < CONNECTING_MS)
     return {
       code: 'connecting',
@@ -265,13 +265,13 @@ function quorumRemedy({ works }: Member, { isInMemory }: { readonly isInMemory: 
 
 /** Returns when the quorum was lost: the time at which one more voter than the group can spare was disconnected. */
 function lostAtMs(member: Member, missing: readonly MemberId[], spare: number): number {
-  const gone = missing.map((id) => goneAtMs(member, member.peers.peerOf(id))).sort((a, b) => a - b);
+  const gone = missing.map((id) => goneAtMs(member, id)).sort((a, b) => a - b);
   return gone[spare] ?? member.standing.sinceMs;
 }
 
-/** Returns the time since which a peer is unreachable. A peer that was never connected counts as missing since this incarnation started. */
-function goneAtMs({ peers, lineages, runtime }: Member, peer: PeerId): number {
-  return peers.goneAtMs(peer, runtime.now()) ?? lineages.startedAtMs;
+/** Returns the time since which a member is unreachable. A member that was never connected counts as missing since this incarnation started. */
+function goneAtMs({ peers, lineages, runtime }: Member, id: MemberId): number {
+  return peers.goneAtMs(id, runtime.now()) ?? lineages.startedAtMs;
 }
 
 /** Reports a failed migration. The group still works with the earlier version. */

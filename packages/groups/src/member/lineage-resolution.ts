@@ -158,6 +158,10 @@ export class LineageResolution {
     const { peers, leader } = this.#member;
     const isRecent = this.#runtime.now() - this.#lineageSinceMs < EMPTY_WAIT_MS;
     if (replica === undefined || incarnation.isEstablished || isRecent || leader !== undefined) return false;
+    // This member would adopt the same lineage again, and quarantine an empty log every few seconds.
+    const own = incarnation.lineage?.id;
+    if (peers.writers().some(({ status }) => status.isEstablished && status.lineage?.id === own))
+      return false;
     const { voters } = replica.status.configuration.configuration;
     return voters.filter((voter) => !peers.isReplaced(voter)).length <= voters.length / 2;
   }

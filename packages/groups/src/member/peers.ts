@@ -11,6 +11,8 @@ export interface BondedPeer {
   readonly status: MemberStatus;
   /** Monotonic time since which the member has reported that it cannot reach a majority of the voters, in ms. */
   readonly cutOffSinceMs: number | undefined;
+  /** Monotonic time since which no other member of this node is reachable, in ms. */
+  readonly replacesSinceMs: number;
 }
 
 /** A peer whose bond has ended. */
@@ -62,7 +64,9 @@ export class Peers {
     const before = this.#byPeer.get(bond.peer);
     setNewest(this.#peerOf, status.member, bond.peer, GONE_MAX);
     const cutOffSinceMs = status.isCutOff ? (before?.cutOffSinceMs ?? nowMs) : undefined;
-    const now = { bond, status, cutOffSinceMs };
+    const isSame = before?.status.member === status.member;
+    const replacesSinceMs = isSame ? before.replacesSinceMs : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
+    const now = { bond, status, cutOffSinceMs, replacesSinceMs };
     this.#byPeer.set(bond.peer, now);
     this.#gone.delete(bond.peer);
     this.#sorted = undefined;
@@ -88,10 +92,12 @@ export class Peers {
     return this.#peerOf.get(member) ?? firstPeerOf(member);
   }
 
-  /** Returns the monotonic time at which a peer became unreachable. Undefined if it never had a bond. */
-  goneAtMs(peer: PeerId, nowMs: number): number | undefined {
-    const bond = this.#byPeer.get(peer)?.bond;
-    return bond === undefined ? this.#gone.get(peer)?.atMs : nowMs - bond.silentMs;
+  /** Returns the monotonic time at which a member became unreachable. Undefined if its node never had a bond. */
+  goneAtMs(member: MemberId, nowMs: number): number | undefined {
+    const peer = this.peerOf(member);
+    const known = this.#byPeer.get(peer);
+    if (known === undefined) return this.#gone.get(peer)?.atMs;
+    return known.status.member === member ? nowMs - known.bond.silentMs : known.replacesSinceMs;
   }
 
   /** Returns the last status of a member, whether or not it is connected. Undefined if the member is unknown. */

@@ -1,6 +1,6 @@
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { GroupReason } from '../../src/group.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNode } from './cluster.ts';
@@ -62,11 +62,17 @@ describe('why() of a group', () => {
       };
       const [lost, node] = [await start('n0'), await start('n1')];
       await world.until(() => isFormed([lost, node], 2), { withinMs: 10_000 });
+      const from = nowAt(node);
       lost.host.crash({ mode: 'kill' });
       lost.host.restart();
       const storage = simulated(createDisk(lost.host, { runtime: world.runtime }));
+      const quarantine = vi.spyOn(storage, 'quarantine');
       await startNode(world, 'n0', { storage });
       await world.until(() => node.group.why().text.startsWith('1 of 2 voters have returned without'));
+      const to = nowAt(node);
+      await world.sleep(60_000);
+      expectSince(node.group.why(), { from, to });
+      expect(quarantine).not.toHaveBeenCalled();
       expect(node.group.why()).toMatchObject({
         code: 'noQuorum',
         remedy: expect.stringContaining('mosaik group recover'),

@@ -1,3 +1,4 @@
+import { isBuiltin } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'rolldown';
 
@@ -20,4 +21,23 @@ export const fastStart: Plugin = {
     id === GLOBAL_PROCESS
       ? 'export default globalThis.process; export const { version } = globalThis.process;'
       : null,
+  renderChunk: (code) => ({ code: withoutBuiltinImports(code), map: null }),
 };
+
+/** An import with a default binding, named bindings or both, as the bundler formats it. */
+const IMPORT = /^import (?:([\w$]+),? )?(?:(\{.*\}) )?from "(.+)";$/gm;
+
+/**
+ * Replaces imports of built-in modules by `process.getBuiltinModule`. An import reads all properties of a module, and their getters load more
+ * modules and the root certificates. Each statement stays on its line, so source maps remain valid.
+ */
+export function withoutBuiltinImports(code: string): string {
+  return code.replace(
+    IMPORT,
+    (statement, whole: string | undefined, named: string | undefined, id: string) => {
+      if (!isBuiltin(id)) return statement;
+      const bindings = [whole, named?.replaceAll(' as ', ': ')].filter((binding) => binding !== undefined);
+      return `const ${bindings.map((binding) => `${binding} = process.getBuiltinModule("${id}")`).join(', ')};`;
+    },
+  );
+}

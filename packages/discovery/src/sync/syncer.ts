@@ -36,6 +36,10 @@ export class Syncer {
   readonly #running = new Map<PeerId, Promise<SyncResult>>();
   /** Peers with which this node syncs again after the running sync. */
   readonly #repeated = new Set<PeerId>();
+  /** Peers whose running sync has no link yet, and has therefore compared nothing. */
+  readonly #opening = new Set<PeerId>();
+  /** The links of the syncs that peers have started. */
+  readonly #served = new Set<Link<SyncMessage>>();
   #isSpreading = false;
   #initialSyncs = 0;
 
@@ -75,14 +79,19 @@ export class Syncer {
 
   /** Handles a new connection, whether the overlay, multicast DNS or the user has made it. Syncs if the peer is unknown. */
   onConnected(peer: PeerId, direction: Direction): void {
-    const { scope, transport, isUnknown } = this.#options;
+    const { scope, isUnknown } = this.#options;
     if (!isUnknown(peer) || scope.isClosing) return;
-    if (direction === 'outbound') {
-      this.syncSoon(peer);
-      return;
-    }
+    if (direction === 'outbound') this.syncSoon(peer);
+    else this.#expectSync(peer);
+  }
+
+  /** Syncs with a peer that has dialled, unless its own sync makes it known. That one takes long when many nodes join through this one. */
+  #expectSync(peer: PeerId): void {
+    const { scope, transport, isUnknown } = this.#options;
     scope.after(jitter(scope.runtime, FIRST_SYNC_AFTER_MS), () => {
-      if (isUnknown(peer) && transport.connections.value.has(peer)) this.syncSoon(peer);
+      if (!isUnknown(peer) || !transport.connections.value.has(peer)) return;
+      if ([...this.#served].some((link) => link.peer === peer)) this.#expectSync(peer);
+      else this.syncSoon(peer);
     });
   }
 
@@ -95,12 +104,16 @@ export class Syncer {
 
   /**
    * Handles a new link for gossip. Announcements that one side made between the first sync and this moment were lost, so the catalogs are
-   * compared again.
+   * compared again. A sync that has not sent anything yet serves this purpose, too.
    */
   linked(peer: PeerId): void {
     const running = this.#running.get(peer);
     if (running === undefined) {
       this.syncSoon(peer);
+      return;
+    }
+    if (this.#opening.has(peer)) {
+      running.catch(() => this.syncSoon(peer));
       return;
     }
     if (this.#repeated.has(peer)) return;
@@ -123,7 +136,10 @@ export class Syncer {
 
   async #sync(peer: PeerId, signal: AbortSignal): Promise<SyncResult> {
     const { transport, source, scope } = this.#options;
-    const link = await transport.open(peer, syncProtocol, { signal });
+    this.#opening.add(peer);
+    const link = await transport
+      .open(peer, syncProtocol, { signal })
+      .finally(() => this.#opening.delete(peer));
     try {
       const result = await syncWith(link, source, { runtime: scope.runtime, signal });
       this.#finished(peer, result);
@@ -136,7 +152,9 @@ export class Syncer {
   async #serve(link: Link<SyncMessage>): Promise<void> {
     const { source, scope } = this.#options;
     const options = { runtime: scope.runtime, signal: scope.signal };
+    this.#served.add(link);
     const result = await serveSync(link, source, options).catch(() => undefined);
+    this.#served.delete(link);
     if (result !== undefined) this.#finished(link.peer, result);
   }
 

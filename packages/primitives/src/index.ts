@@ -18,6 +18,7 @@ export {
   type WatchConditionSource,
   watchCondition,
 } from './condition.ts';
+export { type DeferredModule, deferredModule, loadDeferredModules } from './deferred-module.ts';
 export { durationText } from './duration-text.ts';
 export {
   AbortedError,

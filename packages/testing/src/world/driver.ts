@@ -1,4 +1,4 @@
-import { toError } from '@mosaik/primitives';
+import { loadDeferredModules, toError } from '@mosaik/primitives';
 import type { Scheduler } from '../clock/scheduler.ts';
 import { installGuard, type Leak, nextTurn } from '../guard.ts';
 import { DeadlockError, LeakError, LimitExceededError, SimulationError, withSeed } from './errors.ts';
@@ -43,6 +43,8 @@ export async function drive<T>(world: Drivable, test: () => Promise<T>, options:
   }
   runningSeed = world.seed;
   try {
+    const loading = loadDeferredModules();
+    if (loading !== undefined) await loading;
     return await new WorldRun<T>(world, test, options).outcome;
   } catch (thrown) {
     throw withSeed(toError(thrown), world.seed, world.scheduler.nowMs);

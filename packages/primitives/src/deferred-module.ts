@@ -1,0 +1,28 @@
+/** A module that is imported when it is first needed. */
+export interface DeferredModule<Exports> {
+  /** The exports of the module, or undefined until it has been loaded. */
+  readonly loaded: Exports | undefined;
+  /** Imports the module. If this fails, the next call tries again. */
+  load(): Promise<Exports>;
+}
+
+const notLoaded = new Set<DeferredModule<unknown>>();
+
+/** Declares a module that is imported on demand. Call it once, at the top level of a module, so that {@link loadDeferredModules} finds it. */
+export function deferredModule<Exports>(importModule: () => Promise<Exports>): DeferredModule<Exports> {
+  const deferred = {
+    loaded: undefined as Exports | undefined,
+    async load(): Promise<Exports> {
+      deferred.loaded ??= await importModule();
+      notLoaded.delete(deferred);
+      return deferred.loaded;
+    },
+  };
+  notLoaded.add(deferred);
+  return deferred;
+}
+
+/** Loads all deferred modules. The simulator calls this before a run, which cannot wait for `import()`. Undefined if all are loaded. */
+export function loadDeferredModules(): Promise<unknown> | undefined {
+  return notLoaded.size === 0 ? undefined : Promise.all([...notLoaded].map((deferred) => deferred.load()));
+}

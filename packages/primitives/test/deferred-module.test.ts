@@ -1,0 +1,22 @@
+import { expect, it, vi } from 'vitest';
+import { deferredModule, loadDeferredModules } from '../src/index.ts';
+
+it('a deferred module is imported again after a failure, and not after a success', async () => {
+  const importModule = vi.fn().mockRejectedValueOnce(new Error('offline')).mockResolvedValue('exports');
+  const deferred = deferredModule(importModule);
+  await expect(deferred.load()).rejects.toThrow('offline');
+  expect(deferred.loaded).toBeUndefined();
+  expect([await deferred.load(), await deferred.load(), deferred.loaded]).toEqual([
+    'exports',
+    'exports',
+    'exports',
+  ]);
+  expect(importModule).toHaveBeenCalledTimes(2);
+});
+
+it('loadDeferredModules loads the modules that are not loaded yet', async () => {
+  const deferred = deferredModule(async () => 'exports');
+  await loadDeferredModules();
+  expect(deferred.loaded).toBe('exports');
+  expect(loadDeferredModules()).toBeUndefined();
+});

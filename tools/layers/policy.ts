@@ -97,6 +97,16 @@ export const lightEntries: readonly {
     without: 'packages/store/src/sqlite',
     instead: '@mosaik/store/sqlite',
   },
+  {
+    entry: 'packages/groups/src/definitions.ts',
+    without: 'packages/groups/src/member/',
+    instead: '@mosaik/groups',
+  },
+  ...['definitions', 'extension'].map((name) => ({
+    entry: `packages/collections/src/${name}.ts`,
+    without: 'packages/collections/src/state/table',
+    instead: '@mosaik/collections',
+  })),
 ];
 
 /** Shared test configuration, which the configuration of each package may import from outside the package. */

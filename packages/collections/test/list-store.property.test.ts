@@ -2,8 +2,8 @@ import { CommandRejectedError } from '@mosaik/groups';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Limits, ListOperation } from '../src/state/command.ts';
-import { idOf, ListStore } from '../src/state/list-store.ts';
-import { comparePlaces, type Place, placeBetween } from '../src/state/place.ts';
+import { ListStore } from '../src/state/list-store.ts';
+import { comparePlaces, idOf, type Place, placeBetween } from '../src/state/place.ts';
 import type { EntryChange } from '../src/state/store.ts';
 
 const LIMITS: Limits = { version: 1, maxEntries: 8, maxBytes: 1_000, whenFull: 'reject' };

@@ -1,4 +1,4 @@
-import { CommandRejectedError } from '@mosaik/groups';
+import { CommandRejectedError } from '@mosaik/groups/definitions';
 import type { MosaikError, Runtime } from '@mosaik/primitives';
 
 /** Approximate size of the items of one command in bytes, which matches the size of a log entry. */

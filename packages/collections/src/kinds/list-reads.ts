@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
-import { type Element, idOf, type ListStore } from '../state/list-store.ts';
+import type { Element, ListStore } from '../state/list-store.ts';
+import { idOf } from '../state/place.ts';
 import { sameValueAs } from '../state/same-value.ts';
 import type { Values } from '../values.ts';
 import { versionOf } from '../version.ts';

@@ -1,4 +1,4 @@
-import { CommandRejectedError } from '@mosaik/groups';
+import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { type AllOptions, requireKnownOptions, type WaitOptions } from '@mosaik/primitives';
 import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { CollectionKey } from '../state/sort-key.ts';

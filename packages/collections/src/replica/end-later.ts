@@ -1,4 +1,4 @@
-import { GroupClosedError } from '@mosaik/groups';
+import { GroupClosedError } from '@mosaik/groups/definitions';
 import { ClosedError, type Condition, type Runtime, sleep } from '@mosaik/primitives';
 
 /*

@@ -1,5 +1,6 @@
 import type { Timer } from '@mosaik/primitives';
-import { JOB_STATES, type StoredJobState } from '../state/jobs/job.ts';
+import type { StoredJobState } from '../state/jobs/job.ts';
+import { JOB_STATES } from '../state/jobs/job-states.ts';
 import { JobStore } from '../state/jobs/job-store.ts';
 import type { CollectionsReplica } from './replica.ts';
 

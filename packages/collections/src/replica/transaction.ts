@@ -293,6 +293,7 @@ class PartWriter implements Writer {
         return whole().size;
       },
       rows: () => whole().rows(),
+      createEmpty: () => new TableStore(),
     };
     return tracked as unknown as EntryStore;
   }

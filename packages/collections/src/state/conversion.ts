@@ -1,7 +1,6 @@
 import { type Sliced, toError } from '@mosaik/primitives';
 import { ValueRefusedError } from '../errors.ts';
 import type { CollectionKind } from './command.ts';
-import { createStore } from './create-store.ts';
 import type { SortKey } from './sort-key.ts';
 import { type EntryStore, type Row, VALUE_IN_ROW } from './store.ts';
 
@@ -28,7 +27,7 @@ export function* convertedStore(
   convert: Convert,
   from: number,
 ): Sliced<Converted> {
-  const copy = createStore(kind);
+  const copy = store.createEmpty();
   const renamed: [SortKey, SortKey][] = [];
   const failed: { readonly entry: string; readonly value: unknown; readonly cause: Error }[] = [];
   let index = 0;

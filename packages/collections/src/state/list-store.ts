@@ -2,7 +2,7 @@ import { CommandRejectedError } from '@mosaik/groups';
 import { DecodeError } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import type { ElementReference, OperationResult, StoreOperation } from './command.ts';
-import { comparePlaces, type Place, placeBetween } from './place.ts';
+import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
 import { ItemSequence } from './sequence.ts';
 import { compareBytes, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
@@ -104,6 +104,10 @@ export class ListStore implements EntryStore {
 
   clone(): ListStore {
     return new ListStore(this.#elements.clone(), this.#bytes);
+  }
+
+  createEmpty(): ListStore {
+    return new ListStore();
   }
 
   /** Yields deletions first, then the other changes from the start of the list. Each index is valid when the change is replayed in this order. */
@@ -233,11 +237,6 @@ export class ListStore implements EntryStore {
       `the list has ${this.size} elements, and no index ${given}`,
     );
   }
-}
-
-/** Returns the public id of an element. */
-export function idOf({ born, place }: Pick<Element, 'born' | 'place'>): string {
-  return [born, ...place].map((number) => number.toString(36)).join('-');
 }
 
 function identityOf(id: SortKey): Pick<Element, 'born' | 'place'> | undefined {

@@ -44,3 +44,8 @@ export function comparePlaces(a: Place, b: Place): number {
   }
   return a.length - b.length;
 }
+
+/** Returns the public id of an element. */
+export function idOf({ born, place }: { readonly born: number; readonly place: Place }): string {
+  return [born, ...place].map((number) => number.toString(36)).join('-');
+}

@@ -104,6 +104,10 @@ export class QueueStore implements EntryStore {
     return new QueueStore(this.#table.clone(), this.#places.clone());
   }
 
+  createEmpty(): QueueStore {
+    return new QueueStore();
+  }
+
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof QueueStore ? earlier : new QueueStore();
     for (const before of old.entries())

@@ -45,6 +45,8 @@ export interface EntryStore {
   apply(operation: StoreOperation, context: OperationContext): OperationResult;
   /** Returns an independent copy, in O(1). */
   clone(): EntryStore;
+  /** Returns an empty store of the same class. */
+  createEmpty(): EntryStore;
   /**
    * Yields the changes from an earlier state to this one. Without an earlier state, starts from an empty one. Yields undefined for entries
    * that are unchanged, so that the caller can let other events run.

@@ -52,6 +52,10 @@ export class TableStore implements EntryStore {
     return new TableStore(this.table.clone());
   }
 
+  createEmpty(): TableStore {
+    return new TableStore();
+  }
+
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const [old, now] = [earlier instanceof TableStore ? earlier.table : Table.create(), this.table];
     for (const [key, before] of old.entries())

@@ -1,5 +1,5 @@
 import type { HeldJob, Job, JobOperation, JobStore, Writer } from '@mosaik/collections/extension';
-import { CommandRejectedError } from '@mosaik/groups';
+import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { sleep, TimeoutError, type Timer, toError, traced } from '@mosaik/primitives';
 import { isUnsendable } from '../batch.ts';
 import { JobCancelledError, JobLostError, PermanentJobError } from '../errors.ts';

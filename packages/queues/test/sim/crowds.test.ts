@@ -1,4 +1,4 @@
-import { JobStore } from '@mosaik/collections/extension';
+import { JobStore } from '@mosaik/collections/testing';
 import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { type JobInfo, queue } from '../../src/index.ts';

@@ -1,5 +1,5 @@
 import { map, space } from '@mosaik/collections';
-import { jobRulesForTests } from '@mosaik/collections/extension';
+import { jobRulesForTests } from '@mosaik/collections/testing';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { queue } from '../../src/index.ts';

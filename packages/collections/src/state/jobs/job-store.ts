@@ -64,6 +64,10 @@ export class JobStore implements EntryStore {
     return new JobStore(this.table.clone(), this.isPaused);
   }
 
+  createEmpty(): JobStore {
+    return new JobStore();
+  }
+
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof JobStore ? earlier.table : new JobTable();
     for (const before of old.jobs())

@@ -12,17 +12,6 @@ import type { CollectionKey } from '../sort-key.ts';
  */
 export type StoredJobState = 'blocked' | 'ready' | 'delayed' | 'retrying' | 'active' | 'completed' | 'failed';
 
-/** The states that users see, in the order in which jobs are listed, with the stored states that each comprises. */
-export const JOB_STATES: Readonly<
-  Record<'active' | 'waiting' | 'delayed' | 'failed' | 'completed', readonly StoredJobState[]>
-> = {
-  active: ['active'],
-  waiting: ['ready', 'blocked'],
-  delayed: ['delayed', 'retrying'],
-  failed: ['failed'],
-  completed: ['completed'],
-};
-
 /** A job as stored in its queue. Jobs are immutable, and a change replaces them. `value` is the encoded data. */
 export interface Job extends EncodedEntry {
   readonly id: string;

@@ -15,10 +15,10 @@ import { createStore } from '@mosaik/store';
 import { createStreams } from '@mosaik/streams';
 import type { Transport } from '@mosaik/transport';
 import type { StateFile } from '@mosaik/transport/libp2p';
-import { createReplication } from '#platform/replication';
 import { type Access, accessOf, listenAddresses } from './access.ts';
 import { requireNetworkOptions } from './check-options.ts';
 import { ignoreClosedErrors } from './closed-errors.ts';
+import { createReplication, replicationModule } from './deferred-replication.ts';
 import { serveInspection } from './inspection/serve.ts';
 import { Joining, untilJoined } from './joining.ts';
 import type { Network, NetworkOptions } from './network.ts';
@@ -49,6 +49,9 @@ export async function createNetwork(nameOrInvite: string, given: NetworkOptions 
     const access = accessOf(nameOrInvite, options);
     const times = presetOf(options);
     requireGoing(options.signal);
+    // Invalid options for groups have to fail here, and not when the first group is joined.
+    if (options.groups !== undefined && replicationModule.loaded === undefined)
+      await replicationModule.load();
     const transport = await openTransport(access, options, times, closers);
     requireGoing(options.signal);
     const discovery = await openDiscovery(transport, { ...options, bootstrap: access.bootstrap }, times);

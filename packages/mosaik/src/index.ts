@@ -7,29 +7,31 @@
 import { createNetwork } from './create.ts';
 import type { Network as NetworkNode, NetworkOptions } from './network.ts';
 
+export type {
+  CellChange,
+  Collection,
+  CollectionDefinition,
+  Collections,
+  HeldLock,
+  ListChange,
+  MapChange,
+  OpenCollectionOptions,
+  PriorityQueueChange,
+  SetChange,
+  Transaction,
+} from '@mosaik/collections';
 export {
-  type CellChange,
-  type Collection,
-  type CollectionDefinition,
-  type Collections,
   cell,
-  type HeldLock,
-  type ListChange,
   leader,
   list,
   lock,
-  type MapChange,
   map,
-  type OpenCollectionOptions,
   once,
-  type PriorityQueueChange,
   priorityQueue,
-  type SetChange,
   set,
   space,
-  type Transaction,
   ValueRefusedError,
-} from '@mosaik/collections';
+} from '@mosaik/collections/definitions';
 export {
   type Catalog,
   type Discovery,
@@ -50,31 +52,33 @@ export {
   type Handler,
   type HandlerOptions,
 } from '@mosaik/functions';
+export type {
+  ApplyContext,
+  Group,
+  Groups,
+  JoinOptions,
+  ReadKey,
+  StateMachine,
+  WriteKey,
+} from '@mosaik/groups';
 export {
-  type ApplyContext,
   CommandAbortedError,
   CommandFailedError,
   CommandRejectedError,
   Counter,
-  type Group,
   GroupClosedError,
   GroupKey,
   GroupOverloadedError,
-  type Groups,
   groupKey,
-  type JoinOptions,
   keyValue,
   machine,
   NoOp,
-  type ReadKey,
   ReadOnlyError,
   register,
   SessionExpiredError,
-  type StateMachine,
   StateNotRestorableError,
-  type WriteKey,
   writeKey,
-} from '@mosaik/groups';
+} from '@mosaik/groups/definitions';
 export {
   AbortedError,
   ClosedError,

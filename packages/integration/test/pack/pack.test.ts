@@ -53,6 +53,25 @@ void Network.create('packed', { listen: ['/ip4/127.0.0.1/tcp/0'] })
   .then(() => console.log('closed'));
 `;
 
+/** Prints whether the code of groups is loaded, before and after the first collection is opened. */
+const USE_ON_DEMAND = `
+import { registerHooks } from 'node:module';
+let isLoaded = false;
+registerHooks({
+  load(url, context, next) {
+    isLoaded ||= /(groups|collections|raft).dist.index/.test(url);
+    return next(url, context);
+  },
+});
+const { map, Network } = await import('mosaik');
+const node = await Network.create('packed', { listen: ['/ip4/127.0.0.1/tcp/0'] });
+const scores = map('scores');
+const before = isLoaded;
+await node.collections.open(scores);
+console.log(before, isLoaded);
+await node.close();
+`;
+
 const USE_TESTING = `
 import { createWorld } from '@mosaik/testing';
 console.log(typeof createWorld);
@@ -126,6 +145,8 @@ describe('the published packages', () => {
     expect(await runNode(project, ['use.ts'])).toBe('2\n');
     await checkTypes(project, 'nodenext');
     await checkTypes(project, 'preserve');
+    await writeFile(join(project, 'on-demand.mjs'), USE_ON_DEMAND);
+    expect(await runNode(project, ['on-demand.mjs'])).toBe('false true\n');
 
     const elsewhere = await mkdtemp(join(folder, 'bundled-'));
     await bundle(project, 'use.ts', join(elsewhere, 'program.mjs'));

@@ -1,4 +1,4 @@
-import { memory as groupMemory } from '@mosaik/groups';
+import { memory as groupMemory } from '@mosaik/groups/definitions';
 import { memory as storeMemory } from '@mosaik/store';
 import { type AnyStorage, combineStorage } from './any-storage.ts';
 

@@ -1,1 +1,0 @@
-export { createReplication } from '../../replication.ts';

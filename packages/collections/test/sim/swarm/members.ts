@@ -81,7 +81,7 @@ export class Members {
   }
 
   async checkEqual(): Promise<void> {
-    // A write whose client has given up may still be applied, even between the reads of two members (seed 4105598862).
+    // A write whose client has given up may still be applied, even between the reads of two members.
     const isSettled = () => this.#members.every(({ handle }) => handle.stats.group.pendingCommands === 0);
     await this.#world.until(isSettled, { withinMs: 60_000 });
     for (const { handle } of this.#members) await handle.fresh();

@@ -12,7 +12,7 @@ const [name = '', file = '', bootstrap = ''] = process.argv.slice(2);
 const load = loads[name] as Load;
 const node = await Network.create('bench', {
   listen: ['127.0.0.1:0'],
-  // Loads the code of groups now. From sources, that takes far longer than in the published packages.
+  // Loads the code of groups now, because that pause does not grow with the load.
   groups: {},
   ...(bootstrap === '' ? { secretKey: 'first' } : { bootstrap: [bootstrap] }),
 });

@@ -1,10 +1,11 @@
-import { type Log, type PeerId, type Scope, type StreamId, shortId } from '@mosaik/primitives';
+import { type Log, type PeerId, type Scope, type StreamId, shortId, sleep } from '@mosaik/primitives';
 import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
 import type { LogIdentity, LogStore, RetainedBlock, Retention } from '../log/log-storage.ts';
 import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
+import { probeDisk } from './disk-probe.ts';
 import { MirrorLog } from './mirror-log.ts';
 
 /** Maximum number of logs that one mirror copies. Further ones are reported, and copied when retention has removed others. */
@@ -39,6 +40,8 @@ export class Mirror {
   readonly #copies = new Map<string, MirrorLog | undefined>();
   /** Whether a log is offered for which there is no room. */
   #isFull = false;
+  /** Shared by all failed copies. Resolves with whether the disk has room. */
+  #probe: Promise<boolean> | undefined;
 
   constructor(options: MirrorOptions) {
     this.#options = options;
@@ -117,13 +120,29 @@ export class Mirror {
   #beginAgain(identity: LogIdentity, former?: MirrorLog): void {
     const { scope } = this.#options;
     if (scope.isClosing) return;
-    scope.after(REOPEN_AFTER_MS, () =>
-      scope.spawn('open a copy again', async () => {
-        this.#copies.set(keyOf(identity), undefined);
-        await former?.close();
-        await this.#begin(identity);
-      }),
-    );
+    scope.spawn('open a copy again', async () => {
+      // Without room, each attempt would fetch the same megabytes again.
+      do this.#probe ??= this.#probeSoon();
+      while (!(await this.#probe));
+      // The copy may have been emptied and removed in the meantime.
+      if (scope.isClosing || this.#copies.get(keyOf(identity)) !== former) return;
+      this.#copies.set(keyOf(identity), undefined);
+      await former?.close();
+      await this.#begin(identity);
+    });
+  }
+
+  async #probeSoon(): Promise<boolean> {
+    const { scope, storage } = this.#options;
+    await sleep(scope.runtime, REOPEN_AFTER_MS, { signal: scope.signal });
+    try {
+      await probeDisk(storage);
+      return true;
+    } catch {
+      return false;
+    } finally {
+      this.#probe = undefined;
+    }
   }
 
   async #copy(identity: LogIdentity): Promise<void> {

@@ -24,6 +24,7 @@ import { Replication } from '../serve/replication.ts';
 import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import { storeIdOf } from '../wire/protocol.ts';
+import { probeDisk } from './disk-probe.ts';
 import { Mirror } from './mirror.ts';
 import { OwnJournal } from './own-journal.ts';
 import type { Retained, RetainedLog, RetainedStats } from './retained.ts';
@@ -32,9 +33,6 @@ import type { Retained, RetainedLog, RetainedStats } from './retained.ts';
 const REOPEN_EVERY_MS = 1_000;
 /** Time after which a mirror leaves out data that only a busy replica may have. While it waits, it copies no newer data of that log. */
 const MIRROR_BUSY_MS_MAX = 300_000;
-
-/** Data that is written to test whether a full disk has room again. */
-const PROBE = { name: 'room for data', bytes: 256 * 1024 } as const;
 
 /** The options of `retain` with defaults applied. */
 export interface RetainSettings {
@@ -228,8 +226,7 @@ export class RetainedNode extends Closable implements Retained, Served {
       await sleep(reach.runtime, REOPEN_EVERY_MS, { signal });
       try {
         // Without room the next datum would fail, and the consumers would be disconnected again.
-        await storage.saveSnapshot(PROBE.name, new Uint8Array(PROBE.bytes));
-        await storage.saveSnapshot(PROBE.name, new Uint8Array(0));
+        await probeDisk(storage);
         await log.storage.close();
         log.resume(await this.#openStorage());
         this.#keepIn(log);

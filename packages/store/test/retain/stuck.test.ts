@@ -1,0 +1,25 @@
+import { stream } from '@mosaik/streams';
+import { expect, it } from 'vitest';
+import { LogDisk } from '../simulated-disk.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+
+const Texts = stream<string>('texts');
+
+it('a mirror fetches nothing while its disk is full, and continues soon after it has room', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+    await producing.store.retain(Texts, { storage: new LogDisk().mount(producing.host.runtime) });
+    const disk = new LogDisk();
+    disk.isFull = true;
+    const storage = disk.mount(mirroring.host.runtime);
+    const mirror = await mirroring.store.retain(Texts, { storage, mirror: true });
+    const producer = producing.streams.producer(Texts);
+    for (let count = 0; count < 20; count++) await producer.send('x'.repeat(20_000));
+    await world.sleep(10_000);
+    const before = world.stats.bytes;
+    await world.sleep(60_000);
+    expect(world.stats.bytes - before).toBeLessThan(20_000);
+    expect(mirror.why().text).toContain('no space is left');
+    disk.isFull = false;
+    await world.until(() => mirror.logs[0]?.extent.next === 20, { withinMs: 2_000 });
+  }));

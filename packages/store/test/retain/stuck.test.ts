@@ -23,3 +23,17 @@ it('a mirror fetches nothing while its disk is full, and continues soon after it
     disk.isFull = false;
     await world.until(() => mirror.logs[0]?.extent.next === 20, { withinMs: 2_000 });
   }));
+
+it('a producer without its mirror accepts a limited number of small datums', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Texts, { storage: new LogDisk().mount(node.host.runtime), replicas: 2 });
+    const producer = node.streams.producer(Texts);
+    const sendOneByOne = async (): Promise<void> => {
+      for (let count = 0; count < 5_000; count++) {
+        producer.trySend('x');
+        await world.sleep(10);
+      }
+    };
+    await expect(sendOneByOne()).rejects.toMatchObject({ name: 'FullError' });
+  }));

@@ -4,6 +4,8 @@ import type { Journal } from './journal.ts';
 
 /** Maximum number of bytes that the journal may have pending before `send` waits. */
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
+/** Memory of a pending block apart from its data: mostly promises. Without it, blocks of one small datum could take gigabytes. */
+const BLOCK_OVERHEAD_BYTES = 2048;
 
 interface JournalWriterOptions {
   readonly journal: Journal;
@@ -67,10 +69,11 @@ export class JournalWriter {
       return;
     }
     this.#writing.add(open);
-    this.#add(block.bytes.length);
+    const bytes = block.bytes.length + BLOCK_OVERHEAD_BYTES;
+    this.#add(bytes);
     this.#last = pending.then(
       () => {
-        this.#add(-block.bytes.length);
+        this.#add(-bytes);
         this.#onPersisted(block, open);
       },
       (thrown) => this.#onFailed(toError(thrown), open),

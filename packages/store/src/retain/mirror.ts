@@ -5,6 +5,7 @@ import type { Reach } from '../fetch/requests.ts';
 import type { LogIdentity, LogStore, RetainedBlock, Retention } from '../log/log-storage.ts';
 import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
+import type { LogOffer } from '../wire/messages.ts';
 import { probeDisk } from './disk-probe.ts';
 import { MirrorLog } from './mirror-log.ts';
 
@@ -75,7 +76,7 @@ export class Mirror {
       const { producer, log } = offer;
       if (own?.producer === producer && own.log === log) continue;
       const key = keyOf({ producer, log });
-      if (this.#copies.has(key)) continue;
+      if (this.#copies.has(key) || !this.#isWanted(offer)) continue;
       if (this.#copies.size >= LOGS_MAX) {
         this.#isFull = true;
         break;
@@ -87,14 +88,21 @@ export class Mirror {
       this.#options.log.alert('the mirror of "%s" %s', this.#options.name, this.obstacle);
   }
 
-  /** Removes copies that retention has emptied and whose producer no longer writes them. */
+  /** Whether a log is still written, or has data that has not expired here. Otherwise its copy would be removed and fetched for ever. */
+  #isWanted({ isOwn, first, next, newestMs }: LogOffer): boolean {
+    const { retention, wallNow } = this.#options;
+    const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
+    return isOwn || (first < next && wallNow() - newestMs <= maxAgeMs);
+  }
+
+  /** Removes empty copies for which no more data is expected. */
   #sweep(): void {
     const { scope, replicas } = this.#options;
     for (const copy of this.copies) {
       const { extent, identity } = copy.log;
-      const isEmpty = extent.newestMs > 0 && extent.first === extent.next;
-      const isWritten = replicas.offersOf(identity.producer, identity.log).some(({ offer }) => offer.isOwn);
-      if (isEmpty && !isWritten) scope.spawn('remove a copy', () => this.#remove(copy));
+      const offers = replicas.offersOf(identity.producer, identity.log);
+      const isWanted = offers.some(({ offer }) => this.#isWanted(offer));
+      if (extent.first === extent.next && !isWanted) scope.spawn('remove a copy', () => this.#remove(copy));
     }
   }
 

@@ -12,7 +12,7 @@ it('a mirror reports that it has no room for further logs', () =>
     const { mirrorNode } = await startNodes(world, 'mirrorNode');
     const transport = world.host('replica').transport();
     const discovery = await createDiscovery({ transport, bootstrap: [addressOf(mirrorNode.host)] });
-    const empty = { first: 0, next: 0, bytes: 0, newestMs: 0, isOwn: false, since: undefined };
+    const empty = { first: 0, next: 0, bytes: 0, newestMs: 0, isOwn: true, since: undefined };
     const offers = range(0, 1_025).map((index) => ({
       ...empty,
       producer: transport.local.peerId,

@@ -1,5 +1,6 @@
 import { stream } from '@mosaik/streams';
 import { expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 
@@ -37,3 +38,22 @@ it('a producer without its mirror accepts a limited number of small datums', () 
     };
     await expect(sendOneByOne()).rejects.toMatchObject({ name: 'FullError' });
   }));
+
+it.each([
+  { other: 'keeps it', maxAgeMs: 3_600_000, logs: 1 },
+  { other: 'removes it later', maxAgeMs: 50_000, logs: 0 },
+])('a mirror removes an expired log for good, while another mirror $other', async ({ maxAgeMs, logs }) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { short, long, producing } = await startNodes(world, 'short', 'long', 'producing');
+    await producing.store.retain(Texts, { storage: memory() });
+    const options = { storage: memory(), mirror: true, own: false, retention: { maxAgeMs: 20_000 } };
+    const mirror = await short.store.retain(Texts, options);
+    const other = await long.store.retain(Texts, { ...options, storage: memory(), retention: { maxAgeMs } });
+    await producing.streams.producer(Texts).send('x');
+    await world.sleep(3_000);
+    producing.host.crash();
+    await world.sleep(600_000);
+    expect(mirror.stats.datums).toBe(1);
+    expect([mirror.logs.length, other.logs.length]).toEqual([0, logs]);
+  });
+});

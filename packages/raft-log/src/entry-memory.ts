@@ -8,6 +8,8 @@ const SEGMENT_BYTES = 256 * 1024;
 const ENTRY_BYTES_MAX = SEGMENT_BYTES / 4;
 /** Maximum number of segments that wait to be reused. They suffice for the entries between two snapshots of a small state. */
 const SPARE_SEGMENTS_MAX = 80;
+/** Shared by all logs. Otherwise each group that was once busy would keep up to 20 MiB. */
+const spare: Uint8Array[] = [];
 
 interface Segment {
   readonly bytes: Uint8Array;
@@ -24,7 +26,6 @@ interface Segment {
  */
 export class EntryMemory {
   readonly #segments = new IndexedQueue<Segment>();
-  readonly #spare: Uint8Array[] = [];
   #nextBytes = FIRST_SEGMENT_BYTES;
 
   /** Returns the entry with data that is valid until {@link EntryMemory.releaseUpTo} is called with its index or a later one. */
@@ -44,15 +45,15 @@ export class EntryMemory {
   releaseUpTo(index: number): void {
     for (let first = this.#segments.at(0); first && first.last <= index; first = this.#segments.at(0)) {
       this.#segments.shift();
-      if (first.bytes.length === SEGMENT_BYTES && this.#spare.length < SPARE_SEGMENTS_MAX)
-        this.#spare.push(first.bytes);
+      if (first.bytes.length === SEGMENT_BYTES && spare.length < SPARE_SEGMENTS_MAX) spare.push(first.bytes);
     }
   }
 
   #segmentFor(length: number): Segment {
     const newest = this.#segments.at(this.#segments.length - 1);
     if (newest !== undefined && newest.end + length <= newest.bytes.length) return newest;
-    const bytes = this.#spare.pop() ?? new Uint8Array(Math.max(length, this.#nextBytes));
+    const reused = this.#nextBytes === SEGMENT_BYTES ? spare.pop() : undefined;
+    const bytes = reused ?? new Uint8Array(Math.max(length, this.#nextBytes));
     this.#nextBytes = Math.min(2 * bytes.length, SEGMENT_BYTES);
     const segment = { bytes, end: 0, last: 0 as LogIndex };
     this.#segments.push(segment);

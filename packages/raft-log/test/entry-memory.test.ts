@@ -27,6 +27,26 @@ it('a log in memory reuses the memory of pruned entries', () => {
   expect(buffers.size).toBeLessThan(12);
 });
 
+it('logs in memory share their unused memory, so that an idle log holds none', () => {
+  const buffers = new Set<ArrayBufferLike>();
+  for (let count = 0; count < 50; count++) {
+    const memory = new EntryMemory();
+    for (let index = 1; index <= 160; index++) {
+      const { buffer } = memory.keep(entryOf(index, 16_000)).data;
+      if (buffer.byteLength === 256 * 1024) buffers.add(buffer);
+    }
+    memory.releaseUpTo(160);
+  }
+  expect(buffers.size).toBeLessThan(12);
+});
+
+it('a log with few entries takes no large segment that another log has released', () => {
+  const busy = new EntryMemory();
+  for (let index = 1; index <= 160; index++) busy.keep(entryOf(index, 16_000));
+  busy.releaseUpTo(160);
+  expect(new EntryMemory().keep(entryOf(1, 100)).data.buffer.byteLength).toBe(1024);
+});
+
 /** A log in memory, and the entries that it should have. */
 class ModelledLog {
   readonly state = new LogState('group' as GroupId, '' as Incarnation);

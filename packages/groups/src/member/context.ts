@@ -99,8 +99,16 @@ export abstract class MemberContext {
     const from = this.current?.member;
     if (bond === undefined || from === undefined || this.bonds === undefined) return false;
     if (!this.options.mayWrite() && !isOfReader(message)) return false;
+    if (message.kind === 'raft' && message.message.type === 'preVoteRequest' && !this.#canWin()) return false;
     const frame = encodeGroupMessage(this.bonds.channel, { from, to }, message);
     if (frame.length >= FREED_BYTES_MIN) freeWhenSent(frame);
     return isBulk(message) ? bond.sendBulk(frame) : bond.send(frame);
+  }
+
+  /** Whether this member has bonds with a majority of the voters. Otherwise each group without a quorum would send pre-votes for ever. */
+  #canWin(): boolean {
+    const { voters = [] } = this.works?.replica.status.configuration.configuration ?? {};
+    const bonded = voters.filter((id) => id === this.current?.member || this.peers.of(id) !== undefined);
+    return 2 * bonded.length > voters.length;
   }
 }

@@ -280,13 +280,18 @@ class GroupsNode implements Groups {
     const { id, name, storage, member, ticking } = options;
     const { transport, discovery } = this.#options;
     const advertised = discovery.advertise({ kind: 'group', id, ...(name ? { name } : {}) });
+    const withdraw = (): void => {
+      ticking[Symbol.dispose]();
+      advertised[Symbol.dispose]();
+    };
+    // The other members would dial this node for as long as it advertises the group.
+    member.afterFailure = withdraw;
     const handle = new GroupHandle<Command, Result, Query, Answer>({
       member,
       durability: storage.durability,
       rtt: (peer) => transport.rtt(peer),
       onClosed: () => {
-        ticking[Symbol.dispose]();
-        advertised[Symbol.dispose]();
+        withdraw();
         this.joined.delete(id);
         void scope.close();
       },

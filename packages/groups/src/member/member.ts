@@ -55,6 +55,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   readonly quiescence: Quiescence;
   readonly applyObserver: ApplyObserver<unknown>;
   failure: Error | undefined;
+  /** Called when this member has stopped for good because of an error. */
+  afterFailure: (() => void) | undefined;
   leaderChanges = 0;
   #ticks = 0;
   #maintenanceRuns = 0;
@@ -286,6 +288,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');
     this.lineages.claim[Symbol.dispose]();
+    this.afterFailure?.();
     this.changed();
   }
 

@@ -1,8 +1,9 @@
+import { simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
-import type { World } from '@mosaik/testing';
-import { expect, it } from 'vitest';
+import { createDisk, type World } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
-import { startCluster } from './cluster.ts';
+import { isFormed, startCluster, startNode } from './cluster.ts';
 
 async function packetsPerMinute(world: World): Promise<number> {
   await world.sleep(20_000);
@@ -27,3 +28,21 @@ it('groups without a quorum send no packets, however many there are', async () =
   };
   expect(await packetsWith(10)).toBeLessThan(1.05 * (await packetsWith(1)));
 });
+
+it('a failed member is not dialled again, and runs no timer', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const nodes = await startCluster(world, 2);
+    const disk = createDisk(world.host('full'), { runtime: world.runtime });
+    const full = await startNode(world, 'full', { bootstrap: ['sim://n0'], storage: simulated(disk) });
+    await world.until(() => isFormed([...nodes, full], 3));
+    disk.limit(0);
+    await nodes[0]?.group.execute({ put: 'x', value: 1 });
+    await world.until(() => full.group.why().code === 'failed');
+    await world.sleep(10_000);
+    const opens = nodes.map(({ transport }) => vi.spyOn(transport, 'open'));
+    const timers = vi.spyOn(full.host.runtime, 'setTimer');
+    await world.sleep(60_000);
+    const protocols = opens.flatMap(({ mock }) => mock.calls.map(([, { name }]) => name));
+    expect(protocols.filter((name) => name.includes('groups'))).toEqual([]);
+    expect(timers.mock.calls.length).toBeLessThan(600);
+  }));

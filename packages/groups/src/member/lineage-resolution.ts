@@ -158,11 +158,13 @@ export class LineageResolution {
     const { peers, leader } = this.#member;
     const isRecent = this.#runtime.now() - this.#lineageSinceMs < EMPTY_WAIT_MS;
     if (replica === undefined || incarnation.isEstablished || isRecent || leader !== undefined) return false;
-    // This member would adopt the same lineage again, and quarantine an empty log every few seconds.
-    const own = incarnation.lineage?.id;
-    if (peers.writers().some(({ status }) => status.isEstablished && status.lineage?.id === own))
-      return false;
     const { voters } = replica.status.configuration.configuration;
+    // This member would adopt the same lineage again, and quarantine an empty log every few seconds. Members that know the voters must not
+    // wait for each other in this way.
+    const wouldAdopt = ({ status }: BondedPeer): boolean =>
+      status.lineage?.id === incarnation.lineage?.id &&
+      (status.isEstablished || (status.knowsVoters && voters.length === 0));
+    if (peers.writers().some(wouldAdopt)) return false;
     return voters.filter((voter) => !peers.isReplaced(voter)).length <= voters.length / 2;
   }
 

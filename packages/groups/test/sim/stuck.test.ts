@@ -3,7 +3,7 @@ import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
-import { isFormed, startCluster, startNode } from './cluster.ts';
+import { isFormed, type Node, startCluster, startNode } from './cluster.ts';
 
 async function packetsPerMinute(world: World): Promise<number> {
   await world.sleep(20_000);
@@ -45,4 +45,20 @@ it('a failed member is not dialled again, and runs no timer', () =>
     const protocols = opens.flatMap(({ mock }) => mock.calls.map(([, { name }]) => name));
     expect(protocols.filter((name) => name.includes('groups'))).toEqual([]);
     expect(timers.mock.calls.length).toBeLessThan(600);
+  }));
+
+it('a new member keeps its empty log while a group that has never committed lacks a quorum', () =>
+  inWorld({ seed: 3, network: { latencyMs: 20 } }, async (world) => {
+    const consensus = { founders: 3 };
+    const nodes = await startCluster(world, 3, { consensus });
+    const hasVoters = ({ group }: Node): boolean => group.stats.voters.length > 0;
+    await world.until(() => nodes.some(hasVoters), { everyMs: 1 });
+    const founder = nodes.find(hasVoters) as Node;
+    for (const { host } of nodes) if (host !== founder.host) host.crash({ mode: 'kill' });
+    const storage = simulated(createDisk(world.host('late'), { runtime: world.runtime }));
+    const quarantine = vi.spyOn(storage, 'quarantine');
+    await startNode(world, 'late', { bootstrap: [`sim://${founder.host.name}`], storage, consensus });
+    await world.sleep(60_000);
+    expect(founder.group.stats.log.committed).toBe(0);
+    expect(quarantine).not.toHaveBeenCalled();
   }));

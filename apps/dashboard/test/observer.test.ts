@@ -1,5 +1,5 @@
 import { createWorld, type World } from '@mosaik/testing';
-import { fn, map, Network, queue, stream } from 'mosaik';
+import { fn, machine, map, Network, queue, stream } from 'mosaik';
 import { expect, it } from 'vitest';
 import { Observer, type ObserverOptions, type QueueState } from '../src/index.ts';
 import { applyPatch, EMPTY } from '../src/observe/patch.ts';
@@ -151,6 +151,16 @@ it('reports a missing voter once, as a notice', () =>
     world.hosts.find(({ name }) => name === 'three')?.crash();
     await until(() => shown().peers.length === 2 && shown().problems.length > 0);
     expect(shown().problems).toMatchObject([{ kind: 'group', severity: 'notice' }]);
+  }));
+
+it('shows a group whose only member has failed', () =>
+  observed({}, async ({ world, one, shown, until }) => {
+    const Asynchronous = machine({ signature: 'test', initial: () => ({}), apply: async (_, __: null) => 1 });
+    const group = await one.groups.join({ key: 'test', machine: Asynchronous, consensus: { founders: 1 } });
+    await expect(group.execute(null)).rejects.toThrow();
+    await until(() => shown().problems.some(({ kind }) => kind === 'group'));
+    await world.sleep(10_000);
+    expect(shown().groups).toMatchObject([{ members: [{ peer: one.local.peerId }] }]);
   }));
 
 it('reports a crash as a single change', () =>

@@ -121,16 +121,19 @@ function groupsOf(nodes: readonly Surveyed[]): GroupView[] {
       const isVoter = role === 'leader' || role === 'voter';
       if (isVoter || !names.has(group)) names.set(group, peer.nameOf(group));
     }
+  // A member that has failed no longer advertises its group, and still reports it.
+  for (const { peer, inspection } of nodes)
+    for (const { group } of inspection?.groups ?? [])
+      if (!names.has(group)) names.set(group, peer.nameOf(group));
   const views = [...names].map(([group, name]) => groupOf(group, name, nodes));
   return views.sort((a, b) => compareTexts(a.name, b.name));
 }
 
 function groupOf(group: GroupId, name: string, nodes: readonly Surveyed[]): GroupView {
-  const members = nodes.filter(({ peer }) => peer.offers(group));
-  const reports = members.map(({ peer, inspection }) => ({
-    peer: peer.peer,
-    report: inspection?.groups.find((one) => one.group === group),
-  }));
+  const reports = nodes.flatMap(({ peer, inspection }) => {
+    const report = inspection?.groups.find((one) => one.group === group);
+    return report !== undefined || peer.offers(group) ? [{ peer: peer.peer, report }] : [];
+  });
   // The members in the newest term know the current leader. Among them, the highest commit index is the most recent.
   const newest = reports
     .flatMap(({ report }) => report ?? [])

@@ -62,6 +62,6 @@ export class EntryMemory {
 }
 
 /** Returns an entry that was kept, with data that stays valid. */
-export function copyOf({ index, term, kind, data }: Entry): Entry {
+export function copyEntry({ index, term, kind, data }: Entry): Entry {
   return { index, term, kind, data: data.length > ENTRY_BYTES_MAX ? data : data.slice() };
 }

@@ -1,7 +1,7 @@
 import type { GroupId } from '@mosaik/primitives';
 import type { Entry, HardState, LogIndex, LogPosition, Term } from '@mosaik/raft';
 import { firstBytes } from './batch.ts';
-import { copyOf, EntryMemory } from './entry-memory.ts';
+import { copyEntry, EntryMemory } from './entry-memory.ts';
 import { LogPrunedError } from './errors.ts';
 import { LogMetadata } from './log-metadata.ts';
 import type { SnapshotRecord } from './snapshot-codec.ts';
@@ -68,7 +68,9 @@ export class LogState {
     const { base } = this.shape;
     if (from <= base.index) throw new LogPrunedError(where, base.index);
     const first = base.index + 1;
-    return firstBytes(this.#entries.slice(from - first, Math.max(to - first + 1, 0)), maxBytes).map(copyOf);
+    return firstBytes(this.#entries.slice(from - first, Math.max(to - first + 1, 0)), maxBytes).map(
+      copyEntry,
+    );
   }
 
   adopt(snapshot: KeptSnapshot): void {

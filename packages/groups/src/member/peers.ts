@@ -11,8 +11,8 @@ export interface BondedPeer {
   readonly status: MemberStatus;
   /** Monotonic time since which the member has reported that it cannot reach a majority of the voters, in ms. */
   readonly cutOffSinceMs: number | undefined;
-  /** Monotonic time since which no other member of this node is reachable, in ms. */
-  readonly replacesSinceMs: number;
+  /** Monotonic time since which earlier members of this node, whose logs were lost, are unreachable, in ms. */
+  readonly predecessorGoneAtMs: number;
 }
 
 /** A peer whose bond has ended. */
@@ -65,8 +65,10 @@ export class Peers {
     setNewest(this.#peerOf, status.member, bond.peer, GONE_MAX);
     const cutOffSinceMs = status.isCutOff ? (before?.cutOffSinceMs ?? nowMs) : undefined;
     const isSame = before?.status.member === status.member;
-    const replacesSinceMs = isSame ? before.replacesSinceMs : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
-    const now = { bond, status, cutOffSinceMs, replacesSinceMs };
+    const predecessorGoneAtMs = isSame
+      ? before.predecessorGoneAtMs
+      : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
+    const now = { bond, status, cutOffSinceMs, predecessorGoneAtMs };
     this.#byPeer.set(bond.peer, now);
     this.#gone.delete(bond.peer);
     this.#sorted = undefined;
@@ -97,7 +99,7 @@ export class Peers {
     const peer = this.peerOf(member);
     const known = this.#byPeer.get(peer);
     if (known === undefined) return this.#gone.get(peer)?.atMs;
-    return known.status.member === member ? nowMs - known.bond.silentMs : known.replacesSinceMs;
+    return known.status.member === member ? nowMs - known.bond.silentMs : known.predecessorGoneAtMs;
   }
 
   /** Returns the last status of a member, whether or not it is connected. Undefined if the member is unknown. */

@@ -75,7 +75,7 @@ export class RecordDefinitions {
   }
 
   #add(keys: readonly string[]): -1 {
-    const isCandidate = keys.length > 0 && keys.length <= KEYS_MAX && keys.every(isShort);
+    const isCandidate = keys.length > 0 && keys.length <= KEYS_MAX && keys.every(isDefinable);
     if (isCandidate && this.#candidates.length < CANDIDATES_MAX) {
       this.#last.next = { keys, index: -1, next: undefined };
       this.#last = this.#last.next;
@@ -90,8 +90,9 @@ function bytesMaxOf(keys: readonly string[]): number {
   return keys.reduce((sum, { length }) => sum + LIST_HEAD_BYTES + 3 * length, LIST_HEAD_BYTES);
 }
 
-function isShort({ length }: string): boolean {
-  return length <= KEY_CHARACTERS_MAX;
+/** The encoder checks only the keys that it writes itself. An invalid key in a definition would invalidate all definitions. */
+function isDefinable(key: string): boolean {
+  return key.length <= KEY_CHARACTERS_MAX && key !== '__proto__' && key.isWellFormed();
 }
 
 function areEqual(a: readonly string[], b: readonly string[]): boolean {

@@ -7,6 +7,7 @@ import {
   DecodeError,
   decodeCbor,
   decodeRecords,
+  EncodeError,
   encodeCbor,
   encodeRecords,
   RecordDefinitions,
@@ -93,6 +94,18 @@ describe('objects with shared definitions of their keys', () => {
     expect(encoded.definitions.length).toBeGreaterThan(16 * 1024);
     expect(encoded.definitions.length).toBeLessThan(32 * 1024);
     expect(decodeAll(encoded)).toEqual(data);
+  });
+
+  it.each([
+    ['__proto__', '__proto__'],
+    ['with a lone surrogate', '\ud800'],
+  ])('are rejected each time if they have a key %s, and the others remain valid', (_, key) => {
+    const records = new RecordDefinitions();
+    const data = [{ a: 1 }, { a: 2 }];
+    const { items } = encodeAll(data, records);
+    for (let time = 0; time < 3; time++)
+      expect(() => encodeAll([Object.fromEntries([[key, 1]])], records)).toThrow(EncodeError);
+    expect(decodeAll({ items, definitions: encodeRecords(records) })).toEqual(data);
   });
 
   it('depend on no earlier definitions after clear()', () => {

@@ -59,7 +59,7 @@ export const nodePlaces: readonly string[] = [
 /** Modules that may use `process`, and work without it. */
 export const processFiles: readonly string[] = [
   'packages/primitives/src/codec/utf8.ts',
-  'packages/primitives/src/codec/record-shape.ts',
+  'packages/primitives/src/codec/record-code.ts',
   'packages/testing/src/guard.ts',
   'packages/testing/src/seeds/environment.ts',
   'packages/state-machine/src/guard/node-modules.ts',

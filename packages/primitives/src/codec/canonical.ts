@@ -186,7 +186,7 @@ class CanonicalEncoder {
       bounds.push(this.writer.end - start);
     }
     const keyBytes = this.writer.slice(start);
-    this.writer.truncate(start);
+    this.writer.seek(start);
     this.unsortedMaps--;
     return { keys, values, keyBytes, bounds };
   }

@@ -52,8 +52,17 @@ export class CborWriter {
     this.#isFixed = true;
   }
 
-  /** Removes the bytes from `end` on. */
-  truncate(end: number): void {
+  /** The memory, for code that writes into it and then calls {@link seek}. */
+  get bytes(): Uint8Array {
+    return this.#bytes;
+  }
+
+  get view(): DataView {
+    return this.#view;
+  }
+
+  /** Continues writing at this offset. */
+  seek(end: number): void {
     this.#end = end;
   }
 

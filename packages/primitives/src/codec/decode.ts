@@ -10,6 +10,7 @@ import {
   FLOAT16,
   FLOAT32,
   FLOAT64,
+  floatAt,
   INDEFINITE,
   isContainerAt,
   MAP,
@@ -17,6 +18,7 @@ import {
   NEGATIVE,
   NULL,
   ofHalf,
+  ofSingle,
   overLimit,
   SIMPLE,
   TAG,
@@ -25,8 +27,10 @@ import {
   truncated,
   UNDEFINED,
   UNSIGNED,
+  wordAt,
 } from './head.ts';
 import { type DecodeOptions, type DecodeSettings, limitsOf } from './limits.ts';
+import type { FieldDecoder } from './record-code.ts';
 import type { KeyRecords } from './records.ts';
 import { bigintOf, dateOf, isDateHead, isTypedArrayTag, RECORD_TAG, Tag, typedArrayOf } from './tags.ts';
 import { readKeyText, readText } from './text.ts';
@@ -34,6 +38,7 @@ import { readKeyText, readText } from './text.ts';
 const BREAK = 0xff;
 const PROTO = '__proto__';
 const TEXT_HEAD = TEXT << 5;
+const RECORD_HEAD = (TAG << 5) | RECORD_TAG;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
 /** Number of bytes that {@link decodeCborInSlices} decodes in a slice. */
@@ -51,13 +56,17 @@ let depth = 0;
 let limits: DecodeSettings;
 let records: KeyRecords = NO_RECORDS;
 
-/** Views of the same 8 bytes. Reading a float through them is faster than through a DataView of the input. */
-const words = new Int32Array(2);
-const floats = new Float64Array(words.buffer);
-const shortFloats = new Float32Array(words.buffer);
-const bigints = new BigUint64Array(words.buffer);
-/** Index of the upper half of a 64-bit value. It depends on the platform's byte order. */
-const UPPER = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1 ? 1 : 0;
+/** `readRecord` has counted the fields already. */
+const fields: FieldDecoder = {
+  offset: () => at,
+  seek(offset) {
+    at = offset;
+  },
+  read() {
+    items--;
+    return readItem();
+  },
+};
 
 /**
  * Decodes one CBOR item (RFC 8949) that fills the whole input.
@@ -166,38 +175,25 @@ function readArgument(low: number): number {
   at = to;
   if (low === 24) return bytes[from] as number;
   if (low === 25) return ((bytes[from] as number) << 8) | (bytes[from + 1] as number);
-  const upper = wordAt(from) >>> 0;
-  return low === 26 ? upper : upper * 0x1_0000_0000 + (wordAt(from + 4) >>> 0);
+  const upper = wordAt(bytes, from) >>> 0;
+  return low === 26 ? upper : upper * 0x1_0000_0000 + (wordAt(bytes, from + 4) >>> 0);
 }
 
-/** Reads the next 8 bytes into {@link words}. */
-function readWords(): void {
+/** Skips 8 bytes. Returns their offset. */
+function skipEight(): number {
   if (end - at < 8) throw truncated(end);
-  words[UPPER] = wordAt(at);
-  words[1 - UPPER] = wordAt(at + 4);
   at += 8;
-}
-
-/** Reads four bytes as a big-endian number. */
-function wordAt(from: number): number {
-  return (
-    ((bytes[from] as number) << 24) |
-    ((bytes[from + 1] as number) << 16) |
-    ((bytes[from + 2] as number) << 8) |
-    (bytes[from + 3] as number)
-  );
+  return at - 8;
 }
 
 /** Reads one item. The most frequent types are handled first. */
 function readItem(): unknown {
   const head = readHead();
   if (head < ARGUMENT_FOLLOWS) return head;
+  if (head === RECORD_HEAD) return readRecord();
   if (head === TRUE || head === FALSE) return head === TRUE;
   if (head >= TEXT_HEAD && head < TEXT_HEAD + ARGUMENT_FOLLOWS) return readString(head - TEXT_HEAD);
-  if (head === FLOAT64) {
-    readWords();
-    return floats[0];
-  }
+  if (head === FLOAT64) return floatAt(bytes, skipEight());
   const low = head & 31;
   switch (head >> 5) {
     case UNSIGNED:
@@ -213,7 +209,7 @@ function readItem(): unknown {
     case MAP:
       return readObject(low);
     case TAG:
-      return low === RECORD_TAG ? readRecord() : readTagged(readArgument(low));
+      return readTagged(readArgument(low));
     default:
       return readSimple(head);
   }
@@ -227,8 +223,7 @@ function readSimple(head: number): unknown {
     case UNDEFINED:
       return undefined;
     case FLOAT32:
-      words[0] = readArgument(26);
-      return shortFloats[0];
+      return ofSingle(readArgument(26));
     case FLOAT16:
       return ofHalf(readArgument(25));
     default:
@@ -242,8 +237,8 @@ function readInt64(major: typeof UNSIGNED | typeof NEGATIVE): number | bigint {
     if (argument > Number.MAX_SAFE_INTEGER - major) throw malformed('an integer beyond 2^53 - 1', at - 9);
     return major === UNSIGNED ? argument : -1 - argument;
   }
-  readWords();
-  const argument = bigints[0] as bigint;
+  const from = skipEight();
+  const argument = (BigInt(wordAt(bytes, from) >>> 0) << 32n) | BigInt(wordAt(bytes, from + 4) >>> 0);
   return major === UNSIGNED ? argument : -1n - argument;
 }
 
@@ -301,8 +296,15 @@ function readRecord(): Record<string, unknown> {
   at += 2;
   items += 2;
   enter(shape.keys.length);
-  const object = shape.create(readItem);
+  items += shape.keys.length;
+  const object = shape.reader()?.(fields, bytes, end) ?? readFields(shape.keys);
   depth--;
+  return object;
+}
+
+function readFields(keys: readonly string[]): Record<string, unknown> {
+  const object: Record<string, unknown> = {};
+  for (const key of keys) object[key] = fields.read();
   return object;
 }
 

@@ -3,7 +3,8 @@ import { requireDistinctHashes } from './colliding-keys.ts';
 import { EncodeError } from './errors.ts';
 import { ARRAY, BYTES, FALSE, MAP, NEGATIVE, NULL, TAG, TRUE, UNDEFINED, UNSIGNED } from './head.ts';
 import { type CheckedLimits, type CodecLimits, checkedLimits } from './limits.ts';
-import type { RecordDefinitions } from './records.ts';
+import type { FieldEncoder } from './record-code.ts';
+import type { RecordDefinition, RecordDefinitions } from './records.ts';
 import { BIGNUM_BYTES_MAX, bytesOfBigint, Tag, typedArrayTag } from './tags.ts';
 
 const isOwn = Object.prototype.hasOwnProperty;
@@ -102,7 +103,7 @@ function encodeWith(rules: EncodeRules, value: unknown): Uint8Array {
   }
 }
 
-class Encoder {
+class Encoder implements FieldEncoder {
   readonly out = new CborWriter();
   #rules: EncodeRules = DEFAULT_RULES;
   #start = 0;
@@ -219,19 +220,18 @@ class Encoder {
 
   /** Writes the own enumerable fields of an object. */
   #fields(value: object, depth: number): void {
-    const keys = Object.keys(value);
-    const record = this.#records === undefined ? -1 : this.#records.indexOf(keys);
-    if (record >= 0) {
-      this.#count(2);
-      this.out.record(record, keys.length);
-    } else {
-      this.out.head(MAP, keys.length);
+    const definition = this.#records?.definitionOf(value);
+    if (definition !== undefined) {
+      this.#record(value, definition, depth);
+      return;
     }
+    const keys = Object.keys(value);
+    this.out.head(MAP, keys.length);
     let written = 0;
     // Such a loop reads the values faster than one over the keys.
     for (const key in value) {
       if (!isOwn.call(value, key)) continue;
-      if (record < 0) this.#key(key);
+      this.#key(key);
       const item = (value as Record<string, unknown>)[key];
       written++;
       // Most values are numbers and strings. Their number is checked at the end.
@@ -246,6 +246,22 @@ class Encoder {
     }
     this.#count(0);
     requireUnchanged(keys.length, written);
+  }
+
+  #record(value: object, { index, shape }: RecordDefinition, depth: number): void {
+    const { keys } = shape;
+    this.#count(2 + keys.length);
+    this.out.record(index, keys.length);
+    const write = shape.writer();
+    if (write !== undefined) write(this, value, depth);
+    else for (const key of keys) this.field((value as Record<string, unknown>)[key], depth, key);
+  }
+
+  /** Writes a field of a record, which is counted already. */
+  field(value: unknown, depth: number, key: string): void {
+    if (typeof value === 'string' && this.out.text(value)) return;
+    this.#itemsLeft++;
+    this.#part(value, depth, key);
   }
 
   #key(key: string): void {

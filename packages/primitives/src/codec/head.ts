@@ -67,3 +67,29 @@ export function ofHalf(bits: number): number {
   if (exponent === 31) return fraction === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN;
   return sign * (0x400 | fraction) * 2 ** (exponent - 25);
 }
+
+/** Reads four bytes as a signed big-endian integer. */
+export function wordAt(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) << 24) |
+    ((bytes[at + 1] as number) << 16) |
+    ((bytes[at + 2] as number) << 8) |
+    (bytes[at + 3] as number)
+  );
+}
+
+/** Reading a float through this memory is faster than through a new DataView of the input. */
+const scratch = new DataView(new ArrayBuffer(8));
+
+/** Reads a big-endian 64-bit float. */
+export function floatAt(bytes: Uint8Array, at: number): number {
+  scratch.setInt32(0, wordAt(bytes, at));
+  scratch.setInt32(4, wordAt(bytes, at + 4));
+  return scratch.getFloat64(0);
+}
+
+/** Returns the value of a 32-bit float. */
+export function ofSingle(bits: number): number {
+  scratch.setUint32(0, bits);
+  return scratch.getFloat32(0);
+}

@@ -1,4 +1,6 @@
-import type { RecordShape } from './record-shape.ts';
+import { RecordShape } from './record-shape.ts';
+
+const isOwn = Object.prototype.hasOwnProperty;
 
 /** The decoded definitions of a block, by their index. */
 export type KeyRecords = readonly RecordShape[];
@@ -14,11 +16,17 @@ const LIST_HEAD_BYTES = 2;
 /** Number of key lists that are compared with the keys of an object. */
 const CANDIDATES_MAX = 64;
 
+/** A list of keys that the records of a block refer to. */
+export interface RecordDefinition {
+  readonly index: number;
+  readonly shape: RecordShape;
+}
+
 /** Keys of an object in their order. */
 interface RecordCandidate {
   readonly keys: readonly string[];
-  /** Index of the definition, or -1 while only one object with these keys was encoded. */
-  index: number;
+  /** Undefined while only one object with these keys was encoded. */
+  definition: RecordDefinition | undefined;
   /** Candidate of the object that followed the last time. */
   next: RecordCandidate | undefined;
 }
@@ -32,7 +40,7 @@ export class RecordDefinitions {
   readonly #defined: (readonly string[])[] = [];
   /** Maximum encoded size of the definitions so far. */
   #bytes = LIST_HEAD_BYTES;
-  readonly #before: RecordCandidate = { keys: [], index: -1, next: undefined };
+  readonly #before: RecordCandidate = { keys: [], definition: undefined, next: undefined };
   #last: RecordCandidate = this.#before;
 
   /** Call this before each value. The objects of a value usually have the same keys as those of the previous one. */
@@ -40,25 +48,28 @@ export class RecordDefinitions {
     this.#last = this.#before;
   }
 
-  /** Returns the index of the definition for an object with these keys, or -1 if it has to be encoded with its keys. */
-  indexOf(keys: readonly string[]): number {
-    const last = this.#last;
-    let found = last.next;
-    if (found === undefined || !areEqual(found.keys, keys)) {
+  /** Returns the definition for an object, or undefined if it has to be encoded with its keys. */
+  definitionOf(object: object): RecordDefinition | undefined {
+    let found = this.#last.next;
+    if (found === undefined || !hasKeys(object, found.keys)) {
+      const keys = Object.keys(object);
       found = this.#candidates.find((candidate) => areEqual(candidate.keys, keys));
       if (found === undefined) return this.#add(keys);
-      last.next = found;
+      this.#last.next = found;
     }
     this.#last = found;
-    if (found.index < 0 && this.#defined.length < DEFINITIONS_MAX) this.#define(found);
-    return found.index;
+    if (found.definition === undefined && this.#defined.length < DEFINITIONS_MAX) this.#define(found);
+    return found.definition;
   }
 
   #define(candidate: RecordCandidate): void {
     const bytes = this.#bytes + bytesMaxOf(candidate.keys);
     if (bytes > DEFINITIONS_BYTES_MAX) return;
     this.#bytes = bytes;
-    candidate.index = this.#defined.push(candidate.keys) - 1;
+    candidate.definition = {
+      index: this.#defined.push(candidate.keys) - 1,
+      shape: RecordShape.of(candidate.keys),
+    };
   }
 
   /** The keys of each definition so far. */
@@ -74,14 +85,13 @@ export class RecordDefinitions {
     this.#last = this.#before;
   }
 
-  #add(keys: readonly string[]): -1 {
+  #add(keys: readonly string[]): undefined {
     const isCandidate = keys.length > 0 && keys.length <= KEYS_MAX && keys.every(isDefinable);
     if (isCandidate && this.#candidates.length < CANDIDATES_MAX) {
-      this.#last.next = { keys, index: -1, next: undefined };
+      this.#last.next = { keys, definition: undefined, next: undefined };
       this.#last = this.#last.next;
       this.#candidates.push(this.#last);
     }
-    return -1;
   }
 }
 
@@ -93,6 +103,13 @@ function bytesMaxOf(keys: readonly string[]): number {
 /** The encoder checks only the keys that it writes itself. An invalid key in a definition would invalidate all definitions. */
 function isDefinable(key: string): boolean {
   return key.length <= KEY_CHARACTERS_MAX && key !== '__proto__' && key.isWellFormed();
+}
+
+/** Whether these are the own enumerable keys of an object. Unlike `Object.keys`, this loop creates no array. */
+function hasKeys(object: object, keys: readonly string[]): boolean {
+  let count = 0;
+  for (const key in object) if (isOwn.call(object, key) && key !== keys[count++]) return false;
+  return count === keys.length;
 }
 
 function areEqual(a: readonly string[], b: readonly string[]): boolean {

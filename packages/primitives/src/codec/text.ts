@@ -20,6 +20,7 @@ export function readText(bytes: Uint8Array, at: number, length: number): string 
 
 /** Decodes eight characters at a time, as each call of fromCharCode has a fixed cost. Returns undefined if not all are ASCII. */
 function readAscii(bytes: Uint8Array, from: number, length: number): string | undefined {
+  if (length <= 8) return length === 0 ? '' : readUpToEight(bytes, from, length);
   let text = '';
   for (let done = 0; done < length; done += 8) {
     const part = readUpToEight(bytes, from + done, length - done);

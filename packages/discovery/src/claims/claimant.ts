@@ -7,8 +7,9 @@ import {
   withTimeout,
   yieldNow,
 } from '@mosaik/primitives';
-import type { Address, Transport } from '@mosaik/transport';
+import { type Address, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import type { OwnEntry } from '../entry/own-entry.ts';
+import type { Bootstrap } from '../overlay/bootstrap.ts';
 import type { Arbiter, Redirect } from './arbiter.ts';
 import type { Claim, ClaimOptions, ClaimState } from './claims.ts';
 import { type ClaimReply, type ClaimRequest, claimProtocol, MAX_KEYS } from './messages.ts';
@@ -30,6 +31,7 @@ interface ClaimantOptions {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly arbiter: Arbiter;
+  readonly bootstrap: Pick<Bootstrap, 'isBackingOff'>;
   /** Identifies this process, as in its entry. */
   readonly process: number;
   /** Returns a time between those of this node's last entry and of its next one. */
@@ -180,10 +182,11 @@ export class Claimant {
     previousPeer: PeerId | undefined,
     signal: AbortSignal,
   ): Promise<PeerId> {
-    const { transport, arbiter } = this.#options;
+    const { transport, arbiter, bootstrap } = this.#options;
     const claimedBy = arbiter.isGiven(address) ? undefined : (previousPeer ?? peer);
     if (peer !== undefined && (peer === transport.local.peerId || transport.connections.value.has(peer)))
       return peer;
+    if (bootstrap.isBackingOff(address)) throw new PeerUnreachableError(address, [address]);
     const options = { what: 'connecting to the arbiter', timeoutMs: REQUEST_TIMEOUT_MS, signal };
     const connecting = withTimeout(this.#runtime, options, (until) =>
       transport.connect(address, { signal: until, claimedBy }),

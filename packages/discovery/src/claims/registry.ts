@@ -52,6 +52,7 @@ export class ClaimRegistry {
       scope,
       transport,
       arbiter: this.#arbiter,
+      bootstrap,
       process: own.process,
       nextMs: () => announcer.nextMs(),
       own,

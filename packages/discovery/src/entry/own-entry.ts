@@ -113,6 +113,11 @@ export class OwnEntry {
     this.#grow(PREFIX_BYTES_MAX, 'the groups, collections and queues of a node', undo);
   }
 
+  /** Whether {@link OwnEntry.hold} has added anything. */
+  get isHolder(): boolean {
+    return this.#holds.size > 0;
+  }
+
   /** Removes what {@link OwnEntry.hold} has added. Returns whether it was there. */
   drop(key: UniqueId): boolean {
     return this.#holds.delete(key);

@@ -91,6 +91,7 @@ export class DiscoveryWiring {
       transport,
       count: () => this.state.size,
       isKnown: (peer) => this.state.get(peer) !== undefined,
+      isHolder: () => this.own.isHolder,
       onReached,
       onSelf: () => this.announcer.announce(),
     });

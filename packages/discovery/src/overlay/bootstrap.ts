@@ -8,7 +8,7 @@ import {
   type UniqueId,
   withTimeout,
 } from '@mosaik/primitives';
-import { type Address, PeerUnreachableError, type Transport } from '@mosaik/transport';
+import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
 import type { Finder } from '../finders/finder.ts';
 
@@ -27,6 +27,8 @@ const MIN_DIAL_MS = 400;
  */
 const STABLE_MS = 5_000;
 const MAX_RETRY_MS = 5_000;
+/** Maximum interval between dials of an address that refuses this node. Each of them costs the other node a handshake. */
+const MAX_REFUSED_MS = 5_000;
 /** Time after connecting within which the catalogs are compared. */
 const SETTLE_MS = 1_000;
 /**
@@ -54,6 +56,8 @@ interface BootstrapOptions {
   /** Number of peers in the catalog. */
   readonly count: () => number;
   readonly isKnown: (peer: PeerId) => boolean;
+  /** Whether this node has something that a restarted arbiter must not grant again, such as a group. */
+  readonly isHolder: () => boolean;
   /** Called when a node has answered at one of the addresses. */
   readonly onReached: (peer: PeerId) => void;
   /** Called when one of the addresses has turned out to lead to this node. */
@@ -230,6 +234,11 @@ export class Bootstrap {
     return this.#own.size > known;
   }
 
+  /** Whether an address must not be dialled now, because the last dials have failed. */
+  isBackingOff(address: Address): boolean {
+    return this.#options.scope.runtime.now() < (this.#failures.get(address)?.untilMs ?? 0);
+  }
+
   /** Returns the peer that answered last at an address. */
   peerAt(address: Address): PeerId | undefined {
     return this.#answers.get(address)?.peer;
@@ -276,19 +285,23 @@ export class Bootstrap {
   #isDue(address: Address): boolean {
     // A name must not be dialled before it is known whether it leads to several nodes.
     if (this.#lookups.has(address) && this.#lookups.get(address) === undefined) return false;
+    if (this.isBackingOff(address)) return false;
     const nowMs = this.#options.scope.runtime.now();
-    if (nowMs < (this.#failures.get(address)?.untilMs ?? nowMs)) return false;
     const { atMs, breaks } = this.#answers.get(address) ?? { atMs: 0, breaks: 0 };
     if (breaks === 0) return true;
     return nowMs - atMs >= Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** breaks);
   }
 
-  #failed(address: Address): void {
-    const { runtime } = this.#options.scope;
+  #failed(address: Address, thrown: unknown): void {
+    const { scope, isHolder } = this.#options;
+    // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
+    const isNeeded = this.#answers.size > 0 && isHolder();
+    const refusedMs = thrown instanceof NotAdmittedError && !isNeeded ? MAX_REFUSED_MS : 0;
     const count = (this.#failures.get(address)?.count ?? 0) + 1;
-    const delayMs = Math.min(this.#retry.maxDelayMs, RETRY_MS * 2 ** count);
-    if (delayMs > 0)
-      this.#failures.set(address, { count, untilMs: runtime.now() + jitter(runtime, delayMs) });
+    const delayMs = Math.min(Math.max(this.#retry.maxDelayMs, refusedMs), RETRY_MS * 2 ** count);
+    if (delayMs === 0) this.#failures.delete(address);
+    else
+      this.#failures.set(address, { count, untilMs: scope.runtime.now() + jitter(scope.runtime, delayMs) });
   }
 
   #answered(address: Address, peer: PeerId, dialMs: number): void {
@@ -319,7 +332,7 @@ export class Bootstrap {
         if (thrown instanceof PeerUnreachableError && thrown.reason === 'self') this.#isSelf(address);
         else if (!signal.aborted) {
           this.#problems.set(address, toError(thrown).message);
-          this.#failed(address);
+          this.#failed(address, thrown);
         }
         log('%s: %s', address, toError(thrown).message);
       } finally {

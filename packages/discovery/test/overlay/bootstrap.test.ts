@@ -70,6 +70,7 @@ class Room {
       bootstrap: addresses,
       count: () => 0,
       isKnown: () => true,
+      isHolder: () => false,
       onReached: () => {},
       onSelf: () => {},
       ...(retry && { retry }),

@@ -1,0 +1,67 @@
+import { idFromBytes, uniqueId } from '@mosaik/primitives';
+import type { Host, World } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
+import { createDiscovery } from '../../src/index.ts';
+import { inWorld, knowEachOther, type Node } from './cluster.ts';
+
+const RIGHT = idFromBytes(new Uint8Array(32).fill(1));
+const WRONG = idFromBytes(new Uint8Array(32).fill(2));
+const CLAIM = { key: uniqueId('a group'), isDurable: false, onChange: () => {} };
+
+/** Starts the next process of a host. */
+async function start(host: Host, secret: string): Promise<Node> {
+  host.crash();
+  host.restart();
+  const transport = host.transport({ secrets: [secret] });
+  const discovery = await createDiscovery({ transport, bootstrap: ['sim://seed'] });
+  return { host, transport, discovery };
+}
+
+async function startRefused(world: World): Promise<{ seed: Node; refused: Node }> {
+  const seed = await start(world.host('seed'), WRONG);
+  const refused = await start(world.host('refused'), RIGHT);
+  await world.sleep(30_000);
+  return { seed, refused };
+}
+
+it.each([
+  { state: 'is idle', isSeeking: false },
+  { state: 'wants to found a group', isSeeking: true },
+])('a refused node that $state dials every five seconds, and joins once it is admitted', async (row) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { seed, refused } = await startRefused(world);
+    const claim = refused.discovery.claim(CLAIM);
+    if (row.isSeeking) claim.seek(true, true);
+    const dials = vi.spyOn(refused.transport, 'connect');
+    await world.sleep(60_000);
+    expect(dials.mock.calls.length).toBeLessThanOrEqual(13);
+    const restarted = await start(seed.host, RIGHT);
+    await world.until(() => knowEachOther([restarted, refused]), { withinMs: 6_000 });
+    if (row.isSeeking) await world.until(() => claim.state.kind === 'granted', { withinMs: 2_000 });
+  });
+});
+
+it('a node that was refused finds a bootstrap node at once after it has seen it down', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { seed, refused } = await startRefused(world);
+    seed.host.crash({ mode: 'kill' });
+    await world.sleep(7_000);
+    const restarted = await start(seed.host, RIGHT);
+    await world.until(() => knowEachOther([restarted, refused]), { withinMs: 500 });
+  }));
+
+it('a member of a group reaches an arbiter that had refused it before the arbiter grants the group again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { host } = await start(world.host('seed'), RIGHT);
+    const member = await start(world.host('member'), RIGHT);
+    member.discovery.claim(CLAIM).keep();
+    for (const refusedMs of [30_000, 31_000, 32_000]) {
+      await world.sleep(20_000);
+      await start(host, WRONG);
+      await world.sleep(refusedMs);
+      const claim = (await start(host, RIGHT)).discovery.claim(CLAIM);
+      claim.seek(true, true);
+      await world.sleep(2_000);
+      expect(claim.state.kind).toBe('held');
+    }
+  }));

@@ -31,6 +31,8 @@ interface ClaimantOptions {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly arbiter: Arbiter;
+  /** Whether a peer is in the catalog, and its entry lists a key. */
+  readonly isHeldBy: (peer: PeerId, key: UniqueId) => boolean;
   readonly bootstrap: Pick<Bootstrap, 'isBackingOff'>;
   /** Identifies this process, as in its entry. */
   readonly process: number;
@@ -98,9 +100,14 @@ export class Claimant {
 
   #run(): void {
     const { scope } = this.#options;
-    const seeking = [...this.#claims.values()].filter(({ mode }) => mode === 'seeking').slice(0, MAX_KEYS);
+    const waiting = [...this.#claims.values()].filter(({ mode }) => mode === 'seeking');
+    const seeking = waiting.slice(0, MAX_KEYS);
     const returned = [...this.#returned].slice(0, MAX_KEYS);
     if (scope.isClosing || seeking.length + returned.length === 0) return;
+    if (returned.length === 0 && waiting.every((claim) => this.#isStillHeld(claim))) {
+      this.#pause = scope.after(SLOW_MS, () => this.#run());
+      return;
+    }
     this.#isRunning = true;
     for (const key of returned) this.#returned.delete(key);
     scope.spawn('claims', async (signal) => {
@@ -111,6 +118,11 @@ export class Claimant {
       this.#pause = scope.after(Math.min(this.#pauseMs, waitMs), () => this.#run());
       this.#pauseMs = Math.min(SLOW_MS, GROWTH * this.#pauseMs);
     });
+  }
+
+  /** Whether the catalog confirms the last answer to a claim, so that the arbiter would only repeat it. */
+  #isStillHeld({ state, options }: OwnClaim): boolean {
+    return state.kind === 'held' && state.by.every((peer) => this.#options.isHeldBy(peer, options.key));
   }
 
   async #ask(

@@ -2,6 +2,7 @@ import type { Scope } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { Announcer } from '../announce/announcer.ts';
 import type { CatalogState } from '../catalog/catalog-state.ts';
+import { hasPrefix } from '../entry/id-prefixes.ts';
 import type { OwnEntry } from '../entry/own-entry.ts';
 import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { DiscoveryOptions } from '../options.ts';
@@ -53,6 +54,12 @@ export class ClaimRegistry {
       transport,
       arbiter: this.#arbiter,
       bootstrap,
+      isHeldBy: (peer, key) => {
+        const entry = state.get(peer)?.entry;
+        return (
+          entry !== undefined && (hasPrefix(entry.heldInMemory, key) || hasPrefix(entry.heldOnDisk, key))
+        );
+      },
       process: own.process,
       nextMs: () => announcer.nextMs(),
       own,

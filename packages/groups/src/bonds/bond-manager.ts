@@ -35,6 +35,11 @@ const REVIEW_MS = 900;
 const REVIEW_AFTER_MS = 10;
 /** Maximum number of groups that one review joins with a peer. Each needs a proof, and the next review joins further ones. */
 const JOINS_PER_REVIEW = 64;
+/**
+ * Time after which a join that the peer did not allow is tried again, in ms. The peer joins by itself when it allows it. The time has no
+ * jitter, so that all groups try on one connection.
+ */
+const NOT_ALLOWED_RETRY_MS = 60_000;
 /** Maximum number of links from one peer: an active one, one that replaces it, and some that are being refused. */
 const LINKS_PER_PEER_MAX = 8;
 
@@ -45,11 +50,11 @@ interface BondManagerOptions {
   readonly options?: BondOptions | undefined;
 }
 
-/** A refused join. It is tried again after a while, or when the peer has a new catalog entry, which may contain a valid ticket. */
+/** A refused join. It is tried again after a while, or when either node has a new catalog entry, which may contain a valid ticket. */
 interface RefusedJoin {
   readonly untilMs: number;
-  /** Version of the peer's entry at the time of the refusal. */
-  readonly update: number | undefined;
+  /** Versions of the entries of both nodes at the time of the refusal. */
+  readonly versions: string;
 }
 
 interface BondedMember {
@@ -137,12 +142,16 @@ export class BondManager implements ConnectionHost {
     invariant(!this.#members.has(group.id), 'this node is already in the group');
     const channel = ++this.#lastChannel;
     const bonds = new Map<PeerId, Bond>();
+    const refusals = new Map<PeerId, RefusedJoin>();
     const seen = safeCallbacks(group, {
       bonds,
       budget: this.#budget,
-      onBonded: (peer) => this.#dials.succeeded(peer),
+      onBonded: (peer) => {
+        refusals.delete(peer);
+        this.#dials.succeeded(peer);
+      },
     });
-    const member: BondedMember = { group: seen, channel, bonds, refusals: new Map() };
+    const member: BondedMember = { group: seen, channel, bonds, refusals };
     this.#members.set(group.id, member);
     this.#keepTicking();
     this.#reviewSoon();
@@ -200,12 +209,14 @@ export class BondManager implements ConnectionHost {
     if (member === undefined) return;
     // Nodes that dial this one and are refused would otherwise accumulate here, so the number of entries is limited.
     if (member.refusals.size >= this.settings.maxPeers) member.refusals.clear();
-    const retryMs = jitter(this.scope.runtime, this.settings.retryMaxMs / 2, 0.5);
-    member.refusals.set(connection.peer, {
-      untilMs: this.scope.runtime.now() + retryMs,
-      update: this.#discovery.catalog.get(connection.peer)?.version.update,
-    });
-    member.group.onRefused(connection.peer, refusal);
+    const { peer } = connection;
+    const { runtime } = this.scope;
+    // If both sides have refused at the same time, they must not wait for each other.
+    const isUpToPeer =
+      refusal.by === 'peer' && refusal.code === GroupCode.NotAllowed && !member.refusals.has(peer);
+    const retryMs = isUpToPeer ? NOT_ALLOWED_RETRY_MS : jitter(runtime, this.settings.retryMaxMs / 2, 0.5);
+    member.refusals.set(peer, { untilMs: runtime.now() + retryMs, versions: this.#versionsWith(peer) });
+    member.group.onRefused(peer, refusal);
   }
 
   onEnded(connection: BondConnection): void {
@@ -272,7 +283,7 @@ export class BondManager implements ConnectionHost {
   #review(): void {
     const nowMs = this.scope.runtime.now();
     const wanted = this.#wantedPeers(this.#discovery.catalog);
-    const missing = [...wanted].filter((peer) => !this.#connections.has(peer));
+    const missing = [...wanted].filter((peer) => !this.#connections.has(peer) && this.#hasDueJoin(peer));
     for (const peer of missing) this.#dials.want(peer, nowMs);
     this.#isIncomplete = missing.length > 0;
     this.#dials.forget((peer) => wanted.has(peer));
@@ -298,8 +309,24 @@ export class BondManager implements ConnectionHost {
     }
   }
 
+  #versionsWith(peer: PeerId): string {
+    const { catalog, me } = this.#discovery;
+    return `${me.version.update} ${catalog.get(peer)?.version.update}`;
+  }
+
+  #isJoinDue({ refusals }: BondedMember, peer: PeerId): boolean {
+    const refused = refusals.get(peer);
+    if (refused === undefined) return true;
+    return this.scope.runtime.now() >= refused.untilMs || refused.versions !== this.#versionsWith(peer);
+  }
+
+  /** Whether a peer is worth dialling. A connection without bonds costs heartbeats until it is closed. */
+  #hasDueJoin(peer: PeerId): boolean {
+    const info = this.#discovery.catalog.get(peer);
+    return info !== undefined && this.#groupsWith(info).some((member) => this.#isJoinDue(member, peer));
+  }
+
   #reviewPeer(connection: BondConnection): void {
-    const nowMs = this.scope.runtime.now();
     for (const session of connection.sessions.all) {
       connection.review(session);
     }
@@ -307,16 +334,14 @@ export class BondManager implements ConnectionHost {
     if (info === undefined) return;
     // All bonds that wait for the bulk link are established in the turn in which it opens.
     let joins = connection.bulkLink === undefined ? connection.sessions.all.length : 0;
-    for (const { group, refusals } of this.#groupsWith(info, connection)) {
-      const refused = refusals.get(connection.peer);
-      if (refused !== undefined && nowMs < refused.untilMs && refused.update === info.version.update)
-        continue;
-      refusals.delete(connection.peer);
+    for (const member of this.#groupsWith(info, connection)) {
+      if (!this.#isJoinDue(member, connection.peer)) continue;
+      member.refusals.delete(connection.peer);
       if (joins++ >= JOINS_PER_REVIEW) {
         this.#reviewSoon();
         return;
       }
-      connection.join(group);
+      connection.join(member.group);
     }
   }
 

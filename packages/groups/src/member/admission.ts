@@ -6,8 +6,6 @@ import type { MemberContext } from './context.ts';
 
 const log = createLog('groups:member');
 
-/** Age at which a refusal is considered outdated, in ms. A refused bond is tried again at least every 3 s. */
-const CURRENT_MS = 10_000;
 /** Maximum number of peers whose refusals are remembered. */
 const REFUSALS_MAX = 64;
 
@@ -22,7 +20,7 @@ interface Obstacle {
 export class MemberAdmission {
   readonly #member: MemberContext;
   /** Refusals by peer, oldest first. */
-  readonly #refusals = new Map<PeerId, BondRefusal & { readonly atMs: number }>();
+  readonly #refusals = new Map<PeerId, BondRefusal>();
 
   constructor(member: MemberContext) {
     this.#member = member;
@@ -40,11 +38,15 @@ export class MemberAdmission {
   }
 
   refused(peer: PeerId, refusal: BondRefusal): void {
-    const { id, runtime } = this.#member;
+    const { id } = this.#member;
     log('%s: no bond with %s: %s (%d)', shortId(id), shortId(peer), refusal.reason, refusal.code);
     // A node that has left the group does not reject this member.
     if (refusal.by === 'self' || refusal.code === GroupCode.GroupNotFound) return;
-    setNewest(this.#refusals, peer, { ...refusal, atMs: runtime.now() }, REFUSALS_MAX);
+    setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);
+  }
+
+  bonded(peer: PeerId): void {
+    this.#refusals.delete(peer);
   }
 
   /** Returns what prevents a bond between this member and another one, for `why()`. */
@@ -53,10 +55,9 @@ export class MemberAdmission {
   }
 
   #refusalOfOthers(): Obstacle | undefined {
-    const { peers, runtime } = this.#member;
-    const sinceMs = runtime.now() - CURRENT_MS;
-    for (const [peer, { reason, atMs }] of this.#refusals) {
-      if (atMs < sinceMs || peers.get(peer) !== undefined) continue;
+    const { options, id } = this.#member;
+    for (const [peer, { reason }] of this.#refusals) {
+      if (options.discovery.catalog.get(peer)?.offers(id) !== true) continue;
       return {
         code: 'refused',
         text: `${shortId(peer)} does not accept this member: ${reason}${this.#clockNote(peer)}`,

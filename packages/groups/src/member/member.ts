@@ -199,6 +199,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onBonded(bond: Bond): void {
+    this.admission.bonded(bond.peer);
     this.#reported(bond);
   }
 

@@ -29,7 +29,7 @@ import { replaySettings } from './replay/settings.ts';
 import type { Retained, RetainOptions } from './retain/retained.ts';
 import { RetainedNode } from './retain/retained-node.ts';
 import { retainSettings } from './retain/settings.ts';
-import { LogServer } from './serve/server.ts';
+import { ALL_LINKS_MAX, LogServer } from './serve/server.ts';
 import type { Store, StoreOptions, StoreStats } from './store.ts';
 import { viewSettings } from './view/settings.ts';
 import type { View, ViewOptions } from './view/view.ts';
@@ -82,6 +82,7 @@ export class StoreNode extends Closable implements Store {
       protocol: logProtocol,
       serve: (link) => this.#server.serve(link),
       ownLinksMax: options.ownLinksPerPeer ?? OWN_LINKS_PER_PEER,
+      channelsMax: ALL_LINKS_MAX,
     });
     this.#context = {
       reach: this.#reachOver(links, log),

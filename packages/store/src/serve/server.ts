@@ -41,7 +41,7 @@ import { serveSnapshot } from './snapshot.ts';
 const FIRST_REQUEST_MS = 10_000;
 const NEXT_REQUEST_MS = 120_000;
 /** Maximum number of links of one peer. Lists and reads must leave room for introductions, on which further requests depend. */
-const ALL_LINKS_MAX = 2 * LINKS_MAX + REQUESTS_MAX;
+export const ALL_LINKS_MAX: number = 2 * LINKS_MAX + REQUESTS_MAX;
 
 /** A view on this node whose snapshots are served. */
 export interface ServedView extends Guarded {

@@ -3,7 +3,8 @@ import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
-import { inWorld, range, startNodes, takeData, takeToMark } from '../support/cluster.ts';
+import { LINKS_MAX } from '../../src/serve/reader-account.ts';
+import { inWorld, range, startNode, startNodes, takeData, takeToMark } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const COUNT = 10 * ITEMS_PER_TURN;
@@ -98,3 +99,25 @@ it('a replay does not follow a log that was closed while the replica admitted it
     await producer.send(2);
     await world.until(() => replay.sources[0]?.next === 2, { withinMs: 10_000 });
   }));
+
+it('as many replays as a replica allows fit on a shared link, and leave room for the entry of their node', {
+  timeout: 120_000,
+}, async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode } = await startNodes(world, 'producerNode');
+    await producerNode.store.retain(Numbers, { storage: memory() });
+    const producer = producerNode.streams.producer(Numbers);
+    await producer.send(1);
+    const options = { bootstrap: ['sim://producerNode'], ownLinksPerPeer: 0 };
+    const { store } = await startNode(world.host('readerNode'), options);
+    await world.sleep(1_000);
+    const replays = range(0, LINKS_MAX).map(() => store.replay(Numbers));
+    await Promise.all(replays.map(takeToMark));
+    await producer.send(2);
+    await world.sleep(4_800);
+    for (const _ of range(0, 40)) {
+      await world.sleep(50);
+      expect(replays.filter((replay) => replay.why().facts['answered'] !== 1).length).toBe(0);
+    }
+  });
+});

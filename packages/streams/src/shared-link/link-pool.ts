@@ -36,6 +36,8 @@ export interface LinkPoolOptions {
   readonly serve: (link: Link<Uint8Array>) => Promise<void>;
   /** Number of links to one peer that are not shared, up to 32. Default 4. */
   readonly ownLinksMax?: number | undefined;
+  /** Number of links that a peer may open on a shared link. Default 16,384. */
+  readonly channelsMax?: number | undefined;
 }
 
 /**
@@ -174,11 +176,12 @@ export class LinkPool {
   }
 
   #share(link: Link<Uint8Array>, events: SharedLinkEvents): SharedLink {
-    const { transport, protocol } = this.#options;
+    const { transport, protocol, channelsMax } = this.#options;
     return new SharedLink({
       ...events,
       link,
       protocol,
+      channelsMax,
       budgets: this.#budgets,
       runtime: transport.runtime,
       network: transport.local.network,

@@ -14,6 +14,7 @@ import { LogReplacedError, OffsetAheadError } from '../errors.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
+import { endOf } from './offsets.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import type { Replicas } from './replicas.ts';
@@ -31,6 +32,8 @@ export interface LogSourceOptions {
   readonly isResumed: boolean;
   /** Whether missing data is awaited without a limit while the producer is busy. */
   readonly waitsForProducer?: boolean;
+  /** Time after which data counts as missing if its replica has no free link for this node. Default: no limit. */
+  readonly maxBusyMs?: number;
   readonly sink: Sink;
   readonly backoff: BackoffOptions;
   /** Called when a replica has begun to send the log continuously. */
@@ -56,6 +59,8 @@ export class LogSource {
   #why = 'not begun';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
+  /** End of the log when `maxBusyMs` had passed. The source is caught up there, as the busy replica cannot report its end. */
+  #endWhenBusy: Sequence = Number.POSITIVE_INFINITY;
 
   constructor(options: LogSourceOptions) {
     this.#options = options;
@@ -124,6 +129,7 @@ export class LogSource {
   }
 
   async #step(signal: AbortSignal): Promise<void> {
+    if (this.#position >= this.#endWhenBusy) await this.#caughtUp();
     // Read before the plan. Otherwise a backoff could end in between, and no timer would end the wait.
     const { nextInMs } = this.#health;
     const plan = this.#plan();
@@ -202,7 +208,8 @@ export class LogSource {
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
         const session = await ask(reach, link, { identity, from: this.#position }, either);
-        this.#overload = undefined;
+        // After the data of a mirror, the source still needs the busy producer.
+        if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
         if (this.#isBelow(peer, session.opened.first)) return true;
         this.#health.succeeded(peer);
         this.#options.onFollowing?.(session);
@@ -287,6 +294,18 @@ export class LogSource {
     this.#overload = { peer, sinceMs, why: `the replica ${shortId(peer)} is busy: ${error.message}` };
     this.#health.failed(peer);
     if (runtime.now() - sinceMs >= BUSY_MS_MAX) onStillBusy(peer, error);
+    if (runtime.now() - sinceMs >= (this.#options.maxBusyMs ?? Number.POSITIVE_INFINITY))
+      this.#continueWithout(peer);
+  }
+
+  /** Treats the data that a busy replica offers now as missing there. Later data is requested from it again. */
+  #continueWithout(busy: PeerId): void {
+    const { replicas, identity } = this.#options;
+    const offered = replicas.offersOf(identity.producer, identity.log);
+    const next = offered.find(({ peer }) => peer === busy)?.offer.next;
+    if (next === undefined) return;
+    if (next > this.#position) this.#health.lacks(busy, this.#position, next);
+    this.#endWhenBusy = Math.min(this.#endWhenBusy, endOf(offered.map(({ offer }) => offer)));
   }
 
   #failedPeer(peer: PeerId, error: Error): void {

@@ -254,7 +254,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#followed.size >= LOGS_MAX) return;
     const identity = { stream: definition.id, producer, log };
     const own = scope.child(`log ${shortId(producer)} ${log}`);
-    const { maxBuffer, backoff } = settings;
+    const { maxBuffer, maxBusyMs, backoff } = settings;
     const queue = new LogQueue(this.#merge, {
       identity,
       start,
@@ -268,6 +268,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       identity,
       start,
       isResumed,
+      maxBusyMs,
       sink: queue,
       backoff,
       onMisbehaviour: (peer, error) => {

@@ -4,7 +4,7 @@ import type { World } from '@mosaik/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LINKS_MAX } from '../../src/serve/reader-account.ts';
-import { dataIn, inWorld, range, startNode, startNodes, takeToMark } from '../support/cluster.ts';
+import { dataIn, inWorld, range, startNode, startNodes, takeData, takeToMark } from '../support/cluster.ts';
 
 vi.mock(import('../../src/serve/reader-account.ts'), async (original) => ({
   ...(await original()),
@@ -116,4 +116,37 @@ it('replays that may not read further logs from a replica no longer call it busy
     await emptyNode.store.retain(Pairs, { storage: memory() });
     await world.sleep(120_000);
     expect(busy()).toEqual([]);
+  }));
+
+it('a replay that may not read further logs from a replica reports a gap after maxBusyMs, and continues later', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startWithTwoLogs(world);
+    const earlier = range(0, LINKS_MAX / 2).map(() => readerNode.store.replay(Pairs));
+    await Promise.all(earlier.map(takeToMark));
+    const replay = readerNode.store.replay(Pairs, { maxBusyMs: 20_000 });
+    const fromEnd = readerNode.store.replay(Pairs, { from: 'end', maxBusyMs: 20_000 });
+    const records = Promise.all([takeToMark(replay), takeToMark(fromEnd)]);
+    await world.sleep(19_999);
+    expect([replay.stats.gaps, fromEnd.why().isOnline]).toEqual([0, false]);
+    await world.until(() => replay.why().isOnline && fromEnd.why().isOnline, { withinMs: 15_000 });
+    const gap = { type: 'gap', from: 0, to: 1 };
+    expect(await records).toMatchObject([[gap, gap, { type: 'caughtUp' }], [{ type: 'caughtUp' }]]);
+    await Promise.all(earlier.map((each) => each.close()));
+    await world.sleep(10_000);
+    await producerNode.streams.producer(Pairs).send(2);
+    expect(await takeData(replay, 1)).toEqual([2]);
+  }));
+
+it('a replay that may not read from a producer catches up from a mirror after maxBusyMs, without a gap', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startWithTwoLogs(world);
+    await Promise.all(range(0, LINKS_MAX / 2).map(() => takeToMark(readerNode.store.replay(Pairs))));
+    const mirrorNode = await startNode(world.host('mirror'), { bootstrap: ['sim://producerNode'] });
+    await mirrorNode.store.retain(Numbers, { storage: memory(), mirror: true });
+    const replay = readerNode.store.replay(Numbers, { maxBusyMs: 20_000 });
+    const records = takeToMark(replay);
+    const producer = producerNode.streams.producer(Numbers);
+    for (const value of range(2, 400)) await Promise.all([producer.send(value), world.sleep(100)]);
+    expect([replay.why().isOnline, replay.stats.gaps]).toEqual([true, 0]);
+    expect(dataIn(await records).slice(0, 100)).toEqual(range(1, 101));
   }));

@@ -3,6 +3,7 @@ import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
 import type { LogIdentity, LogStore, RetainedBlock, Retention } from '../log/log-storage.ts';
+import { RetentionClock } from '../serve/retention-clock.ts';
 import { ServedLog } from '../serve/served-log.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import type { LogOffer } from '../wire/messages.ts';
@@ -13,6 +14,8 @@ import { MirrorLog } from './mirror-log.ts';
 const LOGS_MAX = 1_024;
 /** Interval at which empty copies are removed. */
 const SWEEP_EVERY_MS = 30_000;
+/** Minimum interval at which the clock is read. */
+const CLOCK_MIN_MS = 1_000;
 /** Delay before a copy is opened again after an error, such as on a full disk. */
 const REOPEN_AFTER_MS = 1_000;
 
@@ -39,13 +42,24 @@ export class Mirror {
   readonly #options: MirrorOptions;
   /** The copies by producer and log. Undefined while a copy is being opened or removed. */
   readonly #copies = new Map<string, MirrorLog | undefined>();
+  /** Decides the age of data that this mirror does not have yet, so that a jump of the wall clock does not keep it from being copied. */
+  readonly #clock: RetentionClock;
   /** Whether a log is offered for which there is no room. */
   #isFull = false;
   /** Shared by all failed copies. Resolves with whether the disk has room. */
   #probe: Promise<boolean> | undefined;
 
   constructor(options: MirrorOptions) {
+    const { scope, retention, wallNow } = options;
+    const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
     this.#options = options;
+    this.#clock = new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs: 0 });
+    if (retention.maxAgeMs === undefined) return;
+    this.#clock.now();
+    scope.every(
+      Math.min(SWEEP_EVERY_MS, Math.max(CLOCK_MIN_MS, maxAgeMs / 10)),
+      () => void this.#clock.now(),
+    );
   }
 
   get copies(): readonly MirrorLog[] {
@@ -90,9 +104,8 @@ export class Mirror {
 
   /** Whether a log is still written, or has data that has not expired here. Otherwise its copy would be removed and fetched for ever. */
   #isWanted({ isOwn, first, next, newestMs }: LogOffer): boolean {
-    const { retention, wallNow } = this.#options;
-    const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
-    return isOwn || (first < next && wallNow() - newestMs <= maxAgeMs);
+    const { maxAgeMs = Number.POSITIVE_INFINITY } = this.#options.retention;
+    return isOwn || (first < next && this.#clock.now() - newestMs <= maxAgeMs);
   }
 
   /** Removes empty copies for which no more data is expected. */
@@ -163,7 +176,7 @@ export class Mirror {
     const own = scope.child(`log ${shortId(identity.producer)} ${identity.log}`);
     own.onClose(() => opened.close());
     const log = new ServedLog(opened, { isOwn: false, retention });
-    new Trimmer(log, retention, { scope: own, wallNow });
+    new Trimmer(log, retention, { scope: own, wallNow, clock: newestMs === 0 ? this.#clock : undefined });
     const copy: MirrorLog = new MirrorLog({
       scope: own,
       reach,

@@ -9,6 +9,8 @@ const TRIM_EVERY_MS = 1_000;
 interface TrimmerOptions {
   readonly scope: Scope;
   readonly wallNow: () => number;
+  /** Default: a clock that begins now, or at the newest block of the log. */
+  readonly clock?: RetentionClock | undefined;
 }
 
 /** Removes data beyond the retention limits from storage, in the background. */
@@ -19,13 +21,13 @@ export class Trimmer {
   readonly #clock: RetentionClock;
   #isAtWork = false;
 
-  constructor(log: ServedLog, retention: Retention, { scope, wallNow }: TrimmerOptions) {
+  constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock }: TrimmerOptions) {
     this.#log = log;
     this.#retention = retention;
     this.#scope = scope;
     const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
     const { newestMs } = log.storage.extent;
-    this.#clock = new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
+    this.#clock = clock ?? new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
     if (Object.values(retention).some((limit) => limit !== undefined)) {
       scope.every(TRIM_EVERY_MS, () => this.#look());
     }

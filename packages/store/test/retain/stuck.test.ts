@@ -57,3 +57,41 @@ it.each([
     expect([mirror.logs.length, other.logs.length]).toEqual([0, logs]);
   });
 });
+
+it('a mirror copies and keeps the log of an absent producer while the clock of the network has jumped ahead', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startNodes(world, 'first', 'second', 'producing');
+    const { first, second, producing } = nodes;
+    const options = { mirror: true, own: false, retention: { maxAgeMs: 600_000 } };
+    await first.store.retain(Texts, { ...options, storage: memory() });
+    const mirror = await second.store.retain(Texts, { ...options, storage: memory() });
+    const cut = world.faults.isolate(second.host);
+    await producing.store.retain(Texts, { storage: memory() });
+    await producing.streams.producer(Texts).send('x');
+    await world.sleep(10_000);
+    producing.host.crash();
+    for (const { host } of [first, second]) host.setClock(86_400_000);
+    await world.sleep(60_000);
+    cut.heal();
+    await world.sleep(120_000);
+    expect(mirror.logs).toMatchObject([{ extent: { first: 0, next: 1 } }]);
+    await world.sleep(600_000);
+    expect(mirror.logs).toEqual([]);
+  }));
+
+it('a mirror that has started while the clock was ahead copies the log of an absent producer once it is right', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second, producing } = await startNodes(world, 'first', 'second', 'producing');
+    const options = { mirror: true, own: false, retention: { maxAgeMs: 600_000 } };
+    await first.store.retain(Texts, { ...options, storage: memory() });
+    await producing.store.retain(Texts, { storage: memory() });
+    await producing.streams.producer(Texts).send('x');
+    await world.sleep(10_000);
+    producing.host.crash();
+    for (const { host } of [first, second]) host.setClock(86_400_000);
+    await world.sleep(60_000);
+    const mirror = await second.store.retain(Texts, { ...options, storage: memory() });
+    await world.sleep(60_000);
+    for (const { host } of [first, second]) host.setClock(0);
+    await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 70_000 });
+  }));

@@ -123,8 +123,13 @@ export class Mirror {
     const { identity } = copy.log;
     const key = keyOf(identity);
     this.#copies.set(key, undefined);
-    await copy.close();
-    await this.#options.storage.remove(identity);
+    try {
+      await copy.close();
+      await this.#options.storage.remove(identity);
+    } catch (error) {
+      // The empty copy stays in the storage until the log is offered again, or the mirror is opened again.
+      this.#options.log.error('a copy of %s cannot be removed: %o', identity.producer, error);
+    }
     this.#copies.delete(key);
   }
 

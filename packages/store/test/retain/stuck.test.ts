@@ -1,5 +1,5 @@
 import { stream } from '@mosaik/streams';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -94,4 +94,19 @@ it('a mirror that has started while the clock was ahead copies the log of an abs
     await world.sleep(60_000);
     for (const { host } of [first, second]) host.setClock(0);
     await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 70_000 });
+  }));
+
+it('a mirror copies a log again after its full disk has prevented the removal of the empty copy', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+    await producing.store.retain(Texts, { storage: memory() });
+    const storage = new LogDisk().mount(mirroring.host.runtime);
+    const mirror = await mirroring.store.retain(Texts, { storage, mirror: true, own: false });
+    await world.until(() => mirror.logs.length === 1);
+    const remove = vi.spyOn(storage, 'remove').mockRejectedValue(new Error('no space is left'));
+    const cut = world.faults.isolate(producing.host);
+    await world.until(() => remove.mock.calls.length > 0, { withinMs: 70_000 });
+    cut.heal();
+    await producing.streams.producer(Texts).send('x');
+    await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 20_000 });
   }));

@@ -295,8 +295,7 @@ export class Bootstrap {
   #failed(address: Address, thrown: unknown): void {
     const { scope, isHolder } = this.#options;
     // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
-    const isNeeded = this.#answers.size > 0 && isHolder();
-    const refusedMs = thrown instanceof NotAdmittedError && !isNeeded ? MAX_REFUSED_MS : 0;
+    const refusedMs = thrown instanceof NotAdmittedError && !isHolder() ? MAX_REFUSED_MS : 0;
     const count = (this.#failures.get(address)?.count ?? 0) + 1;
     const delayMs = Math.min(Math.max(this.#retry.maxDelayMs, refusedMs), RETRY_MS * 2 ** count);
     if (delayMs === 0) this.#failures.delete(address);

@@ -50,18 +50,25 @@ it('a node that was refused finds a bootstrap node at once after it has seen it 
     await world.until(() => knowEachOther([restarted, refused]), { withinMs: 500 });
   }));
 
-it('a member of a group reaches an arbiter that had refused it before the arbiter grants the group again', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { host } = await start(world.host('seed'), RIGHT);
-    const member = await start(world.host('member'), RIGHT);
-    member.discovery.claim(CLAIM).keep();
-    for (const refusedMs of [30_000, 31_000, 32_000]) {
-      await world.sleep(20_000);
-      await start(host, WRONG);
-      await world.sleep(refusedMs);
-      const claim = (await start(host, RIGHT)).discovery.claim(CLAIM);
-      claim.seek(true, true);
-      await world.sleep(2_000);
-      expect(claim.state.kind).toBe('held');
-    }
-  }));
+it.each([
+  { history: 'was admitted before', firstSecret: RIGHT },
+  { history: 'was never admitted', firstSecret: WRONG },
+])(
+  'a refused member of a group that $history reaches the arbiter before it grants the group again',
+  async (row) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { host } = await start(world.host('seed'), row.firstSecret);
+      const member = await start(world.host('member'), RIGHT);
+      member.discovery.claim(CLAIM).keep();
+      for (const refusedMs of [30_000, 31_000, 32_000]) {
+        await world.sleep(20_000);
+        await start(host, WRONG);
+        await world.sleep(refusedMs);
+        const claim = (await start(host, RIGHT)).discovery.claim(CLAIM);
+        claim.seek(true, true);
+        await world.sleep(2_000);
+        expect(claim.state.kind).toBe('held');
+      }
+    });
+  },
+);

@@ -3,6 +3,8 @@ export interface ByteSpan {
   readonly bytes: Uint8Array;
   readonly start: number;
   readonly end: number;
+  /** A view of all of `bytes`. With it, a `SlabAllocator` copies the span faster. */
+  readonly view?: DataView;
 }
 
 /** Maximum size that a loop copies faster than a view and `set`. */

@@ -36,6 +36,10 @@ export class MapPage {
   readonly #cursor: { bytes: Uint8Array; offset: number };
   /** Offset of each record, followed by the end of the last one. */
   readonly #starts: number[];
+  /** A view of the memory. It is created when a value is read. */
+  #view: DataView | undefined;
+  /** The index after the key that was searched last, where a search begins. */
+  #next = 0;
 
   constructor(bytes: Uint8Array = new Uint8Array(0), starts: number[] = [0]) {
     this.#cursor = { bytes, offset: 0 };
@@ -63,6 +67,13 @@ export class MapPage {
 
   /** Returns the index of a key. If the page does not have it, returns the complement (`~`) of the index where it belongs. */
   find(key: ByteSpan): number {
+    const next = this.#next;
+    const found = next < this.size && this.compare(next, key) === 0 ? next : this.#search(key);
+    this.#next = (found < 0 ? ~found : found) + 1;
+    return found;
+  }
+
+  #search(key: ByteSpan): number {
     let low = 0;
     let high = this.size;
     while (low < high) {
@@ -105,7 +116,9 @@ export class MapPage {
     cursor.offset = this.#enter(index) + cursor.offset;
     readVarint(cursor);
     const length = readVarint(cursor);
-    return { bytes: cursor.bytes, start: cursor.offset, end: cursor.offset + length };
+    const { bytes, offset } = cursor;
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    return { bytes, start: offset, end: offset + length, view: this.#view };
   }
 
   /** Replaces or inserts a record. `found` is the result of {@link MapPage.find} for its key. */
@@ -180,6 +193,7 @@ export class MapPage {
   #reallocate(needed: number): void {
     const spare = Math.min(needed, PAGE_BYTES_MAX) >>> 2;
     this.#cursor.bytes = new Uint8Array((this.#cursor.bytes.buffer as ArrayBuffer).transfer(needed + spare));
+    this.#view = undefined;
   }
 }
 

@@ -22,6 +22,8 @@ const CHUNK_MEMORY_BYTES = CHUNK_BYTES + 4 * 1024;
 export class MapState {
   readonly #pages: MapPage[];
   readonly #copies = new SlabAllocator(16 * 1024);
+  /** The result of the last search for a page. Keys are often written in their order, as by an import. */
+  #lastPlace = 0;
 
   constructor(pages: MapPage[] = []) {
     this.#pages = pages.length > 0 ? pages : [new MapPage()];
@@ -95,11 +97,16 @@ export class MapState {
   #placeOf(key: ByteSpan): number {
     let low = 0;
     let high = this.#pages.length - 1;
+    const last = Math.min(this.#lastPlace, high);
+    if (last > 0 && this.#pageAt(last).compare(0, key) > 0) high = last - 1;
+    else if (last < high && this.#pageAt(last + 1).compare(0, key) <= 0) low = last + 1;
+    else return last;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
       if (this.#pageAt(middle).compare(0, key) <= 0) low = middle;
       else high = middle - 1;
     }
+    this.#lastPlace = low;
     return low;
   }
 

@@ -60,7 +60,7 @@ function isPlain(bytes: Uint8Array, at: number): boolean {
   const major = head >> 5;
   const low = head & 31;
   if (major > BYTES || low > ARGUMENT_IS_8_BYTES) return false;
-  const contentAt = at + 1 + (low < ARGUMENT_FOLLOWS ? 0 : 2 ** (low - ARGUMENT_FOLLOWS));
+  const contentAt = at + 1 + (low < ARGUMENT_FOLLOWS ? 0 : 1 << (low - ARGUMENT_FOLLOWS));
   if (major <= NEGATIVE) return bytes.length === contentAt;
   const length = low < ARGUMENT_FOLLOWS ? low : argumentAt(bytes, at + 1, contentAt);
   return bytes.length === contentAt + length;

@@ -248,13 +248,24 @@ class Encoder implements FieldEncoder {
     requireUnchanged(keys.length, written);
   }
 
-  #record(value: object, { index, shape }: RecordDefinition, depth: number): void {
-    const { keys } = shape;
-    this.#count(2 + keys.length);
-    this.out.record(index, keys.length);
-    const write = shape.writer();
-    if (write !== undefined) write(this, value, depth);
-    else for (const key of keys) this.field((value as Record<string, unknown>)[key], depth, key);
+  #record(value: object, definition: RecordDefinition, depth: number): void {
+    const { length } = definition.keys;
+    this.#count(2 + length);
+    this.out.record(definition.index, length);
+    requireUnchanged(length, definition.writer()?.(this, value, depth) ?? this.#values(value, depth));
+  }
+
+  /** Writes the values of a record. Returns their number. */
+  #values(value: object, depth: number): number {
+    let written = 0;
+    for (const key in value) {
+      if (!isOwn.call(value, key)) continue;
+      const item = (value as Record<string, unknown>)[key];
+      if (typeof item === 'number') this.out.number(item);
+      else this.field(item, depth, key);
+      written++;
+    }
+    return written;
   }
 
   /** Writes a field of a record, which is counted already. */

@@ -25,8 +25,8 @@ export interface FieldEncoder {
 
 /** Reads the values of a record, which end at `end` or before. */
 export type ReadRecord = (decoder: FieldDecoder, bytes: Uint8Array, end: number) => Record<string, unknown>;
-/** Writes the values of an object that has the keys of the definition, into memory that cannot grow. */
-export type WriteRecord = (encoder: FieldEncoder, object: object, depth: number) => void;
+/** Writes the values of an object that has the keys of the definition, into memory that cannot grow. Returns how many of them existed. */
+export type WriteRecord = (encoder: FieldEncoder, object: object, depth: number) => number;
 
 /** First bytes of unsigned integers. */
 const [UINT8, UINT16, UINT32] = [ARGUMENT_FOLLOWS, ARGUMENT_FOLLOWS + 1, ARGUMENT_FOLLOWS + 2];
@@ -35,7 +35,15 @@ const SHORT_TEXT = TEXT << 5;
 /** False in browsers, where an attempt could violate the Content-Security-Policy of the page. */
 let mayCompile = globalThis.process?.versions?.node !== undefined;
 
-/** Returns undefined if the process does not allow generated code. `keys` must not contain `__proto__`, which would set the prototype. */
+/**
+ * Generates little code, which only creates the object: a literal takes 27 ns, and assigning computed keys about 140 ns. `keys` must not
+ * contain `__proto__`, which would set the prototype. Returns undefined if the process does not allow generated code.
+ */
+export function compileLiteral(keys: readonly string[]): ReadRecord | undefined {
+  return compile(`(decoder) => ({ ${keys.map((key) => `${literalOf(key)}: decoder.read()`).join()} })`);
+}
+
+/** Like {@link compileLiteral}, with code that also reads the values. */
 export function compileReader(keys: readonly string[]): ReadRecord | undefined {
   return compile(`(decoder, bytes, end) => {
     let at = decoder.offset(), head;
@@ -49,9 +57,10 @@ export function compileReader(keys: readonly string[]): ReadRecord | undefined {
 export function compileWriter(keys: readonly string[]): WriteRecord | undefined {
   return compile(`(encoder, object, depth) => {
     const { out } = encoder, { bytes, view } = out, last = bytes.length - ${ARGUMENT_FOLLOWS};
-    let at = out.end, value;
+    let at = out.end, count = ${keys.length}, value;
     ${keys.map((key) => writingOf(literalOf(key))).join('')}
     out.seek(at);
+    return count;
   }`);
 }
 
@@ -93,6 +102,7 @@ function writingOf(key: string): string {
           if (units < 0x80) { bytes[at] = ${SHORT_TEXT} | value.length; at += 1 + value.length; break field; }
         } else if (typeof value === 'boolean') { bytes[at++] = value ? ${TRUE} : ${FALSE}; break field; }
       }
+      if (value === undefined && !(${key} in object)) count--;
       out.seek(at);
       encoder.field(value, depth, ${key});
       at = out.end;

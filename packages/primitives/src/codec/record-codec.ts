@@ -25,5 +25,9 @@ export function decodeRecords(bytes: Uint8Array): KeyRecords {
 }
 
 function isKeys(value: unknown): value is string[] {
-  return Array.isArray(value) && value.every((key) => typeof key === 'string' && key !== '__proto__');
+  return (
+    Array.isArray(value) &&
+    value.length <= KEYS_MAX &&
+    value.every((key) => typeof key === 'string' && key !== '__proto__')
+  );
 }

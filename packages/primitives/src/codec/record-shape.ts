@@ -1,8 +1,16 @@
-import { compileReader, compileWriter, type ReadRecord, type WriteRecord } from './record-code.ts';
+import {
+  compileLiteral,
+  compileReader,
+  compileWriter,
+  type ReadRecord,
+  type WriteRecord,
+} from './record-code.ts';
 import { internalized } from './text.ts';
 
-/** Number of objects with the same keys after which their code is generated. A peer cannot cause a compilation with a few bytes. */
-const OBJECTS_BEFORE_COMPILING = 1_000;
+/** Number of objects with the same keys after which a literal creates them. A peer cannot cause a compilation with a few bytes. */
+const FREQUENT = 1_000;
+/** Number of objects after which code is generated for their values. Compiling it takes as long as it saves with about 40,000 objects. */
+const VERY_FREQUENT = 100_000;
 /** Number of shapes that the process remembers, and the maximum size of the keys of each. */
 const SHAPES_MAX = 256;
 const NAME_CHARACTERS_MAX = 2_048;
@@ -24,9 +32,15 @@ export class RecordShape {
     const known = shapes.get(name);
     if (known !== undefined) return known;
     const shape = new RecordShape(keys);
-    if (shapes.size === SHAPES_MAX) shapes.clear();
+    if (shapes.size === SHAPES_MAX) RecordShape.#makeRoom();
     if (name.length <= NAME_CHARACTERS_MAX) shapes.set(name, shape);
     return shape;
+  }
+
+  /** Objects with ids as keys cause many rare shapes. They must not displace the frequent ones. */
+  static #makeRoom(): void {
+    for (const [name, shape] of shapes) if (shape.#read + shape.#written < FREQUENT) shapes.delete(name);
+    if (shapes.size > SHAPES_MAX / 2) shapes.clear();
   }
 
   private constructor(keys: readonly string[]) {
@@ -35,14 +49,15 @@ export class RecordShape {
 
   /** Counts an object that is read. Returns the generated code if it exists. */
   reader(): ReadRecord | undefined {
-    if (this.#reader === undefined && ++this.#read === OBJECTS_BEFORE_COMPILING)
-      this.#reader = compileReader(this.keys);
+    if (this.#read === VERY_FREQUENT) return this.#reader;
+    if (++this.#read === FREQUENT) this.#reader = compileLiteral(this.keys);
+    if (this.#read === VERY_FREQUENT) this.#reader = compileReader(this.keys);
     return this.#reader;
   }
 
   /** Counts an object that is written. Returns the generated code if it exists. */
   writer(): WriteRecord | undefined {
-    if (this.#writer === undefined && ++this.#written === OBJECTS_BEFORE_COMPILING)
+    if (this.#written < VERY_FREQUENT && ++this.#written === VERY_FREQUENT)
       this.#writer = compileWriter(this.keys);
     return this.#writer;
   }

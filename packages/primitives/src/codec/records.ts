@@ -1,3 +1,4 @@
+import type { WriteRecord } from './record-code.ts';
 import { RecordShape } from './record-shape.ts';
 
 const isOwn = Object.prototype.hasOwnProperty;
@@ -16,10 +17,27 @@ const LIST_HEAD_BYTES = 2;
 /** Number of key lists that are compared with the keys of an object. */
 const CANDIDATES_MAX = 64;
 
+/** Number of objects in a block after which their shape is looked up. That takes as long as encoding several of them. */
+const OBJECTS_BEFORE_LOOKUP = 16;
+
 /** A list of keys that the records of a block refer to. */
-export interface RecordDefinition {
+export class RecordDefinition {
   readonly index: number;
-  readonly shape: RecordShape;
+  readonly keys: readonly string[];
+  #objects = 0;
+  #shape: RecordShape | undefined;
+
+  constructor(index: number, keys: readonly string[]) {
+    this.index = index;
+    this.keys = keys;
+  }
+
+  /** Counts an object that is written. Returns the generated code if it exists. */
+  writer(): WriteRecord | undefined {
+    if (this.#shape === undefined && ++this.#objects === OBJECTS_BEFORE_LOOKUP)
+      this.#shape = RecordShape.of(this.keys);
+    return this.#shape?.writer();
+  }
 }
 
 /** Keys of an object in their order. */
@@ -66,10 +84,7 @@ export class RecordDefinitions {
     const bytes = this.#bytes + bytesMaxOf(candidate.keys);
     if (bytes > DEFINITIONS_BYTES_MAX) return;
     this.#bytes = bytes;
-    candidate.definition = {
-      index: this.#defined.push(candidate.keys) - 1,
-      shape: RecordShape.of(candidate.keys),
-    };
+    candidate.definition = new RecordDefinition(this.#defined.push(candidate.keys) - 1, candidate.keys);
   }
 
   /** The keys of each definition so far. */

@@ -7,18 +7,19 @@ import {
   encodeCbor,
   RecordDefinitions,
 } from '../../src/codec/index.ts';
-import { compileReader, compileWriter } from '../../src/codec/record-code.ts';
+import { compileLiteral, compileReader, compileWriter } from '../../src/codec/record-code.ts';
 import { RecordShape } from '../../src/codec/record-shape.ts';
+import { RecordDefinition } from '../../src/codec/records.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
 /** Runs `work` with the general code and with generated code. Returns both results or errors. */
-function inBothWays(work: () => unknown): unknown[] {
+function inBothWays(work: () => unknown, readerOf = compileReader): unknown[] {
   return [false, true].map((isGenerated) => {
     vi.spyOn(RecordShape.prototype, 'reader').mockImplementation(function (this: RecordShape) {
-      return isGenerated ? (compileReader(this.keys) ?? expect.unreachable()) : undefined;
+      return isGenerated ? (readerOf(this.keys) ?? expect.unreachable()) : undefined;
     });
-    vi.spyOn(RecordShape.prototype, 'writer').mockImplementation(function (this: RecordShape) {
+    vi.spyOn(RecordDefinition.prototype, 'writer').mockImplementation(function (this: RecordDefinition) {
       return isGenerated ? (compileWriter(this.keys) ?? expect.unreachable()) : undefined;
     });
     try {
@@ -58,7 +59,10 @@ function encodeRecord(object: object): Uint8Array {
 }
 
 describe('generated code for records', () => {
-  it('restores objects with any keys and values', () => {
+  it.each([
+    { code: 'a literal', readerOf: compileLiteral },
+    { code: 'code for the values', readerOf: compileReader },
+  ])('restores objects with any keys and values with $code', ({ readerOf }) => {
     fc.assert(
       fc.property(valid, (object) => {
         const records = decodeRecords(encodeCbor([Object.keys(object)]));
@@ -66,7 +70,7 @@ describe('generated code for records', () => {
           const bytes = encodeRecord(object);
           expect(bytes[0]).toBe(0xc7);
           return Object.entries(cborDecoder()(bytes, 0, bytes.length, records) as object);
-        });
+        }, readerOf);
         expect(results).toEqual([Object.entries(object), Object.entries(object)]);
       }),
       { numRuns: 500 },
@@ -104,6 +108,19 @@ describe('generated code for records', () => {
       }),
       { numRuns: 1_000 },
     );
+  });
+
+  it('rejects an object whose getter deletes a later field', () => {
+    const results = inBothWays(() =>
+      encodeRecord({
+        get a() {
+          return Reflect.deleteProperty(this, 'b');
+        },
+        b: 2,
+      }),
+    );
+    const error = expect.stringContaining('changes meanwhile');
+    expect(results).toEqual([error, error]);
   });
 
   it('never writes an inherited field', () => {

@@ -1,21 +1,26 @@
 import { execFileSync } from 'node:child_process';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RecordShape } from '../../src/codec/record-shape.ts';
 
-afterEach(() => void vi.restoreAllMocks());
-
 describe('the shape of a record', () => {
-  it.each(['reader', 'writer'] as const)(
-    'generates its %s once, after 1,000 objects in any number of blocks',
-    (code) => {
-      const compile = vi.spyOn(globalThis, 'Function');
-      const use = (count: number) => Array.from({ length: count }, () => RecordShape.of([code])[code]());
-      expect(use(999).at(-1)).toBeUndefined();
-      expect(compile).not.toHaveBeenCalled();
-      expect(use(2_000).at(-1)).toBeTypeOf('function');
-      expect(compile).toHaveBeenCalledOnce();
+  it.each([
+    { code: 'reader', compiledAt: [1_000, 100_000] },
+    { code: 'writer', compiledAt: [100_000] },
+  ] as const)(
+    'generates its $code after $compiledAt objects in any number of blocks',
+    ({ code, compiledAt }) => {
+      const codes = Array.from({ length: 110_000 }, () => RecordShape.of([code])[code]());
+      const changedAt = codes.flatMap((each, index) => (each === codes[index - 1] ? [] : [index + 1]));
+      expect(changedAt).toEqual(compiledAt);
     },
   );
+
+  it('is remembered beside any number of rare shapes if it is frequent', () => {
+    const frequent = RecordShape.of(['frequent']);
+    for (let object = 0; object < 1_000; object++) frequent.writer();
+    for (let other = 0; other < 1_000; other++) RecordShape.of([`rare ${other}`]);
+    expect(RecordShape.of(['frequent'])).toBe(frequent);
+  });
 
   it('is forgotten after 256 other shapes, and not remembered if its keys are long', () => {
     const first = RecordShape.of(['first']);
@@ -29,12 +34,14 @@ describe('the shape of a record', () => {
     const program = `
       import * as cbor from '${new URL('../../src/codec/index.ts', import.meta.url)}';
       const [records, bytes] = [new cbor.RecordDefinitions(), new Uint8Array(100)];
-      const objects = Array.from({ length: 1_100 }, (_, n) => {
-        const end = cbor.cborEncoder().encodeInto({ n }, bytes, 0, records);
-        return cbor.cborDecoder()(bytes, 0, end, cbor.decodeRecords(cbor.encodeRecords(records)));
+      const [{ encodeInto }, decode] = [cbor.cborEncoder(), cbor.cborDecoder()];
+      const shapes = cbor.decodeRecords(cbor.encodeCbor([['n']]));
+      const objects = Array.from({ length: 101_000 }, (_, n) => {
+        const end = encodeInto({ n }, bytes, 0, records);
+        return decode(bytes, 0, end, shapes);
       });
       process.stdout.write(JSON.stringify(objects.at(-1)));`;
     const flags = ['--disallow-code-generation-from-strings', '--input-type=module', '--eval', program];
-    expect(execFileSync(process.execPath, flags, { encoding: 'utf8' })).toBe('{"n":1099}');
+    expect(execFileSync(process.execPath, flags, { encoding: 'utf8' })).toBe('{"n":100999}');
   });
 });

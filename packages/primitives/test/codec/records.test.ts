@@ -147,6 +147,7 @@ describe('malformed records', () => {
   it.each([
     ['the key __proto__', [['__proto__']]],
     ['keys that are not strings', [[1]]],
+    ['more keys than any encoder writes', [new Array(23).fill('a')]],
     ['no list', { a: 1 }],
     ['more definitions than any encoder writes', new Array(600).fill([])],
   ])('are rejected for their definitions: %s', (_, definitions) => {

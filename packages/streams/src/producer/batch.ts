@@ -5,6 +5,8 @@ import { SendManyError } from '../errors.ts';
 export class Batch<In> {
   /** Continues the call if it waits for room. */
   resume: () => void = () => {};
+  /** The reason why the rest was not accepted. */
+  failure: Error | undefined;
   readonly signal: AbortSignal | undefined;
   readonly #datums: readonly In[];
   #accepted = 0;
@@ -50,11 +52,12 @@ export class Batch<In> {
   }
 
   /**
-   * Waits until the accepted data is stored. `failure` is the reason why the rest was not accepted.
+   * Waits until the accepted data is stored.
    *
    * @throws {SendManyError} for the first datum that has failed.
    */
-  async end(failure: Error | undefined): Promise<void> {
+  async end(): Promise<void> {
+    const { failure } = this;
     const accepted = this.#accepted;
     try {
       if (this.#stored !== undefined)

@@ -76,6 +76,7 @@ export class Fanout {
   /** Whether the consumers are on more than one node. Undefined after they have changed. */
   #hasSeveralPeers: boolean | undefined;
   #isHeld = false;
+  #isReadingDatum = false;
   #isSealPending = false;
   #isDispatching = false;
   #isAssessmentDue = false;
@@ -122,6 +123,11 @@ export class Fanout {
     return this.#isHeld;
   }
 
+  /** Whether the codec or criteria are reading a datum. That may call user code, such as a getter, while the block is incomplete. */
+  get isReadingDatum(): boolean {
+    return this.#isReadingDatum;
+  }
+
   /** Pending from a full block until the next turn of the event loop. */
   get nextTurn(): Promise<void> | undefined {
     return this.#turn;
@@ -144,10 +150,15 @@ export class Fanout {
    * @throws what the codec throws. Nothing was added then.
    */
   encode<In>(datum: In, codec: Codec<In>): number {
-    const length = this.#writer.encode(this.#next, datum, codec);
-    const trace = activeTrace();
-    if (trace !== undefined) this.#writer.trace(trace);
-    return length;
+    this.#isReadingDatum = true;
+    try {
+      const length = this.#writer.encode(this.#next, datum, codec);
+      const trace = activeTrace();
+      if (trace !== undefined) this.#writer.trace(trace);
+      return length;
+    } finally {
+      this.#isReadingDatum = false;
+    }
   }
 
   /**
@@ -170,8 +181,12 @@ export class Fanout {
 
   /** Evaluates the criteria with the original datum, before only its encoded form is left. */
   #select(sequence: Sequence, datum: unknown): void {
-    for (const { filter, channels } of this.#selected.values()) {
-      if (filter.isWanted(datum)) for (const channel of channels) channel.select(sequence);
+    this.#isReadingDatum = true;
+    try {
+      for (const { filter, channels } of this.#selected.values())
+        if (filter.isWanted(datum)) for (const channel of channels) channel.select(sequence);
+    } finally {
+      this.#isReadingDatum = false;
     }
   }
 
@@ -256,6 +271,7 @@ export class Fanout {
   /** Resolves when all data accepted so far was handed to the connections of the consumers. */
   async flushed(options?: WaitOptions): Promise<void> {
     requireWaitOptions(options);
+    if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     if (this.#journalWriter !== undefined)
       await abortable(this.#journalWriter.settled(), 'flushing a stream', options);
@@ -264,6 +280,7 @@ export class Fanout {
 
   /** Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. */
   async finish(withinMs: number): Promise<void> {
+    if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
     const channels = [...this.#channels];

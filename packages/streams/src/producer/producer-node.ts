@@ -258,6 +258,7 @@ export class ProducerNode<In> {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
       isOpen: () => this.#isOnline && !this.#fanout.isHeld && !isOver(),
       isOver,
+      isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
       nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
       put: (encoded, datum, trace) => {

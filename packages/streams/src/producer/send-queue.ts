@@ -2,6 +2,7 @@ import {
   abortable,
   activeTrace,
   DecodeError,
+  EncodeError,
   type MosaikError,
   requireWaitOptions,
   type TurnBudget,
@@ -36,6 +37,8 @@ export interface SendTarget<In> {
   readonly isOpen: () => boolean;
   /** Whether the obstacle is permanent. */
   readonly isOver: () => boolean;
+  /** Whether the caller runs within `put`, `encode` or `taken`, as a getter of the datum does. No data may be added then. */
+  readonly isReadingDatum: () => boolean;
   /** Whether the promises that `put` and `taken` return wait for a journal, which may take long. */
   readonly hasJournal: () => boolean;
   /** Pending while enough data was accepted in this turn of the event loop. */
@@ -86,11 +89,10 @@ export class SendQueue<In> {
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
     const batch = new Batch(datums, options.signal);
-    let failure: Error | undefined;
     await this.#takeAll(batch).catch((thrown) => {
-      failure = toError(thrown);
+      batch.failure ??= toError(thrown);
     });
-    await batch.end(failure);
+    await batch.end();
   }
 
   trySend(datum: In): void {
@@ -133,21 +135,21 @@ export class SendQueue<In> {
   /** Accepts the data of all running calls at once, as far as there is room. A producer calls it before it closes. */
   drain(): void {
     for (const [wake, batch] of this.#waiting) {
-      if (!this.#isOpen || this.#isInBatch) return;
+      if (!this.#isOpen || this.#isInBatch || this.#target.isReadingDatum()) return;
       if (batch !== undefined && !this.#takeRest(batch)) return;
       this.#waiting.delete(wake);
       wake();
     }
   }
 
-  /** Adds all data of a batch for which there is room. Returns whether that was all. */
+  /** Adds all data of a batch for which there is room. Returns whether the batch has ended. */
   #takeRest(batch: Batch<In>): boolean {
     try {
       while (this.#isOpen && !batch.isAccepted && batch.signal?.aborted !== true) void this.#takeSome(batch);
-    } catch {
-      // The call reports this datum as unsent.
+    } catch (thrown) {
+      batch.failure = toError(thrown);
     }
-    return batch.isAccepted;
+    return batch.isAccepted || batch.failure !== undefined;
   }
 
   /** Adds the data of a batch. It keeps its place among the waiting calls until the end, also while it lets other events run. */
@@ -223,10 +225,9 @@ export class SendQueue<In> {
 
   /** Validates, encodes and adds a datum. Only call it while data can be accepted. */
   #take(datum: In): Promise<void> | undefined {
-    const { schema } = this.#definition;
     let bytes: number;
     try {
-      if (schema !== undefined) validateSync(schema, datum);
+      this.#validate(datum);
       bytes = this.#target.encode(datum);
     } catch (thrown) {
       throw refused(datum, thrown);
@@ -234,12 +235,20 @@ export class SendQueue<In> {
     return this.#target.taken(datum, bytes);
   }
 
+  #validate(datum: In): void {
+    if (this.#target.isReadingDatum())
+      throw new EncodeError(
+        'it is sent while another datum of this stream is read, such as by a getter; send it afterwards',
+      );
+    const { schema } = this.#definition;
+    if (schema !== undefined) validateSync(schema, datum);
+  }
+
   /** Encodes a datum that has to wait. */
   #encode(datum: In): Uint8Array {
-    const { schema, codec } = this.#definition;
     try {
-      if (schema !== undefined) validateSync(schema, datum);
-      const encoded = encodeApart(datum, codec, this.#lastBytes);
+      this.#validate(datum);
+      const encoded = encodeApart(datum, this.#definition.codec, this.#lastBytes);
       this.#lastBytes = encoded.length;
       checkDatumSize(encoded.length);
       return encoded;

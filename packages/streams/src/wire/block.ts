@@ -129,7 +129,6 @@ export class BlockWriter {
   #count = 0;
   #dataBytes = 0;
   #lastLength = 0;
-  #isEncoding = false;
   readonly #records = new RecordDefinitions();
   readonly #traces = new TraceWriter();
   /** Definitions of the block that the data was copied from. */
@@ -206,6 +205,7 @@ export class BlockWriter {
 
   /**
    * Encodes a datum directly into the block if the codec supports that and the datum is not too large. Returns its length in bytes.
+   * The codec may call user code, which must not use this writer.
    *
    * @throws what the codec throws. Nothing was added then.
    */
@@ -225,17 +225,11 @@ export class BlockWriter {
   #encodeInPlace<T>(sequence: Sequence, datum: T, codec: Codec<T>): number | undefined {
     const inPlace = inPlaceOf(codec);
     if (inPlace === undefined) return undefined;
-    if (this.#isEncoding) throw new EncodeError('it sends a datum of the same stream while it is encoded');
-    this.#isEncoding = true;
-    try {
-      const length = this.#tryInPlace(sequence, datum, inPlace);
-      if (length !== undefined || this.#lastLength > SHARED_SLAB_BYTES_MAX) return length;
-      // The rest of this slab was too small. The next slab may have enough room.
-      this.#reserve(this.#slab.length - this.#end + 1);
-      return this.#tryInPlace(sequence, datum, inPlace);
-    } finally {
-      this.#isEncoding = false;
-    }
+    const length = this.#tryInPlace(sequence, datum, inPlace);
+    if (length !== undefined || this.#lastLength > SHARED_SLAB_BYTES_MAX) return length;
+    // The rest of this slab was too small. The next slab may have enough room.
+    this.#reserve(this.#slab.length - this.#end + 1);
+    return this.#tryInPlace(sequence, datum, inPlace);
   }
 
   #tryInPlace<T>(sequence: Sequence, datum: T, codec: InPlaceCodec<T>): number | undefined {

@@ -213,6 +213,22 @@ describe('sendMany', () => {
     });
   });
 
+  it('reports an invalid datum that close reaches, and later calls are completed', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items);
+      const consumer = consumerNode.streams.consumer(Items);
+      await producer.when().online();
+      const invalid = { n: () => 0 } as never;
+      const failed = failureOf(producer.sendMany([...small(0, 200), invalid]));
+      await Promise.all([producer.send({ n: 200 }), producer.close()]);
+      expect(await failed).toMatchObject({ unsent: [invalid], cause: expect.any(DatumRefusedError) });
+      const received: number[] = [];
+      for (const _ of range(0, 201)) received.push((await consumer.receive()).n);
+      expect(received).toEqual(range(0, 201));
+    });
+  });
+
   it('accepts an empty array at once, and rejects other arguments and closed producers', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');

@@ -167,18 +167,6 @@ describe('encoding data in a block', () => {
     ]);
   });
 
-  it('refuses a datum that adds another one while it is encoded', () => {
-    const writer = new BlockWriter();
-    const datum = {
-      get nested(): string {
-        writer.encode(1, 'inner', inPlace);
-        return 'outer';
-      },
-    };
-    expect(() => writer.encode(0, datum, inPlace)).toThrow('while it is encoded');
-    expect(writer.encode(0, 'after', inPlace)).toBe(6);
-  });
-
   it('refuses a datum that no message can contain', () => {
     const writer = new BlockWriter();
     const huge = { body: new Uint8Array(16 * 1024 * 1024) };

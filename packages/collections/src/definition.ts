@@ -110,6 +110,8 @@ export interface Writer extends Source {
     options?: WaitOptions,
     conditions?: readonly WriteCondition[],
   ): Promise<Written>;
+  /** Only in a transaction: like `run` with one `put` that has no lease and no conditions, but several times faster. */
+  put?(key: SortKey, value: Uint8Array): Written;
   /** Repeats an attempt to write a key until it returns a result. After a conflict, the writes of this node to the key take turns. */
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T>;
   readonly runtime: Runtime;

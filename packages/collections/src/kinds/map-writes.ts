@@ -25,6 +25,8 @@ const SET_OPTIONS: AllOptions<SetEntryOptions> = {
   ifAbsent: true,
 };
 
+const NO_OPTIONS: SetEntryOptions = {};
+
 /** Writes of a map. Each write is applied exactly once, and resolves when reads on this node show it. */
 export interface MapWrites<Key, Value> {
   /** @throws {CommandRejectedError} `conflict`, `full` */
@@ -75,12 +77,14 @@ export function mapWrites<Key extends CollectionKey, Value>(
   const count = async (operation: StoreOperation, options?: WaitOptions): Promise<ChangedCount> =>
     changedCount(await writer.run([operation], options));
   return {
-    async set(given, value, options = {}) {
+    async set(given, value, options = NO_OPTIONS) {
       if (value === undefined)
         throw new InvalidArgumentError('value', 'must be defined', value, {
           remedy: `Use ${isCell ? 'clear' : 'delete'} to remove the value`,
         });
       const key = keys(given);
+      if (options === NO_OPTIONS && writer.put !== undefined)
+        return entryWritten(true, writer.put(key, values.encode(value)), values);
       const ifVersion = ifVersionOf(key, options, SET_OPTIONS);
       const { signal, ifAbsent } = options;
       const operation = {

@@ -124,6 +124,10 @@ class TransactionAttempt {
           'one that returns a promise',
         );
       return value;
+    } catch (thrown) {
+      // `request` will not await the writes, so their rejections would be unhandled.
+      void Promise.allSettled(this.#pending);
+      throw thrown;
     } finally {
       this.isOver = true;
     }
@@ -143,9 +147,8 @@ class TransactionAttempt {
     const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
       const start = (...options: unknown[]): void => {
         const written = (run as (...options: unknown[]) => Promise<unknown>)(...options);
-        // Prevents an unhandled rejection if the function throws before `request` awaits this promise.
-        written.catch(() => {});
-        this.#pending.push(written);
+        if (this.isOver) written.catch(() => {});
+        else this.#pending.push(written);
       };
       return [write, start] as const;
     });
@@ -233,6 +236,15 @@ class PartWriter implements Writer {
     const { failed, found, results } = isDeferred ? NO_RESULTS : this.#apply(named, conditions);
     if (failed === undefined) attempt.operations.push(...named);
     return { version: attempt.version, failed, found, results };
+  }
+
+  put(key: SortKey, value: Uint8Array): Written {
+    const attempt = this.#attempt;
+    if (attempt.isOver) throw new ClosedError('the transaction is over');
+    const operation = { in: this.#name, type: 'put', key, value } as const;
+    if (!this.#defer(operation)) this.#apply([operation]);
+    attempt.operations.push(operation);
+    return { version: attempt.version, failed: undefined, found: undefined, results: NO_RESULTS.results };
   }
 
   /** Returns whether the operation can wait for the private copy. A transaction does not return the results of its writes. */

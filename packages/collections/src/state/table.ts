@@ -199,6 +199,8 @@ export class Table {
   }
 
   #search(key: SortKey): StoredEntry | undefined {
+    // `#placeOf` would create a page.
+    if (this.#size === 0) return undefined;
     const [, page] = this.#placeOf(key);
     const index = page.find(key);
     if (index < 0) return undefined;

@@ -84,4 +84,32 @@ describe('a transaction', () => {
       await world.until(() => !bank.accounts.has('leased'), { withinMs: 5_000 });
       expect([...bank.accounts]).toEqual([['kept', 2]]);
     }));
+
+  it('rejects without writing anything if one of its values is invalid', () =>
+    onNode(async ({ collections }) => {
+      const bank = await collections.open(Bank);
+      const transaction = bank.transact(({ accounts }) => {
+        accounts.set('valid', 1);
+        accounts.set('invalid', Symbol() as never);
+      });
+      await expect(transaction).rejects.toThrow('the value cannot be written');
+      expect(bank.accounts.size).toBe(0);
+    }));
+
+  it('that throws leaves no unhandled rejections, and ignores later writes', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections } = await startNode(world, 'node');
+      const bank = await collections.open(Bank);
+      let writeLater = (): void => {};
+      const transaction = bank.transact(({ accounts }) => {
+        accounts.set('invalid', Symbol() as never);
+        writeLater = () => accounts.set('late', 1);
+        throw new Error('no funds');
+      });
+      await expect(transaction).rejects.toThrow('no funds');
+      writeLater();
+      // The world fails if a rejection is unhandled.
+      await world.sleep(100);
+      expect(bank.accounts.size).toBe(0);
+    }));
 });

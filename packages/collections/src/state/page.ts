@@ -171,7 +171,7 @@ export class Page {
     if (size === 0 || this.#bytes + room <= PAGE_BYTES) {
       // Small pages whose entries are overwritten again and again get more memory each time.
       const spare = Math.max(spareFor(this.#bytes + room), Math.min(this.memory.bytes.length, SPARE_MIN));
-      const page = this.#part(0, size, room + spare);
+      const page = this.#withRoom(room + spare);
       return [[page], page.#addToRoom(index, key, entry)];
     }
     if (index === size || (index > this.#last && index <= this.#last + NEXT_MAX)) {
@@ -189,6 +189,21 @@ export class Page {
         ? halves[0].#addToRoom(index, key, entry)
         : halves[1].#addToRoom(index - middle, key, entry);
     return [halves, added];
+  }
+
+  /** Returns a page with the same entries, and with room for more bytes. */
+  #withRoom(room: number): Page {
+    if (this.#bytes < this.memory.end) return this.#part(0, this.size, room);
+    // All records are in use, so they are copied at once.
+    const page = new Page(
+      this.owner,
+      Memory.from(this.memory.records, room),
+      this.#starts.slice(),
+      this.#size,
+    );
+    page.#bytes = this.#bytes;
+    page.dataBytes = this.dataBytes;
+    return page;
   }
 
   #addToRoom(index: number, key: SortKey, entry: EncodedEntry): StoredEntry {

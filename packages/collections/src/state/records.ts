@@ -88,9 +88,11 @@ export class Memory {
     return new Memory(new Uint8Array(size), [], 0);
   }
 
-  /** Returns a memory with a copy of the records of another one. */
-  static from({ writers, bytes }: SnapshotRecords): Memory {
-    return new Memory(new Uint8Array(bytes), [...writers], bytes.length);
+  /** Returns a memory with a copy of the records of another one, and with room for more bytes. */
+  static from({ writers, bytes }: SnapshotRecords, room = 0): Memory {
+    const copy = new Uint8Array(bytes.length + room);
+    copy.set(bytes);
+    return new Memory(copy, [...writers], bytes.length);
   }
 
   get records(): SnapshotRecords {

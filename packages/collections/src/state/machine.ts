@@ -68,6 +68,13 @@ export interface MachineOptions {
   readonly conversions?: Conversions | undefined;
 }
 
+const CODECS: CollectionsMachine['codecs'] = {
+  command: commandCodec,
+  result: resultCodec,
+  query: cborCodec(),
+  answer: cborCodec(),
+};
+
 /** The state machine of a group of collections. */
 export function collectionsMachine(options: MachineOptions): CollectionsMachine {
   const { kind, isObserver, onCreated, version = 1, conversions } = options;
@@ -77,7 +84,7 @@ export function collectionsMachine(options: MachineOptions): CollectionsMachine 
     // Stored commands must keep their effect, including tokens. A new signature is a new group, and `version` belongs to the definition.
     signature: `mosaik.collections.${kind}/4`,
     leadership: isObserver ? 'observer' : 'normal',
-    codecs: { command: commandCodec, result: resultCodec, query: cborCodec(), answer: cborCodec() },
+    codecs: CODECS,
     create(use) {
       const instance = new CollectionsInstance(version);
       if (use !== 'temporary') onCreated(instance);

@@ -36,37 +36,52 @@ export interface Configurations {
 }
 
 export function createConfigurations(base: PlacedConfiguration, entries: readonly Entry[]): Configurations {
-  let all: PlacedConfiguration[] = [base];
-  const appended = (entry: Entry): boolean => {
+  const configurations = new ConfigurationList(base);
+  for (const entry of entries) configurations.appended(entry);
+  return configurations;
+}
+
+class ConfigurationList implements Configurations {
+  #all: PlacedConfiguration[];
+
+  constructor(base: PlacedConfiguration) {
+    this.#all = [base];
+  }
+
+  get current(): PlacedConfiguration {
+    return this.#all[this.#all.length - 1] as PlacedConfiguration;
+  }
+
+  get previous(): PlacedConfiguration | undefined {
+    return this.#all[this.#all.length - 2];
+  }
+
+  appended(entry: Entry): boolean {
     if (entry.kind !== 'configuration') return false;
     const configuration = decodeConfiguration(entry.data);
     invariant(configuration !== undefined, `entry ${entry.index} is not a configuration`);
-    all.push({ index: entry.index, configuration });
+    this.#all.push({ index: entry.index, configuration });
     return true;
-  };
-  for (const entry of entries) appended(entry);
-  return {
-    get current() {
-      return all[all.length - 1] as PlacedConfiguration;
-    },
-    get previous() {
-      return all[all.length - 2];
-    },
-    appended,
-    truncatedFrom(index) {
-      const kept = all.filter((each) => each.index < index);
-      const isChanged = kept.length < all.length;
-      invariant(kept.length > 0, `the configuration at ${index} was not to be truncated`);
-      all = kept;
-      return isChanged;
-    },
-    at: (index) => all.findLast((each) => each.index <= index)?.configuration,
-    forgetBefore(index) {
-      const first = all.findLastIndex((each) => each.index <= index);
-      if (first > 0) all = all.slice(first);
-    },
-    restart(fresh, keepsRest) {
-      all = [fresh, ...(keepsRest ? all.filter((each) => each.index > fresh.index) : [])];
-    },
-  };
+  }
+
+  truncatedFrom(index: LogIndex): boolean {
+    const kept = this.#all.filter((each) => each.index < index);
+    const isChanged = kept.length < this.#all.length;
+    invariant(kept.length > 0, `the configuration at ${index} was not to be truncated`);
+    this.#all = kept;
+    return isChanged;
+  }
+
+  at(index: LogIndex): Configuration | undefined {
+    return this.#all.findLast((each) => each.index <= index)?.configuration;
+  }
+
+  forgetBefore(index: LogIndex): void {
+    const first = this.#all.findLastIndex((each) => each.index <= index);
+    if (first > 0) this.#all = this.#all.slice(first);
+  }
+
+  restart(base: PlacedConfiguration, keepsRest: boolean): void {
+    this.#all = [base, ...(keepsRest ? this.#all.filter((each) => each.index > base.index) : [])];
+  }
 }

@@ -10,7 +10,7 @@ import type { Raft, RaftOptions, WriteToken } from './raft.ts';
 import { requestRead } from './reads.ts';
 import { restartElectionTimer } from './roles.ts';
 import { createState, progressOf, type State, send } from './state.ts';
-import { createStatus } from './status.ts';
+import { LiveStatus } from './status.ts';
 import { step } from './step.ts';
 import { transferLeadership } from './transfer.ts';
 import type { LogIndex, MemberId, SnapshotMeta } from './types.ts';
@@ -26,7 +26,7 @@ export function createRaft(options: RaftOptions & TestOptions): Raft {
   restartElectionTimer(s);
   return {
     id: s.id,
-    status: createStatus(s),
+    status: new LiveStatus(s),
     step: (message) => step(s, message),
     tick: () => tick(s),
     propose: (commands) => propose(s, commands),

@@ -109,6 +109,22 @@ function requireJoinOptions<Command, Result, Query, Answer>(
     });
 }
 
+/**
+ * The caller may change the options, or erase the bytes of the key, while its call waits. Slower work, such as hashing a string, is left
+ * for later, because a program may join thousands of groups in one loop.
+ */
+function copyJoinOptions<Command, Result, Query, Answer>(
+  given: JoinOptions<Command, Result, Query, Answer>,
+): JoinOptions<Command, Result, Query, Answer> {
+  const { key, consensus } = given;
+  const isPlain = consensus?.constructor === Object;
+  return {
+    ...given,
+    key: typeof key === 'string' ? key : groupKey(key),
+    consensus: isPlain ? { ...consensus } : consensus,
+  };
+}
+
 /** Waits until the member has caught up. Leaves the group if the wait fails. */
 async function untilCaughtUp(
   group: Pick<Group<never, unknown, never, unknown>, 'when' | 'close'>,
@@ -166,10 +182,9 @@ class GroupsNode implements Groups {
     given: JoinOptions<Command, Result, Query, Answer>,
   ): Promise<Group<Command, Result, Query, Answer>> {
     requireJoinOptions(given);
-    const settings = consensusSettings(given.consensus, this.#options);
-    // The caller may change the options, or erase the bytes of the key, while this call waits. Hashing a string is slow, and can wait.
-    const options = { ...given, key: typeof given.key === 'string' ? given.key : groupKey(given.key) };
+    const options = copyJoinOptions(given);
     if (this.#joins.spendItems() !== undefined) await this.#joins.admit();
+    const settings = consensusSettings(options.consensus, this.#options);
     throwIfAborted(options.signal, 'joining a group');
     const key = groupKey(options.key);
     const id = groupIdOf(key, {

@@ -72,3 +72,17 @@ it('a join that waits for its turn uses the options as they were at the call', (
       expect(again.id).toBe(joined[index]?.id);
     }
   }));
+
+it('a join that waits for its turn validates the consensus options as they were at the call', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const groups = createGroups(await startBase(world.host('n0'), []));
+    const consensus = { maxVoters: 3 };
+    const join = (key: string) => groups.join({ key, machine: keyValue<number>(), consensus });
+    const valid = Array.from({ length: ITEMS_PER_TURN }, (_, index) => join(`tenant ${index}`));
+    consensus.maxVoters = 4;
+    const invalid = join('invalid');
+    consensus.maxVoters = 5;
+    await expect(invalid).rejects.toThrow('maxVoters must be an odd number');
+    await Promise.all(valid);
+    expect(groups.joined.size).toBe(ITEMS_PER_TURN);
+  }));

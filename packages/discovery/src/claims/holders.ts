@@ -139,9 +139,14 @@ export class Holders {
   announced(entry: PeerEntry): void {
     const { peer, process, addresses, isDeparted, isOrigin, version } = entry;
     const known = this.#peers.get(peer);
-    const held = new Map(listPrefixes(entry.heldInMemory).map((key) => [key, false]));
-    for (const key of listPrefixes(entry.heldOnDisk)) held.set(key, true);
-    if (isOrigin) held.set(ORIGIN, false);
+    // An entry may have thousands of keys, so they share these objects.
+    const inMemory = { isDurable: false, isGranted: false, process, atMs: version.update };
+    const onDisk = { ...inMemory, isDurable: true };
+    const held = new Map<string, HeldClaim>();
+    for (const key of listPrefixes(entry.heldInMemory)) held.set(key, inMemory);
+    for (const key of listPrefixes(entry.heldOnDisk)) held.set(key, onDisk);
+    const origin = isOrigin ? inMemory : held.get(ORIGIN);
+    if (origin !== undefined) held.set(ORIGIN, { ...origin, atMs: version.start });
     if (known === undefined && held.size === 0) return;
     if (isDeparted) {
       this.ended(peer);
@@ -151,14 +156,12 @@ export class Holders {
       known.addresses = addresses;
       this.#revision++;
     }
-    for (const [key, holding] of known?.keys ?? []) {
-      if (!held.has(key) && !isPending(holding, { process, version }) && !holding.isDurable)
-        this.#delete(key, peer);
-    }
-    for (const [key, isDurable] of held) {
-      const atMs = key === ORIGIN ? version.start : version.update;
-      this.#set(peer, key, { isDurable, isGranted: false, process, atMs }, addresses);
-    }
+    known?.keys.forEach((holding, key) => {
+      if (!held.has(key) && !isPending(holding, entry) && !holding.isDurable) this.#delete(key, peer);
+    });
+    held.forEach((holding, key) => {
+      this.#set(peer, key, holding, addresses);
+    });
   }
 
   /** Records that the right to create something was granted to a peer. */
@@ -205,8 +208,10 @@ export class Holders {
     const isSame = before?.isDurable === holding.isDurable && before.isGranted === holding.isGranted;
     if (!isSame && key !== ORIGIN) this.#revision++;
     // Moves the key to the end, as the first ones are removed first.
-    if (!known.keys.delete(key)) this.#size++;
+    known.keys.delete(key);
     known.keys.set(key, holding);
+    if (before !== undefined) return;
+    this.#size++;
     this.#peers.set(peer, known);
     const peers = this.#byKey.get(key) ?? new Set();
     this.#byKey.set(key, peers.add(peer));

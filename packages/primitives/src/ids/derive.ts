@@ -10,6 +10,9 @@ const BYTES_PART = 0x02;
 /** Length of the type byte and the content length. */
 const FRAME_HEAD_BYTES = 5;
 
+/** The hash function before its input. Copying it is faster than hashing the context for each id. */
+let withContext: ReturnType<typeof blake3.create> | undefined;
+
 /** A part from which an id is derived. Ids are used as strings. */
 export type IdPart = string | Uint8Array;
 
@@ -25,7 +28,8 @@ export type IdPart = string | Uint8Array;
  * @throws {InvalidArgumentError} when a string has a lone surrogate.
  */
 export function deriveId<Id extends UniqueId = UniqueId>(id: UniqueId, ...parts: readonly IdPart[]): Id {
-  return idText(blake3(frame(id, parts), { context: CONTEXT })) as Id;
+  withContext ??= blake3.create({ context: CONTEXT });
+  return idText(withContext.clone().update(frame(id, parts)).digest()) as Id;
 }
 
 function frame(id: UniqueId, parts: readonly IdPart[]): Uint8Array {

@@ -64,30 +64,29 @@ const VIEWS: Described<ViewStats> = {
   lag: ['gauge', 'mosaik.views.lag', 'Retained data that was not applied yet'],
 };
 
-/** Adds the statistics of a replay to the metrics, which read them on request. Returns a function that ends this. */
-export function observeReplay(metrics: Metrics, stream: string, read: () => ReplayStats): () => void {
-  return observe<Omit<ReplayStats, 'misbehaved'>>(metrics, REPLAYS, { stream }, read);
+/** Adds statistics to the metrics, which read them on request. Returns a function that ends this. */
+export type Observe<Stats> = (read: () => Readonly<Record<keyof Stats, number>>) => () => void;
+
+/** Looks up the metrics that all replays of a stream share. */
+export function replayObserver(metrics: Metrics, stream: string): Observe<Omit<ReplayStats, 'misbehaved'>> {
+  return observerOf(metrics, REPLAYS, { stream });
 }
 
 /** Adds the statistics of a view to the metrics, which read them on request. Returns a function that ends this. */
 export function observeView(metrics: Metrics, view: string, read: () => ViewStats): () => void {
-  return observe(metrics, VIEWS, { view }, read);
+  return observerOf(metrics, VIEWS, { view })(read);
 }
 
-function observe<Stats>(
-  metrics: Metrics,
-  described: Described<Stats>,
-  labels: Labels,
-  read: () => Readonly<Record<keyof Stats, number>>,
-): () => void {
-  const observed = (Object.keys(described) as (keyof Stats)[]).map((field) => {
+function observerOf<Stats>(metrics: Metrics, described: Described<Stats>, labels: Labels): Observe<Stats> {
+  const all = (Object.keys(described) as (keyof Stats)[]).map((field) => {
     const [kind, name, description] = described[field];
     const unit = /[bB]ytes$/.test(String(field)) ? { unit: 'By' } : {};
-    return metrics[kind](name, { ...unit, description })
-      .with(labels)
-      .observe(() => read()[field]);
+    return { field, series: metrics[kind](name, { ...unit, description }).with(labels) };
   });
-  return () => {
-    for (const one of observed) one[Symbol.dispose]();
+  return (read) => {
+    const observed = all.map(({ field, series }) => series.observe(() => read()[field]));
+    return () => {
+      for (const one of observed) one[Symbol.dispose]();
+    };
   };
 }

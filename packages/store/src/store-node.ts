@@ -22,7 +22,7 @@ import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
 import type { LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
-import { observeReplay, observeView, storeMetrics } from './metrics.ts';
+import { observeView, replayObserver, storeMetrics } from './metrics.ts';
 import type { Replay, ReplayOptions } from './replay/replay.ts';
 import { ReplayNode } from './replay/replay-node.ts';
 import { replaySettings } from './replay/settings.ts';
@@ -34,7 +34,7 @@ import type { Store, StoreOptions, StoreStats } from './store.ts';
 import { viewSettings } from './view/settings.ts';
 import type { View, ViewOptions } from './view/view.ts';
 import { ViewNode } from './view/view-node.ts';
-import { logProtocol, viewIdOf } from './wire/protocol.ts';
+import { logProtocol, storeIdOf, viewIdOf } from './wire/protocol.ts';
 
 /** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
 export const CLOSED_PER_TURN = 8;
@@ -43,6 +43,12 @@ export const CLOSED_PER_TURN = 8;
 const REQUESTS_PER_TURN = 16;
 
 const OWN_LINKS_PER_PEER = 16;
+
+/** What all replays of a stream share. Creating it takes twice as long as opening a replay. */
+interface ReplayedStream {
+  readonly store: StoreId;
+  readonly observe: ReturnType<typeof replayObserver>;
+}
 
 /** The retained streams, replays and views of a node. Serves the requests of other nodes. */
 export class StoreNode extends Closable implements Store {
@@ -54,6 +60,8 @@ export class StoreNode extends Closable implements Store {
   readonly #closes: TurnBudget;
   /** Undefined while the stream is being opened. */
   readonly #retained = new Map<StreamId, RetainedNode | undefined>();
+  /** By the definition of the stream. */
+  readonly #replayed = new WeakMap<object, ReplayedStream>();
   readonly #replays = new Set<ReplayNode<unknown>>();
   readonly #views = new Map<StoreId, ViewNode<unknown, never>>();
   /** Number of retained streams and views that use each storage. */
@@ -168,8 +176,10 @@ export class StoreNode extends Closable implements Store {
     const { id } = definition;
     const settings = replaySettings(id, options);
     const scope = this.#scope.child(`replay ${shortId(id)}`);
+    const { store, observe } = this.#replayedStream(definition);
     const replay = new ReplayNode<Out>({
       definition: definition as unknown as StreamDefinition<never, Out>,
+      store,
       settings,
       scope,
       discovery: this.#options.discovery,
@@ -183,13 +193,21 @@ export class StoreNode extends Closable implements Store {
         this.#replays.delete(replay as ReplayNode<unknown>);
       },
     });
-    const { metrics } = this.#options.transport;
-    scope.onClose(observeReplay(metrics, definition.name, () => replay.stats));
+    scope.onClose(observe(() => replay.stats));
     const onAbort = (): void => void replay.close();
     this.#replays.add(replay as ReplayNode<unknown>);
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) onAbort();
     return replay;
+  }
+
+  #replayedStream<In, Out>(definition: StreamDefinition<In, Out>): ReplayedStream {
+    const replayed = this.#replayed.get(definition) ?? {
+      store: storeIdOf(definition.id),
+      observe: replayObserver(this.#options.transport.metrics, definition.name),
+    };
+    this.#replayed.set(definition, replayed);
+    return replayed;
   }
 
   view<In, Out, State>(definition: StreamDefinition<In, Out>, options: ViewOptions<State, Out>): View<State> {

@@ -5,6 +5,7 @@ import {
   iteratorOf,
   type PeerId,
   type Scope,
+  type StoreId,
   shortId,
   type TurnBudget,
   type WaitOptions,
@@ -24,7 +25,6 @@ import { endOf, firstOf, sinceOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
 import type { LogOffer } from '../wire/messages.ts';
-import { storeIdOf } from '../wire/protocol.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
 import type {
@@ -45,6 +45,8 @@ const BATCH_MAX = 256;
 
 interface ReplayNodeOptions<Out> {
   readonly definition: StreamDefinition<never, Out>;
+  /** Id under which the replicas of the stream are advertised. */
+  readonly store: StoreId;
   readonly settings: ReplaySettings;
   readonly scope: Scope;
   readonly discovery: Discovery;
@@ -94,7 +96,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       reach,
       discovery,
       stream: definition.id,
-      store: storeIdOf(definition.id),
+      store: options.store,
       ticketRules: definition.producersNeed,
       includesSelf,
       sinceMs: begin.kind === 'since' ? begin.sinceMs : undefined,

@@ -253,6 +253,7 @@ class CollectionsNode implements Collections {
       replica,
       isWriter,
       process,
+      maxCommandBytes: group.maxCommandBytes,
       closed: closing.signal,
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),

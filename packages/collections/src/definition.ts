@@ -86,6 +86,8 @@ export interface Live {
   readonly closing: AbortSignal;
   /** Whether this node leads the group. */
   readonly isLeader: boolean;
+  /** The option `maxCommandBytes` of the group. Undefined if it has the default. */
+  readonly maxCommandBytes: number | undefined;
   /** The metrics of this node. */
   readonly metrics: Metrics;
   /** Calls `listener` after each change of the state. */

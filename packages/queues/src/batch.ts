@@ -1,8 +1,12 @@
-import { CommandRejectedError } from '@mosaik/groups/definitions';
-import type { MosaikError, Runtime } from '@mosaik/primitives';
+import type { Writer } from '@mosaik/collections/extension';
+import type { MosaikError } from '@mosaik/primitives';
 
 /** Approximate size of the items of one command in bytes, which matches the size of a log entry. */
 const BATCH_BYTES = 16 * 1024;
+/** Upper limit for the size of a command without its items. */
+const ENVELOPE_BYTES = 1_024;
+/** Maximum ratio of the encoded size of an item to its approximate size. A character of a string takes up to three bytes. */
+const EXPANSION_MAX = 3;
 /** Errors of commands that will never be accepted. */
 const UNSENDABLE: readonly string[] = ['ERR_COMMAND_TOO_LARGE', 'ERR_COMMAND_INVALID'];
 
@@ -12,8 +16,8 @@ export function isUnsendable(thrown: unknown): boolean {
 }
 
 interface BatchOptions<Item, Result> {
-  readonly runtime: Runtime;
-  /** Sends items in one command, which changes nothing if it is rejected. */
+  readonly writer: Pick<Writer, 'runtime' | 'live'>;
+  /** Sends items in one command. The group must not reject the command because of one of its items. */
   readonly send: (items: readonly Item[]) => Promise<Result>;
 }
 
@@ -27,30 +31,31 @@ interface Collected<Item, Result> {
 /**
  * Sends the items of one turn of the event loop in one command. The cost of a command, which every member decodes and applies, is many times that
  * of an item.
+ *
+ * Invariant: each item is sent once, in the order of the calls. An item that may make a command too large is sent alone.
  */
 export class Batch<Item, Result> {
   readonly #options: BatchOptions<Item, Result>;
+  /** Maximum approximate size of items that share a command. */
+  readonly #maxBytes: number;
   /** The items that were not sent yet. */
   #next: Collected<Item, Result> | undefined;
 
   constructor(options: BatchOptions<Item, Result>) {
     this.#options = options;
+    const { maxCommandBytes = Number.POSITIVE_INFINITY } = options.writer.live ?? {};
+    this.#maxBytes = Math.min(BATCH_BYTES, (maxCommandBytes - ENVELOPE_BYTES) / EXPANSION_MAX);
   }
 
-  /** Sends an item of approximately this size. Rejects only if the group rejects the item on its own, or if the outcome is unknown. */
-  async add(item: Item, bytes: number): Promise<Result> {
+  /** Sends an item of approximately this size. Resolves with the result of the command, and the index of the item in it. */
+  async add(item: Item, bytes: number): Promise<readonly [result: Result, index: number]> {
+    if ((this.#next?.bytes ?? 0) + bytes > this.#maxBytes) this.flush();
     this.#next ??= this.#collect();
     const { items, result } = this.#next;
-    items.push(item);
+    const index = items.push(item) - 1;
     this.#next.bytes += bytes;
-    if (this.#next.bytes >= BATCH_BYTES) this.flush();
-    try {
-      return await result;
-    } catch (thrown) {
-      const isRefused = thrown instanceof CommandRejectedError || isUnsendable(thrown);
-      if (!isRefused || items.length === 1) throw thrown;
-      return await this.#options.send([item]);
-    }
+    if (this.#next.bytes >= this.#maxBytes) this.flush();
+    return [await result, index];
   }
 
   /** Sends the collected items now. Call this before a command that must follow them. */
@@ -60,7 +65,7 @@ export class Batch<Item, Result> {
   }
 
   #collect(): Collected<Item, Result> {
-    const { runtime, send } = this.#options;
+    const { writer, send } = this.#options;
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const items: Item[] = [];
     const collected = {
@@ -69,7 +74,7 @@ export class Batch<Item, Result> {
       result: promise,
       send: () => void send(items).then(resolve, reject),
     };
-    runtime.yieldTo(() => {
+    writer.runtime.yieldTo(() => {
       if (this.#next === collected) this.flush();
     });
     return collected;

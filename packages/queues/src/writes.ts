@@ -193,10 +193,12 @@ function producerWrites<Data, Result>(
     jobs: readonly NewJob[],
     { signal }: WaitOptions,
   ): Promise<readonly AddedJob<Result>[]> => {
-    const { version, jobs: stored } = await added.add(jobs, signal);
+    const { version, existing } = await added.add(jobs, signal);
+    const known = new Set(existing);
     return jobs.map((job) => ({
       id: job.id,
-      isNew: stored.get(job.id) === job,
+      // Only the first job with an id was added.
+      isNew: known.size < known.add(job.id).size,
       version,
       result: (waiting) => result(job.id, waiting),
     }));

@@ -26,6 +26,8 @@ export interface CollectionHandleOptions {
   readonly isWriter: boolean;
   /** See {@link Writer.process}. */
   readonly process: Writer['process'];
+  /** See {@link Live.maxCommandBytes}. */
+  readonly maxCommandBytes: Live['maxCommandBytes'];
   /** Fires when the handle is closed. */
   readonly closed: AbortSignal;
   /** Whether the handle is closed. Every read calls this, because `closed.aborted` would take longer. */
@@ -175,6 +177,7 @@ class LiveSource implements Writer {
   /** Empty store for reads before the collection exists. */
   readonly #empty: EntryStore;
   readonly #kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>;
+  readonly #maxCommandBytes: Live['maxCommandBytes'];
   readonly process: Writer['process'];
   readonly runtime: Runtime;
   #live: Live | undefined;
@@ -182,7 +185,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, process }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, process, maxCommandBytes }: CollectionHandleOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -193,6 +196,7 @@ class LiveSource implements Writer {
     this.#isClosed = isClosed;
     this.#empty = createStore(kind.type);
     this.#kind = kind;
+    this.#maxCommandBytes = maxCommandBytes;
   }
 
   get live(): Live {
@@ -203,6 +207,7 @@ class LiveSource implements Writer {
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },
+      maxCommandBytes: this.#maxCommandBytes,
       metrics: replica.metrics,
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),

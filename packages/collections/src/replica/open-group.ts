@@ -103,6 +103,10 @@ export class OpenGroup {
     return this.#options.kind;
   }
 
+  get maxCommandBytes(): number | undefined {
+    return this.#terms?.consensus?.maxCommandBytes;
+  }
+
   /** Whether the collection has this key. */
   hasKey(key: GroupKey): boolean {
     return this.#options.key.derive('') === key.derive('');

@@ -130,6 +130,10 @@ export interface OperationResult {
   readonly index?: number | undefined;
   /** Entries that were taken from a priority queue, or evicted. */
   readonly taken?: readonly TakenEntry[] | undefined;
+  /** Results of the calls that share an operation. */
+  readonly calls?: readonly OperationResult[] | undefined;
+  /** Message of the rejection `full`, if there was no room for one of these calls. */
+  readonly full?: string | undefined;
 }
 
 /** Result of a command. */

@@ -4,8 +4,8 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
 
 const ID_BYTES = 12;
-/** Approximate size of a completed job in a command, in addition to its result. */
-const JOB_BYTES = 40;
+/** Approximate size of a completed job in a command, in addition to its id and its result. */
+const JOB_BYTES = 20;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
 /** Delay after a renewal that could not be sent. */
@@ -54,7 +54,7 @@ export class WorkerLease {
     this.#options = options;
     this.id = bytesToHex(writer.runtime.randomBytes(ID_BYTES));
     this.#completed = new Batch({
-      runtime: writer.runtime,
+      writer,
       send: (jobs) =>
         untraced(() =>
           writer.run([{ type: 'completeJobs', worker: this.id, jobs }], { signal: this.signal }),
@@ -98,7 +98,7 @@ export class WorkerLease {
 
   /** Records the results of jobs. Jobs that end in the same turn of the event loop share a command. */
   complete(job: CompletedJob): Promise<unknown> {
-    return this.#completed.add(job, JOB_BYTES + (job[2]?.length ?? 0));
+    return this.#completed.add(job, JOB_BYTES + job[0].length + (job[2]?.length ?? 0));
   }
 
   /** Must be called before a job starts. */

@@ -110,6 +110,8 @@ export class JobStore implements EntryStore {
     switch (operation.type) {
       case 'addJobs':
         return this.#add(operation.jobs, changes);
+      case 'addJobsOfCalls':
+        return { calls: operation.calls.map((jobs) => this.#addIfRoom(jobs, changes)) };
       case 'joinWorker':
         return this.#join(operation, changes);
       case 'leaveWorker':
@@ -169,6 +171,15 @@ export class JobStore implements EntryStore {
       throw fullError(changes.context.limits);
     for (const job of added) changes.add(job);
     return existing.size === 0 ? {} : { ids: [...existing].map(({ id }) => id) };
+  }
+
+  #addIfRoom(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
+    try {
+      return this.#add(jobs, changes);
+    } catch (thrown) {
+      if (thrown instanceof CommandRejectedError) return { full: thrown.message };
+      throw thrown;
+    }
   }
 
   #completeAll(

@@ -31,6 +31,8 @@ export type CompletedJob = readonly [id: string, token: number, result: Uint8Arr
 export type JobOperation =
   /** Adds those jobs whose ids do not exist yet. */
   | { readonly type: 'addJobs'; readonly jobs: readonly NewJob[] }
+  /** Applies `addJobs` to the jobs of each call in order. Skips the calls for which the queue has no room. */
+  | { readonly type: 'addJobsOfCalls'; readonly calls: readonly (readonly NewJob[])[] }
   /** Adds a worker, or renews the lease of an existing one. */
   | {
       readonly type: 'joinWorker';
@@ -89,10 +91,15 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const held = v.strictObject({ id, worker: id, token: count });
 // Commands contain many jobs, and schemas of their fields would take longer than decoding them.
 const newJob = v.custom<NewJob>(isNewJob, 'not a job');
+const newJobs = v.custom<readonly NewJob[]>(
+  (list) => Array.isArray(list) && list.every(isNewJob),
+  'not jobs',
+);
 const completedJob = v.custom<CompletedJob>(isCompletedJob, 'not a completed job');
 
 const schemas = [
-  v.strictObject({ in: id, type: v.literal('addJobs'), jobs: v.array(newJob) }),
+  v.strictObject({ in: id, type: v.literal('addJobs'), jobs: newJobs }),
+  v.strictObject({ in: id, type: v.literal('addJobsOfCalls'), calls: v.array(newJobs) }),
   v.strictObject({
     in: id,
     type: v.literal('joinWorker'),

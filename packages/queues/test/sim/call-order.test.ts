@@ -1,0 +1,81 @@
+import { JobStore } from '@mosaik/collections/testing';
+import { expect, it, vi } from 'vitest';
+import { type JobQueue, queue } from '../../src/index.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
+
+const HUGE = new Uint8Array(2_000_000);
+/** More jobs than one command of `drain` or `retry` changes. */
+const MANY = 1_500;
+
+const jobs = (count: number) => Array.from({ length: count }, (_, data) => ({ data, id: `job ${data}` }));
+
+/** Returns the reason or the code of each call that is rejected. */
+async function outcomesOf(calls: readonly Promise<unknown>[]): Promise<string[]> {
+  return (await Promise.allSettled(calls)).map((outcome) =>
+    outcome.status === 'fulfilled' ? 'ok' : (outcome.reason.reason ?? outcome.reason.code),
+  );
+}
+
+/** Processes all jobs, and returns their data in the order of their starts. */
+async function processed(tasks: JobQueue<unknown, unknown>): Promise<unknown[]> {
+  const started: unknown[] = [];
+  await using _ = tasks.work(({ data }) => void started.push(data));
+  await (await tasks.add('end', { priority: -1 })).result();
+  return started.slice(0, -1);
+}
+
+it('jobs with the same key keep their order if a call between them is too large', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    const { signal } = new AbortController();
+    const calls = [tasks.add('a', { key: 'k' }), tasks.add(HUGE), tasks.add('b', { key: 'k', signal })];
+    expect(await outcomesOf(calls)).toEqual(['ok', 'ERR_COMMAND_TOO_LARGE', 'ok']);
+    expect(await processed(tasks)).toEqual(['a', 'b']);
+  }));
+
+it('jobs with the same key keep their order if the queue has no room for a call between them', () =>
+  inWorld({ seed: 3 }, async (world) => {
+    const Tasks = queue('tasks', { maxEntries: 10 });
+    const leader = await (await startNode(world, 'leader')).queues.open(Tasks);
+    const tasks = await (await startNode(world, 'follower')).queues.open(Tasks);
+    const { signal } = new AbortController();
+    const calls = [
+      tasks.add('a', { key: 'k' }),
+      tasks.addAll(jobs(10)),
+      tasks.add('b', { key: 'k' }),
+      tasks.add('c', { key: 'k', signal }),
+    ];
+    expect(await outcomesOf(calls)).toEqual(['ok', 'full', 'ok', 'ok']);
+    expect(await processed(leader)).toEqual(['a', 'b', 'c']);
+  }));
+
+it('cancel finds a job that was added in the same turn as calls that are refused', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks', { maxEntries: 10 }));
+    const calls = outcomesOf([tasks.add('a', { id: 'a' }), tasks.addAll(jobs(10)), tasks.add(HUGE)]);
+    expect(await tasks.cancel('a')).toBe(true);
+    expect(await calls).toEqual(['ok', 'full', 'ERR_COMMAND_TOO_LARGE']);
+  }));
+
+it('calls of add and completed jobs share commands that stay within a small maxCommandBytes', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'), { consensus: { maxCommandBytes: 4_096 } });
+    using commands = vi.spyOn(JobStore.prototype, 'apply');
+    const long = '€'.repeat(100);
+    const calls = jobs(60).map(({ data }) =>
+      tasks.add(data, { id: `${long}${data}`, key: `${long}${data}` }),
+    );
+    const added = await Promise.all(calls);
+    expect(commands.mock.calls.length).toBeLessThan(calls.length / 2);
+    tasks.work(() => long, { concurrency: calls.length });
+    await Promise.all(added.map((job) => job.result()));
+    expect(added.map(({ id }) => tasks.get(id)?.attempt)).toEqual(calls.map(() => 1));
+  }));
+
+it('a result that is too large fails only its own job', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks', { attempts: 1 }));
+    const added = await tasks.addAll(jobs(3));
+    tasks.work(({ data }) => (data === 1 ? HUGE : data), { concurrency: 3 });
+    expect(await outcomesOf(added.map((job) => job.result()))).toEqual(['ok', 'ERR_JOB_FAILED', 'ok']);
+  }));

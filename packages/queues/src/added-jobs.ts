@@ -2,6 +2,7 @@ import type { Version } from '@mosaik/collections';
 import type { NewJob, Writer, Written } from '@mosaik/collections/extension';
 import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { Batch } from './batch.ts';
+import type { Sender } from './ordered-sender.ts';
 
 /** Approximate size of a job in a command, in addition to its id, its key and its data. */
 const JOB_BYTES = 80;
@@ -16,11 +17,13 @@ interface Added {
 /** Adds jobs to a queue. Calls in one turn of the event loop share a command. */
 export class AddedJobs {
   readonly #writer: Writer;
+  readonly #sender: Sender;
   readonly #batch: Batch<readonly NewJob[], Written>;
 
-  constructor(writer: Writer) {
+  constructor(writer: Writer, sender: Sender) {
+    this.#sender = sender;
     this.#writer = writer;
-    this.#batch = new Batch({ writer, send: (calls) => writer.run([{ type: 'addJobsOfCalls', calls }]) });
+    this.#batch = new Batch({ writer, send: (calls) => sender.run([{ type: 'addJobsOfCalls', calls }]) });
   }
 
   /** Adds the jobs of one call: all of them or, if the queue is full, none. */
@@ -28,7 +31,7 @@ export class AddedJobs {
     // A transaction applies each write at once, and fails as a whole. A call with a signal can be withdrawn, so it has a command of its own.
     if (this.#writer.live === undefined || signal !== undefined) {
       this.flush();
-      const { version, results } = await this.#writer.run([{ type: 'addJobs', jobs }], { signal });
+      const { version, results } = await this.#sender.run([{ type: 'addJobs', jobs }], { signal });
       return { version, existing: results[0]?.ids };
     }
     const [{ version, results }, index] = await this.#batch.add(jobs, sizeOf(jobs));

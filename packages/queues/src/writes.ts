@@ -12,6 +12,7 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import { AddedJobs } from './added-jobs.ts';
 import { JobFailedError } from './errors.ts';
 import type { JobValues } from './job.ts';
+import { OrderedSender, type Sender } from './ordered-sender.ts';
 import { closedError, FinishedJobs } from './results.ts';
 import { requireCron } from './schedules.ts';
 import type { JobHandler } from './worker/handler.ts';
@@ -57,7 +58,7 @@ export interface ScheduleOptions extends Omit<AddOptions, 'id' | 'delayMs'> {
   readonly timeZone?: string | undefined;
 }
 
-/** Writes of a queue. Each resolves when a majority has stored it and reads on this node show it. */
+/** Writes of a queue. Each resolves when a majority has stored it and reads on this node show it. Those of one handle take effect in call order. */
 export interface JobWrites<Data, Result> {
   /** @throws {CommandRejectedError} `full` */
   add(data: Data, options?: AddOptions): Promise<AddedJob<Result>>;
@@ -132,9 +133,6 @@ const CONCURRENCY_MAX = 10_000;
 
 const JOB_OPTIONS = { id: true, delayMs: true, priority: true, key: true, attempts: true, signal: true };
 
-/** Sends commands. */
-type Sender = Pick<Writer, 'run'>;
-
 /** Sends one operation. Returns the number of changed items. */
 async function changed(
   writer: Sender,
@@ -154,22 +152,30 @@ async function changeAll(writer: Sender, operation: JobOperation, options?: Wait
   }
 }
 
+/** Runs {@link changeAll} before the commands of later calls. */
+type ChangeAll = (operation: JobOperation, options?: WaitOptions) => Promise<number>;
+
 export function jobWrites<Data, Result>(
   writer: Writer,
   policy: JobPolicy<Data, Result>,
 ): JobWrites<Data, Result> {
-  const added = new AddedJobs(writer);
+  const ordered = new OrderedSender(writer);
+  const added = new AddedJobs(writer, ordered);
   // Commands are applied in the order of the calls.
   const sender: Sender = {
     run(...command) {
       added.flush();
-      return writer.run(...command);
+      return ordered.run(...command);
     },
+  };
+  const changeInOrder: ChangeAll = (operation, options) => {
+    added.flush();
+    return ordered.runSeveral((alone) => changeAll(alone, operation, options), options?.signal);
   };
   return {
     ...producerWrites({ writer, sender, added }, policy),
-    ...workerWrites(writer, policy),
-    ...operatorWrites(sender),
+    ...workerWrites({ writer, sender }, policy),
+    ...operatorWrites(sender, changeInOrder),
   };
 }
 
@@ -262,7 +268,7 @@ function newJob<Data>(
 }
 
 function workerWrites<Data, Result>(
-  writer: Writer,
+  { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
   { name, values, attempts, backoff, timeoutMs }: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'work' | 'complete'> {
   let shared: SharedByWorkers | undefined;
@@ -300,13 +306,14 @@ function workerWrites<Data, Result>(
     },
     async complete({ id, worker, token }, value, options) {
       const result = value === undefined ? null : values.result.encode(value);
-      await changed(writer, { type: 'completeJob', job: { id, worker, token }, result }, options);
+      await changed(sender, { type: 'completeJob', job: { id, worker, token }, result }, options);
     },
   };
 }
 
 function operatorWrites(
   writer: Sender,
+  changeInOrder: ChangeAll,
 ): Pick<
   JobWrites<unknown, unknown>,
   'retry' | 'cancel' | 'delete' | 'drain' | 'pause' | 'resume' | 'unschedule'
@@ -314,14 +321,14 @@ function operatorWrites(
   return {
     retry: (id, options) =>
       id === undefined
-        ? changeAll(writer, { type: 'retryJobs', id: null, max: BATCH }, options)
+        ? changeInOrder({ type: 'retryJobs', id: null, max: BATCH }, options)
         : changed(writer, { type: 'retryJobs', id, max: 1 }, options),
     cancel: async (id, options) => (await changed(writer, { type: 'cancelJob', id }, options)) === 1,
     async delete(id, { signal } = {}) {
       const { results } = await writer.run([{ type: 'delete', key: id }], { signal });
       return results[0]?.changed === 1;
     },
-    drain: (options) => changeAll(writer, { type: 'drainJobs', max: BATCH }, options),
+    drain: (options) => changeInOrder({ type: 'drainJobs', max: BATCH }, options),
     async pause(options) {
       await changed(writer, { type: 'pauseJobs', isPaused: true }, options);
     },

@@ -79,3 +79,53 @@ it('a result that is too large fails only its own job', () =>
     tasks.work(({ data }) => (data === 1 ? HUGE : data), { concurrency: 3 });
     expect(await outcomesOf(added.map((job) => job.result()))).toEqual(['ok', 'ERR_JOB_FAILED', 'ok']);
   }));
+
+it('complete does not overtake a job that its handler has added before', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    const changes = tasks.changes();
+    await tasks.add('first', { id: 'first' });
+    tasks.work(async (job) => {
+      if (job.id === 'first') await Promise.all([tasks.add('next', { id: 'next' }), tasks.complete(job)]);
+    });
+    const added: string[] = [];
+    for await (const event of changes) {
+      if (event.type === 'added') added.push(event.job.id);
+      if (event.type === 'completed') break;
+    }
+    expect(added).toEqual(['first', 'next']);
+  }));
+
+it('a drain of many jobs does not delete jobs that are added after the call', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    await tasks.addAll(jobs(MANY));
+    const [drained, again] = await Promise.all([
+      tasks.drain(),
+      tasks.add('again', { id: `job ${MANY - 1}` }),
+    ]);
+    expect([drained, again.isNew]).toEqual([MANY, true]);
+    const calls = [tasks.drain(), tasks.add('a'), tasks.drain(), tasks.add('b')];
+    expect(await Promise.all(calls)).toMatchObject([1, {}, 1, {}]);
+    expect(await processed(tasks)).toEqual(['b']);
+  }));
+
+it('a retry of many jobs does not start a job that is cancelled after the call', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    await Promise.all((await tasks.addAll(jobs(MANY))).map(({ id }) => tasks.cancel(id)));
+    expect(await Promise.all([tasks.retry(), tasks.cancel('job 0')])).toEqual([MANY, true]);
+    expect(tasks.get('job 0')?.state).toBe('failed');
+  }));
+
+it('a call that waits for a drain ends without an effect when its signal fires', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    await tasks.addAll(jobs(MANY));
+    const stop = new AbortController();
+    const drained = tasks.drain();
+    const added = tasks.add('late', { signal: stop.signal });
+    stop.abort();
+    await expect(added).rejects.toMatchObject({ effect: 'notApplied' });
+    expect([await drained, tasks.size]).toEqual([MANY, 0]);
+  }));

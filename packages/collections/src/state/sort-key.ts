@@ -23,7 +23,9 @@ export function isCollectionKey(value: unknown, depth = 0): value is CollectionK
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value === 'number') return !Number.isNaN(value);
   if (value instanceof Uint8Array) return true;
-  return Array.isArray(value) && depth < DEPTH_MAX && value.every((item) => isCollectionKey(item, depth + 1));
+  if (!Array.isArray(value) || depth >= DEPTH_MAX) return false;
+  // `every` would skip holes.
+  return value.findIndex((item) => !isCollectionKey(item, depth + 1)) < 0;
 }
 
 /** Whether a decoded value is a sort key. */

@@ -41,3 +41,10 @@ it.for([
     expect([...values]).toEqual([]);
   }),
 );
+
+it('a map refuses a key with a hole before it sends the write', () =>
+  onNode(async ({ collections }) => {
+    const counts = await collections.open(map<number, number[]>('counts'));
+    const key = Object.assign([1], { 2: 2 });
+    await expect(counts.set(key, 1)).rejects.toMatchObject({ code: 'ERR_INVALID_ARGUMENT' });
+  }));

@@ -278,8 +278,14 @@ class LiveSource implements Writer {
       if: conditions.map((condition) => ({ in: name, ...condition })),
       do: operations.map((operation) => ({ in: name, ...operation })),
     };
-    if (this.#waiting > 0 || !this.#exists() || this.#mustMigrate(command))
-      await this.#ready(command, options);
+    if (this.#waiting > 0 || !this.#exists() || this.#mustMigrate(command)) {
+      try {
+        await this.#ready(command, options, this.#waiting++ > 0);
+      } finally {
+        // No `await` may follow before the command is sent. Otherwise a new write could overtake it.
+        this.#waiting--;
+      }
+    }
     const { at, lineage, failed, found, results } = await this.#replica.execute(command, options);
     return { version: versionOf({ lineage, at }), failed, found, results };
   }
@@ -293,15 +299,10 @@ class LiveSource implements Writer {
    * Waits until a command can be sent. All waiting commands wait for the same conditions, so they are sent in the order of the calls. Only
    * deletions overtake the others if the migration is waiting for them.
    */
-  async #ready(command: UnsentCommand, options: WaitOptions): Promise<void> {
-    const isBehind = this.#waiting++ > 0;
-    try {
-      await this.until('the collection exists', () => this.#exists(), { signal: options.signal });
-      const mustFollow = isBehind && this.#kind.convert !== undefined && !this.#replica.isMigrationStuck;
-      if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options);
-    } finally {
-      this.#waiting--;
-    }
+  async #ready(command: UnsentCommand, options: WaitOptions, isBehind: boolean): Promise<void> {
+    await this.until('the collection exists', () => this.#exists(), { signal: options.signal });
+    const mustFollow = isBehind && this.#kind.convert !== undefined && !this.#replica.isMigrationStuck;
+    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options);
   }
 
   /** Whether a command contains values that the group cannot store yet. The keys of a set are its values. */

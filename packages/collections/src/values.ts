@@ -4,6 +4,7 @@ import {
   checkedSchema,
   DecodeError,
   inPlaceOf,
+  requireEncoded,
   requireLossless,
   toError,
   validateSync,
@@ -75,7 +76,7 @@ export function valuesOf<Value>({
   return {
     encode(value) {
       return refusing('the value cannot be written', value, () => {
-        const bytes = codec.encode(value);
+        const bytes = requireEncoded(codec.encode(value));
         // The schema must accept the value as readers decode it.
         if (schema !== undefined) decode(bytes);
         return bytes;

@@ -8,6 +8,7 @@ export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from
 export { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';
 export { ByteReader, ByteWriter } from './bytes.ts';
 export { Closable } from './closable.ts';
+export { requireEncoded } from './codec/codec.ts';
 export { requireSpread } from './codec/colliding-keys.ts';
 export * from './codec/index.ts';
 export { equalBytes, setNewest } from './collections.ts';

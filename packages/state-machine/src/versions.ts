@@ -1,4 +1,4 @@
-import { runAtOnce, type Sliced } from '@mosaik/primitives';
+import { requireEncoded, runAtOnce, type Sliced } from '@mosaik/primitives';
 import { type CommandError, MachineVersionError, MigrationError, VersionNotActiveError } from './errors.ts';
 import type { MachineInstance, StateMachine } from './machine.ts';
 
@@ -94,7 +94,7 @@ export function encodeFor(machine: StateMachine, version: number, bytes: Uint8Ar
   try {
     const input = machine.codecs.command.decode(bytes);
     const translated = translate(machine, 'command', { input, version });
-    return translated.definition.codecs.command.encode(translated.input);
+    return requireEncoded(translated.definition.codecs.command.encode(translated.input));
   } catch (thrown) {
     if (thrown instanceof VersionNotActiveError) return thrown;
     // For example, the schema of the earlier version rejects the command.

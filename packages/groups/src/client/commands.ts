@@ -2,6 +2,7 @@ import {
   type Codec,
   InFlightSet,
   onAbort,
+  requireEncoded,
   requireWaitOptions,
   toError,
   type WaitOptions,
@@ -90,7 +91,7 @@ export class Commands {
     const { codec, maxBytes } = this.#options;
     let bytes: Uint8Array;
     try {
-      bytes = codec.encode(commands[place]);
+      bytes = requireEncoded(codec.encode(commands[place]));
     } catch (thrown) {
       throw new CommandInvalidError(toError(thrown), { place, commands });
     }

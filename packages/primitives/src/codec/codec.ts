@@ -69,20 +69,38 @@ export function cborCodec<T>(options: CborCodecOptions<T> = {}): Codec<T> {
   return withInPlace<T>(codec, { encodeInto, decodeWithin });
 }
 
-/** Codec for bytes. Neither direction copies. */
+/** Returns the result of a codec's `encode`. @throws {EncodeError} when it is not a `Uint8Array`. */
+export function requireEncoded(encoded: Uint8Array): Uint8Array {
+  if (encoded instanceof Uint8Array) return encoded;
+  throw new EncodeError(
+    `the encode function of a codec must return a Uint8Array, got ${typeNameOf(encoded)}`,
+  );
+}
+
+/** Names the type of a value, such as `String` or `ArrayBuffer`. The value itself may be secret. */
+function typeNameOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
+/** Codec for bytes. Neither direction copies. Rejects values that are not a `Uint8Array`. */
 export const bytesCodec: Codec<Uint8Array> = {
   name: 'bytes',
-  encode: (value) => value,
+  encode: (value) => {
+    if (value instanceof Uint8Array) return value;
+    throw new EncodeError(`a value of bytesCodec must be a Uint8Array, got ${typeNameOf(value)}`);
+  },
   decode: (bytes) => bytes,
 };
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Codec for strings as UTF-8. Rejects strings with a lone surrogate, and bytes that are not valid UTF-8. */
+/** Codec for strings as UTF-8. Rejects other values, strings with a lone surrogate, and bytes that are not valid UTF-8. */
 export const textCodec: Codec<string> = {
   name: 'text',
   encode: (value) => {
+    if (typeof value !== 'string')
+      throw new EncodeError(`a value of textCodec must be a string, got ${typeNameOf(value)}`);
     if (!value.isWellFormed()) throw new EncodeError('text with a lone surrogate has no UTF-8');
     return textEncoder.encode(value);
   },

@@ -163,6 +163,15 @@ describe('the other codecs', () => {
     expect(bytesCodec.decode(bytes)).toBe(bytes);
   });
 
+  it('bytesCodec and textCodec reject values of other types', () => {
+    expect(() => bytesCodec.encode('text' as never)).toThrow(
+      new EncodeError('a value of bytesCodec must be a Uint8Array, got String'),
+    );
+    expect(() => textCodec.encode(null as never)).toThrow(
+      new EncodeError('a value of textCodec must be a string, got Null'),
+    );
+  });
+
   it('textCodec accepts only valid UTF-8, and preserves a byte order mark', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {

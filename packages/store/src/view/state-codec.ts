@@ -4,6 +4,7 @@ import {
   DecodeError,
   decodeCborInSlices,
   encodeCanonicalInSlices,
+  requireEncoded,
   requireSpread,
   type Sliced,
 } from '@mosaik/primitives';
@@ -63,7 +64,7 @@ export function inOneSlice<State>(codec: Codec<State>): SlicedCodec<State> {
     *encode(state) {
       yield;
       // The codec may reuse its memory while the later slices read the result.
-      return new Uint8Array(codec.encode(state));
+      return new Uint8Array(requireEncoded(codec.encode(state)));
     },
     *decode(bytes) {
       yield;

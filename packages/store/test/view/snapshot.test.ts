@@ -1,13 +1,19 @@
-import { encodeCbor, equalBytes, runAtOnce } from '@mosaik/primitives';
+import { bytesCodec, EncodeError, encodeCbor, equalBytes, runAtOnce } from '@mosaik/primitives';
 import { blake3 } from '@noble/hashes/blake3.js';
 import { expect, it } from 'vitest';
 import { decodeSaved, encodeSaved, hashOf } from '../../src/view/snapshot.ts';
+import { inOneSlice } from '../../src/view/state-codec.ts';
 
 it('saves the snapshot of a view that is larger than a message', () => {
   const data = new Uint8Array(17 * 1024 * 1024);
   const saved = runAtOnce(encodeSaved({ version: '1', hash: blake3(data), data }));
   expect(runAtOnce(decodeSaved(saved)).data.length).toBe(data.length);
 }, 120_000);
+
+it('refuses the snapshot of a view whose codec returns a string', () => {
+  const codec = inOneSlice({ ...bytesCodec, encode: () => 'text' as never });
+  expect(() => runAtOnce(codec.encode(new Uint8Array(1)))).toThrow(EncodeError);
+});
 
 it('hashes a snapshot in slices of 64 KiB', () => {
   const data = new Uint8Array(200 * 1024).map((_, index) => index % 251);

@@ -231,7 +231,7 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    */
   feedMany(commands: readonly Command[], options?: WaitOptions): Promise<IndexRange>;
   /**
-   * Queries the state machine. A strong query waits for a leader until `signal` is aborted.
+   * Queries the state machine. A strong query waits for a leader until `signal` is aborted. Do not change `query` until the promise has settled.
    *
    * @throws {InvalidArgumentError} when `consistency` is neither `weak` nor `strong`.
    * @throws {GroupClosedError} when this member is closed.

@@ -1,4 +1,4 @@
-import { requireEncoded, runAtOnce, type Sliced } from '@mosaik/primitives';
+import { copyingCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
 import { type CommandError, MachineVersionError, MigrationError, VersionNotActiveError } from './errors.ts';
 import type { MachineInstance, StateMachine } from './machine.ts';
 
@@ -92,9 +92,9 @@ export type EncodedCommand = Uint8Array | CommandError;
 export function encodeFor(machine: StateMachine, version: number, bytes: Uint8Array): EncodedCommand {
   if (version === versionOf(machine)) return bytes;
   try {
-    const input = machine.codecs.command.decode(bytes);
+    const input = copyingCodec(machine.codecs.command).decode(bytes);
     const translated = translate(machine, 'command', { input, version });
-    return requireEncoded(translated.definition.codecs.command.encode(translated.input));
+    return copyingCodec(translated.definition.codecs.command).encode(translated.input);
   } catch (thrown) {
     if (thrown instanceof VersionNotActiveError) return thrown;
     // For example, the schema of the earlier version rejects the command.

@@ -1,5 +1,6 @@
 import {
   type Codec,
+  copyingCodec,
   InFlightSet,
   onAbort,
   requireEncoded,
@@ -33,10 +34,12 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 /** Encodes the commands of calls, submits them to the session, and returns their results to the callers. */
 export class Commands {
   readonly #options: CommandsOptions;
+  readonly #codec: Codec<unknown>;
   readonly #calls = new InFlightSet<ManyCall>();
 
   constructor(options: CommandsOptions) {
     this.#options = options;
+    this.#codec = copyingCodec(options.codec);
   }
 
   /** Runs several commands. Either all are accepted or none. */
@@ -88,10 +91,10 @@ export class Commands {
   }
 
   #encode(commands: readonly unknown[], place: number): Uint8Array {
-    const { codec, maxBytes } = this.#options;
+    const { maxBytes } = this.#options;
     let bytes: Uint8Array;
     try {
-      bytes = requireEncoded(codec.encode(commands[place]));
+      bytes = this.#codec.encode(commands[place]);
     } catch (thrown) {
       throw new CommandInvalidError(toError(thrown), { place, commands });
     }

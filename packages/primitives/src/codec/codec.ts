@@ -41,6 +41,25 @@ export function withInPlace<T>(codec: Codec<T>, fast: Omit<InPlaceCodec<T>, 'of'
   return { ...codec, inPlace: { ...fast, of: codec } };
 }
 
+/**
+ * Returns a codec that shares no memory with the users of `codec`. The codec of a program may return bytes that belong to the value or that
+ * it uses again, and may decode to views of its input. Codecs with in-place variants, such as those for CBOR, are returned unchanged.
+ */
+export function copyingCodec<T>(codec: Codec<T>): Codec<T> {
+  if (inPlaceOf(codec) !== undefined) return codec;
+  return {
+    name: codec.name,
+    encode(value) {
+      const bytes = codec.encode(value);
+      // The constructor would turn other values into zeros, or into a view.
+      if (!ArrayBuffer.isView(bytes)) throw new EncodeError('the codec did not return a Uint8Array');
+      // Not `slice`, which does not copy the bytes of a `Buffer`.
+      return new Uint8Array(bytes);
+    },
+    decode: (bytes) => codec.decode(new Uint8Array(bytes)),
+  };
+}
+
 /** Options of {@link cborCodec}. */
 export interface CborCodecOptions<T> extends DecodeOptions {
   /** Validates decoded values, and may transform them. Any Standard Schema that validates synchronously. */

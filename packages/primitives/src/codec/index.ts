@@ -4,6 +4,7 @@ export {
   type CborCodecOptions,
   type Codec,
   cborCodec,
+  copyingCodec,
   type InPlaceCodec,
   inPlaceOf,
   textCodec,

@@ -7,6 +7,7 @@ import {
   bytesCodec,
   type Codec,
   cborCodec,
+  copyingCodec,
   DecodeError,
   EncodeError,
   encodeCbor,
@@ -180,5 +181,24 @@ describe('the other codecs', () => {
     );
     expect(textCodec.decode(utf8ToBytes('\ufeffa'))).toBe('\ufeffa');
     expect(failure(() => textCodec.decode(Uint8Array.of(0xc3))).reason).toBe('malformed');
+  });
+});
+
+describe('copyingCodec', () => {
+  it('shares no memory with a Buffer that it encodes or decodes', () => {
+    const codec = copyingCodec(bytesCodec);
+    const buffer = Buffer.of(1);
+    const copies = [codec.encode(buffer), codec.decode(buffer)];
+    buffer.fill(9);
+    expect(copies).toEqual([Uint8Array.of(1), Uint8Array.of(1)]);
+  });
+
+  it('rejects a value for which the codec returns no bytes', () => {
+    expect(() => copyingCodec(bytesCodec).encode('text' as never)).toThrow(EncodeError);
+  });
+
+  it('returns a codec for CBOR unchanged', () => {
+    const codec = cborCodec();
+    expect(copyingCodec(codec)).toBe(codec);
   });
 });

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Codec, type Sliced } from '@mosaik/primitives';
+import { ByteReader, ByteWriter, type Codec, copyingCodec, type Sliced } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { EncodedCommands } from '../encoded-commands.ts';
 import type { DeterminismGuard } from '../guard.ts';
@@ -129,7 +129,7 @@ export class ActiveMachine {
    */
   resultCodecAt(index: LogIndex): Codec<unknown> {
     const version = this.#switches.findLast((each) => each.index < index)?.version ?? 1;
-    return this.#definitionOf(version).codecs.result;
+    return copyingCodec(this.#definitionOf(version).codecs.result);
   }
 
   /** Encodes the version switches and their indices. Empty while the group applies version 1. */

@@ -1,4 +1,5 @@
 import {
+  copyingCodec,
   invariant,
   isScalar,
   type Runtime,
@@ -293,7 +294,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   query(query: Query): Answer {
     const moment = { index: this.#applied.index, isUnused: this.isUnused };
     const { answer, codec } = this.#machine.query(query, moment);
-    return (isShareable(answer) ? answer : codec.decode(codec.encode(answer))) as Answer;
+    return (isShareable(answer) ? answer : codec.decode(copyingCodec(codec).encode(answer))) as Answer;
   }
 
   snapshot(): AppliedSnapshot {

@@ -1,4 +1,4 @@
-import { DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
+import { copyingCodec, DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { encodeResult } from '../default-codec.ts';
 import type { EncodedCommands } from '../encoded-commands.ts';
@@ -28,7 +28,7 @@ export interface ApplyPlace {
 /** Applies commands to a state machine under the guard. Catches their errors. */
 export class CommandRunner<Command, Result, Query, Answer> {
   readonly #instance: MachineInstance<Command, Result, Query, Answer>;
-  readonly #codecs: MachineCodecs<Command, Result, Query, Answer>;
+  readonly #codecs: Pick<MachineCodecs<Command, Result, Query, Answer>, 'command' | 'result'>;
   readonly #guard: DeterminismGuard;
 
   constructor(options: {
@@ -37,7 +37,8 @@ export class CommandRunner<Command, Result, Query, Answer> {
     readonly guard: DeterminismGuard;
   }) {
     this.#instance = options.instance;
-    this.#codecs = options.codecs;
+    const { command, result } = options.codecs;
+    this.#codecs = { command: copyingCodec(command), result: copyingCodec(result) };
     this.#guard = options.guard;
   }
 

@@ -9,7 +9,7 @@ import { readable, type Values, valuesOf } from './values.ts';
 export interface ValueOptions<Value> {
   /** Checks values when they are written and when they are read. Any Standard Schema that validates synchronously. */
   readonly value?: StandardSchemaV1<unknown, Value> | undefined;
-  /** Encoding of values. Default: CBOR. */
+  /** Encoding of values. The bytes that it receives and returns are copied. Default: CBOR. */
   readonly codec?: Codec<Value> | undefined;
   /** Version of the definition. Default 1. */
   readonly version?: number | undefined;

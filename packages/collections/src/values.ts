@@ -2,6 +2,7 @@ import {
   type Codec,
   cborCodec,
   checkedSchema,
+  copyingCodec,
   DecodeError,
   inPlaceOf,
   requireEncoded,
@@ -48,11 +49,12 @@ const lossless: Codec<unknown> = {
 
 export function valuesOf<Value>({
   schema,
-  codec = lossless as Codec<Value>,
+  codec: own,
 }: {
   readonly schema?: StandardSchemaV1<unknown, Value> | undefined;
   readonly codec?: Codec<Value> | undefined;
 }): Values<Value> {
+  const codec = own === undefined ? (lossless as Codec<Value>) : copyingCodec(own);
   const decode = (bytes: Uint8Array): Value => {
     const value = codec.decode(bytes);
     return schema === undefined ? value : validateSync(schema, value);

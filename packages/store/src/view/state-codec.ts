@@ -68,7 +68,8 @@ export function inOneSlice<State>(codec: Codec<State>): SlicedCodec<State> {
     },
     *decode(bytes) {
       yield;
-      return codec.decode(bytes);
+      // The state may be a view of these bytes. The snapshot is still served to other nodes while the state changes.
+      return codec.decode(new Uint8Array(bytes));
     },
   };
 }

@@ -30,10 +30,17 @@ export function messageType<In, Out>(
   return {
     encode: (message) => {
       const checked = validate(schema, message);
-      return checked instanceof Promise
-        ? checked.then(() => datumCodec.encode(message))
-        : datumCodec.encode(message);
+      return checked instanceof Promise ? encodeWhile(checked, message) : datumCodec.encode(message);
     },
     decode: (bytes) => validate(schema, datumCodec.decode(bytes)),
   };
+}
+
+/** Encodes a message at once, because its sender may change it before an asynchronous schema has accepted it. */
+async function encodeWhile(checked: Promise<unknown>, message: unknown): Promise<Uint8Array> {
+  try {
+    return datumCodec.encode(message);
+  } finally {
+    await checked;
+  }
 }

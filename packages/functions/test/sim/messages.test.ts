@@ -150,3 +150,15 @@ describe('the link to a handler', () => {
     });
   });
 });
+
+it('sends a request as it was at the call, although its schema is asynchronous and the program reuses it', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const request = z.object({ n: z.number() }).refine(async () => true);
+    const Echo = fn('echo', { request, response: z.number() });
+    node.functions.handler(Echo, ({ n }) => n);
+    const echo = node.functions.caller(Echo);
+    const reused = { n: 0 };
+    expect(await Promise.all([1, 2].map((n) => echo(Object.assign(reused, { n }))))).toEqual([1, 2]);
+  });
+});

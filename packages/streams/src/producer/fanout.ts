@@ -128,6 +128,10 @@ export class Fanout {
     return this.#isReadingDatum;
   }
 
+  get hasCriteria(): boolean {
+    return this.#selected.size > 0;
+  }
+
   /** Pending from a full block until the next turn of the event loop. */
   get nextTurn(): Promise<void> | undefined {
     return this.#turn;

@@ -19,7 +19,7 @@ import { StreamCode } from '../codes.ts';
 import { isSame, peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { Selector } from '../criteria/filter.ts';
-import { datumDecoder, type StreamDefinition } from '../definition.ts';
+import { datumCodec, datumDecoder, type StreamDefinition } from '../definition.ts';
 import { FullError, JournalFailedError, OfflineError, ProducerClosedError } from '../errors.ts';
 import type { StreamMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
@@ -262,8 +262,11 @@ export class ProducerNode<In> {
       hasJournal: () => this.journal !== undefined,
       nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
       put: (encoded, datum, trace) => {
+        // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
+        const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
+        const sent = isRestored ? datumCodec.decode(encoded) : datum;
         this.#fanout.append(encoded, trace);
-        return this.#onTaken(datum, encoded.length);
+        return this.#onTaken(sent, encoded.length);
       },
       encode: (datum) => this.#fanout.encode(datum, this.definition.codec),
       taken: (datum, bytes) => this.#onTaken(datum, bytes),

@@ -1,5 +1,6 @@
 import {
   type Codec,
+  copyingCodec,
   EncodeError,
   encodeRecords,
   type InPlaceCodec,
@@ -90,7 +91,7 @@ const withRoom = new WeakSet<Uint8Array>();
 export function encodeApart<T>(datum: T, codec: Codec<T>, expected: number): Uint8Array {
   const inPlace = inPlaceOf(codec);
   // A codec may return bytes that belong to the sender, who may change them before the datum is sent.
-  if (inPlace === undefined) return codec.encode(datum).slice();
+  if (inPlace === undefined) return copyingCodec(codec).encode(datum);
   if (expected <= SHARED_SLAB_BYTES_MAX) return codec.encode(datum);
   const memory = takeSlab(HEAD_BYTES + expected + FIRST_SLAB_BYTES);
   const end = inPlace.encodeInto(datum, memory, HEAD_BYTES);

@@ -19,12 +19,11 @@ import { StreamCode } from '../codes.ts';
 import { isSame, peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { Selector } from '../criteria/filter.ts';
-import { datumCodec, datumDecoder, type StreamDefinition } from '../definition.ts';
+import { datumCodec, type StreamDefinition } from '../definition.ts';
 import { FullError, JournalFailedError, OfflineError, ProducerClosedError } from '../errors.ts';
 import type { StreamMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
-import type { BlockDatum } from '../wire/block.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
 import {
   refusalOfCriteria,
@@ -43,6 +42,7 @@ import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './share-member.ts';
 import { Shares } from './shares.ts';
 import { Subscriber } from './subscriber.ts';
+import { UndeliveredQueue } from './undelivered-queue.ts';
 
 interface ProducerNodeOptions<In> {
   readonly definition: StreamDefinition<In, unknown>;
@@ -82,6 +82,7 @@ export class ProducerNode<In> {
   #shares: Shares;
   readonly #egress: RateLimiter | undefined;
   readonly #accounts: PeerAccounts;
+  readonly #undelivered: UndeliveredQueue<In> | undefined;
   /** Changes when a subscription begins or ends, or when the catalog entry of a consumer changes. */
   readonly #changes: WatchSource<number> = createWatch(0);
   #epoch: Epoch;
@@ -95,7 +96,6 @@ export class ProducerNode<In> {
   #takenBytes = 0;
   #droppedTooSlow = 0;
   #refusedCount = 0;
-  #undelivered = 0;
 
   constructor(options: ProducerNodeOptions<In>) {
     const { definition, settings, scope, discovery, lookUp, metrics, sends, loopback } = options;
@@ -113,6 +113,8 @@ export class ProducerNode<In> {
     this.#accounts = new PeerAccounts(scope.runtime);
     const { maxEgressBytesPerSecond: egress } = settings;
     this.#egress = Number.isFinite(egress) ? new RateLimiter(scope, egress) : undefined;
+    const { onUndelivered } = settings;
+    this.#undelivered = onUndelivered && new UndeliveredQueue({ definition, scope, metrics, onUndelivered });
     this.#fanout = this.#newFanout(undefined);
     this.#shares = this.#newShares();
     this.sendQueue = new SendQueue(definition, this.#target());
@@ -152,7 +154,7 @@ export class ProducerNode<In> {
       bytes: this.#takenBytes,
       droppedTooSlow: this.#droppedTooSlow,
       refused: this.#refusedCount,
-      undelivered: this.#undelivered,
+      undelivered: this.#undelivered?.count ?? 0,
     };
   }
 
@@ -222,6 +224,7 @@ export class ProducerNode<In> {
     });
     await Promise.all([this.#fanout.finish(FINISH_MS), this.sendQueue.close(this.#sends)]);
     await this.#shares.ended();
+    await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();
   }
@@ -231,7 +234,7 @@ export class ProducerNode<In> {
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
       journal,
-      onUndelivered: this.settings.onUndelivered && ((datum) => this.#giveBack(datum)),
+      onUndelivered: this.#undelivered?.add,
       onHeld: () => this.sendQueue.update(),
       onTooSlow: () => this.#onTooSlow(),
       onJournalFailed: (error) => this.#onJournalFailed(error),
@@ -391,13 +394,5 @@ export class ProducerNode<In> {
   #onJournalFailed(error: Error): void {
     this.#failure ??= error;
     this.sendQueue.update();
-  }
-
-  #giveBack(datum: BlockDatum): void {
-    this.#undelivered++;
-    this.#metrics.undelivered();
-    const decode = datumDecoder<In>({ codec: this.definition.codec, schema: undefined });
-    const call = (): void => this.settings.onUndelivered?.(decode(datum));
-    safeCall(this.#scope, 'onUndelivered', { call, otherwise: undefined });
   }
 }

@@ -26,7 +26,8 @@ export interface ProducerOptions<In> {
   readonly disconnectLagging?: boolean | undefined;
   /**
    * Receives data that `send` accepted but that was handed to no consumer's connection: there was no subscriber, no criteria matched,
-   * or all matching consumers disconnected first. The datum is passed as it was sent, without transformations of the schema.
+   * or all matching consumers disconnected first. The datum is passed as it was sent, without transformations of the schema. The
+   * callback receives a copy, never runs within another call of the producer, and may send.
    */
   readonly onUndelivered?: ((datum: In) => void) | undefined;
 }

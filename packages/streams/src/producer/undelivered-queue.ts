@@ -1,0 +1,55 @@
+import { type Scope, yieldNow } from '@mosaik/primitives';
+import { datumDecoder, type StreamDefinition } from '../definition.ts';
+import type { StreamMetrics } from '../metrics.ts';
+import { safeCall } from '../safe-callback.ts';
+import type { BlockDatum } from '../wire/block.ts';
+
+interface UndeliveredQueueOptions<In> {
+  readonly definition: StreamDefinition<In, unknown>;
+  readonly scope: Scope;
+  readonly metrics: StreamMetrics;
+  readonly onUndelivered: (datum: In) => void;
+}
+
+/**
+ * Passes data to `onUndelivered`, in order and in a microtask. Data is found while a consumer is being added or removed, or a block is being
+ * dispatched. A callback that sends at that moment would find the producer in an inconsistent state.
+ */
+export class UndeliveredQueue<In> {
+  /** Number of datums that were passed to the callback. */
+  count = 0;
+  /** Pending while data waits for the callback. */
+  reporting: Promise<void> | undefined;
+  readonly #options: UndeliveredQueueOptions<In>;
+  readonly #waiting: BlockDatum[] = [];
+
+  constructor(options: UndeliveredQueueOptions<In>) {
+    this.#options = options;
+  }
+
+  readonly add = ({ bytes, start, end, definitions, trace, records }: BlockDatum): void => {
+    this.#waiting.push({ bytes, start, end, definitions, trace, records });
+    this.reporting ??= this.#reportAll();
+  };
+
+  async #reportAll(): Promise<void> {
+    await Promise.resolve();
+    while (this.#waiting.length > 0) {
+      for (const datum of this.#waiting.splice(0)) this.#report(datum);
+      // The callback has sent data that is undelivered again. This may repeat until a consumer connects.
+      if (this.#waiting.length > 0) await yieldNow(this.#options.scope.runtime);
+    }
+    this.reporting = undefined;
+  }
+
+  #report(datum: BlockDatum): void {
+    const { definition, scope, metrics, onUndelivered } = this.#options;
+    this.count++;
+    metrics.undelivered();
+    // The callback may change its datum, and a journal may still have the block.
+    const bytes = datum.bytes.slice(datum.start, datum.end);
+    const decode = datumDecoder<In>({ codec: definition.codec, schema: undefined });
+    const call = (): void => onUndelivered(decode({ ...datum, bytes, start: 0, end: bytes.length }));
+    safeCall(scope, 'onUndelivered', { call, otherwise: undefined });
+  }
+}

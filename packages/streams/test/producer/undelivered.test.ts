@@ -1,0 +1,75 @@
+import { bytesCodec } from '@mosaik/primitives';
+import { expect, it } from 'vitest';
+import { type Producer, stream } from '../../src/index.ts';
+import { BLOCK_BYTES } from '../../src/wire/block.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+
+interface Item {
+  readonly n: number;
+  readonly isWanted: boolean;
+  readonly padding: Uint8Array;
+}
+
+const Items = stream<Item>('items');
+const blockOf = (n: number, isWanted: boolean): Item => ({
+  n,
+  isWanted,
+  padding: new Uint8Array(BLOCK_BYTES),
+});
+
+it('reports further undelivered data after onUndelivered has sent the data of a lost consumer again', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const [sentAgain, givenUp]: [number[], number[]] = [[], []];
+    const producer: Producer<Item> = producerNode.streams.producer(Items, {
+      onlineWhen: (subscribed) => subscribed.minimumOf(0),
+      onUndelivered: (item) => {
+        (item.isWanted ? sentAgain : givenUp).push(item.n);
+        if (item.isWanted) void producer.send({ ...item, isWanted: false });
+      },
+    });
+    consumerNode.streams.consumer(Items, { bufferBytes: 1 });
+    await producer.when().subscribed();
+    for (let n = 0; (producer.consumers[0]?.stats.lagDatums ?? 0) < 3; n++) {
+      await producer.send(blockOf(n, true));
+      await world.sleep(10);
+    }
+    consumerNode.host.crash();
+    await producer.when().subscribed().unmet();
+    await producer.close();
+    expect(sentAgain).toHaveLength(3);
+    expect(givenUp).toEqual(sentAgain);
+  });
+});
+
+it('lets other events run while onUndelivered sends a datum again and again', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    let calls = 0;
+    const producer: Producer<Item> = node.streams.producer(Items, {
+      onlineWhen: (subscribed) => subscribed.minimumOf(0),
+      onUndelivered: (item) => {
+        if (++calls < 100) void producer.send(item);
+      },
+    });
+    await producer.send(blockOf(0, true));
+    expect(calls).toBeLessThan(10);
+    await world.sleep(1_000);
+    expect(calls).toBe(100);
+  });
+});
+
+it('keeps the data of a journal unchanged when onUndelivered changes its datum', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const Bytes = stream('bytes', { codec: bytesCodec });
+    const blocks: Uint8Array[] = [];
+    const { epoch } = node.streams.producer(Items).position;
+    node.streams.journal(Bytes, { epoch, next: 0, append: ({ bytes }) => void blocks.push(bytes) });
+    const producer = node.streams.producer(Bytes, { onUndelivered: (datum) => datum.fill(0) });
+    await producer.send(Uint8Array.of(77));
+    await producer.close();
+    expect(producer.stats.undelivered).toBe(1);
+    expect(blocks[0]).toContain(77);
+  });
+});

@@ -5,7 +5,6 @@ import {
   copyingCodec,
   DecodeError,
   inPlaceOf,
-  requireEncoded,
   requireLossless,
   toError,
   validateSync,
@@ -78,7 +77,7 @@ export function valuesOf<Value>({
   return {
     encode(value) {
       return refusing('the value cannot be written', value, () => {
-        const bytes = requireEncoded(codec.encode(value));
+        const bytes = codec.encode(value);
         // The schema must accept the value as readers decode it.
         if (schema !== undefined) decode(bytes);
         return bytes;

@@ -3,7 +3,6 @@ import {
   cborCodec,
   type InPlaceCodec,
   isScalar,
-  requireEncoded,
   requireLossless,
   type Scalar,
   withInPlace,
@@ -35,5 +34,5 @@ const WITHOUT_SCHEMA = createCodec<unknown>();
 
 /** Encodes the result of a command, unless later commands cannot change it and the default codec would restore it exactly. */
 export function encodeResult<Result>(result: Result, codec: Codec<Result>): Uint8Array | Scalar {
-  return codec === WITHOUT_SCHEMA && isScalar(result) ? result : requireEncoded(codec.encode(result));
+  return codec === WITHOUT_SCHEMA && isScalar(result) ? result : codec.encode(result);
 }

@@ -1,6 +1,5 @@
 import { type AllTicketRules, listTicketRules, type TicketRules } from '@mosaik/discovery';
 import {
-  bytesCodec,
   type Codec,
   cborDecoder,
   cborEncoder,
@@ -9,7 +8,6 @@ import {
   inPlaceOf,
   isUniqueId,
   type KeyRecords,
-  requireEncoded,
   requireKnownOptions,
   type StreamId,
   streamId,
@@ -120,17 +118,7 @@ export function stream<In, Out>(
   const producersNeed = listTicketRules('producersNeed', options.producersNeed);
   requireKnownOptions(options, { schema, codec, id, consumersNeed, producersNeed });
   if (!isUniqueId(id)) throw new InvalidArgumentError('id', 'must be 64 lowercase hexadecimal digits', id);
-  return Object.freeze({ id, name, codec: checkedCodec(codec), schema, consumersNeed, producersNeed });
-}
-
-/** Returns a codec that throws if `encode` returns anything but bytes. A block would otherwise contain zeros instead of the datum. */
-function checkedCodec<In>(codec: Codec<In>): Codec<In> {
-  if (codec === bytesCodec || inPlaceOf(codec) !== undefined) return codec;
-  return {
-    name: codec.name,
-    encode: (datum) => requireEncoded(codec.encode(datum)),
-    decode: (bytes) => codec.decode(bytes),
-  };
+  return Object.freeze({ id, name, codec, schema, consumersNeed, producersNeed });
 }
 
 /** Whether this is a schema, and not options. Also true for schemas of libraries without support for Standard Schema. */

@@ -3,7 +3,6 @@ import {
   copyingCodec,
   InFlightSet,
   onAbort,
-  requireEncoded,
   requireWaitOptions,
   toError,
   type WaitOptions,

@@ -49,13 +49,8 @@ export function copyingCodec<T>(codec: Codec<T>): Codec<T> {
   if (inPlaceOf(codec) !== undefined) return codec;
   return {
     name: codec.name,
-    encode(value) {
-      const bytes = codec.encode(value);
-      // The constructor would turn other values into zeros, or into a view.
-      if (!ArrayBuffer.isView(bytes)) throw new EncodeError('the codec did not return a Uint8Array');
-      // Not `slice`, which does not copy the bytes of a `Buffer`.
-      return new Uint8Array(bytes);
-    },
+    // Not `slice`, which does not copy the bytes of a `Buffer`.
+    encode: (value) => new Uint8Array(requireEncoded(codec.encode(value))),
     decode: (bytes) => codec.decode(new Uint8Array(bytes)),
   };
 }

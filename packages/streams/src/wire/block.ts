@@ -7,6 +7,7 @@ import {
   inPlaceOf,
   type KeyRecords,
   RecordDefinitions,
+  requireEncoded,
   VARINT_BYTES_MAX,
   varintBytes,
   writeVarint,
@@ -216,7 +217,7 @@ export class BlockWriter {
       this.#lastLength = length;
       return length;
     }
-    const encoded = codec.encode(datum);
+    const encoded = requireEncoded(codec.encode(datum));
     checkDatumSize(encoded.length);
     this.append(sequence, encoded);
     this.#lastLength = encoded.length;

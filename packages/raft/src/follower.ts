@@ -37,9 +37,14 @@ export function handleHeartbeat(s: State, { from: to, commit, round, ...heartbea
   sendDurably(s, { type: 'heartbeatResponse', from: s.id, to, term: s.term, round, match });
 }
 
+/**
+ * A fetch requests megabytes ahead, so it only begins when half of the room for entries is free. Otherwise a member that restores a snapshot
+ * would fetch and discard the same entries with each heartbeat.
+ */
 export function handleCatchUp(s: State, { from: leader, commit }: CatchUpRequest): void {
   if (commit <= s.commit) s.isAckDue = true;
-  else s.outbox.catchUp = { from: (s.commit + 1) as LogIndex, to: commit, leader };
+  else if (hasRoom(s, s.options.unappliedBytesMax / 2))
+    s.outbox.catchUp = { from: (s.commit + 1) as LogIndex, to: commit, leader };
 }
 
 /**
@@ -91,7 +96,7 @@ function take(s: State, entries: readonly Entry[]): number {
   for (const entry of entries) {
     const own = s.log.termAt(entry.index);
     const isNew = own === undefined || s.options.rules.isConflict(own, entry.term);
-    if (isNew && !hasRoom(s, entry)) break;
+    if (isNew && !hasRoom(s, sizeOf(entry))) break;
     if (isNew && own !== undefined) truncateFrom(s, entry.index);
     if (isNew) {
       s.log.append(entry);
@@ -107,8 +112,8 @@ function take(s: State, entries: readonly Entry[]): number {
  * heartbeats. If the state machine has applied everything that is committed, entries are always accepted: the stored
  * ones may need them to be committed, which is what frees memory.
  */
-function hasRoom({ log, options, applied, commit }: State, entry: Entry): boolean {
-  return applied >= commit || log.unappliedBytes + sizeOf(entry) <= options.unappliedBytesMax;
+function hasRoom({ log, options, applied, commit }: State, bytes: number): boolean {
+  return applied >= commit || log.unappliedBytes + bytes <= options.unappliedBytesMax;
 }
 
 function truncateFrom(s: State, index: LogIndex): void {

@@ -218,7 +218,7 @@ export interface Output {
   readonly leadership: Leadership | undefined;
   /** Set if the configuration changed or was committed. */
   readonly configuration: ConfigurationInForce | undefined;
-  /** Set each time the leader requests it, once per heartbeat, until this member has caught up. */
+  /** Set each time the leader requests it, once per heartbeat, unless this member has caught up or has too many entries to apply. */
   readonly catchUp: CatchUpNeed | undefined;
   /** Whether `withholdsCommit` kept a new commit index from followers. Take another output without this option soon. */
   readonly isCommitWithheld: boolean;

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createRaft } from '../src/create.ts';
 import type { AppendRequest, Message } from '../src/messages.ts';
-import { at, bytes, Cluster, configuration, founded, id, inTerm, logOf } from './cluster.ts';
+import type { Entry } from '../src/types.ts';
+import { at, bytes, Cluster, configuration, entry, founded, id, inTerm, logOf } from './cluster.ts';
 
 /** Entries count with their data and 32 bytes. */
 const sizeOfX = 33;
+const entryOfX = (index: number): Entry => entry(index, 1, 'x');
 
 describe('limits of the core', () => {
   it('an append contains as many entries as fit, but at least one', () => {
@@ -163,6 +165,21 @@ describe('situations that the swarm has found', () => {
     cluster.resume('c');
     cluster.pass(5);
     expect(cluster.raft('c').status.applied).toBe(11);
+  });
+
+  it('a follower fetches entries only while half of its room is free', () => {
+    const cluster = founded('ab', { unappliedBytesMax: 4 * sizeOfX });
+    const follower = cluster.node('b');
+    const request = { type: 'catchUp', from: id('a'), to: id('b'), term: inTerm(1), commit: at(9) } as const;
+    const need = (): unknown => {
+      follower.raft.step(request);
+      return follower.raft.takeOutput().catchUp;
+    };
+    follower.isMachineHeld = true;
+    cluster.input('b', (raft) => raft.catchUp({ entries: [1, 2, 3].map(entryOfX), term: inTerm(1) }));
+    expect(need()).toBeUndefined();
+    follower.raft.appliedTo(at(1));
+    expect(need()).toEqual({ from: 4, to: 9, leader: 'a' });
   });
 });
 

@@ -162,6 +162,8 @@ export interface LogStorage extends AsyncDisposable {
    * @throws {StorageDamagedError} if an entry is corrupted.
    */
   read(range: ReadRange): Promise<readonly Entry[]>;
+  /** Frees the memory of the entries of one `read` that are no longer used, like {@link SnapshotReader.free}. */
+  free?(entries: readonly Entry[]): void;
   /**
    * Starts to write a snapshot. Only one can be written at a time. It becomes visible when it is committed. A crash
    * discards an uncommitted snapshot.

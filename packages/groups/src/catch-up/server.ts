@@ -1,5 +1,5 @@
 import type { Runtime } from '@mosaik/primitives';
-import type { LogIndex } from '@mosaik/raft';
+import type { Entry, LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage } from '@mosaik/raft-log';
 import type { Replica } from '../driver/replica.ts';
 import type { GroupMessage } from '../wire/messages.ts';
@@ -50,7 +50,9 @@ export class CatchUpServer {
     this.#underWay.set(from, underWay + 1);
     try {
       if (question.kind === 'chunkAsk') await this.#sendChunk(from, question, reply);
-      else reply(await this.#answer(from, question));
+      else if (question.kind === 'entriesAsk') await this.#sendEntries(question, reply);
+      else if (question.kind === 'rangeAsk') reply(await this.#range(question.id));
+      else reply(await this.#manifest(from, question.id));
     } finally {
       const left = (this.#underWay.get(from) ?? 1) - 1;
       if (left > 0) this.#underWay.set(from, left);
@@ -60,17 +62,6 @@ export class CatchUpServer {
 
   close(): Promise<void> {
     return this.#readers.close();
-  }
-
-  #answer(from: string, question: Exclude<Question, { kind: 'chunkAsk' }>): Promise<GroupMessage> {
-    switch (question.kind) {
-      case 'rangeAsk':
-        return this.#range(question.id);
-      case 'entriesAsk':
-        return this.#entries(question);
-      case 'manifestAsk':
-        return this.#manifest(from, question.id);
-    }
   }
 
   async #range(id: number): Promise<GroupMessage> {
@@ -103,18 +94,24 @@ export class CatchUpServer {
     }
   }
 
-  async #entries({ id, from, to }: Question & { kind: 'entriesAsk' }): Promise<GroupMessage> {
+  async #sendEntries({ id, from, to }: Question & { kind: 'entriesAsk' }, reply: Reply): Promise<void> {
+    const entries = await this.#entries(from, to);
+    reply({ kind: 'entries', id, from, entries });
+    this.#options.log.free?.(entries);
+  }
+
+  async #entries(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {
     const { log, leases } = this.#options;
     // Uncommitted entries may still change, so only the leader sends them.
     const end = Math.min(to, this.#last) as LogIndex;
-    if (end < from) return { kind: 'entries', id, from, entries: [] };
+    if (end < from) return [];
     try {
       const entries = await log.read({ from, to: end, maxBytes: ANSWER_BYTES });
       leases.asked((from - 1) as LogIndex);
-      return { kind: 'entries', id, from, entries };
+      return entries;
     } catch (thrown) {
       if (!(thrown instanceof LogPrunedError)) throw thrown;
-      return { kind: 'entries', id, from, entries: [] };
+      return [];
     }
   }
 

@@ -132,6 +132,11 @@ export class SqliteLog extends Closable implements LogStorage {
     }
   }
 
+  free(entries: readonly Entry[]): void {
+    // The entries of a row share its memory.
+    for (const { data } of entries) if (data.length > 0) freeMemory(data);
+  }
+
   async stageSnapshot(meta: SnapshotMeta, options: StageOptions = {}): Promise<SnapshotStage> {
     this.#requireOpen();
     invariant(this.#stage === undefined, 'another snapshot is already being written');

@@ -36,6 +36,8 @@ function appendTests({ test }: Suite): void {
       kind: at(kinds, position % 3),
     }));
     await log.append({ entries: written });
+    // Freeing entries must not change the stored ones.
+    log.free?.(await readAll(log, 1));
     expect(await readAll(log, 1)).toEqual(written);
   });
 

@@ -8,6 +8,7 @@ import type {
   MachineCodecs,
   MachineInstance,
   QueryContext,
+  StateChunks,
   StateMachine,
 } from './machine.ts';
 import { StateCheck } from './state-check.ts';
@@ -45,7 +46,7 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
    */
   snapshot?(state: State): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Restores the state from the chunks of `snapshot`. Required if `snapshot` is defined. */
-  restore?(chunks: AsyncIterable<Uint8Array>): Promise<State>;
+  restore?(chunks: StateChunks): Promise<State>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
   hash?(state: State): Uint8Array;
   /** Codecs for commands, results, queries and answers. Default CBOR. */
@@ -162,7 +163,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
     return snapshot?.(this.#state) ?? (this.#stateCheck as StateCheck).encode(this.#state);
   }
 
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async restore(chunks: StateChunks): Promise<void> {
     const { restore } = this.#definition;
     this.#state = restore === undefined ? ((await decodeState(chunks)) as State) : await restore(chunks);
   }

@@ -38,6 +38,12 @@ export interface QueryContext {
   readonly index: LogIndex;
 }
 
+/** The chunks from which a state is restored. */
+export interface StateChunks extends AsyncIterable<Uint8Array> {
+  /** Frees the memory of a chunk that the state does not refer to. This saves garbage collections while a large state is restored. */
+  free?(chunk: Uint8Array): void;
+}
+
 /**
  * One member's copy of the state.
  *
@@ -68,7 +74,7 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
    */
   snapshot(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Replaces the state by one that `snapshot` returned, in the same chunks. */
-  restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  restore(chunks: StateChunks): Promise<void>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
   hash?(): Uint8Array;
 }

@@ -1,4 +1,4 @@
-import { ByteWriter, DecodeError, encodeCbor, textCodec } from '@mosaik/primitives';
+import { ByteWriter, DecodeError, encodeCbor, freeMemory, textCodec } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { keyValue } from '../src/builtin/map.ts';
@@ -97,7 +97,9 @@ describe('the replicated map with many pages', () => {
           expect(Buffer.concat(await read(chunks)).equals(expected)).toBe(true);
 
         const chunks = await read(map.snapshot());
-        await restored.restore(ReadableStream.from(chunks));
+        await restored.restore(
+          Object.assign(ReadableStream.from(structuredClone(chunks)), { free: freeMemory }),
+        );
         const again = await read(restored.snapshot());
         expect(again.map(({ length }) => length)).toEqual(chunks.map(({ length }) => length));
         for (const each of changes.toReversed()) applyTo(restored, model, each, 1);

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, type Codec, copyingCodec, type Sliced } from '@
 import type { LogIndex } from '@mosaik/raft';
 import type { EncodedCommands } from '../encoded-commands.ts';
 import type { DeterminismGuard } from '../guard.ts';
-import type { MachineInstance, StateMachine } from '../machine.ts';
+import type { MachineInstance, StateChunks, StateMachine } from '../machine.ts';
 import { definitionOf, migrate, requireDefinition, translate, versionOf } from '../versions.ts';
 import { type ApplyPlace, CommandRunner } from './runner.ts';
 import type { SettledRun } from './session.ts';
@@ -148,7 +148,7 @@ export class ActiveMachine {
    * @throws {DecodeError} when the snapshot is malformed.
    * @throws {MachineVersionError} when this program does not have the snapshot's version.
    */
-  async restore(switches: Uint8Array, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async restore(switches: Uint8Array, chunks: StateChunks): Promise<void> {
     const next = readSwitches(switches);
     const version = versionAfter(next);
     const running = version === this.version ? this.require() : this.#start(version);

@@ -1,5 +1,6 @@
 import {
   copyingCodec,
+  freeMemory,
   invariant,
   isScalar,
   type Runtime,
@@ -329,6 +330,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
       // Has no `return` method, so that the state machine cannot end the stream early. The remaining chunks are read below.
       await this.#machine.restore(header.switches, {
         [Symbol.asyncIterator]: () => ({ next: () => own.next() }),
+        free: freeMemory,
       });
       for await (const _ of own);
       this.#sessions = header.sessions;

@@ -6,6 +6,7 @@ import {
   SlabAllocator,
   textCodec,
 } from '@mosaik/primitives';
+import type { StateChunks } from '../machine.ts';
 import { KEY_BYTES_MAX, MapPage, type MapRecord } from './map-page.ts';
 
 /** Target size of a snapshot chunk, in bytes. A chunk ends with the record that exceeds it. */
@@ -74,7 +75,7 @@ export class MapState {
   }
 
   /** @throws {DecodeError} */
-  static async restore(chunks: AsyncIterable<Uint8Array>): Promise<MapState> {
+  static async restore(chunks: StateChunks): Promise<MapState> {
     const pages: MapPage[] = [];
     let previous: string | undefined;
     for await (const chunk of chunks) {
@@ -85,6 +86,7 @@ export class MapState {
         reader.sized();
       }
       pages.push(...new MapPage(chunk, starts).parts());
+      chunks.free?.(chunk);
     }
     return new MapState(pages);
   }

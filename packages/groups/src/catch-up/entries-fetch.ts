@@ -81,7 +81,8 @@ export class EntriesFetch {
         return Math.floor((this.#next - from) / SLICE_ENTRIES) + ahead;
       },
       fetch: (id, slice) => this.#fetch(id, slice),
-      isNeeded: () => !this.#isRejected && replica.commit < this.#last,
+      // If more is committed than was fetched, the leader sends the remaining entries by itself.
+      isNeeded: () => !this.#isRejected && replica.status.commit < Math.min(this.#next, this.#last),
     });
   }
 

@@ -56,6 +56,16 @@ describe('entries', () => {
     });
   });
 
+  it('are no longer fetched when the leader has sent later ones', () =>
+    inPulling([whole(LEADER)], async ({ world, puller, handed, status, count }) => {
+      const fetching = puller.fetch({ from: 1 as LogIndex, to: LAST, leader: LEADER });
+      await world.until(() => handed.length > 0, { withinMs: 1_000 });
+      status.commit = LAST / 2;
+      const asked = count('entriesAsk');
+      await fetching;
+      expect(count('entriesAsk')).toBe(asked);
+    }));
+
   it('that are lost on the way are requested again', () =>
     inPulling(
       [

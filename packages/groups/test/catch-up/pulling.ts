@@ -55,6 +55,8 @@ export interface Pulling {
   /** Each time that entries were passed on. */
   readonly terms: readonly Term[];
   readonly installed: readonly { readonly stage: SnapshotStage; readonly term: Term }[];
+  /** The status of the member that fetches. */
+  readonly status: { commit: number };
   count(kind: GroupMessage['kind'], to?: MemberId): number;
 }
 
@@ -68,9 +70,11 @@ async function createPulling(world: World, others: Other[]): Promise<Pulling> {
   const handed: number[] = [];
   const terms: Term[] = [];
   const installed: { stage: SnapshotStage; term: Term }[] = [];
+  const status = { commit: 0 };
   const replica = {
     isBusyWithSnapshot: false,
     commit: 0,
+    status,
     catchUp: ({ entries, term }: CommittedRange) => {
       terms.push(term);
       handed.push(...entries.map(({ index }) => index));
@@ -103,7 +107,7 @@ async function createPulling(world: World, others: Other[]): Promise<Pulling> {
   });
   const count = (kind: GroupMessage['kind'], to?: MemberId): number =>
     asked.filter((each) => each.question.kind === kind && (to === undefined || each.to === to)).length;
-  return { world, puller, log, others, asked, handed, terms, installed, count };
+  return { world, puller, log, others, asked, handed, terms, installed, status, count };
 }
 
 function answerOf(

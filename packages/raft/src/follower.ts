@@ -38,13 +38,13 @@ export function handleHeartbeat(s: State, { from: to, commit, round, ...heartbea
 }
 
 /**
- * A fetch requests megabytes ahead, so it only begins when half of the room for entries is free. Otherwise a member that restores a snapshot
- * would fetch and discard the same entries with each heartbeat.
+ * A fetch requests megabytes ahead, which a member without room would discard with each heartbeat, for example while it restores a snapshot.
+ * It still requests one entry, because the other members only keep entries that were requested recently.
  */
 export function handleCatchUp(s: State, { from: leader, commit }: CatchUpRequest): void {
-  if (commit <= s.commit) s.isAckDue = true;
-  else if (hasRoom(s, s.options.unappliedBytesMax / 2))
-    s.outbox.catchUp = { from: (s.commit + 1) as LogIndex, to: commit, leader };
+  const from = (s.commit + 1) as LogIndex;
+  if (commit < from) s.isAckDue = true;
+  else s.outbox.catchUp = { from, to: hasRoom(s, s.options.unappliedBytesMax / 2) ? commit : from, leader };
 }
 
 /**

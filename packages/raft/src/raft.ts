@@ -188,7 +188,7 @@ export interface ConfirmedRead {
 export interface CatchUpNeed {
   /** Index of the first missing entry. */
   readonly from: LogIndex;
-  /** Index of the last entry that is known to be committed, inclusive. */
+  /** Index of the last entry to fetch, inclusive. It is known to be committed. */
   readonly to: LogIndex;
   readonly leader: MemberId;
 }
@@ -218,7 +218,7 @@ export interface Output {
   readonly leadership: Leadership | undefined;
   /** Set if the configuration changed or was committed. */
   readonly configuration: ConfigurationInForce | undefined;
-  /** Set each time the leader requests it, once per heartbeat, unless this member has caught up or has too many entries to apply. */
+  /** Set each time the leader requests it, once per heartbeat, until this member has caught up. */
   readonly catchUp: CatchUpNeed | undefined;
   /** Whether `withholdsCommit` kept a new commit index from followers. Take another output without this option soon. */
   readonly isCommitWithheld: boolean;

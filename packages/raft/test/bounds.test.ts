@@ -167,7 +167,7 @@ describe('situations that the swarm has found', () => {
     expect(cluster.raft('c').status.applied).toBe(11);
   });
 
-  it('a follower fetches entries only while half of its room is free', () => {
+  it('a follower fetches only one entry unless half of its room is free', () => {
     const cluster = founded('ab', { unappliedBytesMax: 4 * sizeOfX });
     const follower = cluster.node('b');
     const request = { type: 'catchUp', from: id('a'), to: id('b'), term: inTerm(1), commit: at(9) } as const;
@@ -177,7 +177,7 @@ describe('situations that the swarm has found', () => {
     };
     follower.isMachineHeld = true;
     cluster.input('b', (raft) => raft.catchUp({ entries: [1, 2, 3].map(entryOfX), term: inTerm(1) }));
-    expect(need()).toBeUndefined();
+    expect(need()).toEqual({ from: 4, to: 4, leader: 'a' });
     follower.raft.appliedTo(at(1));
     expect(need()).toEqual({ from: 4, to: 9, leader: 'a' });
   });

@@ -3,7 +3,14 @@ import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions } from '../../src/options.ts';
 import { inWorld } from '../support/world.ts';
-import { describe as describeNodes, isFormed, type Node, startCluster, startNode } from './cluster.ts';
+import {
+  describe as describeNodes,
+  isFormed,
+  type Node,
+  slowToRestore,
+  startCluster,
+  startNode,
+} from './cluster.ts';
 
 /** A snapshot every 40 entries, and few entries kept before it. */
 const PRUNING: ConsensusOptions = { retainBytes: 1_000, snapshotEvery: 40, retainEntries: 10 };
@@ -95,6 +102,38 @@ describe('a late member', () => {
       inWorld({ seed: 1 }, async (world) => {
         const { nodes, late } = await laden(world, { bytesPerSecond: 100_000 });
         console.log(`caught up after ${(await untilCaughtUp(world, late, nodes)).toFixed(0)} ms`);
+        expect(late.group.stats.snapshotsFetched).toBe(1);
+      }),
+    60_000,
+  );
+
+  it(
+    'keeps its leases during a long restore, and does not fetch entries for which it has no room',
+    () =>
+      inWorld({ seed: 1 }, async (world) => {
+        const first = await startNode(world, 'n0', { consensus: { ...PRUNING, founders: 1, maxVoters: 1 } });
+        const put = async (count: number, value: unknown): Promise<void> => {
+          for (let done = 0; done < count; done++)
+            await first.group.execute({ put: 'x', value: value as number });
+        };
+        await put(100, 0);
+        const restored = Promise.withResolvers<void>();
+        const late = await startNode(world, 'late', {
+          bootstrap: ['sim://n0'],
+          consensus: { ...PRUNING, founders: 1, maxVoters: 1 },
+          join: { machine: slowToRestore(() => restored.promise) },
+        });
+        await world.until(() => late.group.stats.snapshotsFetched === 1, { withinMs: 10_000 });
+        // More than a member keeps in memory without applying it.
+        await put(2_000, new Uint8Array(40_000));
+        await world.sleep(5_000);
+        const bytesBefore = world.stats.bytes;
+        await world.sleep(70_000);
+        // One entry for each heartbeat is 14 MB. With whole fetches, it was 1,500 MB.
+        expect(world.stats.bytes - bytesBefore).toBeLessThan(30_000_000);
+        await put(100, 0);
+        restored.resolve();
+        await untilCaughtUp(world, late, [first]);
         expect(late.group.stats.snapshotsFetched).toBe(1);
       }),
     60_000,

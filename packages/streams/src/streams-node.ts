@@ -48,6 +48,8 @@ export class StreamsNode extends Closable implements Streams {
   readonly #options: StreamsOptions;
   readonly #scope: Scope;
   readonly #produced = new Map<StreamId, Produced>();
+  /** The last handles of producers that are closing, and still deliver their data. */
+  readonly #finishing = new Set<Closable>();
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #links: LinkPool;
@@ -156,7 +158,7 @@ export class StreamsNode extends Closable implements Streams {
     for (const { node } of this.#produced.values()) node.stopAccepting();
     const handles = [...this.#produced.values()].flatMap((produced) => [...produced.handles]);
     const { runtime } = this.#scope;
-    await inTurns(runtime, handles, (handle) => handle.close());
+    await inTurns(runtime, [...handles, ...this.#finishing], (handle) => handle.close());
     await inTurns(runtime, this.consumers, (consumer) => consumer.close());
     // Consumers that the application has closed may still wait for their turn.
     await this.#evaluations.admit();
@@ -198,7 +200,9 @@ export class StreamsNode extends Closable implements Streams {
     if (produced.handles.size > 0) return;
     this.#produced.delete(id);
     produced.advertised[Symbol.dispose]();
+    this.#finishing.add(handle);
     await produced.node.close();
+    this.#finishing.delete(handle);
     this.#evaluateConsumers(id);
   }
 

@@ -41,6 +41,8 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #log: Log = createLog('functions');
   readonly #scope: Scope;
   readonly #handlers = new Map<FunctionId, HandlerNode>();
+  /** Also contains the handlers that are closing, and wait for their running calls. */
+  readonly #running = new Set<HandlerNode>();
   readonly #links: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
   /** Changes with the catalog and with the handlers of this node. */
@@ -121,6 +123,8 @@ export class FunctionsNode extends Closable implements Functions {
       },
     });
     this.#handlers.set(id, handler);
+    this.#running.add(handler);
+    scope.onClose(() => void this.#running.delete(handler));
     this.#changed();
     return handler;
   }
@@ -153,7 +157,7 @@ export class FunctionsNode extends Closable implements Functions {
 
   protected override async onClose(): Promise<void> {
     // The running calls of the handlers may need other functions until they have ended.
-    await inTurns(this.#scope.runtime, this.handlers, (handler) => handler.close());
+    await inTurns(this.#scope.runtime, this.#running, (handler) => handler.close());
     this.#refusesCalls = true;
     const closed = new ClosedError('the functions of this node are closed');
     await inTurns(this.#scope.runtime, this.#pending, (call) => call.abort(closed), {

@@ -260,3 +260,22 @@ describe('closing a handler', () => {
     });
   });
 });
+
+it('closing the functions waits for the running calls of a handler that is already closing', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { server, client } = await startNodes(world, 'server', 'client');
+    const started = Promise.withResolvers<void>();
+    const handler = server.functions.handler(Work, async (request) => {
+      started.resolve();
+      await world.sleep(100);
+      return request;
+    });
+    const call = client.functions.caller(Work)('done');
+    await started.promise;
+    void handler.close();
+    const [response] = await Promise.all([
+      call,
+      server.functions.close().then(() => server.transport.close()),
+    ]);
+    expect(response).toBe('done');
+  }));

@@ -64,6 +64,8 @@ export class StoreNode extends Closable implements Store {
   readonly #replayed = new WeakMap<object, ReplayedStream>();
   readonly #replays = new Set<ReplayNode<unknown>>();
   readonly #views = new Map<StoreId, ViewNode<unknown, never>>();
+  /** Also contains the views that are closing, and store their last snapshot. */
+  readonly #runningViews = new Set<Closable>();
   /** Number of retained streams and views that use each storage. */
   readonly #storages = new Map<LogStore, number>();
 
@@ -243,6 +245,8 @@ export class StoreNode extends Closable implements Store {
     scope.onClose(observeView(metrics, settings.name, () => view.stats));
     const onAbort = (): void => void view.close();
     this.#views.set(id, view as unknown as ViewNode<unknown, never>);
+    this.#runningViews.add(view);
+    scope.onClose(() => void this.#runningViews.delete(view));
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) onAbort();
     return view;
@@ -251,7 +255,7 @@ export class StoreNode extends Closable implements Store {
   protected override async onClose(): Promise<void> {
     const closeAll = (parts: Iterable<{ close(): unknown } | undefined>): Promise<void> =>
       inTurns(this.#scope.runtime, parts, (part) => part?.close(), { perTurn: CLOSED_PER_TURN });
-    await closeAll(this.#views.values());
+    await closeAll(this.#runningViews);
     await closeAll(this.#replays);
     // Replays that the application has closed may still wait for their turn.
     await this.#closes.admit();

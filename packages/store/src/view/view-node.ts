@@ -164,7 +164,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   async snapshot(): Promise<void> {
     await this.#loaded;
-    await this.#makeSnapshot();
+    if (this.#failure !== undefined) throw this.#failure;
+    // Closing makes the last snapshot. A later one would open the storage again.
+    await (this.isClosing ? this.close() : this.#makeSnapshot());
     await this.#slot.saving;
   }
 

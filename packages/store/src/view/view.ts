@@ -102,7 +102,11 @@ export interface View<State> extends AsyncDisposable {
   when(): ViewWhen;
   /** Explains the current state of the view and what it waits for. */
   why(): Why;
-  /** Makes a snapshot now, unless the current state has one, and stores it if the view has a storage. */
+  /**
+   * Makes a snapshot now, unless the current state has one, and stores it if the view has a storage. A closed view makes no further snapshots.
+   *
+   * @throws the error with which the view has failed, because `apply` may have changed only a part of the state.
+   */
   snapshot(): Promise<void>;
   /** Closes the view. With a storage, it stores a last snapshot first. */
   close(): Promise<void>;

@@ -7,18 +7,21 @@ export const DONE: IteratorReturnResult<void> = Object.freeze({ done: true, valu
 /**
  * Creates an async iterator without a generator, so that an available item costs only one settled promise.
  *
- * Leaving the loop early has no other effect. When `signal` is aborted the iteration ends, even while it waits.
+ * Leaving the loop early calls `onReturn`, and the iterator can be used again. When `signal` is aborted the iteration ends, even while it waits.
  */
 export function iteratorOf<T>(
   next: () => Promise<IteratorResult<T, void>>,
-  { signal }: WaitOptions = {},
+  { signal, onReturn }: WaitOptions & { readonly onReturn?: () => void } = {},
 ): AsyncIterableIterator<T, void, void> {
   const self: AsyncIterableIterator<T, void, void> = {
     next:
       signal === undefined
         ? next
         : () => (signal.aborted ? Promise.resolve(DONE) : endedBy(signal, next(), DONE)),
-    return: () => Promise.resolve(DONE),
+    return: () => {
+      onReturn?.();
+      return Promise.resolve(DONE);
+    },
     [Symbol.asyncIterator]: () => self,
   };
   return self;

@@ -2,7 +2,6 @@ import type { Discovery } from '@mosaik/discovery';
 import {
   type Condition,
   createWatch,
-  iteratorOf,
   type PeerId,
   type Scope,
   type StoreId,
@@ -157,7 +156,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       }
       return batch.length > 0 ? batch : undefined;
     };
-    return iteratorOf(() => this.available(take, options), options);
+    return this.iterate((own) => this.available(take, own), options);
   }
 
   when(): ReplayWhen {

@@ -111,7 +111,7 @@ export abstract class Reader<
   }
 
   [Symbol.asyncIterator](): AsyncIterableIterator<Out, void, void> {
-    return iteratorOf(() => this.next({}));
+    return this.iterate((own) => this.next(own), {});
   }
 
   batches(
@@ -119,8 +119,8 @@ export abstract class Reader<
   ): AsyncIterableIterator<Out[], void, void> {
     const { maxDatums = BATCH_MAX } = options;
     requireKnownOptions(options, { maxDatums, signal: true });
-    return iteratorOf<Out[]>(async () => {
-      const first = await this.next(options);
+    return this.iterate<Out[]>(async (own) => {
+      const first = await this.next(own);
       if (first.done === true) return DONE;
       const batch = [first.value];
       try {
@@ -137,7 +137,20 @@ export abstract class Reader<
 
   records(options: WaitOptions = {}): AsyncIterableIterator<DatumOf<Out, Place> | Gap | Mark, void, void> {
     requireWaitOptions(options);
-    return iteratorOf(() => this.available(() => this.record(), options), options);
+    return this.iterate((own) => this.available(() => this.record(), own), options);
+  }
+
+  /**
+   * Creates an iterator whose `return` ends its waiting reads. Otherwise they would take data that no caller processes.
+   *
+   * @param next must pass its argument to the read, because this object identifies the iterator.
+   */
+  protected iterate<T>(
+    next: (own: WaitOptions) => Promise<IteratorResult<T, void>>,
+    { signal }: WaitOptions,
+  ): AsyncIterableIterator<T, void, void> {
+    const own = { signal, onReturn: () => this.#waiting.cancel(own) };
+    return iteratorOf(() => next(own), own);
   }
 
   /** Returns the next datum, or waits for it. */
@@ -175,16 +188,16 @@ export abstract class Reader<
     this.invalid.close();
   }
 
-  #read<T>(take: () => T | typeof NONE, { signal }: WaitOptions): Promise<IteratorResult<T, void>> {
+  #read<T>(take: () => T | typeof NONE, options: WaitOptions): Promise<IteratorResult<T, void>> {
     this.#options.queue.acknowledge?.();
     if (this.#waiting.size > 0 || this.#isPaused()) {
-      const waiting = this.#wait(take, signal);
+      const waiting = this.#wait(take, options);
       this.#answerSoon();
       return waiting;
     }
     try {
       const result = this.#resultOf(take);
-      return result === undefined ? this.#wait(take, signal) : Promise.resolve(result);
+      return result === undefined ? this.#wait(take, options) : Promise.resolve(result);
     } catch (thrown) {
       return Promise.reject(toError(thrown));
     }
@@ -197,11 +210,11 @@ export abstract class Reader<
     return this.#options.queue.isClosed ? DONE : undefined;
   }
 
-  #wait<T>(take: () => T | typeof NONE, signal: AbortSignal | undefined): Promise<IteratorResult<T, void>> {
+  #wait<T>(take: () => T | typeof NONE, options: WaitOptions): Promise<IteratorResult<T, void>> {
     return new Promise((resolve, reject) => {
-      const answer = (end: () => void): boolean => {
+      const answer = (end: () => void, isCancelled: boolean): boolean => {
         try {
-          const result = this.#resultOf(take);
+          const result = isCancelled ? DONE : this.#resultOf(take);
           if (result === undefined) return false;
           if (result.done === true) this.#endedReads++;
           resolve(result);
@@ -213,9 +226,9 @@ export abstract class Reader<
         return true;
       };
       // `take` runs user code, which may abort the signal. The abort rejects a microtask later, so that the data taken is returned.
-      waitFor<void>('waiting for a datum', signal, (end) => this.#waiting.add(() => answer(end))).catch(
-        reject,
-      );
+      waitFor<void>('waiting for a datum', options.signal, (end) =>
+        this.#waiting.add((isCancelled) => answer(end, isCancelled), options),
+      ).catch(reject);
     });
   }
 

@@ -1,8 +1,10 @@
 import { IndexedQueue } from '@mosaik/primitives';
 
 interface WaitingRead {
-  /** Answers the read if possible, and returns whether it did. Undefined when the read has ended. */
-  answer: (() => boolean) | undefined;
+  /** Answers the read if possible, and returns whether it did. A cancelled read gets no data. Undefined when the read has ended. */
+  answer: ((isCancelled: boolean) => boolean) | undefined;
+  /** Identifies the iterator or the call that reads. */
+  readonly owner: object;
 }
 
 /** The reads of a reader that wait, in the order of the calls. A `Set` would allocate a new table for almost each read. */
@@ -15,8 +17,8 @@ export class WaitingReads {
   }
 
   /** Adds a read. Returns a function that removes it, and that must be called once. */
-  add(answer: () => boolean): () => void {
-    const read: WaitingRead = { answer };
+  add(answer: (isCancelled: boolean) => boolean, owner: object): () => void {
+    const read: WaitingRead = { answer, owner };
     this.#reads.push(read);
     this.#size++;
     return () => {
@@ -28,7 +30,13 @@ export class WaitingReads {
 
   /** Tries to answer the oldest read. Returns false if there is none, or if it has to wait. */
   answerFirst(): boolean {
-    return this.#reads.at(0)?.answer?.() ?? false;
+    return this.#reads.at(0)?.answer?.(false) ?? false;
+  }
+
+  /** Ends the reads of an owner without data. */
+  cancel(owner: object): void {
+    const reads = Array.from({ length: this.#reads.length }, (_, index) => this.#reads.at(index));
+    for (const read of reads) if (read?.owner === owner) read.answer?.(true);
   }
 
   /** Invariant: the first read has not ended, and at least half of all reads have not. */

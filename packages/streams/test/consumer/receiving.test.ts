@@ -246,3 +246,18 @@ describe('a datum that cannot be decoded', () => {
     });
   });
 });
+
+it.each([Symbol.asyncIterator, 'batches', 'records'] as const)(
+  'return ends the waiting read of an iterator of a consumer, and no other read: %s',
+  async (method) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      const consumer = node.streams.consumer(Items);
+      const iterator = consumer[method]();
+      const [before, left, after] = [consumer.receive(), iterator.next(), consumer.receive()];
+      await iterator.return?.();
+      await sendItems(node.streams.producer(Items), 3);
+      expect([await before, (await left).done, await after]).toEqual([{ n: 0 }, true, { n: 1 }]);
+    });
+  },
+);

@@ -142,18 +142,31 @@ async function changed(
   return (await writer.run([operation], { signal })).results[0]?.changed ?? 0;
 }
 
+/** An operation on all jobs in certain states. */
+type OperationOnAll = { readonly type: 'drainJobs' } | { readonly type: 'retryJobs'; readonly id: null };
+
 /** Repeats an operation on up to {@link BATCH} jobs until there are no more. */
-async function changeAll(writer: Sender, operation: JobOperation, options?: WaitOptions): Promise<number> {
-  let sum = 0;
-  while (true) {
-    const count = await changed(writer, operation, options);
+async function changeAll(
+  { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
+  operation: OperationOnAll,
+  options?: WaitOptions,
+): Promise<number> {
+  // A transaction is over before a second operation could follow.
+  const max = writer.live === undefined ? Number.MAX_SAFE_INTEGER : BATCH;
+  const [first] = (await sender.run([{ ...operation, max }], { signal: options?.signal })).results;
+  let count = first?.changed ?? 0;
+  let sum = count;
+  // Jobs that fail again are placed behind those that are left. Without this limit, the call could retry them forever.
+  const limit = sum + (first?.left ?? Number.POSITIVE_INFINITY);
+  while (count === max && sum < limit) {
+    count = await changed(sender, { ...operation, max: Math.min(max, limit - sum) }, options);
     sum += count;
-    if (count < BATCH) return sum;
   }
+  return sum;
 }
 
 /** Runs {@link changeAll} before the commands of later calls. */
-type ChangeAll = (operation: JobOperation, options?: WaitOptions) => Promise<number>;
+type ChangeAll = (operation: OperationOnAll, options?: WaitOptions) => Promise<number>;
 
 export function jobWrites<Data, Result>(
   writer: Writer,
@@ -170,7 +183,10 @@ export function jobWrites<Data, Result>(
   };
   const changeInOrder: ChangeAll = (operation, options) => {
     added.flush();
-    return ordered.runSeveral((alone) => changeAll(alone, operation, options), options?.signal);
+    return ordered.runSeveral(
+      (alone) => changeAll({ writer, sender: alone }, operation, options),
+      options?.signal,
+    );
   };
   return {
     ...producerWrites({ writer, sender, added }, policy),
@@ -321,14 +337,14 @@ function operatorWrites(
   return {
     retry: (id, options) =>
       id === undefined
-        ? changeInOrder({ type: 'retryJobs', id: null, max: BATCH }, options)
+        ? changeInOrder({ type: 'retryJobs', id: null }, options)
         : changed(writer, { type: 'retryJobs', id, max: 1 }, options),
     cancel: async (id, options) => (await changed(writer, { type: 'cancelJob', id }, options)) === 1,
     async delete(id, { signal } = {}) {
       const { results } = await writer.run([{ type: 'delete', key: id }], { signal });
       return results[0]?.changed === 1;
     },
-    drain: (options) => changeInOrder({ type: 'drainJobs', max: BATCH }, options),
+    drain: (options) => changeInOrder({ type: 'drainJobs' }, options),
     async pause(options) {
       await changed(writer, { type: 'pauseJobs', isPaused: true }, options);
     },

@@ -125,6 +125,8 @@ export interface OperationResult {
   /** The previous encoded values of two elements that were exchanged. */
   readonly swapped?: readonly [Uint8Array, Uint8Array] | undefined;
   readonly changed?: number | undefined;
+  /** Number of jobs that are still failed after `retryJobs`. */
+  readonly left?: number | undefined;
   /** Ids of the elements that were added to a list, and the index of the first. For new jobs, the ids that exist already. */
   readonly ids?: readonly string[] | undefined;
   readonly index?: number | undefined;

@@ -283,7 +283,7 @@ export class JobStore implements EntryStore {
       const again = { ...job, failures: 0, stalls: 0, sinceMs: changes.context.now };
       changes.set(job, { ...again, state: changes.waitingState(job) });
     }
-    return { changed: failed.length };
+    return { changed: failed.length, left: this.table.count('failed') };
   }
 
   #drain(max: number, changes: JobChanges): OperationResult {

@@ -1,0 +1,36 @@
+import { space } from '@mosaik/collections';
+import { expect, it } from 'vitest';
+import { queue } from '../../src/index.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
+
+/** More jobs than two commands of `drain` or `retry` change. */
+const MANY = 2_500;
+const JOBS = Array.from({ length: MANY }, (_, data) => ({ data }));
+
+it('a retry of all jobs starts each one once, although they fail again while it runs', () =>
+  inWorld({ seed: 3 }, async (world) => {
+    const Tasks = queue('tasks', { attempts: 1 });
+    const leader = await (await startNode(world, 'leader')).queues.open(Tasks);
+    const tasks = await (await startNode(world, 'follower')).queues.open(Tasks);
+    await tasks.addAll(JOBS);
+    const fail = (): never => {
+      throw new Error('the service is down');
+    };
+    await using _ = leader.work(fail, { concurrency: 1_000 });
+    await world.until(() => tasks.counts.failed === MANY);
+    const limit = new AbortController();
+    world.runtime.setTimer(100, () => limit.abort());
+    expect(await tasks.retry(undefined, { signal: limit.signal })).toBe(MANY);
+    await world.until(() => tasks.counts.failed === MANY);
+    expect(new Set(tasks.jobs().map(({ attempt }) => attempt))).toEqual(new Set([2]));
+  }));
+
+it('a transaction retries and drains any number of jobs', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { tasks: queue('tasks') }));
+    await Promise.all((await shop.tasks.addAll(JOBS)).map(({ id }) => shop.tasks.cancel(id)));
+    await shop.transact(({ tasks }) => tasks.retry());
+    expect(shop.tasks.counts.waiting).toBe(MANY);
+    await shop.transact(({ tasks }) => tasks.drain());
+    expect(shop.tasks.size).toBe(0);
+  }));

@@ -82,7 +82,7 @@ export class LockClaim implements HeldLock {
     if (closing?.aborted === true) end();
   }
 
-  /** Joins the end of the queue. If the call is aborted, the position is removed when its lease ends. */
+  /** Joins the end of the queue. If the call is aborted, the position is removed again. */
   static async create(writer: Writer, { leaseMs, signal }: LockClaimOptions): Promise<LockClaim> {
     const { live, runtime } = writer;
     // This process can no longer leave the queue, so its position would block other processes until the lease ends.
@@ -96,7 +96,13 @@ export class LockClaim implements HeldLock {
     const lease = { forMs: leaseMs, process: [NEVER, id, handle], graceMs: NEVER } as const;
     const sentAtMs = runtime.now();
     const operation = { type: 'enqueue', key, priority: 0, value: NO_VALUE, lease } as const;
-    await writer.run([operation], { signal });
+    try {
+      await writer.run([operation], { signal });
+    } catch (thrown) {
+      // The group may still add the position. It would block all other processes until its lease ends.
+      if ((thrown as { readonly effect?: string }).effect === 'unknown') void leave(writer, { key, leaseMs });
+      throw thrown;
+    }
     // Without an entry, the position is already lost, and the token is not used.
     const token = (writer.store as QueueStore).get(key)?.since ?? 0;
     return new LockClaim(writer, { key, leaseMs, token, sentAtMs });
@@ -154,10 +160,7 @@ export class LockClaim implements HeldLock {
 
   async #release(): Promise<void> {
     this.#lose(new AbortedError('the lock was released'));
-    const limit = new AbortController();
-    const timer = this.#writer.runtime.setTimer(this.#leaseMs, () => limit.abort());
-    await this.#writer.run([{ type: 'delete', key: this.#key }], { signal: limit.signal }).catch(() => {});
-    timer.cancel();
+    await leave(this.#writer, { key: this.#key, leaseMs: this.#leaseMs });
   }
 
   #lose(
@@ -197,4 +200,15 @@ export class LockClaim implements HeldLock {
       this.#lose();
     }
   }
+}
+
+/** Removes a position from the queue. Gives up when its lease has ended anyway. Never rejects. */
+async function leave(
+  writer: Writer,
+  { key, leaseMs }: { readonly key: string; readonly leaseMs: number },
+): Promise<void> {
+  const limit = new AbortController();
+  const timer = writer.runtime.setTimer(leaseMs, () => limit.abort());
+  await writer.run([{ type: 'delete', key }], { signal: limit.signal }).catch(() => {});
+  timer.cancel();
 }

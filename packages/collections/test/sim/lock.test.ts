@@ -204,3 +204,18 @@ async function contend(seed: number): Promise<void> {
 function aborted(signal: AbortSignal): Promise<unknown> {
   return new Promise((resolve) => signal.addEventListener('abort', resolve));
 }
+
+it('an acquire that is aborted after its command was sent does not block the lock', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { locks } = await openThree(world);
+    for (const own of locks) {
+      const stop = new AbortController();
+      const aborted = own.acquire({ leaseMs: 60_000, signal: stop.signal });
+      await world.sleep(0);
+      stop.abort();
+      await expect(aborted).rejects.toMatchObject({ effect: 'unknown' });
+      const startedAtMs = world.now;
+      await using _ = await own.acquire();
+      expect(world.now - startedAtMs).toBeLessThan(1_000);
+    }
+  }));

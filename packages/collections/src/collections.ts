@@ -16,6 +16,7 @@ import {
   MosaikError,
   requireKnownOptions,
   TurnBudget,
+  throwIfAborted,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
@@ -139,6 +140,8 @@ class CollectionsNode implements Collections {
   readonly #options: CollectionsOptions;
   /** The groups that this node has open, by the name of the collection and then by id. */
   readonly #open = new Map<string, Map<string, OpenGroup>>();
+  /** The groups that this node is leaving, by id. */
+  readonly #leaving = new Map<string, OpenGroup>();
   readonly #opens: TurnBudget;
   #handles = 0;
   /** Number of calls of `close`. */
@@ -233,6 +236,7 @@ class CollectionsNode implements Collections {
         void group
           .ready(wanted, { isWriter, mustExist: options.mustExist })
           .catch((thrown) => close(versionErrorOr(thrown, terms.dataVersion)));
+      throwIfAborted(options.signal, 'opening a collection');
     } catch (thrown) {
       const reason = group.why();
       await close();
@@ -284,7 +288,7 @@ class CollectionsNode implements Collections {
       );
     if (known !== undefined) return known;
     this.#requireOneKind({ name, kind }, key);
-    const group = new OpenGroup({
+    const group: OpenGroup = new OpenGroup({
       ...this.#options,
       name,
       kind,
@@ -295,9 +299,14 @@ class CollectionsNode implements Collections {
       writerTicketRules,
       isOpenToAll:
         this.#options.transport.local.isOpen && options.key === undefined && rules.flat().length === 0,
-      onClosed: () => {
+      previous: this.#leaving.get(id)?.close(),
+      onClosing: () => {
         sameName.delete(id);
         if (sameName.size === 0) this.#open.delete(name);
+        this.#leaving.set(id, group);
+      },
+      onClosed: () => {
+        if (this.#leaving.get(id) === group) this.#leaving.delete(id);
       },
     });
     this.#open.set(name, sameName.set(id, group));

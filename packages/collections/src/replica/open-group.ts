@@ -11,7 +11,7 @@ import {
   RecoveryError,
   type Storage,
 } from '@mosaik/groups';
-import { InvalidArgumentError, type PeerId, shortId, type WaitOptions } from '@mosaik/primitives';
+import { InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CollectionReason } from '../collection.ts';
 import type { CollectionKind, Command, CommandResult, Limits } from '../state/command.ts';
@@ -24,6 +24,7 @@ import {
 } from '../state/machine.ts';
 import { JobKeeper } from './job-keeper.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { labelOf, nameConflict } from './name-conflict.ts';
 import { type CollectionsGroup, CollectionsReplica } from './replica.ts';
 import { requireSameKind, requireSameLimits } from './same-limits.ts';
 import { reportSize } from './size-metrics.ts';
@@ -46,6 +47,11 @@ export interface OpenGroupOptions {
   readonly conversions: Conversions | undefined;
   /** Version of the definition, if it has a migration. Otherwise 1. */
   readonly dataVersion: number;
+  /** The previous member of this node in the group, if it is still leaving. A node can only join again afterwards. */
+  readonly previous: Promise<void> | undefined;
+  /** Called when the member accepts no more handles. */
+  readonly onClosing: () => void;
+  /** Called when the member has left the group. */
   readonly onClosed: () => void;
 }
 
@@ -121,11 +127,10 @@ export class OpenGroup {
     const terms = this.#terms;
     if (terms !== undefined) requireSameOptions(this.#options.name, { present: terms, given: options });
     this.#handles++;
-    let isReleased = false;
-    const release = async (): Promise<void> => {
-      if (isReleased) return;
-      isReleased = true;
-      if (--this.#handles === 0) await this.close();
+    let released: Promise<void> | undefined;
+    const release = (): Promise<void> => {
+      released ??= --this.#handles === 0 ? this.close() : Promise.resolve();
+      return released;
     };
     if (terms === undefined) this.#joining = this.#join({ ...options, storage: options.storage ?? memory() });
     else if (needsMore(terms, options)) {
@@ -202,7 +207,7 @@ export class OpenGroup {
   why(): CollectionReason {
     const { group } = this.replica;
     const reason = this.replica.why();
-    const conflict = group.stats.bonds === 0 ? this.#nameConflict() : undefined;
+    const conflict = group.stats.bonds === 0 ? nameConflict(this.#options, group.id) : undefined;
     if (conflict !== undefined) return conflict;
     if (reason.code === 'migration')
       return { ...reason, remedy: 'delete the entry, or start the nodes with a migrate that converts it' };
@@ -213,30 +218,6 @@ export class OpenGroup {
         remedy: 'open it with a writeKey, or give the network a secret',
       };
     return reason;
-  }
-
-  /** Finds peers that use the name for another collection, probably by mistake. */
-  #nameConflict(): CollectionReason | undefined {
-    const { discovery, name, kind } = this.#options;
-    const own = new Set<string>([this.replica.group.id, ...discovery.me.groups]);
-    const others = [...discovery.catalog].flatMap(({ peer, groups, names }) =>
-      groups.filter((id) => !own.has(id)).map((id) => ({ peer, label: names[id] ?? '' })),
-    );
-    const same = others.filter(({ label }) => label === this.#label);
-    if (same.length > 0)
-      return {
-        code: 'otherGroup',
-        text: `${namesOf(same)} have a collection "${name}" with another key or other ticket rules`,
-        remedy: 'open it with the same key and ticketRules on all nodes',
-      };
-    const alike = others.filter(({ label }) => label.slice(label.indexOf('/') + 1) === name);
-    if (alike[0] === undefined) return undefined;
-    const otherKind = alike[0].label.split('/', 1)[0];
-    return {
-      code: 'otherKind',
-      text: `this node has opened "${name}" as a ${kind}, and ${namesOf(alike)} as a ${otherKind}: these are separate collections`,
-      remedy: 'open it as the same kind on all nodes, or rename one of the two',
-    };
   }
 
   /** See {@link Collection.recover}. */
@@ -284,12 +265,8 @@ export class OpenGroup {
   }
 
   close(options?: WaitOptions): Promise<void> {
-    this.#closing ??= this.#close(options);
+    this.#closing ??= this.#close(options).finally(this.#options.onClosed);
     return this.#closing;
-  }
-
-  get #label(): string {
-    return `${this.#options.kind}/${this.#options.name}`;
   }
 
   /** Joins the group again with other terms. Until then, reads show the previous state. */
@@ -314,12 +291,13 @@ export class OpenGroup {
   }
 
   async #join(terms: JoinTerms): Promise<CollectionsGroup> {
-    const { discovery, groups, ticketRules, writerTicketRules } = this.#options;
+    const { discovery, groups, previous, ticketRules, writerTicketRules } = this.#options;
     const { isWriter, key, storage, consensus, acceptIf, mustExist = false } = terms;
     this.#terms = terms;
+    if (previous !== undefined) await Promise.allSettled([previous]);
     const group = await groups.join({
       key,
-      name: this.#label,
+      name: labelOf(this.#options),
       machine: this.#machineOf(terms),
       storage,
       consensus,
@@ -354,7 +332,7 @@ export class OpenGroup {
   }
 
   async #close(options: WaitOptions = {}): Promise<void> {
-    this.#options.onClosed();
+    this.#options.onClosing();
     this.#endKeepers();
     this.#endMetrics();
     this.replica.close();
@@ -391,8 +369,4 @@ function requireSameOptions(
       },
     );
   }
-}
-
-function namesOf(peers: readonly { readonly peer: PeerId }[]): string {
-  return [...new Set(peers.map(({ peer }) => shortId(peer)))].join(', ');
 }

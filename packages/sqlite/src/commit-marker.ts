@@ -103,11 +103,16 @@ export class CommitMarker {
     this.#content = content;
     this.#path = resolve(path);
     this.#file = openSync(markerPath(path), isNew ? 'w' : 'r+', PRIVATE_MODE);
-    if (isNew) onMade();
-    this.write(content.sequence);
-    if (!isNew) return;
-    fsyncSync(this.#file);
-    syncFolderOf(path);
+    try {
+      if (isNew) onMade();
+      this.write(content.sequence);
+      if (!isNew) return;
+      fsyncSync(this.#file);
+      syncFolderOf(path);
+    } catch (thrown) {
+      this.close();
+      throw thrown;
+    }
   }
 
   /**

@@ -157,11 +157,11 @@ function verified(database: DatabaseSync, work: OpenWork, { marked, reach }: Ope
   const { incarnation, hardState, base, lastIndex, sequence } = head;
   const commit = head.commit;
   const content = { format: FORMAT_VERSION, owner: incarnation, sequence };
-  const mark = new CommitMarker(work.path, content, () => reach('marking'));
   const row = statements.getAddresses.get() as { bytes: Uint8Array } | undefined;
   const addresses = row && readAddresses(row.bytes);
   const log = { incarnation, hardState, base, lastIndex, runs, commit, snapshot, nextSnapshot };
   const opened: OpenedState = { ...log, addresses };
+  const mark = new CommitMarker(work.path, content, () => reach('marking'));
   return { database, statements, mark, head, opened };
 }
 

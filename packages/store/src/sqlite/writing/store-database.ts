@@ -35,14 +35,20 @@ export class StoreDatabase {
     this.#open = openDatabase(work);
     this.#reach('created');
     const { database, records, head } = this.#open;
-    this.#begin = database.prepare('BEGIN IMMEDIATE');
-    this.#commit = database.prepare('COMMIT');
-    this.#head = head;
-    this.#logs = records.logs();
-    this.#chunks = new ChunkTable(database);
-    this.#sweeper = new Sweeper(this.#chunks);
-    const { views } = records.snapshots;
-    this.#sweeper.findLeftovers(this.#logs, new Set(views.map(([, { number }]) => number)));
+    try {
+      this.#begin = database.prepare('BEGIN IMMEDIATE');
+      this.#commit = database.prepare('COMMIT');
+      this.#head = head;
+      this.#logs = records.logs();
+      this.#chunks = new ChunkTable(database);
+      this.#sweeper = new Sweeper(this.#chunks);
+      const { views } = records.snapshots;
+      this.#sweeper.findLeftovers(this.#logs, new Set(views.map(([, { number }]) => number)));
+    } catch (thrown) {
+      // Otherwise the file would stay locked until the process ends.
+      this.#open.close();
+      throw thrown;
+    }
   }
 
   /** The logs that were not removed. */

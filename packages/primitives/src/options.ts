@@ -10,7 +10,7 @@ export type AllOptions<Options> = { readonly [Name in keyof Options]-?: unknown 
  *
  * @param known has a property for each option, such as the options with their defaults applied.
  * @param argument names the options in the error.
- * @throws {InvalidArgumentError} when an option does not exist. The message contains the most similar name.
+ * @throws {InvalidArgumentError} when an option does not exist, or `signal` is not an `AbortSignal`. The message contains the most similar name.
  */
 export function requireKnownOptions<Options extends object>(
   options: Options,
@@ -20,6 +20,7 @@ export function requireKnownOptions<Options extends object>(
   requireObject(argument, options);
   // Not `Object.entries`, which takes ten times as long. This loop also visits the properties of an AbortSignal that is passed by mistake.
   for (const name in options) {
+    if (name === 'signal') requireSignal(options[name]);
     if (Object.hasOwn(known, name) || options[name] === undefined) continue;
     const names = Object.keys(known);
     const similar = nestedName(name, known) ?? mostSimilar(name, names);
@@ -27,6 +28,14 @@ export function requireKnownOptions<Options extends object>(
       remedy: similar === undefined ? `The options are ${names.join(', ')}` : `Did you mean ${similar}?`,
     });
   }
+}
+
+/** Does not use `instanceof`, because the signal may come from another realm, such as a frame. */
+function requireSignal(signal: unknown): void {
+  if (signal === undefined || typeof (signal as AbortSignal | null)?.aborted === 'boolean') return;
+  throw new InvalidArgumentError('signal', 'must be an AbortSignal', signal, {
+    remedy: 'Pass the signal of an AbortController, or AbortSignal.timeout(ms)',
+  });
 }
 
 /** Returns how to pass an option that belongs to another one, such as `consensus: { founders }`. */

@@ -90,3 +90,11 @@ it('a schema of a library without support for Standard Schema is rejected', () =
     'schema must be a Standard Schema',
   );
 });
+
+it.each([
+  ['a controller', new AbortController()],
+  ['a number', 5_000],
+  ['null', null],
+])('the option signal is refused if it is %s', (_, signal) => {
+  expect(() => requireWaitOptions({ signal } as never)).toThrow('signal must be an AbortSignal');
+});

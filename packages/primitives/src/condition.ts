@@ -2,6 +2,7 @@ import { endedBy } from './async-iterator.ts';
 import { ClosedError } from './errors.ts';
 import { requireWaitOptions } from './options.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
+import { safeListener } from './safe-listener.ts';
 import type { WatchSource } from './watch.ts';
 
 /**
@@ -34,7 +35,10 @@ export interface Condition extends PromiseLike<void>, AsyncIterable<boolean> {
   or(other: Condition): Condition;
   /** Yields the current state and each change, until the subject of the condition ends or `signal` is aborted. */
   transitions(options?: WaitOptions): AsyncGenerator<boolean, void, void>;
-  /** Calls `listener` synchronously at each change. Returns a function that ends the subscription. */
+  /**
+   * Calls `listener` synchronously at each change. If it throws, the error is logged, and the subscription continues. Returns a function
+   * that ends the subscription.
+   */
   subscribe(listener: (isMet: boolean) => void): () => void;
 }
 
@@ -173,12 +177,13 @@ class ConditionNode implements Condition {
   }
 
   subscribe(listener: (isMet: boolean) => void): () => void {
+    const notify = safeListener(listener);
     let last = this.isMet;
     return this.#source.subscribe(() => {
       const isMet = this.isMet;
       if (isMet === last) return;
       last = isMet;
-      listener(isMet);
+      notify(isMet);
     });
   }
 

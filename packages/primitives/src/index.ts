@@ -61,6 +61,7 @@ export { type Delivery, fetchInParallel, type ParallelFetchOptions } from './par
 export { plural } from './plural.ts';
 export * from './queue.ts';
 export * from './runtime/index.ts';
+export { safeListener } from './safe-listener.ts';
 export { safeText } from './safe-text.ts';
 export { createScope, type ErrorHandler, type Scope, type Task } from './scope.ts';
 export { SingleFlight } from './single-flight.ts';

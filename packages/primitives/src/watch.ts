@@ -1,17 +1,22 @@
 import { endedBy } from './async-iterator.ts';
 import { ClosedError, toError } from './errors.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
+import { safeListener } from './safe-listener.ts';
 
 /** A value that changes over time. It can be read, subscribed to, iterated, or awaited until it meets a condition. */
 export interface Watch<T> extends AsyncIterable<T> {
   /** The current value. */
   readonly value: T;
-  /** Calls `listener` synchronously at each change, but not for the current value. Returns a function that ends the subscription. */
+  /**
+   * Calls `listener` synchronously at each change, but not for the current value. If it throws, the error is logged, and the subscription
+   * continues. Returns a function that ends the subscription.
+   */
   subscribe(listener: (value: T) => void): () => void;
   /**
    * Resolves with the first value that satisfies `predicate`, which may be the current one.
    *
    * @throws {ClosedError} when the watch is closed first.
+   * @throws what `predicate` throws.
    */
   until(predicate: (value: T) => boolean, options?: WaitOptions): Promise<T>;
   /** Yields the current value and then its changes, until `signal` is aborted. A slow reader gets only the latest value. */
@@ -70,7 +75,7 @@ class WatchNode<T> implements WatchSource<T> {
     this.set(change(this.#value));
   }
 
-  /** Notifies all listeners, even if one of them throws. Then rethrows the first error to the caller of `set`. */
+  /** Notifies all listeners, even if one of them violates an invariant. Then rethrows the first such error to the caller of `set`. */
   #notify(): void {
     let failure: Error | undefined;
     for (const listener of [...this.#listeners]) {
@@ -86,13 +91,13 @@ class WatchNode<T> implements WatchSource<T> {
   }
 
   subscribe(listener: (value: T) => void): () => void {
-    const own = (value: T): void => listener(value);
+    const own = safeListener(listener);
     this.#listeners.add(own);
     return () => void this.#listeners.delete(own);
   }
 
   onClosed(listener: () => void): () => void {
-    const own = (): void => listener();
+    const own = safeListener(listener);
     this.#closers.add(own);
     return () => void this.#closers.delete(own);
   }
@@ -110,7 +115,11 @@ class WatchNode<T> implements WatchSource<T> {
       const onClosed = (): void => reject(new ClosedError('the watch has ended'));
       if (this.#closed) onClosed();
       const unsubscribe = this.subscribe((value) => {
-        if (predicate(value)) resolve(value);
+        try {
+          if (predicate(value)) resolve(value);
+        } catch (thrown) {
+          reject(toError(thrown));
+        }
       });
       this.#closers.add(onClosed);
       return () => {

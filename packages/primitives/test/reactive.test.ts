@@ -1,7 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { createCondition, watchCondition } from '../src/condition.ts';
 import { AbortedError, ClosedError } from '../src/errors.ts';
 import { createEventStream, type Lagged } from '../src/event-stream.ts';
+import { InvariantError } from '../src/invariant.ts';
+import { setLogSink } from '../src/log.ts';
 import { createWatch, type WatchSource } from '../src/watch.ts';
 import { settle } from './manual-runtime.ts';
 
@@ -18,11 +20,40 @@ describe('a watch', () => {
     expect(seen).toEqual([2, 3]);
   });
 
-  it('notifies every listener, even when one throws, and throws in the setter', () => {
+  it('reports the first error of each listener, and continues to notify all of them', () => {
+    const alerts: string[] = [];
+    onTestFinished(setLogSink(({ message }) => void alerts.push(message)));
+    const watch = createWatch(0);
+    const seen: unknown[] = [];
+    const fail = (value: unknown = 'closed'): void => {
+      seen.push(value);
+      throw new Error(`bad listener at ${value}`);
+    };
+    watch.subscribe(fail);
+    watch.onClosed(fail);
+    watch.onClosed(() => seen.push('last'));
+    watch.set(1);
+    watch.set(2);
+    watch.close();
+    expect(seen).toEqual([1, 2, 'closed', 'last']);
+    expect(alerts).toEqual([expect.stringContaining('at 1'), expect.stringContaining('at closed')]);
+  });
+
+  it('rejects a wait whose predicate throws', async () => {
+    const watch = createWatch(0);
+    const waiting = watch.until((value) => {
+      if (value > 0) throw new Error('bad predicate');
+      return false;
+    });
+    watch.set(1);
+    await expect(waiting).rejects.toThrow('bad predicate');
+  });
+
+  it('notifies every listener, even when one violates an invariant, and throws in the setter', () => {
     const watch = createWatch(0);
     const seen: number[] = [];
     watch.subscribe(() => {
-      throw new Error('bad listener');
+      throw new InvariantError('bad listener');
     });
     watch.subscribe((value) => seen.push(value));
     expect(() => watch.set(1)).toThrow('bad listener');

@@ -1,4 +1,4 @@
-import { createLog, type PeerId, type Scope } from '@mosaik/primitives';
+import { createLog, type PeerId, type Scope, safeListener } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { TicketAnswers } from './answers.ts';
@@ -34,7 +34,7 @@ export class TicketChecks {
     const check: PeerTicketCheck = new PeerTicketCheck({
       ...this.#options,
       all,
-      onChange,
+      onChange: safeListener(onChange),
       onDisposed: () => this.#checks.delete(check),
     });
     if (check.isNeeded) this.#checks.add(check);

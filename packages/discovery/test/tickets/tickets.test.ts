@@ -68,6 +68,21 @@ describe('ticket rules', () => {
       await world.until(() => refusal() === undefined, { withinMs: 11_000 });
     }));
 
+  it('report the error of a listener that throws when an answer has arrived', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const lines: string[] = [];
+      restoreLog = setLogSink(({ message }) => lines.push(message));
+      const [a, b] = await pair(world);
+      b.discovery.addTicket(ticketOf('a'));
+      await world.sleep(1_000);
+      const rules = { signature: 'test/1', class: Pass, isValid: async () => true };
+      const check = a.discovery.checkTickets([rules], () => {
+        throw new Error('bad listener');
+      });
+      check.refusalOf(a.discovery.catalog.get(b.discovery.me.peer) as PeerInfo);
+      await world.until(() => lines.join().includes('a listener has thrown: Error: bad listener'));
+    }));
+
   it('that never answer refuse the peer after five seconds', () =>
     inWorld({ seed: 2 }, async (world) => {
       restoreLog = setLogSink(() => {});

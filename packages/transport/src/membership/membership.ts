@@ -8,6 +8,7 @@ import {
   type PeerId,
   type Runtime,
   type Scope,
+  safeListener,
   setNewest,
   type Watch,
   type WatchSource,
@@ -134,8 +135,9 @@ export class Membership {
 
   /** Calls `listener` for each peer whose pass expires or is revoked, until disposed. Renewing a pass does not end it. */
   onEnded(listener: MemberEndedListener): Disposable {
-    this.#listeners.add(listener);
-    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
+    const own = safeListener(listener);
+    this.#listeners.add(own);
+    return { [Symbol.dispose]: () => void this.#listeners.delete(own) };
   }
 
   /**

@@ -1,5 +1,5 @@
 import { createScope, idFromBytes, type PeerId, setLogSink, systemRuntime } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { Membership } from '../../src/membership/membership.ts';
 import type { MembershipPass } from '../../src/membership/pass.ts';
 import { issueRevocation, type Revocation } from '../../src/membership/revocation.ts';
@@ -154,4 +154,22 @@ describe('the authorities of a node', () => {
     const options = { network: NETWORK, self: member.peerId, runtime: new Clock(), verify: async () => true };
     expect(() => new Membership({ ...options, authorities })).toThrow('authorities must be public keys');
   });
+});
+
+it('a listener that throws does not keep the end of a pass from other listeners', async () => {
+  const membership = membershipAt(new Clock());
+  await membership.admit(member.peerId, (await passOf()).bytes);
+  const calls: string[] = [];
+  onTestFinished(setLogSink(({ message }) => void calls.push(message)));
+  membership.onEnded(() => {
+    throw new Error('bad listener');
+  });
+  membership.onEnded((peer) => calls.push(peer));
+  const claims = { network: NETWORK, peer: member.peerId, serial: 1, expiresAtMs: NOW_MS + HOUR_MS };
+  await membership.revoke((await issueRevocation(claims, authority)).bytes);
+  const runtime = manualRuntime();
+  await using scope = createScope({ runtime, name: 'test', onError: (error) => expect.fail(error.message) });
+  membership.start(scope);
+  await runtime.advance(2_000);
+  expect(calls).toEqual([expect.stringContaining('bad listener'), member.peerId]);
 });

@@ -257,7 +257,7 @@ class CollectionsNode implements Collections {
       replica,
       isWriter,
       process,
-      maxCommandBytes: group.maxCommandBytes,
+      commandLimits: group.commandLimits,
       closed: closing.signal,
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),

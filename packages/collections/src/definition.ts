@@ -88,6 +88,8 @@ export interface Live {
   readonly isLeader: boolean;
   /** The option `maxCommandBytes` of the group. Undefined if it has the default. */
   readonly maxCommandBytes: number | undefined;
+  /** The option `maxPendingCommands` of the group. Undefined if it has the default. */
+  readonly maxPendingCommands: number | undefined;
   /** The metrics of this node. */
   readonly metrics: Metrics;
   /** Calls `listener` after each change of the state. */

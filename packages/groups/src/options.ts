@@ -14,6 +14,7 @@ import type { Transport } from '@mosaik/transport';
 import { MAY_VOTE } from '#platform/may-vote';
 import type { GroupKey } from './bonds/key.ts';
 import type { BondOptions } from './bonds/options.ts';
+import { PENDING_COMMANDS_MAX } from './client/limits.ts';
 import { safeguards } from './development.ts';
 import type { QuiescenceRules } from './member/test-overrides.ts';
 import type { PlacementRules } from './membership/leader-placement.ts';
@@ -229,7 +230,7 @@ export function consensusSettings(options: ConsensusOptions = {}, times: GroupTi
     leaveTimeoutMs: options.leaveTimeoutMs ?? 5_000,
     compareStateEvery: options.compareStateEvery ?? safeguards.compareStateEvery,
     guardDeterminism: options.guardDeterminism ?? safeguards.guardDeterminism,
-    maxPendingCommands: options.maxPendingCommands ?? 100_000,
+    maxPendingCommands: options.maxPendingCommands ?? PENDING_COMMANDS_MAX,
     maxCommandBytes: options.maxCommandBytes ?? 1024 * 1024,
   };
   requireKnownOptions(options, settings, 'consensus');

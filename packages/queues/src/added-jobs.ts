@@ -2,10 +2,8 @@ import type { Version } from '@mosaik/collections';
 import type { NewJob, Writer, Written } from '@mosaik/collections/extension';
 import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { Batch } from './batch.ts';
+import { sizeOfJobs } from './operation-size.ts';
 import type { Sender } from './ordered-sender.ts';
-
-/** Approximate size of a job in a command, in addition to its id, its key and its data. */
-const JOB_BYTES = 80;
 
 /** Result of a call that adds jobs. */
 interface Added {
@@ -34,7 +32,7 @@ export class AddedJobs {
       const { version, results } = await this.#sender.run([{ type: 'addJobs', jobs }], { signal });
       return { version, existing: results[0]?.ids };
     }
-    const [{ version, results }, index] = await this.#batch.add(jobs, sizeOf(jobs));
+    const [{ version, results }, index] = await this.#batch.add(jobs, sizeOfJobs(jobs));
     const { ids, full } = results[0]?.calls?.[index] ?? {};
     if (full !== undefined) throw new CommandRejectedError('full', full);
     return { version, existing: ids };
@@ -44,12 +42,4 @@ export class AddedJobs {
   flush(): void {
     this.#batch.flush();
   }
-}
-
-/** Approximate size of a call in a command. A call without jobs takes one byte. */
-function sizeOf(jobs: readonly NewJob[]): number {
-  return jobs.reduce(
-    (sum, { id, key, value }) => sum + JOB_BYTES + id.length + (key?.length ?? 0) + value.length,
-    1,
-  );
 }

@@ -26,8 +26,7 @@ export interface CollectionHandleOptions {
   readonly isWriter: boolean;
   /** See {@link Writer.process}. */
   readonly process: Writer['process'];
-  /** See {@link Live.maxCommandBytes}. */
-  readonly maxCommandBytes: Live['maxCommandBytes'];
+  readonly commandLimits: Pick<Live, 'maxCommandBytes' | 'maxPendingCommands'>;
   /** Fires when the handle is closed. */
   readonly closed: AbortSignal;
   /** Whether the handle is closed. Every read calls this, because `closed.aborted` would take longer. */
@@ -177,7 +176,7 @@ class LiveSource implements Writer {
   /** Empty store for reads before the collection exists. */
   readonly #empty: EntryStore;
   readonly #kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>;
-  readonly #maxCommandBytes: Live['maxCommandBytes'];
+  readonly #commandLimits: CollectionHandleOptions['commandLimits'];
   readonly process: Writer['process'];
   readonly runtime: Runtime;
   #live: Live | undefined;
@@ -185,7 +184,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, process, maxCommandBytes }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, process, commandLimits }: CollectionHandleOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -196,7 +195,7 @@ class LiveSource implements Writer {
     this.#isClosed = isClosed;
     this.#empty = createStore(kind.type);
     this.#kind = kind;
-    this.#maxCommandBytes = maxCommandBytes;
+    this.#commandLimits = commandLimits;
   }
 
   get live(): Live {
@@ -207,7 +206,7 @@ class LiveSource implements Writer {
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },
-      maxCommandBytes: this.#maxCommandBytes,
+      ...this.#commandLimits,
       metrics: replica.metrics,
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),

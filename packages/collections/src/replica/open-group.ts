@@ -14,6 +14,7 @@ import {
 import { InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CollectionReason } from '../collection.ts';
+import type { Live } from '../definition.ts';
 import type { CollectionKind, Command, CommandResult, Limits } from '../state/command.ts';
 import type { Conversions } from '../state/conversion.ts';
 import {
@@ -109,8 +110,9 @@ export class OpenGroup {
     return this.#options.kind;
   }
 
-  get maxCommandBytes(): number | undefined {
-    return this.#terms?.consensus?.maxCommandBytes;
+  get commandLimits(): Pick<Live, 'maxCommandBytes' | 'maxPendingCommands'> {
+    const { maxCommandBytes, maxPendingCommands } = this.#terms?.consensus ?? {};
+    return { maxCommandBytes, maxPendingCommands };
   }
 
   /** Whether the collection has this key. */

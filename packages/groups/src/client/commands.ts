@@ -12,10 +12,10 @@ import {
   CommandInvalidError,
   CommandsFailedError,
   CommandTooLargeError,
-  GroupOverloadedError,
   outcomesOfUnsent,
 } from '../errors.ts';
 import { type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
+import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
 
 interface CommandsOptions {
@@ -26,9 +26,6 @@ interface CommandsOptions {
   /** Throws if the group is closed. Receives the commands that were not sent. */
   readonly requireOpen: (unsent: readonly unknown[]) => void;
 }
-
-/** Maximum bytes of commands that wait to be sent. */
-const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Encodes the commands of calls, submits them to the session, and returns their results to the callers. */
 export class Commands {
@@ -79,14 +76,7 @@ export class Commands {
   }
 
   #requireRoom(commands: readonly unknown[]): void {
-    const { session, maxPending } = this.#options;
-    const { length, waitingBytes } = session;
-    if (length + commands.length > maxPending) {
-      const message = `${length} commands are pending, and ${commands.length} more would exceed the limit of ${maxPending} (maxPendingCommands)`;
-      throw new GroupOverloadedError(message, commands);
-    }
-    if (waitingBytes > WAITING_BYTES_MAX)
-      throw new GroupOverloadedError(`${waitingBytes} bytes of commands wait to be sent`, commands);
+    requireRoom(this.#options.session, commands, this.#options.maxPending);
   }
 
   #encode(commands: readonly unknown[], place: number): Uint8Array {

@@ -1,7 +1,8 @@
 import { JobStore } from '@mosaik/collections/testing';
+import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { type JobQueue, queue } from '../../src/index.ts';
-import { inWorld, onNode, startNode } from '../support/cluster.ts';
+import { inWorld, type Node, onNode, startNode } from '../support/cluster.ts';
 
 const HUGE = new Uint8Array(2_000_000);
 /** More jobs than one command of `drain` or `retry` changes. */
@@ -128,4 +129,54 @@ it('a call that waits for a drain ends without an effect when its signal fires',
     stop.abort();
     await expect(added).rejects.toMatchObject({ effect: 'notApplied' });
     expect([await drained, tasks.size]).toEqual([MANY, 0]);
+  }));
+
+/** Opens a queue twice on a node that then loses its quorum, and starts a drain on the returned handle. */
+async function stuckDrain(world: World, consensus: { readonly maxPendingCommands?: number } = {}) {
+  const [node, other] = [await startNode(world, 'node'), await startNode(world, 'other')];
+  const third = await startNode(world, 'third');
+  const open = ({ queues }: Node) => queues.open(queue('tasks'), { consensus });
+  const [tasks] = await Promise.all([open(node), open(node), open(other), open(third)]);
+  await world.until(() => tasks.stats.group.voters.length === 3);
+  const cut = world.faults.isolate(node.host);
+  void outcomesOf([tasks.drain()]);
+  return { tasks, cut };
+}
+
+it('at most maxPendingCommands writes wait for a drain, and an aborted one makes room', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { tasks, cut } = await stuckDrain(world, { maxPendingCommands: 10 });
+    const stop = new AbortController();
+    const waiting = outcomesOf([
+      tasks.pause({ signal: stop.signal }),
+      ...jobs(9).map(({ id }) => tasks.cancel(id)),
+    ]);
+    const overloaded = { code: 'ERR_GROUP_OVERLOADED', effect: 'notApplied' };
+    await expect(tasks.add('refused')).rejects.toMatchObject(overloaded);
+    await expect(tasks.retry()).rejects.toMatchObject(overloaded);
+    stop.abort();
+    const added = tasks.add('accepted');
+    cut.heal();
+    await added;
+    expect(await waiting).toEqual(['ERR_COMMAND_ABORTED', ...jobs(9).map(() => 'ok')]);
+    expect(await processed(tasks)).toEqual(['accepted']);
+  }));
+
+it('at most 64 MiB of jobs wait for a drain', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { tasks } = await stuckDrain(world);
+    const data = new Uint8Array(1_000_000);
+    const waiting = outcomesOf(jobs(68).map(() => tasks.add(data)));
+    await expect(tasks.add(data)).rejects.toMatchObject({ code: 'ERR_GROUP_OVERLOADED' });
+    await tasks.close();
+    expect(new Set(await waiting)).toEqual(new Set(['ERR_CLOSED']));
+  }));
+
+it('calls that wait for a drain are rejected when their handle is closed, while another handle stays open', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { tasks } = await stuckDrain(world);
+    const waiting = outcomesOf([tasks.add('a'), tasks.drain(), tasks.pause()]);
+    await tasks.close();
+    expect(await waiting).toEqual(['ERR_CLOSED', 'ERR_CLOSED', 'ERR_CLOSED']);
+    expect(await outcomesOf([tasks.drain(), tasks.add('b')])).toEqual(['ERR_CLOSED', 'ERR_CLOSED']);
   }));

@@ -225,9 +225,11 @@ export class SendQueue<In> {
 
   /** Validates, encodes and adds a datum. Only call it while data can be accepted. */
   #take(datum: In): Promise<void> | undefined {
+    this.#validate(datum);
+    // The schema may have closed the producer.
+    if (!this.#isOpen && this.#target.isOver()) throw this.#target.obstacle(datum);
     let bytes: number;
     try {
-      this.#validate(datum);
       bytes = this.#target.encode(datum);
     } catch (thrown) {
       throw refused(datum, thrown);
@@ -236,18 +238,22 @@ export class SendQueue<In> {
   }
 
   #validate(datum: In): void {
-    if (this.#target.isReadingDatum())
-      throw new EncodeError(
-        'it is sent while another datum of this stream is read, such as by a getter; send it afterwards',
-      );
-    const { schema } = this.#definition;
-    if (schema !== undefined) validateSync(schema, datum);
+    try {
+      if (this.#target.isReadingDatum())
+        throw new EncodeError(
+          'it is sent while another datum of this stream is read, such as by a getter; send it afterwards',
+        );
+      const { schema } = this.#definition;
+      if (schema !== undefined) validateSync(schema, datum);
+    } catch (thrown) {
+      throw refused(datum, thrown);
+    }
   }
 
   /** Encodes a datum that has to wait. */
   #encode(datum: In): Uint8Array {
+    this.#validate(datum);
     try {
-      this.#validate(datum);
       const encoded = encodeApart(datum, this.#definition.codec, this.#lastBytes);
       this.#lastBytes = encoded.length;
       checkDatumSize(encoded.length);

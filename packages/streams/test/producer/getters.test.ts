@@ -1,4 +1,5 @@
 import type { Codec } from '@mosaik/primitives';
+import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { type Producer, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -79,4 +80,27 @@ it.each(setups)('delivers the accepted data if a getter of $what closes the prod
   const { received, outer } = await sendWithGetter(setup, (own) => own.close());
   expect(outer).toEqual(['resolved', 'resolved', 'resolved', 'ERR_CLOSED']);
   expect(received).toEqual([1, 2, 3]);
+});
+
+const SENDS: Record<string, (producer: Producer<number>, data: number[]) => Promise<unknown>> = {
+  send: (producer, data) => Promise.all(data.map((datum) => producer.send(datum))),
+  trySend: (producer, data) => Promise.all(data.map(async (datum) => producer.trySend(datum))),
+  sendMany: (producer, data) => producer.sendMany(data).catch(({ cause }) => Promise.reject(cause)),
+};
+
+it.each(Object.entries(SENDS))('%s rejects a datum whose schema closes the producer', async (_, send) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { a, b } = await startNodes(world, 'a', 'b');
+    const closesAtThree = (datum: number): boolean => {
+      if (datum === 3) void producer.close();
+      return true;
+    };
+    const Data = stream('data', { schema: v.pipe(v.number(), v.check(closesAtThree)) });
+    const producer = a.streams.producer(Data);
+    const consumer = b.streams.consumer(Data);
+    await consumer.when().subscribed();
+    await expect(send(producer, [1, 2, 3])).rejects.toMatchObject({ code: 'ERR_CLOSED', datum: 3 });
+    await consumer.when().unsubscribed();
+    expect([producer.stats.datums, consumer.stats.datums]).toEqual([2, 2]);
+  });
 });

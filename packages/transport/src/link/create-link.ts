@@ -1,4 +1,7 @@
 import {
+  bytesCodec,
+  type Codec,
+  copyingCodec,
   type DecodeError,
   InvalidArgumentError,
   type PeerId,
@@ -50,7 +53,8 @@ class ChannelLink<M> implements Link<M> {
   readonly protocol: string;
   readonly direction: Direction;
   readonly ended: Promise<LinkEnd>;
-  readonly #definition: Protocol<M>;
+  /** Returns bytes that the link may keep until it has sent them. */
+  readonly #encoder: Pick<Codec<M>, 'encode'>;
   readonly #runtime: Runtime;
   readonly #channel: Channel;
   readonly #sender: LinkSender;
@@ -68,7 +72,8 @@ class ChannelLink<M> implements Link<M> {
     this.peer = options.peer;
     this.protocol = options.protocolId;
     this.direction = options.direction;
-    this.#definition = options.protocol;
+    const { codec } = options.protocol;
+    this.#encoder = (codec as unknown) === bytesCodec ? codec : copyingCodec(codec);
     this.#runtime = options.runtime;
     this.ended = new Promise((resolve) => {
       this.#onEnded = resolve;
@@ -83,7 +88,7 @@ class ChannelLink<M> implements Link<M> {
       sendBufferBytes,
     });
     this.#receiver = new Receiver({
-      codec: options.protocol.codec,
+      codec,
       maxFrameBytes: isOpener ? maxFrameBytes : maxRequestBytes,
       unfinished: options.unfinished,
       receiveBufferBytes: options.protocol.receiveBufferBytes,
@@ -118,11 +123,15 @@ class ChannelLink<M> implements Link<M> {
 
   send(message: M, options?: WaitOptions): Promise<void> {
     if (this.#end) return Promise.reject(new LinkEndedError(this.#end));
-    return this.#sender.send(this.#definition.codec.encode(message), options);
+    try {
+      return this.#sender.send(this.#encoder.encode(message), options);
+    } catch (thrown) {
+      return Promise.reject(thrown as Error);
+    }
   }
 
   trySend(message: M): boolean {
-    return this.#sender.trySend(this.#definition.codec.encode(message));
+    return this.#sender.trySend(this.#encoder.encode(message));
   }
 
   sendEncoded(payload: Uint8Array, options?: WaitOptions): Promise<void> {

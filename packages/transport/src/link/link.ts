@@ -33,8 +33,9 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   readonly direction: Direction;
   /**
    * Sends a message. Resolves when the link has accepted it, and waits while `sendBufferBytes` are unsent. Messages arrive in the order
-   * of the calls, unless the link ends.
+   * of the calls, unless the link ends. With `bytesCodec`, the message is not copied and must not be changed afterwards.
    *
+   * @throws {EncodeError} when the codec rejects the message, or returns no `Uint8Array`. The link stays open.
    * @throws {LinkEndedError} when the link has ended.
    * @throws {FrameTooLargeError} when the encoded message exceeds `maxFrameBytes`. The link stays open.
    * @throws {TooManyWaitingError} when 1,000 sends already wait.

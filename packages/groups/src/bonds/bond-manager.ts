@@ -88,8 +88,10 @@ export class BondManager implements ConnectionHost {
   #isIncomplete = false;
   #isReviewDue = false;
   #tickedAtMs: number;
-  /** Runs only while this node is in a group or has connections. */
+  /** Runs only while this node has connections or dials a peer. */
   #ticking: Timer | undefined;
+  /** Starts the next periodic review while there are no ticks. */
+  #reviewTimer: Timer | undefined;
 
   constructor({ scope, transport, discovery, options }: BondManagerOptions) {
     this.scope = scope;
@@ -153,7 +155,6 @@ export class BondManager implements ConnectionHost {
     });
     const member: BondedMember = { group: seen, channel, bonds, refusals };
     this.#members.set(group.id, member);
-    this.#keepTicking();
     this.#reviewSoon();
     return {
       group: group.id,
@@ -289,6 +290,10 @@ export class BondManager implements ConnectionHost {
     this.#dials.forget((peer) => wanted.has(peer));
     for (const connection of this.#connections.inForce) this.#reviewPeer(connection);
     this.#protected.update(wanted, (peer) => this.#connections.has(peer));
+    this.#reviewTimer?.cancel();
+    if (this.#isIncomplete) this.#keepTicking();
+    else if (this.#ticking === undefined && !this.#isIdle)
+      this.#reviewTimer = this.scope.after(REVIEW_MS, () => this.#review());
   }
 
   #wantedPeers(catalog: Catalog): Set<PeerId> {
@@ -365,8 +370,9 @@ export class BondManager implements ConnectionHost {
     this.#entries.reportIfChanged(this.#connections.inForce);
     this.#ticks++;
     if (this.#isIncomplete || this.#ticks % this.#ticksPerReview === 0) this.#review();
-    if (!this.#isIdle) return;
+    if (this.#isIncomplete || !this.#connections.areNone) return;
     this.#ticking?.cancel();
     this.#ticking = undefined;
+    this.#reviewSoon();
   }
 }

@@ -62,6 +62,12 @@ export class LineageResolution {
     return this.#startedAtMs;
   }
 
+  /** Whether the member has no bonds and has waited for a lineage for a while, for example because the other members refuse it. */
+  get isWaitingAlone(): boolean {
+    const isLate = this.#runtime.now() - this.#startedAtMs > UNCONFIRMED_WAIT_MS;
+    return isLate && this.#decision?.kind === 'wait' && this.#member.peers.size === 0;
+  }
+
   /** Called when an incarnation starts. */
   begin(): void {
     this.#startedAtMs = this.#runtime.now();

@@ -35,6 +35,8 @@ const log = createLog('groups:member');
 const CARE_MS = 100;
 /** Number of these checks after which a leader reviews the voters even if no change was reported, for example to find silent ones. */
 const MAINTENANCE_RUNS_PER_REVIEW = 5;
+/** Time without ticks of a member that waits alone, in ms. Only a change of its own tickets does not end the pause. */
+const WAITING_PAUSE_MS = 500;
 
 /**
  * A node's membership in a group, behind the public handle. Only the member itself changes its state. It receives messages through bonds
@@ -150,6 +152,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (incarnation === undefined || this.replacement.isRunning) return;
     if (incarnation.works === undefined) {
       this.lineages.found(incarnation);
+      if (this.lineages.isWaitingAlone) this.options.ticking()?.pause(WAITING_PAUSE_MS);
       return;
     }
     this.#ticks++;
@@ -186,6 +189,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   /** Notifies listeners of a change and schedules a review of the voters. */
   changed(): void {
     this.quiescence.wake();
+    this.options.ticking()?.resume();
     this.#needsReview = true;
     this.changes.notify();
   }

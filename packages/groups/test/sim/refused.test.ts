@@ -44,6 +44,19 @@ it('a node that 40 groups refuse causes little traffic, and keeps naming the ref
     expect(withRefused.bytes - without.bytes).toBeLessThan(1_500);
   }));
 
+it('the groups of a refused node start fewer than five timers a second', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { refused } = await startRefused(world);
+    const timersPerSecond = async (): Promise<number> => {
+      using timers = vi.spyOn(refused.transport.runtime, 'setTimer');
+      await world.sleep(120_000);
+      return timers.mock.calls.length / 120;
+    };
+    const withGroups = await timersPerSecond();
+    await refused.groups.close();
+    expect(withGroups - (await timersPerSecond())).toBeLessThan(5);
+  }));
+
 it('a refused node is admitted at once when it has the tag that the members require', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { refused } = await startRefused(world);

@@ -1,3 +1,4 @@
+import { requireRoom } from '@mosaik/groups/definitions';
 import {
   ClosedError,
   MosaikError,
@@ -278,6 +279,11 @@ class LiveSource implements Writer {
       do: operations.map((operation) => ({ in: name, ...operation })),
     };
     if (this.#waiting > 0 || !this.#exists() || this.#mustMigrate(command)) {
+      requireRoom(
+        { length: this.#waiting, waitingBytes: 0 },
+        [command],
+        this.#commandLimits.maxPendingCommands,
+      );
       try {
         await this.#ready(command, options, this.#waiting++ > 0);
       } finally {
@@ -301,7 +307,7 @@ class LiveSource implements Writer {
   async #ready(command: UnsentCommand, options: WaitOptions, isBehind: boolean): Promise<void> {
     await this.until('the collection exists', () => this.#exists(), { signal: options.signal });
     const mustFollow = isBehind && this.#kind.convert !== undefined && !this.#replica.isMigrationStuck;
-    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options);
+    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, () => this.#end());
   }
 
   /** Whether a command contains values that the group cannot store yet. The keys of a set are its values. */

@@ -153,11 +153,11 @@ export class CollectionsReplica {
   }
 
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
-  async migrated(options: WaitOptions): Promise<void> {
+  async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
     const description = `all nodes have version ${this.#dataVersion} of the definition`;
     const report = reportIfSlow(this.runtime, `writes wait until ${description}`, () => this.why());
     try {
-      await this.condition(description, () => this.isMigrated).wait({ signal: options.signal });
+      await this.condition(description, () => this.isMigrated, ended).wait({ signal: options.signal });
     } finally {
       report.cancel();
     }

@@ -39,3 +39,16 @@ it('a write does not overtake an earlier one that has waited for a migration', (
       expect([microtasks, ...steps]).toEqual([microtasks, 'first', 'second']);
     }
   }));
+
+it('at most maxPendingCommands writes wait for a migration, and they end when their handle is closed', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const [oldNode, newNode] = [await startNode(world, 'old'), await startNode(world, 'new')];
+    await oldNode.collections.open(list<string>('steps'));
+    const Steps = list<string>('steps', { version: 2, migrate: String });
+    const open = () => newNode.collections.open(Steps, { consensus: { maxPendingCommands: 10 } });
+    const [steps] = [await open(), await open()];
+    const codes = Array.from({ length: 11 }, () => steps.push('step').catch(({ code }) => code));
+    expect(await codes.pop()).toBe('ERR_GROUP_OVERLOADED');
+    await steps.close();
+    expect(await Promise.all(codes)).toEqual(codes.map(() => 'ERR_CLOSED'));
+  }));

@@ -1,8 +1,9 @@
 import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
-import { inWorld, startNodes } from '../support/cluster.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
 const Texts = stream<string>('texts');
 
@@ -58,20 +59,25 @@ it.each([
   });
 });
 
+const TEN_MINUTE_MIRROR = { mirror: true, own: false, retention: { maxAgeMs: 600_000 } };
+
+/** Sends one datum and crashes its producer. Then lets a minute pass in which the clocks of the other nodes are a day ahead. */
+async function crashBeforeClockJump(world: World, producing: Node, others: readonly Node[]): Promise<void> {
+  await producing.store.retain(Texts, { storage: memory() });
+  await producing.streams.producer(Texts).send('x');
+  await world.sleep(10_000);
+  producing.host.crash();
+  for (const { host } of others) host.setClock(86_400_000);
+  await world.sleep(60_000);
+}
+
 it('a mirror copies and keeps the log of an absent producer while the clock of the network has jumped ahead', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const nodes = await startNodes(world, 'first', 'second', 'producing');
-    const { first, second, producing } = nodes;
-    const options = { mirror: true, own: false, retention: { maxAgeMs: 600_000 } };
-    await first.store.retain(Texts, { ...options, storage: memory() });
-    const mirror = await second.store.retain(Texts, { ...options, storage: memory() });
+    const { first, second, producing } = await startNodes(world, 'first', 'second', 'producing');
+    await first.store.retain(Texts, { ...TEN_MINUTE_MIRROR, storage: memory() });
+    const mirror = await second.store.retain(Texts, { ...TEN_MINUTE_MIRROR, storage: memory() });
     const cut = world.faults.isolate(second.host);
-    await producing.store.retain(Texts, { storage: memory() });
-    await producing.streams.producer(Texts).send('x');
-    await world.sleep(10_000);
-    producing.host.crash();
-    for (const { host } of [first, second]) host.setClock(86_400_000);
-    await world.sleep(60_000);
+    await crashBeforeClockJump(world, producing, [first, second]);
     cut.heal();
     await world.sleep(120_000);
     expect(mirror.logs).toMatchObject([{ extent: { first: 0, next: 1 } }]);
@@ -82,15 +88,9 @@ it('a mirror copies and keeps the log of an absent producer while the clock of t
 it('a mirror that has started while the clock was ahead copies the log of an absent producer once it is right', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { first, second, producing } = await startNodes(world, 'first', 'second', 'producing');
-    const options = { mirror: true, own: false, retention: { maxAgeMs: 600_000 } };
-    await first.store.retain(Texts, { ...options, storage: memory() });
-    await producing.store.retain(Texts, { storage: memory() });
-    await producing.streams.producer(Texts).send('x');
-    await world.sleep(10_000);
-    producing.host.crash();
-    for (const { host } of [first, second]) host.setClock(86_400_000);
-    await world.sleep(60_000);
-    const mirror = await second.store.retain(Texts, { ...options, storage: memory() });
+    await first.store.retain(Texts, { ...TEN_MINUTE_MIRROR, storage: memory() });
+    await crashBeforeClockJump(world, producing, [first, second]);
+    const mirror = await second.store.retain(Texts, { ...TEN_MINUTE_MIRROR, storage: memory() });
     await world.sleep(60_000);
     for (const { host } of [first, second]) host.setClock(0);
     await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 70_000 });

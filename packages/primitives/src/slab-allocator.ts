@@ -4,7 +4,6 @@ import { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';
 const SMALL_BYTES = 256;
 /** Default size of a slab. It stays in memory as long as any of its copies, which costs about as much as separate allocations. */
 const SLAB_BYTES = 2_048;
-const WORD_BYTES = 4;
 
 /** A class, because V8 may decide to create all objects of a literal in the old generation of the heap. */
 class Copy implements ByteSpan {
@@ -53,19 +52,8 @@ export class SlabAllocator {
     }
     const start = this.#end;
     this.#end += length;
-    if (span.view === undefined || length < WORD_BYTES) copySpan(span, this.#slab, start);
-    else this.#copyWords(span.view, span.start, length);
+    if (span.view !== undefined) this.#view ??= new DataView(this.#buffer);
+    copySpan(span, this.#slab, start, this.#view);
     return new Copy(this.#slab, start, this.#end);
-  }
-
-  /** Copies bytes to the end of the used part of the slab, in less time than a view for `set` takes. The last two words may overlap. */
-  #copyWords(source: DataView, start: number, length: number): void {
-    this.#view ??= new DataView(this.#buffer);
-    const target = this.#view;
-    const offset = this.#end - length;
-    const last = length - WORD_BYTES;
-    for (let at = 0; at < last; at += WORD_BYTES)
-      target.setInt32(offset + at, source.getInt32(start + at, true), true);
-    target.setInt32(offset + last, source.getInt32(start + last, true), true);
   }
 }

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from '@mosaik/primitives';
+import { type ByteSpan, InvalidArgumentError } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { losslessCodec } from './default-codec.ts';
 import type {
@@ -37,7 +37,7 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
   /** Applies a command by changing the state in place. Must be deterministic: see `MachineInstance.apply`. */
   apply(state: State, command: Command, context: ApplyContext): Result;
   /** Applies an encoded command. See `MachineInstance.applyEncoded`. */
-  applyEncoded?(state: State, command: Uint8Array, context: ApplyContext): EncodedResult<Result>;
+  applyEncoded?(state: State, command: ByteSpan, context: ApplyContext): EncodedResult<Result>;
   /** Answers a query from the state. Must not change it. Without this function, the group has no queries. */
   query?(state: State, query: Query, context: QueryContext): Answer;
   /**
@@ -122,7 +122,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
 {
   readonly #definition: MachineDefinition<State, Command, Result, Query, Answer>;
   readonly hash?: () => Uint8Array;
-  readonly applyEncoded?: (command: Uint8Array, context: ApplyContext) => EncodedResult<Result>;
+  readonly applyEncoded?: (command: ByteSpan, context: ApplyContext) => EncodedResult<Result>;
   readonly #stateCheck: StateCheck | undefined;
   #state: State;
 

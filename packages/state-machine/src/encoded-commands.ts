@@ -1,4 +1,4 @@
-import type { ByteReader } from '@mosaik/primitives';
+import type { ByteReader, ByteSpan } from '@mosaik/primitives';
 
 /** The commands of a run, within the bytes of their entry. A view is only created for a command that needs one. */
 export class EncodedCommands implements Iterable<Uint8Array> {
@@ -9,6 +9,7 @@ export class EncodedCommands implements Iterable<Uint8Array> {
   /** Reading these properties of `bytes` is a call into the engine. */
   readonly #buffer: ArrayBufferLike;
   readonly #byteOffset: number;
+  #view: DataView | undefined;
 
   /**
    * Reads the number of commands, and each one with its length.
@@ -35,6 +36,13 @@ export class EncodedCommands implements Iterable<Uint8Array> {
 
   endOf(place: number): number {
     return this.#bounds[2 * place + 1] as number;
+  }
+
+  /** Returns a command without creating a view of it. */
+  spanAt(place: number): ByteSpan {
+    const { bytes } = this;
+    this.#view ??= new DataView(this.#buffer, this.#byteOffset, bytes.length);
+    return { bytes, start: this.startOf(place), end: this.endOf(place), view: this.#view };
   }
 
   /** Returns a view of a command. */

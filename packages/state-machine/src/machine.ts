@@ -1,4 +1,4 @@
-import type { Codec, Sliced } from '@mosaik/primitives';
+import type { ByteSpan, Codec, Sliced } from '@mosaik/primitives';
 import type { LogIndex, Term } from '@mosaik/raft';
 
 /**
@@ -59,12 +59,12 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
   apply(command: Command, context: ApplyContext): Result;
   /**
    * Like `apply`, but takes an encoded command and returns a result that is only encoded or decoded if needed. If defined, it is used
-   * instead of `apply` and must give the same results. It is meant for machines that store most of a command unchanged. The bytes are a
-   * view of the log, so copy what you keep.
+   * instead of `apply` and must give the same results. It is meant for machines that store most of a command unchanged. The command is the
+   * part of `bytes` from `start` up to `end`. These are bytes of the log, so copy what you keep.
    *
    * @throws {DecodeError} when the command is malformed. Nothing may have changed then.
    */
-  applyEncoded?(command: Uint8Array, context: ApplyContext): EncodedResult<Result>;
+  applyEncoded?(command: ByteSpan, context: ApplyContext): EncodedResult<Result>;
   /** Reads the state. Must not change it. */
   query(query: Query, context: QueryContext): Answer;
   /**

@@ -1,4 +1,4 @@
-import { DecodeError, decodeCbor, encodeCbor, textCodec, viewOf } from '@mosaik/primitives';
+import { type ByteSpan, DecodeError, decodeCbor, encodeCbor, textCodec, viewOf } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
@@ -26,6 +26,13 @@ const command: fc.Arbitrary<MapCommand<unknown>> = fc.oneof(
   fc.record({ delete: key }),
   fc.record({ compareAndSet: key, expected: value, value }, { requiredKeys: ['compareAndSet'] }),
 );
+
+/** A command between other bytes, as in an entry. The bytes after it would complete a command that was cut off. */
+function within(command: Uint8Array): ByteSpan {
+  const bytes = new Uint8Array(command.length + 20);
+  bytes.set(command, 3);
+  return { bytes, start: 3, end: 3 + command.length, view: new DataView(bytes.buffer) };
+}
 
 /** The result of a call, or its error. */
 function outcomeOf(call: () => unknown): unknown {
@@ -57,7 +64,7 @@ describe('the replicated map, applied to encoded commands', () => {
           if (bytes === undefined) continue;
           const context = contextAt(at + 1);
           const expected = outcomeOf(() => plain.apply(decodeCbor(bytes) as MapCommand<unknown>, context));
-          expect(outcomeOf(() => encoded.applyEncoded?.(bytes, context).value())).toEqual(expected);
+          expect(outcomeOf(() => encoded.applyEncoded?.(within(bytes), context).value())).toEqual(expected);
         }
         const entriesOf = (one: typeof plain) => one.query({ from: '' }, { index: 0 as never });
         expect(entriesOf(encoded)).toEqual(entriesOf(plain));
@@ -76,7 +83,7 @@ describe('the replicated map, applied to encoded commands', () => {
       { delete: 'a' },
       { delete: 'a' },
     ].entries()) {
-      const result = map.applyEncoded?.(codecs.command.encode(one as never), contextAt(at + 1));
+      const result = map.applyEncoded?.(within(codecs.command.encode(one as never)), contextAt(at + 1));
       const bytes = result?.encode() ?? new Uint8Array(0);
       expect(bytes.length).toBe(result?.byteLength);
       expect(codecs.result.decode(bytes)).toEqual(result?.value());
@@ -86,12 +93,13 @@ describe('the replicated map, applied to encoded commands', () => {
 
   it('recognizes an encoded put, and keeps no memory of the command', () => {
     const bytes = encodeCbor({ put: 'key-1', value: new Uint8Array(64).fill(7) });
-    const put = readPut(bytes) as EncodedPut;
+    const put = readPut(within(bytes)) as EncodedPut;
     expect(viewOf(put.key)).toEqual(textCodec.encode('key-1'));
     expect(decodeCbor(viewOf(put.value))).toEqual(new Uint8Array(64).fill(7));
     const map = keyValue<Uint8Array>().create();
-    map.applyEncoded?.(bytes, contextAt(1));
-    bytes.fill(0);
+    const span = within(bytes);
+    map.applyEncoded?.(span, contextAt(1));
+    span.bytes.fill(0);
     expect(map.query({ get: 'key-1' }, { index: 1 as never }).entries[0]?.value).toEqual(
       new Uint8Array(64).fill(7),
     );
@@ -117,7 +125,7 @@ describe('the replicated map, applied to encoded commands', () => {
     fc.assert(
       fc.property(changed, (bytes) => {
         try {
-          const put = readPut(bytes);
+          const put = readPut(within(bytes));
           if (put !== undefined) expect(() => decodeCbor(bytes)).not.toThrow();
         } catch (thrown) {
           expect(thrown).toBeInstanceOf(DecodeError);

@@ -1,4 +1,4 @@
-import { ByteWriter, DecodeError, encodeCbor, freeMemory, textCodec } from '@mosaik/primitives';
+import { ByteWriter, DecodeError, encodeCbor, freeMemory, spanOf, textCodec } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { keyValue } from '../src/builtin/map.ts';
@@ -127,7 +127,9 @@ describe('the replicated map with many pages', () => {
       { put: 'key', value: 'ten' },
       { delete: 'key' },
       { put: 'key', value: 'end' },
-    ].map((command, index) => map.applyEncoded?.(codecs.command.encode(command), contextOf(index + 1)));
+    ].map((command, index) =>
+      map.applyEncoded?.(spanOf(codecs.command.encode(command)), contextOf(index + 1)),
+    );
     expect(results.map((result) => result?.value().before)).toEqual([
       undefined,
       'one',

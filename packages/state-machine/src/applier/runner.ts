@@ -1,4 +1,4 @@
-import { copyingCodec, DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
+import { type ByteSpan, copyingCodec, DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { encodeResult } from '../default-codec.ts';
 import type { EncodedCommands } from '../encoded-commands.ts';
@@ -59,7 +59,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
         try {
           results[at] =
             commands === undefined
-              ? this.#applyEncoded(encoded.at(skipped + at), context)
+              ? this.#applyEncoded(encoded.spanAt(skipped + at), context)
               : this.#apply(commands[at] as Command, context);
         } catch (thrown) {
           results[at] = failed(thrown);
@@ -69,9 +69,9 @@ export class CommandRunner<Command, Result, Query, Answer> {
     return { index, sequence, results };
   }
 
-  #applyEncoded(bytes: Uint8Array, context: ApplyContext): EncodedResult<Result> {
+  #applyEncoded(command: ByteSpan, context: ApplyContext): EncodedResult<Result> {
     try {
-      const encoded = this.#instance.applyEncoded?.(bytes, context);
+      const encoded = this.#instance.applyEncoded?.(command, context);
       invariant(encoded !== undefined, 'applyEncoded must return a result');
       return encoded;
     } catch (thrown) {

@@ -132,7 +132,8 @@ export class MapPage {
     const { bytes } = this.#cursor;
     const keyAt = writeVarint(bytes, this.startOf(index), keyLength);
     if (found < 0) copySpan(key, bytes, keyAt);
-    copySpan(value, bytes, writeVarint(bytes, writeVarint(bytes, keyAt + keyLength, version), valueLength));
+    const valueAt = writeVarint(bytes, writeVarint(bytes, keyAt + keyLength, version), valueLength);
+    copySpan(value, bytes, valueAt, this.#view);
   }
 
   remove(index: number): void {

@@ -1,6 +1,5 @@
 import {
   type ByteSpan,
-  decodeCbor,
   encodeCanonical,
   encodeCbor,
   equalBytes,
@@ -83,11 +82,11 @@ export function keyValue<Value = unknown>(): StateMachine<
 /** Stores values as they were encoded. Only values that are compared or have other types than numbers and bytes are decoded. */
 function applyEncodedTo<Value>(
   state: MapState,
-  command: Uint8Array,
+  command: ByteSpan,
   version: number,
 ): EncodedResult<MapResult<Value>> {
   const put = readPut(command);
-  if (put === undefined) return applyTo<Value>(state, decodeCbor(command) as MapCommand<Value>, version);
+  if (put === undefined) return applyTo<Value>(state, decodeValue(command) as MapCommand<Value>, version);
   return new EncodedMapResult(true, state.put({ key: put.key, version, value: put.value }));
 }
 

@@ -1,4 +1,5 @@
-import { type ByteSpan, decodeCbor } from '@mosaik/primitives';
+import type { ByteSpan } from '@mosaik/primitives';
+import { decodeValue } from './map-result.ts';
 
 /** CBOR: a map of two entries, followed by the key `put`. */
 const PUT = [0xa2, 0x63, 0x70, 0x75, 0x74] as const;
@@ -27,19 +28,20 @@ export interface EncodedPut {
  *
  * @throws {DecodeError} when the command starts like a put but is malformed.
  */
-export function readPut(command: Uint8Array): EncodedPut | undefined {
-  if (!holds(command, 0, PUT)) return undefined;
-  const keyAt = PUT.length + 1;
-  const keyLength = (command[PUT.length] ?? 0) - SHORT_TEXT;
-  if (keyLength < 0 || keyLength >= ARGUMENT_FOLLOWS) return undefined;
-  if (!isAscii(command, keyAt, keyLength) || !holds(command, keyAt + keyLength, VALUE)) return undefined;
+export function readPut(command: ByteSpan): EncodedPut | undefined {
+  const { bytes, start, end, view } = command;
+  if (!holds(bytes, start, PUT)) return undefined;
+  const keyAt = start + PUT.length + 1;
+  const keyLength = (bytes[keyAt - 1] ?? 0) - SHORT_TEXT;
   const valueAt = keyAt + keyLength + VALUE.length;
-  if (command[valueAt] === UNDEFINED) return undefined;
+  if (keyLength < 0 || keyLength >= ARGUMENT_FOLLOWS || valueAt >= end) return undefined;
+  if (!isAscii(bytes, keyAt, keyLength) || !holds(bytes, keyAt + keyLength, VALUE)) return undefined;
+  if (bytes[valueAt] === UNDEFINED) return undefined;
   // Integers and byte strings can be validated by their head. Other values are decoded for validation.
-  if (!isPlain(command, valueAt)) decodeCbor(command);
+  if (endOfPlain(bytes, valueAt) !== end) decodeValue(command);
   return {
-    key: { bytes: command, start: keyAt, end: keyAt + keyLength },
-    value: { bytes: command, start: valueAt, end: command.length },
+    key: { bytes, start: keyAt, end: keyAt + keyLength },
+    value: { bytes, start: valueAt, end, view },
   };
 }
 
@@ -54,16 +56,15 @@ function isAscii(bytes: Uint8Array, from: number, length: number): boolean {
   return true;
 }
 
-/** Whether the bytes from `at` on are exactly one integer or byte string. */
-function isPlain(bytes: Uint8Array, at: number): boolean {
+/** Returns the end of the integer or byte string that begins at `at`, or undefined for other items. */
+function endOfPlain(bytes: Uint8Array, at: number): number | undefined {
   const head = bytes[at] ?? 0xff;
   const major = head >> 5;
   const low = head & 31;
-  if (major > BYTES || low > ARGUMENT_IS_8_BYTES) return false;
+  if (major > BYTES || low > ARGUMENT_IS_8_BYTES) return undefined;
   const contentAt = at + 1 + (low < ARGUMENT_FOLLOWS ? 0 : 1 << (low - ARGUMENT_FOLLOWS));
-  if (major <= NEGATIVE) return bytes.length === contentAt;
-  const length = low < ARGUMENT_FOLLOWS ? low : argumentAt(bytes, at + 1, contentAt);
-  return bytes.length === contentAt + length;
+  if (major <= NEGATIVE) return contentAt;
+  return contentAt + (low < ARGUMENT_FOLLOWS ? low : argumentAt(bytes, at + 1, contentAt));
 }
 
 /** Reads a big-endian number. Returns NaN if the bytes end early. */

@@ -1,4 +1,4 @@
-import { invariant } from '@mosaik/primitives';
+import { invariant, viewOf } from '@mosaik/primitives';
 import type { LogIndex, Output, Raft, StoredState, Term } from '@mosaik/raft';
 import {
   createOracle,
@@ -105,10 +105,10 @@ class NodeWatch {
         return result;
       },
       // A machine with this method gets encoded commands.
-      applyEncoded: (bytes, context) => {
-        const result = instance.applyEncoded?.(bytes, context);
+      applyEncoded: (encoded, context) => {
+        const result = instance.applyEncoded?.(encoded, context);
         invariant(result !== undefined, 'the map takes bytes');
-        const command = machine.codecs.command.decode(bytes);
+        const command = machine.codecs.command.decode(viewOf(encoded));
         this.#watch.judge(() => note(context.index, command, result.value()));
         return result;
       },

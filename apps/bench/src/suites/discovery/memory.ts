@@ -18,16 +18,21 @@ export async function measureMemoryPerPeer(count: number): Promise<number> {
       entries.push((await entriesOf(world, discovery, false)).newer);
       await transport.close();
     }
-    const node = await createDiscovery({ transport: world.host('node').transport(), degree: 1 });
+    const start = (name: string) => createDiscovery({ transport: world.host(name).transport(), degree: 1 });
+    // The first node causes V8 to compile the code, which takes 0.5 MB.
+    await using first = await start('first');
+    for (const entry of entries) await first.feed(entry);
+    await using node = await start('node');
     const usedBytes = (): number => {
+      collectGarbage();
+      // The memory of buffers is freed in the background. The next collection waits for that.
       collectGarbage();
       const { heapUsed, arrayBuffers } = process.memoryUsage();
       return heapUsed + arrayBuffers;
     };
     const beforeBytes = usedBytes();
     for (const entry of entries) await node.feed(entry);
-    const takenBytes = usedBytes() - beforeBytes;
-    await node.close();
-    return takenBytes / count;
+    // Using the entries here keeps them in memory during both measurements.
+    return (usedBytes() - beforeBytes) / entries.length;
   });
 }

@@ -1,6 +1,6 @@
 import { type ByteSpan, InvalidArgumentError } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { losslessCodec } from './default-codec.ts';
+import { commandCodec, losslessCodec } from './default-codec.ts';
 import type {
   ApplyContext,
   EncodedResult,
@@ -108,7 +108,7 @@ export function machine<
     ),
     leadership,
     codecs: {
-      command: codecs?.command ?? losslessCodec(command),
+      command: codecs?.command ?? commandCodec(command),
       result: codecs?.result ?? losslessCodec(),
       query: codecs?.query ?? losslessCodec(),
       answer: codecs?.answer ?? losslessCodec(),

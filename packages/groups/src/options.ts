@@ -137,7 +137,7 @@ export interface ConsensusOptions {
   readonly guardDeterminism?: boolean | undefined;
   /** Maximum number of pending commands of this member, and of pending strong queries. Further ones are refused. Default 100000. */
   readonly maxPendingCommands?: number | undefined;
-  /** Maximum size of an encoded command, in bytes. Default 1 MiB. */
+  /** Maximum size of an encoded command, in bytes. At most 15 MiB. Default 1 MiB. */
   readonly maxCommandBytes?: number | undefined;
 }
 
@@ -207,6 +207,8 @@ export type ConsensusSettings = {
 } & { readonly tickMs: number };
 
 export const DEFAULT_TICK_MS = 50;
+/** Highest value of `maxCommandBytes`. A log entry must fit into one frame of a bulk link, which has 16 MiB. */
+const COMMAND_BYTES_MAX = 15 * 1024 * 1024;
 
 /**
  * Validates the options and fills in the defaults.
@@ -264,6 +266,7 @@ function checkSettings(settings: ConsensusSettings): void {
   for (const [name, value] of Object.entries({ founders, maxVoters, demoteBehindEntries, ...counts })) {
     requireInteger(name, name in counts ? 0 : 1, value);
   }
+  requireInteger('maxCommandBytes', 1, settings.maxCommandBytes, COMMAND_BYTES_MAX);
   if (maxVoters % 2 === 0) throw new InvalidArgumentError('maxVoters', 'must be an odd number', maxVoters);
   if (demoteBehindEntries < 2)
     throw new InvalidArgumentError('demoteBehindEntries', 'must be at least 2', demoteBehindEntries);

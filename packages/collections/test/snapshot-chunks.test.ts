@@ -42,3 +42,12 @@ it('a snapshot divides leases with long keys', async () => {
   for (let index = 0; index < 1_000; index++) state.leases.set(['large', `${index}${LONG}`], {} as Lease);
   expect((await restored(state)).leases.size).toBe(1_000);
 });
+
+it('a snapshot divides an entry that is larger than a chunk may be', async () => {
+  const value = new Uint8Array(17 * 2 ** 20).fill(7, -3);
+  const chunks = [...captureState(stateWith('priorityQueue', [['key', 1, 1, value, 1, 'writer']]))];
+  expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(16 * 2 ** 20);
+  const { collections } = await restoreState(ReadableStream.from(chunks));
+  const stored = collections.get('large')?.store.get('key')?.value;
+  expect([stored?.length, stored?.at(-1)]).toEqual([value.length, 7]);
+});

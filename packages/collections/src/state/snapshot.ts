@@ -1,4 +1,5 @@
 import { cborEncoder, DecodeError, decodeCbor, validateSync } from '@mosaik/primitives';
+import { concatBytes } from '@noble/hashes/utils.js';
 import * as v from 'valibot';
 import { collectionKind, limits } from './command.ts';
 import { createStore } from './create-store.ts';
@@ -13,12 +14,14 @@ import { TableStore } from './table-store.ts';
 /*
  * A snapshot is a sequence of CBOR chunks. It starts with a header. Then follow the collections, sorted by name, each with its description and
  * its entries in order: those of tables as records, and others as rows. The leases come last. Equal states give equal chunks, so members can
- * serve one snapshot together.
+ * serve one snapshot together. A chunk that is too large for the group is divided into parts.
  */
 
 const FORMAT = 3;
 /** A chunk of rows ends with the row that exceeds it. */
 const CHUNK_BYTES = 64 * 1024;
+/** Maximum size of a chunk, below the limit of the group. A job can be larger, because its data, progress and result have a command each. */
+const PART_BYTES = 15 * 1024 * 1024;
 /** Maximum size of a number, and of the head of another value. */
 const HEAD_BYTES = 9;
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER, copyBytes: false };
@@ -48,6 +51,7 @@ const chunk = v.variant('type', [
     writers: v.array(v.string()),
     bytes: v.instance(Uint8Array),
   }),
+  v.object({ type: v.literal('part'), bytes: v.instance(Uint8Array), isLast: v.boolean() }),
   v.object({ type: v.literal('leases'), leases: v.custom<readonly LeaseRow[]>(Array.isArray) }),
   v.object({
     type: v.literal('rows'),
@@ -57,17 +61,40 @@ const chunk = v.variant('type', [
   }),
 ]);
 
+type WholeChunk = Exclude<v.InferOutput<typeof chunk>, { type: 'part' }>;
+
 /** Captures a state; the chunks may be read while the state changes. */
 export function captureState(state: GroupState): Iterable<Uint8Array> {
-  return chunksOf(state.clone());
+  return chunksOf(state.clone()).flatMap(partsOf);
+}
+
+function* partsOf(bytes: Uint8Array): Generator<Uint8Array, void, undefined> {
+  if (bytes.length <= PART_BYTES) return yield bytes;
+  for (let from = 0; from < bytes.length; from += PART_BYTES) {
+    const to = from + PART_BYTES;
+    yield encode({ type: 'part', bytes: bytes.subarray(from, to), isLast: to >= bytes.length });
+  }
+}
+
+/** Decodes chunks, and joins those that were divided. */
+async function* decodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<WholeChunk, void, void> {
+  const decode = (bytes: Uint8Array) => validateSync(chunk, decodeCbor(bytes, UNLIMITED));
+  const parts: Uint8Array[] = [];
+  for await (const bytes of chunks) {
+    let decoded = decode(bytes);
+    if (decoded.type === 'part') {
+      parts.push(decoded.bytes);
+      if (decoded.isLast) decoded = decode(concatBytes(...parts.splice(0)));
+    }
+    if (decoded.type !== 'part') yield decoded;
+  }
 }
 
 /** @throws {DecodeError} when the chunks are not a valid snapshot. */
 export async function restoreState(chunks: AsyncIterable<Uint8Array>): Promise<GroupState> {
   const state = new GroupState();
   let current: StoredCollection | undefined;
-  for await (const bytes of chunks) {
-    const part = validateSync(chunk, decodeCbor(bytes, UNLIMITED));
+  for await (const part of decodeChunks(chunks)) {
     if (part.type === 'head') {
       const { at, lineage, lineageFrom, epoch, tokenOffset } = part;
       Object.assign(state, { at, lineage, lineageFrom, epoch, tokenOffset });

@@ -7,6 +7,7 @@ export { printable } from './kinds/results.ts';
 export type * from './migration.ts';
 export type * from './replica/change-feed.ts';
 export type * from './replica/change-subscription.ts';
+export { sendInParts } from './replica/send-in-parts.ts';
 export type * from './state/change.ts';
 export type * from './state/command.ts';
 export type * from './state/conversion.ts';

@@ -1,4 +1,10 @@
-import type { JobOperation, JobStore, Schedule, Writer } from '@mosaik/collections/extension';
+import {
+  type JobOperation,
+  type JobStore,
+  type Schedule,
+  sendInParts,
+  type Writer,
+} from '@mosaik/collections/extension';
 import { createLog, InvalidArgumentError, jitter, type Timer, TurnBudget, toError } from '@mosaik/primitives';
 import { Cron } from 'croner';
 
@@ -74,7 +80,7 @@ export class SchedulePlanner {
     );
     const isDone =
       operations.length > 0 &&
-      (await this.#writer.run(operations).then(
+      (await sendInParts(operations, (part) => this.#writer.run(part)).then(
         () => true,
         () => false,
       ));

@@ -108,7 +108,7 @@ export class JobKeeper {
       this.#isSending = false;
       this.#schedule();
     };
-    this.#replica.execute({ if: [], do: operations }).then(ended, ended);
+    this.#replica.executeEach(operations).then(ended, ended);
   }
 
   #due(): CommandOperation[] {

@@ -90,7 +90,7 @@ export class LeaseKeeper {
     if (ended.length === 0 || this.#isEnding || replica.group.stats.role !== 'leader') return;
     this.#isEnding = true;
     // If this fails, the next check tries again.
-    await replica.execute({ if: [], do: ended }).catch(() => {});
+    await replica.executeEach(ended).catch(() => {});
     this.#isEnding = false;
   }
 

@@ -17,14 +17,15 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import { VersionRevertedError } from '../errors.ts';
 import type { Command, CommandOperation, CommandResult, Creation } from '../state/command.ts';
 import { GroupState } from '../state/group-state.ts';
-import { LEASES_AT_ONCE, type Lease, type Leases } from '../state/lease.ts';
+import type { Lease } from '../state/lease.ts';
 import type { CollectionsInstance } from '../state/machine.ts';
-import type { SortKey } from '../state/sort-key.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
+import { endingsOf } from './lease-endings.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
+import { sendInParts } from './send-in-parts.ts';
 import { reportIfSlow } from './slow-wait.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
@@ -34,20 +35,6 @@ export type UnsentCommand = Omit<Command, 'by' | 'lineage'>;
 
 function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
   return conditions.length > 0 || operations.some(({ type }) => type === 'endLease');
-}
-
-/** Yields the commands that end some of the leases. */
-function* endingsOf(
-  leases: Leases,
-  isWanted: (lease: Lease) => boolean,
-): Generator<UnsentCommand, void, void> {
-  const ended: CommandOperation[] = [];
-  for (const [place, lease] of leases.entries()) {
-    const [name, key] = place as readonly [string, SortKey];
-    if (isWanted(lease)) ended.push({ in: name, type: 'endLease', key, at: lease.at });
-    if (ended.length === LEASES_AT_ONCE) yield { if: [], do: ended.splice(0) };
-  }
-  if (ended.length > 0) yield { if: [], do: ended };
 }
 
 const log = createLog('collections');
@@ -236,6 +223,11 @@ export class CollectionsReplica {
     }
   }
 
+  /** Runs operations that do not depend on each other, in as many commands as their size requires. */
+  executeEach(operations: readonly CommandOperation[]): Promise<void> {
+    return sendInParts(operations, (part) => this.execute({ if: [], do: part }));
+  }
+
   opened(process: NonNullable<Lease['process']>): void {
     this.#openHandles.set(process[2], process);
   }
@@ -258,7 +250,7 @@ export class CollectionsReplica {
     let next = commands.next();
     if (next.done === true) return;
     const endAll = async (): Promise<void> => {
-      for (; next.done !== true; next = commands.next()) await this.execute(next.value);
+      for (; next.done !== true; next = commands.next()) await this.executeEach(next.value);
     };
     await Promise.race([endAll().catch(() => {}), sleep(this.runtime, END_LEASES_MS)]);
   }

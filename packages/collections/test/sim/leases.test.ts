@@ -143,3 +143,23 @@ describe('an entry with a limited life', () => {
       expect(watcher.get('x')).toBe('2');
     }));
 });
+
+describe('leases whose keys together exceed maxCommandBytes', () => {
+  const keys = ['a', 'b', 'c'].map((letter) => letter.repeat(400_000));
+
+  it('end when they have expired', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const online = await (await startNode(world, 'node')).collections.open(Online);
+      await Promise.all(keys.map((key) => online.set(key, 'here', { forMs: 1_000 })));
+      await world.until(() => online.size === 0, { withinMs: 2_000 });
+    }));
+
+  it('end when their handle is closed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections } = await startNode(world, 'node');
+      const [closed, online] = [await collections.open(Online), await collections.open(Online)];
+      await Promise.all(keys.map((key) => closed.set(key, 'here', { whileAlive: true })));
+      await closed.close();
+      expect(online.size).toBe(0);
+    }));
+});

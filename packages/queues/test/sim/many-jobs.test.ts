@@ -34,3 +34,11 @@ it('a transaction retries and drains any number of jobs', () =>
     await shop.transact(({ tasks }) => tasks.drain());
     expect(shop.tasks.size).toBe(0);
   }));
+
+it('schedules add their jobs although their next times do not fit into one command', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(queue('tasks'), { consensus: { maxCommandBytes: 4_096 } });
+    const ids = Array.from({ length: 100 }, (_, index) => `report ${index}`);
+    await Promise.all(ids.map((id) => tasks.schedule(id, '* * * * *', id)));
+    await world.until(() => tasks.counts.waiting === 2 * ids.length, { withinMs: 121_000 });
+  }));

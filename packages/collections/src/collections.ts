@@ -35,6 +35,7 @@ import {
   WITHOUT_VALUES,
 } from './space.ts';
 import type { Conversions } from './state/conversion.ts';
+import { workersOf } from './workers.ts';
 
 /** The parts of a node that collections need. */
 export interface CollectionsOptions {
@@ -258,6 +259,7 @@ class CollectionsNode implements Collections {
       isWriter,
       process,
       commandLimits: group.commandLimits,
+      workers: workersOf(this),
       closed: closing.signal,
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),

@@ -25,6 +25,7 @@ import type { StateEvent } from './state/machine.ts';
 import type { CollectionKey, SortKey } from './state/sort-key.ts';
 import type { EntryStore } from './state/store.ts';
 import type { Version } from './version.ts';
+import type { Workers } from './workers.ts';
 
 /** Limits of a collection. They are replicated, and must be the same on all nodes. */
 export interface CollectionLimits {
@@ -90,6 +91,8 @@ export interface Live {
   readonly maxCommandBytes: number | undefined;
   /** The option `maxPendingCommands` of the group. Undefined if it has the default. */
   readonly maxPendingCommands: number | undefined;
+  /** A worker is in this set until it has ended. */
+  readonly workers: Workers;
   /** The metrics of this node. */
   readonly metrics: Metrics;
   /** Calls `listener` after each change of the state. */

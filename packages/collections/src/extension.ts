@@ -29,3 +29,4 @@ export type * from './state/tree.ts';
 export type * from './values.ts';
 export { valuesOf } from './values.ts';
 export type * from './version.ts';
+export { type Workers, workersOf } from './workers.ts';

@@ -1,10 +1,9 @@
 import type { Collection, Collections, Notice, OpenCollectionOptions } from '@mosaik/collections';
+import { workersOf } from '@mosaik/collections/extension';
 import type { QueueDefinition } from './definition.ts';
 import type { JobEvent } from './events.ts';
 import type { JobReads } from './reads.ts';
-import type { JobHandler } from './worker/handler.ts';
-import type { QueueWorker } from './worker/worker.ts';
-import type { JobWrites, WorkOptions } from './writes.ts';
+import type { JobWrites } from './writes.ts';
 
 /** A queue that is opened on this node. `changes()` yields its events. */
 export type JobQueue<Data, Result> = Collection<JobReads<Data, Result>, JobEvent<Data, Result>> &
@@ -28,29 +27,17 @@ export interface Queues extends AsyncDisposable {
     definition: QueueDefinition<Data, Result>,
     options?: OpenQueueOptions,
   ): Promise<JobQueue<Data, Result>>;
-  /** Closes the workers of this node. The queues stay open. */
+  /** Closes the workers of this node, including those of queues in spaces. The queues stay open. */
   close(): Promise<void>;
 }
 
 /** Creates the job queues of a node. */
 export function createQueues({ collections }: { readonly collections: Collections }): Queues {
-  const workers = new Set<QueueWorker>();
   const close = async (): Promise<void> => {
-    await Promise.all([...workers].map((worker) => worker.close()));
+    await Promise.all([...workersOf(collections)].map((worker) => worker.close()));
   };
   return {
-    async open<Data, Result>(definition: QueueDefinition<Data, Result>, options?: OpenQueueOptions) {
-      const queue: JobQueue<Data, Result> = await collections.open(definition, options);
-      const { work } = queue;
-      // Closing the node gives running handlers time to finish.
-      const tracked = (handler: JobHandler<Data, Result>, given?: WorkOptions): QueueWorker => {
-        const worker = work(handler, given);
-        workers.add(worker);
-        worker.closed.addEventListener('abort', () => workers.delete(worker), { once: true });
-        return worker;
-      };
-      return Object.defineProperty(queue, 'work', { value: tracked });
-    },
+    open: (definition, options) => collections.open(definition, options),
     close,
     [Symbol.asyncDispose]: close,
   };

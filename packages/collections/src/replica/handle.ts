@@ -28,6 +28,7 @@ export interface CollectionHandleOptions {
   /** See {@link Writer.process}. */
   readonly process: Writer['process'];
   readonly commandLimits: Pick<Live, 'maxCommandBytes' | 'maxPendingCommands'>;
+  readonly workers: Live['workers'];
   /** Fires when the handle is closed. */
   readonly closed: AbortSignal;
   /** Whether the handle is closed. Every read calls this, because `closed.aborted` would take longer. */
@@ -178,6 +179,7 @@ class LiveSource implements Writer {
   readonly #empty: EntryStore;
   readonly #kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>;
   readonly #commandLimits: CollectionHandleOptions['commandLimits'];
+  readonly #workers: Live['workers'];
   readonly process: Writer['process'];
   readonly runtime: Runtime;
   #live: Live | undefined;
@@ -185,7 +187,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, process, commandLimits }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, process, commandLimits, workers }: CollectionHandleOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -197,6 +199,7 @@ class LiveSource implements Writer {
     this.#empty = createStore(kind.type);
     this.#kind = kind;
     this.#commandLimits = commandLimits;
+    this.#workers = workers;
   }
 
   get live(): Live {
@@ -208,6 +211,7 @@ class LiveSource implements Writer {
         return replica.group.stats.role === 'leader';
       },
       ...this.#commandLimits,
+      workers: this.#workers,
       metrics: replica.metrics,
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),

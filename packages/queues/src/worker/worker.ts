@@ -108,6 +108,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       for (const { attempt } of this.#running.values()) attempt.stop(this.closed.reason);
     });
     this.#stopListening = onAbort(writer.live?.closed, () => this.#end());
+    writer.live?.workers.add(this);
     void this.#join();
   }
 
@@ -273,6 +274,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
 
   #end(): void {
     this.#cancelled.abort(this.#options.closedError);
+    this.#options.writer.live?.workers.delete(this);
     this.#stopListening();
     this.#lease.lose(this.closed.reason);
   }

@@ -1,3 +1,4 @@
+import { space } from '@mosaik/collections';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { type JobQueue, queue } from '../../src/index.ts';
@@ -106,3 +107,13 @@ describe('the workers of a queue', () => {
       expect(tasks[0].get(job.id)?.error).toBeUndefined();
     }));
 });
+
+it('closing the queues of a node waits for the running job of a queue in a space', () =>
+  onNode(async ({ collections, queues }, world) => {
+    const { tasks } = await collections.open(space('shop', { tasks: Tasks }));
+    const worker = tasks.work(() => world.sleep(500).then(() => 'done'));
+    const { id } = await tasks.add('order');
+    await world.until(() => worker.active === 1);
+    await queues.close();
+    expect(tasks.get(id)?.result).toBe('done');
+  }));

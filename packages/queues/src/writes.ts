@@ -10,6 +10,7 @@ import {
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { AddedJobs } from './added-jobs.ts';
+import { type ChangeAll, drainAll, retryAll } from './change-all.ts';
 import { JobFailedError } from './errors.ts';
 import type { JobValues } from './job.ts';
 import { OrderedSender, type Sender } from './ordered-sender.ts';
@@ -126,8 +127,6 @@ export const DELAY_MAX_MS: number = 36_500 * 24 * 3_600_000;
 /** Size of the random part of ids. Short ids matter, because all members decode and compare them several times for each job. */
 const ID_BYTES = 8;
 const ID_LENGTH_MAX = 200;
-/** Maximum number of jobs that one command changes. */
-const BATCH = 1_000;
 const LEASE_MIN_MS = 1_000;
 const CONCURRENCY_MAX = 10_000;
 
@@ -142,31 +141,8 @@ async function changed(
   return (await writer.run([operation], { signal })).results[0]?.changed ?? 0;
 }
 
-/** An operation on all jobs in certain states. */
-type OperationOnAll = { readonly type: 'drainJobs' } | { readonly type: 'retryJobs'; readonly id: null };
-
-/** Repeats an operation on up to {@link BATCH} jobs until there are no more. */
-async function changeAll(
-  { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
-  operation: OperationOnAll,
-  options?: WaitOptions,
-): Promise<number> {
-  // A transaction is over before a second operation could follow.
-  const max = writer.live === undefined ? Number.MAX_SAFE_INTEGER : BATCH;
-  const [first] = (await sender.run([{ ...operation, max }], { signal: options?.signal })).results;
-  let count = first?.changed ?? 0;
-  let sum = count;
-  // Jobs that fail again are placed behind those that are left. Without this limit, the call could retry them forever.
-  const limit = sum + (first?.left ?? Number.POSITIVE_INFINITY);
-  while (count === max && sum < limit) {
-    count = await changed(sender, { ...operation, max: Math.min(max, limit - sum) }, options);
-    sum += count;
-  }
-  return sum;
-}
-
-/** Runs {@link changeAll} before the commands of later calls. */
-type ChangeAll = (operation: OperationOnAll, options?: WaitOptions) => Promise<number>;
+/** Runs a call that changes all jobs in certain states, before the commands of later calls. */
+type ChangeInOrder = (change: ChangeAll, options?: WaitOptions) => Promise<number>;
 
 export function jobWrites<Data, Result>(
   writer: Writer,
@@ -181,10 +157,10 @@ export function jobWrites<Data, Result>(
       return ordered.run(...command);
     },
   };
-  const changeInOrder: ChangeAll = (operation, options) => {
+  const changeInOrder: ChangeInOrder = (change, options) => {
     added.flush();
     return ordered.runSeveral(
-      (alone) => changeAll({ writer, sender: alone }, operation, options),
+      (alone) => change({ writer, sender: alone, signal: options?.signal }),
       options?.signal,
     );
   };
@@ -329,7 +305,7 @@ function workerWrites<Data, Result>(
 
 function operatorWrites(
   writer: Sender,
-  changeInOrder: ChangeAll,
+  changeInOrder: ChangeInOrder,
 ): Pick<
   JobWrites<unknown, unknown>,
   'retry' | 'cancel' | 'delete' | 'drain' | 'pause' | 'resume' | 'unschedule'
@@ -337,14 +313,14 @@ function operatorWrites(
   return {
     retry: (id, options) =>
       id === undefined
-        ? changeInOrder({ type: 'retryJobs', id: null }, options)
+        ? changeInOrder(retryAll, options)
         : changed(writer, { type: 'retryJobs', id, max: 1 }, options),
     cancel: async (id, options) => (await changed(writer, { type: 'cancelJob', id }, options)) === 1,
     async delete(id, { signal } = {}) {
       const { results } = await writer.run([{ type: 'delete', key: id }], { signal });
       return results[0]?.changed === 1;
     },
-    drain: (options) => changeInOrder({ type: 'drainJobs' }, options),
+    drain: (options) => changeInOrder(drainAll, options),
     async pause(options) {
       await changed(writer, { type: 'pauseJobs', isPaused: true }, options);
     },

@@ -42,3 +42,23 @@ it('schedules add their jobs although their next times do not fit into one comma
     await Promise.all(ids.map((id) => tasks.schedule(id, '* * * * *', id)));
     await world.until(() => tasks.counts.waiting === 2 * ids.length, { withinMs: 121_000 });
   }));
+
+it('a drain ends although another handle adds more jobs during each command than that deletes', () =>
+  inWorld({ seed: 3 }, async (world) => {
+    const Tasks = queue('tasks');
+    const { queues } = await startNode(world, 'node');
+    const [tasks, other] = [await queues.open(Tasks), await queues.open(Tasks)];
+    await (await startNode(world, 'second')).queues.open(Tasks);
+    await (await startNode(world, 'third')).queues.open(Tasks);
+    await world.until(() => tasks.stats.group.voters.length === 3);
+    await tasks.add('delayed', { id: 'old', delayMs: 3_600_000 });
+    await tasks.addAll(JOBS);
+    let isDrained = false;
+    const drained = tasks.drain().then(() => {
+      isDrained = true;
+    });
+    for (let round = 0; round < 15 && !isDrained; round++) await other.addAll(JOBS);
+    expect(isDrained).toBe(true);
+    expect(tasks.get('old')).toBeUndefined();
+    await drained;
+  }));

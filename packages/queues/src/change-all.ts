@@ -1,0 +1,57 @@
+import type { JobStore, Writer } from '@mosaik/collections/extension';
+import type { Sender } from './ordered-sender.ts';
+
+/** Number of jobs that one command changes. */
+const BATCH = 1_000;
+/** The states of the jobs that `drain` deletes. */
+const DRAINED = ['ready', 'blocked', 'delayed', 'retrying'] as const;
+
+interface ChangeAllOptions {
+  readonly writer: Writer;
+  readonly sender: Sender;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Changes all jobs in certain states, with as many commands as needed. Returns their number. */
+export type ChangeAll = (options: ChangeAllOptions) => Promise<number>;
+
+/** Starts the failed jobs again. */
+export async function retryAll({ writer, sender, signal }: ChangeAllOptions): Promise<number> {
+  const retry = async (max: number) =>
+    (await sender.run([{ type: 'retryJobs', id: null, max }], { signal })).results[0];
+  const max = batchOf(writer);
+  const first = await retry(max);
+  let count = first?.changed ?? 0;
+  let sum = count;
+  // Jobs that fail again are placed behind those that are left. Without this limit, the call could retry them forever.
+  const limit = sum + (first?.left ?? Number.POSITIVE_INFINITY);
+  while (count === max && sum < limit) {
+    count = (await retry(Math.min(max, limit - sum)))?.changed ?? 0;
+    sum += count;
+  }
+  return sum;
+}
+
+/** Deletes the jobs that wait. Ends with a command after which there are none. */
+export async function drainAll({ writer, sender, signal }: ChangeAllOptions): Promise<number> {
+  let expected: number | undefined;
+  let max = batchOf(writer);
+  let sum = 0;
+  while (true) {
+    const count = (await sender.run([{ type: 'drainJobs', max }], { signal })).results[0]?.changed ?? 0;
+    sum += count;
+    if (count < max) return sum;
+    expected ??= sum + waitingIn(writer);
+    // Other nodes may add more jobs during each command than it deletes.
+    if (sum > expected) max *= 2;
+  }
+}
+
+function waitingIn({ store }: Writer): number {
+  return DRAINED.reduce((sum, state) => sum + (store as JobStore).table.count(state), 0);
+}
+
+/** A transaction is over before a second operation could follow. */
+function batchOf({ live }: Writer): number {
+  return live === undefined ? Number.MAX_SAFE_INTEGER : BATCH;
+}

@@ -1,6 +1,6 @@
 import type { Writer } from '@mosaik/collections/extension';
 import { requireRoom } from '@mosaik/groups/definitions';
-import { onAbort } from '@mosaik/primitives';
+import { onAbort, requireWaitOptions } from '@mosaik/primitives';
 import { sizeOfOperation } from './operation-size.ts';
 
 /** Sends commands. */
@@ -65,6 +65,7 @@ export class OrderedSender implements Sender {
   #inTurn<Result>(call: () => Promise<Result>, { signal, operations }: CallOptions): Promise<Result> {
     if (!this.#isBlocked || signal?.aborted === true) return call();
     return new Promise((resolve) => {
+      requireWaitOptions({ signal });
       const pending = { length: this.#waiting.size, waitingBytes: this.#waitingBytes };
       requireRoom(pending, [operations], this.#writer.live?.maxPendingCommands);
       const bytes = operations.reduce((sum, operation) => sum + sizeOfOperation(operation), 0);

@@ -5,6 +5,7 @@ import {
   requireAtLeast,
   requireInteger,
   requireKnownOptions,
+  requireWaitOptions,
   traced,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -179,7 +180,8 @@ function producerWrites<Data, Result>(
   const finished = new FinishedJobs(writer);
   const newId = newIds(writer);
   const result = async (id: string, options: WaitOptions = {}): Promise<Result> => {
-    const job = await finished.finished(id, options);
+    requireWaitOptions(options);
+    const job = await finished.finished(requireId(id), options);
     if (job.state === 'failed') throw new JobFailedError(id, job.error ?? 'no reason is known');
     return (job.result === null ? undefined : values.result.decode(job.result)) as Result;
   };
@@ -311,13 +313,14 @@ function operatorWrites(
   'retry' | 'cancel' | 'delete' | 'drain' | 'pause' | 'resume' | 'unschedule'
 > {
   return {
-    retry: (id, options) =>
+    retry: async (id, options) =>
       id === undefined
         ? changeInOrder(retryAll, options)
-        : changed(writer, { type: 'retryJobs', id, max: 1 }, options),
-    cancel: async (id, options) => (await changed(writer, { type: 'cancelJob', id }, options)) === 1,
+        : changed(writer, { type: 'retryJobs', id: requireId(id), max: 1 }, options),
+    cancel: async (id, options) =>
+      (await changed(writer, { type: 'cancelJob', id: requireId(id) }, options)) === 1,
     async delete(id, { signal } = {}) {
-      const { results } = await writer.run([{ type: 'delete', key: id }], { signal });
+      const { results } = await writer.run([{ type: 'delete', key: requireId(id) }], { signal });
       return results[0]?.changed === 1;
     },
     drain: (options) => changeInOrder(drainAll, options),
@@ -327,8 +330,15 @@ function operatorWrites(
     async resume(options) {
       await changed(writer, { type: 'pauseJobs', isPaused: false }, options);
     },
-    unschedule: async (id, options) => (await changed(writer, { type: 'deleteSchedule', id }, options)) === 1,
+    unschedule: async (id, options) =>
+      (await changed(writer, { type: 'deleteSchedule', id: requireId(id) }, options)) === 1,
   };
+}
+
+/** Checks the id of an existing job or schedule. The jobs of a schedule can have longer ids than new ones may. */
+function requireId(id: string): string {
+  if (typeof id === 'string' && id.isWellFormed()) return id;
+  throw new InvalidArgumentError('id', 'must be a well-formed string', id);
 }
 
 function requireText(argument: string, value: string): void {

@@ -180,3 +180,21 @@ it('calls that wait for a drain are rejected when their handle is closed, while 
     expect(await waiting).toEqual(['ERR_CLOSED', 'ERR_CLOSED', 'ERR_CLOSED']);
     expect(await outcomesOf([tasks.drain(), tasks.add('b')])).toEqual(['ERR_CLOSED', 'ERR_CLOSED']);
   }));
+
+it('calls that wait for a drain or for a result refuse a signal that is not an AbortSignal', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'));
+    const job = await tasks.add('job');
+    const options = { signal: new AbortController() as never };
+    const calls = [tasks.drain(), tasks.pause(options), tasks.drain(options), job.result(options)];
+    expect(await outcomesOf(calls)).toEqual(['ok', ...Array(3).fill('ERR_INVALID_ARGUMENT')]);
+  }));
+
+it.each(['retry', 'cancel', 'delete', 'unschedule', 'result'] as const)(
+  '%s refuses an id that is not a string',
+  (method) =>
+    onNode(async ({ queues }) => {
+      const tasks = await queues.open(queue('tasks'));
+      await expect(tasks[method](null as never)).rejects.toMatchObject({ code: 'ERR_INVALID_ARGUMENT' });
+    }),
+);

@@ -33,6 +33,8 @@ export interface AttemptOptions<Data, Result> {
   readonly onEnded: (outcome: AttemptLabel, seconds: number) => void;
   /** Is called when the worker cannot read the data of a job. */
   readonly onRefused: (id: string, error: Error) => void;
+  /** Is called when the progress of a job cannot be sent, because it is too large. */
+  readonly onProgressRefused: (id: string, error: Error) => void;
   /** Maximum duration of the handler in ms. */
   readonly timeoutMs: number | undefined;
 }
@@ -202,14 +204,14 @@ export class Attempt<Data, Result> {
 
   /** Sends the latest progress. While a report is under way, newer values replace each other. */
   async #reportProgress(): Promise<void> {
-    const { writer, lease } = this.#options;
+    const { writer, lease, onProgressRefused } = this.#options;
     this.#isReporting = true;
     while (this.#progress !== undefined) {
       const progress = this.#progress;
       this.#progress = undefined;
       await writer
         .run([{ type: 'reportProgress', job: this.held, progress }], { signal: lease.signal })
-        .catch(() => {});
+        .catch((thrown) => isUnsendable(thrown) && onProgressRefused(this.held.id, toError(thrown)));
     }
     this.#isReporting = false;
   }

@@ -97,6 +97,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   readonly #received: Job[] = [];
   #isStarting = false;
   #hasRefused = false;
+  #hasRefusedProgress = false;
 
   constructor(options: WorkerOptions<Data, Result>) {
     super();
@@ -186,6 +187,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         ...this.#options,
         lease,
         onRefused: (id, error) => this.#reportRefused(id, error),
+        onProgressRefused: (id, error) => this.#reportProgressRefused(id, error),
         onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
       };
       const postponed: Job[] = [];
@@ -230,6 +232,12 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       id,
       message,
     );
+  }
+
+  #reportProgressRefused(id: string, { message }: Error): void {
+    const write = this.#hasRefusedProgress ? log.error : log.alert;
+    this.#hasRefusedProgress = true;
+    write('the progress of job "%s" is not published: %s', id, message);
   }
 
   async #process(attempt: Attempt<Data, Result>, lease: WorkerLease): Promise<void> {

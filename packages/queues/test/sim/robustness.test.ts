@@ -179,3 +179,15 @@ describe('a job', () => {
       expect(tasks[0]!.get(id)).toMatchObject({ state: 'waiting', attempt: 1 });
     }));
 });
+
+it('a worker reports a progress that is too large, and completes the job', () =>
+  onNode(async ({ queues }) => {
+    const alerts = collectAlerts();
+    const tasks = await queues.open(Tasks);
+    tasks.work((_, { progress }) => {
+      progress(new Uint8Array(2_000_000));
+      return 'done';
+    });
+    expect(await (await tasks.add('job')).result()).toBe('done');
+    expect(alerts).toEqual([expect.stringContaining('is not published: a command of 2000')]);
+  }));

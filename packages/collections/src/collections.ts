@@ -14,6 +14,7 @@ import {
   InvalidArgumentError,
   inTurns,
   MosaikError,
+  onAbort,
   requireKnownOptions,
   TurnBudget,
   throwIfAborted,
@@ -246,14 +247,8 @@ class CollectionsNode implements Collections {
     } finally {
       report.cancel();
     }
-    const { signal } = options;
-    const closeWithSignal = (): void => {
-      const cause: unknown = signal?.reason;
-      const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
-      if (!isTimeout) void close(new AbortedError('the signal of open() was aborted', { cause }));
-    };
-    signal?.addEventListener('abort', closeWithSignal, { signal: closing.signal });
     const { replica } = group;
+    if (options.signal !== undefined) closeWith(options.signal, close, [closing.signal, replica.closed]);
     return {
       replica,
       isWriter,
@@ -343,6 +338,27 @@ class CollectionsNode implements Collections {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+/** Closes a handle when the signal of `open` fires. Stops listening when one of `ends` fires, because the signal may outlive the node. */
+function closeWith(
+  signal: AbortSignal,
+  close: (cause: Error) => unknown,
+  ends: readonly AbortSignal[],
+): void {
+  if (ends.some(({ aborted }) => aborted)) return;
+  const listener = (): void => {
+    const cause: unknown = signal.reason;
+    const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
+    if (!isTimeout) close(new AbortedError('the signal of open() was aborted', { cause }));
+  };
+  signal.addEventListener('abort', listener);
+  const cancels = ends.map((end) =>
+    onAbort(end, () => {
+      signal.removeEventListener('abort', listener);
+      for (const cancel of cancels) cancel();
+    }),
+  );
 }
 
 /** Whether a value is a definition. Programs without types may pass a name. */

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
 import { map } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
@@ -32,4 +33,13 @@ it('open rejects an aborted signal also if it does not wait for the state', () =
     const opening = collections.open(Scores, { waitForState: false, signal: AbortSignal.abort() });
     await expect(opening).rejects.toMatchObject({ code: 'ERR_ABORTED' });
     expect(groups.joined.size).toBe(0);
+  }));
+
+it('closing the collections of a node removes their listeners from the signal of open', () =>
+  onNode(async ({ collections }) => {
+    const { signal } = new AbortController();
+    await collections.open(Scores);
+    await collections.open(Scores, { waitForState: false, signal });
+    await collections.close();
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
   }));

@@ -62,3 +62,27 @@ export function readableOf<T>(
     { highWaterMark: 0 },
   );
 }
+
+/** Makes `return()` of a generator call `interrupt` first, which must end its wait. Otherwise `return()` waits behind a pending `next()`. */
+export function interruptible<T>(
+  generator: AsyncGenerator<T, void, void>,
+  interrupt: () => void,
+): AsyncGenerator<T, void, void> {
+  const finish = generator.return.bind(generator);
+  generator.return = (value) => {
+    interrupt();
+    return finish(value);
+  };
+  return generator;
+}
+
+/** Converts the items of a generator. Passes `return()` on at once. */
+export function mapGenerator<T, Result>(
+  source: AsyncGenerator<T, void, void>,
+  convert: (item: T) => Result,
+): AsyncGenerator<Result, void, void> {
+  async function* converted(): AsyncGenerator<Result, void, void> {
+    for await (const item of source) yield convert(item);
+  }
+  return interruptible(converted(), () => void source.return());
+}

@@ -1,4 +1,4 @@
-import { endedBy } from './async-iterator.ts';
+import { endedBy, interruptible } from './async-iterator.ts';
 import { ClosedError, toError } from './errors.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 import { safeListener } from './safe-listener.ts';
@@ -42,6 +42,13 @@ export function createWatch<T>(
   options: { readonly equals?: (a: T, b: T) => boolean } = {},
 ): WatchSource<T> {
   return new WatchNode(initial, options.equals ?? Object.is);
+}
+
+/** One iteration over the values of a watch. */
+interface Iteration {
+  isReturned: boolean;
+  /** Ends the wait for a change. */
+  wake: (() => void) | undefined;
 }
 
 class WatchNode<T> implements WatchSource<T> {
@@ -129,28 +136,35 @@ class WatchNode<T> implements WatchSource<T> {
     });
   }
 
-  async *values(options: WaitOptions = {}): AsyncGenerator<T, void, void> {
+  values(options: WaitOptions = {}): AsyncGenerator<T, void, void> {
+    const iteration: Iteration = { isReturned: false, wake: undefined };
+    return interruptible(this.#values(iteration, options), () => {
+      iteration.isReturned = true;
+      iteration.wake?.();
+    });
+  }
+
+  async *#values(iteration: Iteration, options: WaitOptions): AsyncGenerator<T, void, void> {
     let changed = true;
-    let wake: (() => void) | undefined;
     const onChange = (): void => {
       changed = true;
-      wake?.();
+      iteration.wake?.();
     };
     const unsubscribe = this.subscribe(onChange);
-    const onClosed = (): void => wake?.();
+    const onClosed = (): void => iteration.wake?.();
     this.#closers.add(onClosed);
     try {
       while (!options.signal?.aborted) {
         if (changed) {
           changed = false;
           yield this.#value;
-        } else if (this.#closed) {
+        } else if (this.#closed || iteration.isReturned) {
           return;
         } else {
           const change = waitFor<void>('watching', options.signal, (resolve) => {
-            wake = resolve;
+            iteration.wake = resolve;
             return () => {
-              wake = undefined;
+              iteration.wake = undefined;
             };
           });
           await endedBy(options.signal, change, undefined);

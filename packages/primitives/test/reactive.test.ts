@@ -311,3 +311,11 @@ describe('an event stream', () => {
     expect(() => createEventStream<Tick>().subscribe({ backlog: 0 })).toThrow('backlog');
   });
 });
+
+it('return() ends the iteration of a watch while next() waits for a change', async () => {
+  const values = createWatch(1).values();
+  await values.next();
+  const waiting = values.next();
+  await values.return();
+  expect(await waiting).toEqual({ done: true, value: undefined });
+});

@@ -7,6 +7,7 @@ import {
   deriveId,
   type EventSource,
   equalBytes,
+  mapGenerator,
   type PeerId,
   runInSlices,
   type Scope,
@@ -27,7 +28,7 @@ import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
 import type { ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
 import { askHeads, fetchSnapshot, newestOf } from './fetch.ts';
 import type { ViewSettings } from './settings.ts';
-import { coveredBy, isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
+import { coveredBy, isSamePlace, keyOf, offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
@@ -128,8 +129,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     return { ...this.#stats, invalid, lag };
   }
 
-  async *changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
-    for await (const _ of this.#versions.values(options)) yield this.#state;
+  changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
+    return mapGenerator(this.#versions.values(options), () => this.#state);
   }
 
   when(): ViewWhen {
@@ -393,8 +394,4 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #changed(): void {
     if (!this.#versions.isClosed) this.#versions.update((count) => count + 1);
   }
-}
-
-function keyOf({ producer, log }: Pick<ViewPosition, 'producer' | 'log'>): string {
-  return `${producer} ${log}`;
 }

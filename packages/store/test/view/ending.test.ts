@@ -56,3 +56,13 @@ it('a view whose apply has thrown makes no snapshot of its partly changed state'
   // The store also reports the failure to its `onError`.
   await expect(run).rejects.toThrow('node store/view sum/view: a bug in apply');
 });
+
+it('return() ends the changes of a view while next() waits for one', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const changes = node.store.view(Numbers, sum).changes();
+    await changes.next();
+    const waiting = changes.next();
+    await changes.return();
+    expect(await waiting).toEqual({ done: true, value: undefined });
+  }));

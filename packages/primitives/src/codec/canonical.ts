@@ -4,7 +4,7 @@ import { requireDistinctHashes } from './colliding-keys.ts';
 import { EncodeError } from './errors.ts';
 import { ARRAY, BYTES, MAP, NEGATIVE, SIMPLE, TAG, UNSIGNED } from './head.ts';
 import { DEFAULT_MAX_DEPTH } from './limits.ts';
-import { bytesOfBigint, Tag } from './tags.ts';
+import { BIGNUM_BYTES_MAX, bytesOfBigint, Tag } from './tags.ts';
 
 const FALSE = 20;
 const TRUE = 21;
@@ -22,6 +22,8 @@ export interface CanonicalOptions {
    * value itself may be one, and the caller must decode its keys, which may then include `__proto__`. Default `all`.
    */
   readonly maps?: 'all' | 'outermost' | 'none' | undefined;
+  /** How bigints are encoded. With `tagged`, all of them are bignums, so that `decodeCbor` can tell them from numbers. Default `shortest`. */
+  readonly bigints?: 'shortest' | 'tagged' | undefined;
 }
 
 /**
@@ -46,7 +48,7 @@ export function encodeCanonical(value: unknown, options?: CanonicalOptions): Uin
 
 /** Returns the same bytes as {@link encodeCanonical}, in slices. The value must not change before the last slice. */
 export function* encodeCanonicalInSlices(value: unknown, options?: CanonicalOptions): Sliced<Uint8Array> {
-  if (!isContainer(value)) return encodeCanonical(value);
+  if (!isContainer(value)) return encodeCanonical(value, options);
   const encoder = new CanonicalEncoder(options);
   const parts: Uint8Array[] = [];
   for (const _ of encoder.writeContainer(value)) {
@@ -74,9 +76,11 @@ class CanonicalEncoder {
   /** Number of values in the current slice. */
   #values = 0;
   readonly #maps: CanonicalOptions['maps'];
+  readonly #tagsBigints: boolean;
 
   constructor(options: CanonicalOptions | undefined) {
     this.#maps = options?.maps ?? 'all';
+    this.#tagsBigints = options?.bigints === 'tagged';
   }
 
   writeScalar(value: unknown): void {
@@ -121,13 +125,16 @@ class CanonicalEncoder {
 
   #writeBigint(value: bigint): void {
     const argument = value < 0n ? -1n - value : value;
-    if (argument <= Number.MAX_SAFE_INTEGER) {
-      this.writer.head(value < 0n ? NEGATIVE : UNSIGNED, Number(argument));
-    } else if (argument < UINT64_END) {
-      this.writer.longHead(value < 0n ? NEGATIVE : UNSIGNED, argument);
-    } else {
+    if (this.#tagsBigints || argument >= UINT64_END) {
+      const bytes = bytesOfBigint(argument);
+      if (this.#tagsBigints && bytes.length > BIGNUM_BYTES_MAX)
+        throw this.#error(`a bigint of more than ${8 * BIGNUM_BYTES_MAX} bits is refused by decoders`);
       this.writer.head(TAG, value < 0n ? Tag.NegativeBignum : Tag.Bignum);
-      this.#writeBytes(bytesOfBigint(argument));
+      this.#writeBytes(bytes);
+    } else if (argument <= Number.MAX_SAFE_INTEGER) {
+      this.writer.head(value < 0n ? NEGATIVE : UNSIGNED, Number(argument));
+    } else {
+      this.writer.longHead(value < 0n ? NEGATIVE : UNSIGNED, argument);
     }
   }
 

@@ -28,7 +28,8 @@ export interface SlicedCodec<State> {
 export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> {
   const isMap = (): boolean => initial() instanceof Map;
   return {
-    encode: (state) => encodeCanonicalInSlices(state, { maps: isMap() ? 'outermost' : 'none' }),
+    encode: (state) =>
+      encodeCanonicalInSlices(state, { maps: isMap() ? 'outermost' : 'none', bigints: 'tagged' }),
     decode: (bytes) => (isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS)) as Sliced<State>,
   };
 }

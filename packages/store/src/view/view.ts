@@ -38,8 +38,8 @@ export interface ViewOptions<State, Out> {
   /** Stores the newest snapshot, so that the view continues from it after a restart. Closed together with the store. */
   readonly storage?: LogStore | undefined;
   /**
-   * Encodes the state. Equal states must give equal bytes. Default: canonical CBOR, for null, booleans, numbers, strings, byte arrays,
-   * lists and plain objects. The state itself may also be a `Map`. The default works in slices. A custom codec is synchronous, and blocks
+   * Encodes the state. Equal states must give equal bytes. Default: canonical CBOR, for null, booleans, numbers, bigints, strings, byte
+   * arrays, lists and plain objects. The state itself may also be a `Map`. The default works in slices. A custom codec is synchronous, and blocks
    * the event loop while it runs.
    */
   readonly codec?: Codec<State> | undefined;

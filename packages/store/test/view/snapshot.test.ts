@@ -2,7 +2,7 @@ import { bytesCodec, EncodeError, encodeCbor, equalBytes, runAtOnce } from '@mos
 import { blake3 } from '@noble/hashes/blake3.js';
 import { expect, it } from 'vitest';
 import { decodeSaved, encodeSaved, hashOf } from '../../src/view/snapshot.ts';
-import { inOneSlice } from '../../src/view/state-codec.ts';
+import { canonicalCodec, inOneSlice } from '../../src/view/state-codec.ts';
 
 it('saves the snapshot of a view that is larger than a message', () => {
   const data = new Uint8Array(17 * 1024 * 1024);
@@ -31,3 +31,19 @@ it.each([0, 23, 24, 256, 65_536, 2_500_000])(
     expect([...encodeSaved(saved)]).toHaveLength(length >> 20);
   },
 );
+
+it.each([
+  0n,
+  { sums: [5, 5n, -1n, 2n ** 60n, -(2n ** 70n)] },
+  new Map<unknown, bigint>([
+    [1, 1n],
+    [1n, 2n],
+  ]),
+])('the snapshot of a view restores the bigints of the state %o', (state) => {
+  const codec = canonicalCodec<unknown>(() => state);
+  expect(runAtOnce(codec.decode(runAtOnce(codec.encode(state))))).toEqual(state);
+});
+
+it('refuses the snapshot of a view with a bigint that is too large to be restored', () => {
+  expect(() => runAtOnce(canonicalCodec(() => 0n).encode(2n ** 2_048n))).toThrow('more than 2048 bits');
+});

@@ -11,6 +11,7 @@ import { blake3 } from '@noble/hashes/blake3.js';
 import { malformed, readArray, readBytes } from '../wire/fields.ts';
 import {
   CHUNK_BYTES,
+  POSITIONS_MAX,
   readPositions,
   type ViewPosition,
   type ViewSnapshot,
@@ -19,7 +20,12 @@ import {
 
 /** Maximum size of a snapshot with its positions and state, in bytes. */
 export const SNAPSHOT_BYTES_MAX: number = 1024 * 1024 * 1024;
-const LIMITS = { maxBytes: SNAPSHOT_BYTES_MAX, maxDepth: 4, maxItems: 100_000, int64: 'number' } as const;
+const LIMITS = {
+  maxBytes: SNAPSHOT_BYTES_MAX,
+  maxDepth: 4,
+  maxItems: 5 * POSITIONS_MAX + 3,
+  int64: 'number',
+} as const;
 const snapshotEncoder = cborEncoder(LIMITS);
 /** Number of bytes that are hashed in a slice. */
 const SLICE_BYTES = 64 * 1024;

@@ -43,10 +43,11 @@ export const CHUNK_BYTES: number = 256 * 1024;
 const HASH_BYTES = 32;
 /** Maximum number of chunks in a snapshot, for a size of 1 GiB. */
 const CHUNKS_MAX = 4_096;
-const POSITIONS_MAX = 4_096;
+/** Maximum number of logs in a snapshot. A view also keeps the positions of ended logs, so it can have more than a replay follows. */
+export const POSITIONS_MAX = 20_000;
 const ASK_LIMITS = { maxBytes: 80 * 1024, maxDepth: 2, maxItems: 16 } as const;
 const HEAD_LIMITS = {
-  maxBytes: 1024 * 1024,
+  maxBytes: 2 * 1024 * 1024,
   maxDepth: 4,
   maxItems: 5 * POSITIONS_MAX + CHUNKS_MAX + 16,
 } as const;

@@ -1,8 +1,9 @@
 import { bytesCodec, EncodeError, encodeCbor, equalBytes, runAtOnce } from '@mosaik/primitives';
 import { blake3 } from '@noble/hashes/blake3.js';
 import { expect, it } from 'vitest';
-import { decodeSaved, encodeSaved, hashOf } from '../../src/view/snapshot.ts';
+import { decodeSaved, encodeSaved, hashOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
 import { canonicalCodec, inOneSlice } from '../../src/view/state-codec.ts';
+import { decodeSnapshotHead, encodeSnapshotHead } from '../../src/wire/snapshots.ts';
 
 it('saves the snapshot of a view that is larger than a message', () => {
   const data = new Uint8Array(17 * 1024 * 1024);
@@ -46,4 +47,14 @@ it.each([
 
 it('refuses the snapshot of a view with a bigint that is too large to be restored', () => {
   expect(() => runAtOnce(canonicalCodec(() => 0n).encode(2n ** 2_048n))).toThrow('more than 2048 bits');
+});
+
+it('reads and serves the snapshot of a view with as many logs as it can make one of', () => {
+  const position = { producer: 'ab'.repeat(32), log: 'cd'.repeat(8), next: 2 ** 40, isOver: true } as never;
+  const offerWith = (count: number) =>
+    runAtOnce(offerOf({ positions: Array(count).fill(position), state: Uint8Array.of(0) }));
+  const { head, data } = offerWith(20_000);
+  expect(readSnapshot(data).positions).toHaveLength(20_000);
+  expect(decodeSnapshotHead(encodeSnapshotHead(head))?.positions).toHaveLength(20_000);
+  expect(() => offerWith(20_001)).toThrow(EncodeError);
 });

@@ -186,6 +186,7 @@ export class StoreNode extends Closable implements Store {
       scope,
       discovery: this.#options.discovery,
       reach: this.#context.reach,
+      log: this.#context.log,
       budget: this.#reads,
       closes: this.#closes,
       includesSelf: () => this.#retained.get(id) !== undefined,

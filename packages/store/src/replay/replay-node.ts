@@ -2,6 +2,7 @@ import type { Discovery } from '@mosaik/discovery';
 import {
   type Condition,
   createWatch,
+  type Log,
   type PeerId,
   type Scope,
   type StoreId,
@@ -50,6 +51,7 @@ interface ReplayNodeOptions<Out> {
   readonly scope: Scope;
   readonly discovery: Discovery;
   readonly reach: Reach;
+  readonly log: Log;
   readonly budget: ReadBudget;
   /** Limits the replays of the node that close in one turn of the event loop. */
   readonly closes: TurnBudget;
@@ -75,6 +77,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
   #misbehaved = 0;
+  /** Explains why some logs are ignored. Undefined if none is. */
+  #obstacle: string | undefined;
 
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
@@ -164,7 +168,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   why(): Why {
-    return whyReplay({
+    const why = whyReplay({
       name: this.name,
       isCaughtUp: this.#marks.value,
       minReplicas: this.#options.settings.minReplicas,
@@ -172,6 +176,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ticketRefusal: this.replicas.ticketRefusal,
       sources: this.sources,
     });
+    return this.#obstacle === undefined ? why : { ...why, isOnline: false, text: this.#obstacle };
   }
 
   async #release(): Promise<void> {
@@ -252,7 +257,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   #follow(producer: PeerId, log: Epoch, start: Sequence, isResumed: boolean): void {
     const { scope, settings, reach, definition, onMisbehaviour } = this.#options;
-    if (this.#followed.size >= LOGS_MAX) return;
+    if (this.#followed.size >= LOGS_MAX) {
+      this.#reportFull();
+      return;
+    }
     const identity = { stream: definition.id, producer, log };
     const own = scope.child(`log ${shortId(producer)} ${log}`);
     const { maxBuffer, maxBusyMs, backoff } = settings;
@@ -278,6 +286,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       },
     });
     this.#followed.set(keyOf(producer, log), { queue, source });
+  }
+
+  #reportFull(): void {
+    if (this.#obstacle !== undefined) return;
+    this.#obstacle = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
+    this.#options.log.alert('a replay of "%s" %s', this.name, this.#obstacle);
   }
 
   /** Returns true once: when the readers have read everything that was retained when the replay began. */

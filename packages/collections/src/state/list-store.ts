@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { DecodeError } from '@mosaik/primitives';
+import { DecodeError, SlabAllocator } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import type { ElementReference, OperationResult, StoreOperation } from './command.ts';
 import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
@@ -25,6 +25,7 @@ const PLACE_DIGIT_BYTES = 8;
 export class ListStore implements EntryStore {
   #elements: ItemSequence<Element>;
   #bytes: number;
+  readonly #slab = new SlabAllocator();
 
   constructor(elements: ItemSequence<Element> = new ItemSequence(), bytes = 0) {
     this.#elements = elements;
@@ -140,7 +141,14 @@ export class ListStore implements EntryStore {
       typeof at !== 'number'
     )
       throw new DecodeError('malformed', 'not an element of a list');
-    this.#put(this.size, { place, born, value: new Uint8Array(value), at, by: by as string });
+    // A decoded array has room for 16 more digits.
+    this.#put(this.size, {
+      place: place.slice(),
+      born,
+      value: this.#slab.copyOf(value),
+      at,
+      by: by as string,
+    });
   }
 
   #insert(from: number, values: readonly Uint8Array[], context: OperationContext): OperationResult {
@@ -150,7 +158,7 @@ export class ListStore implements EntryStore {
     for (const value of values) {
       const index = from + ids.length;
       const place = placeBetween(this.at(index - 1)?.place, end);
-      const after = { place, born: at, value: new Uint8Array(value), at, by };
+      const after = { place, born: at, value: this.#slab.copyOf(value), at, by };
       this.#put(index, after);
       ids.push(idOf(after));
       changed({ key: idOf(after), index, before: undefined, after });
@@ -162,7 +170,7 @@ export class ListStore implements EntryStore {
   #replace(index: number, value: Uint8Array, context: OperationContext): OperationResult {
     const before = this.at(index);
     if (before === undefined) return {};
-    const after = { ...before, value: new Uint8Array(value), at: context.at, by: context.by };
+    const after = { ...before, value: this.#slab.copyOf(value), at: context.at, by: context.by };
     this.#elements.replace(index, after);
     this.#bytes += value.length - before.value.length;
     context.changed({ key: idOf(after), index, before, after });

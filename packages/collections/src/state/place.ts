@@ -15,7 +15,8 @@ export function placeBetween(before: Place | undefined, after: Place | undefined
   while (true) {
     const [low, high] = [before?.[place.length], end?.[place.length]];
     const digit = digitBetween(low, high);
-    if (digit !== undefined) return [...place, digit];
+    // An array that is spread has room for 16 more digits.
+    if (digit !== undefined) return place.concat(digit);
     place.push(low ?? 0);
     // All that begins with `place` is before `after` now.
     if (high === undefined || (low ?? 0) < high) end = undefined;

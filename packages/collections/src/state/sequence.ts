@@ -117,7 +117,8 @@ function merge<Item>(a: Treap<Item>, b: Treap<Item>): Treap<Item> {
 
 /** The first `count` items, and the others. */
 function split<Item>(tree: Treap<Item>, count: number): [Treap<Item>, Treap<Item>] {
-  if (tree === undefined) return [undefined, undefined];
+  if (tree === undefined || count <= 0) return [undefined, tree];
+  if (count >= tree.size) return [tree, undefined];
   const before = sizeOf(tree.left);
   if (count <= before) {
     const [first, rest] = split(tree.left, count);
@@ -136,10 +137,10 @@ function replaced<Item>(tree: Treap<Item>, index: number, item: Item): Treap<Ite
     : { ...tree, right: replaced(tree.right, index - before - 1, item) };
 }
 
-/** Spreads consecutive numbers over 32 bits (the finalizer of MurmurHash3). */
+/** Spreads consecutive numbers over 30 bits (the finalizer of MurmurHash3). V8 would allocate an object for a larger one. */
 function rankOf(number: number): number {
   let hash = (number + 1) | 0;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return (hash ^ (hash >>> 16)) >>> 2;
 }

@@ -33,7 +33,7 @@ export interface ApplyObserver<Result> {
   opened?(nonce: string, session: number): void;
   /** Returns whether this member needs the outcomes of a session. Called once for each run of commands. */
   wants?(session: number): boolean;
-  /** Called for each command of the sessions for which `wants` returns true. */
+  /** Called for each command of the sessions for which `wants` returns true. For an empty run, called for the command before it. */
   outcome?(session: number, sequence: number, outcome: Outcome<Result>): void;
   /**
    * Called with a state hash at an agreed index, some time after the index was applied. If the hashes of two members differ, their states

@@ -120,11 +120,12 @@ class Model {
     const commandsBefore = this.#commands;
     this.#commands += one.count;
     const found = this.#sessions.find(({ number }) => number === one.session);
-    if (found === undefined) return Array.from({ length: one.count }, () => ({ kind: 'expired' }));
+    const sequences = Array.from({ length: one.count }, (_, at) => one.sequence + at);
+    const reported = one.count === 0 ? [one.sequence - 1] : sequences;
+    if (found === undefined) return reported.map(() => ({ kind: 'expired' }));
     this.#remove((other) => other === found);
     this.#sessions.push(Object.assign(found, { lastMs: this.#nowMs, lastIndex: index }));
     found.settled = Math.max(found.settled, Math.min(one.settled, found.results.length));
-    const sequences = Array.from({ length: one.count }, (_, at) => one.sequence + at);
     const before = found.results.length;
     for (const sequence of sequences) {
       if (sequence === found.results.length + 1)
@@ -132,7 +133,8 @@ class Model {
           this.#apply(one.session, sequence, [index, commandsBefore + 1 + sequence - one.sequence]),
         );
     }
-    return sequences.map((sequence) => {
+    return reported.map((sequence) => {
+      if (sequence === 0) return { kind: 'forgotten' };
       const outcome = found.results[sequence - 1];
       if (outcome === undefined) return { kind: 'gap', expected: found.results.length + 1 };
       const isFresh = sequence > before;

@@ -1,4 +1,4 @@
-import { IndexedQueue, type Runtime } from '@mosaik/primitives';
+import { IndexedQueue } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import {
   type EncodedCommand,
@@ -7,6 +7,8 @@ import {
   nonceText,
   type Outcome,
 } from '@mosaik/state-machine/applier';
+import { Resends } from './resends.ts';
+import type { SessionOptions } from './session-options.ts';
 
 /** A command that is being sent. It is encoded once and settled once. */
 export interface PendingCommand {
@@ -29,31 +31,6 @@ export type SessionOutcome =
   /** The command was applied, but its result is no longer available. */
   | { readonly kind: 'forgotten'; readonly session: number; readonly sequence: number };
 
-/** Encodes commands for the state machine version that the group currently applies. */
-export interface CommandVersions {
-  /** Undefined while this member does not know the version. No commands are sent then. */
-  readonly active: number | undefined;
-  /** Returns an error for a command that this version does not support. */
-  encode(bytes: Uint8Array, version: number): EncodedCommand;
-}
-
-export interface SessionOptions {
-  readonly runtime: Runtime;
-  /**
-   * Sends a record to the current leader. Returns false if no leader is known or there is no room. A record that was
-   * accepted may still be lost.
-   */
-  readonly offer: (record: Uint8Array) => boolean;
-  /** The outcome of a command, as far as this member has applied the log. */
-  readonly outcomeOf: (session: number, sequence: number) => Outcome<unknown> | undefined;
-  /** Commands are sent again after this time without progress. */
-  readonly resendAfterMs: number;
-  /** Default: only one version exists. */
-  readonly versions?: CommandVersions | undefined;
-  /** Receives the time from `submit` until a command was applied. One command at a time is measured, so that it costs nothing under load. */
-  readonly onTimed?: ((durationMs: number) => void) | undefined;
-}
-
 /**
  * Maximum number of commands that were sent and not settled. The group keeps the same number of results (see
  * `SESSION_LIMITS`).
@@ -68,7 +45,7 @@ const KEEP_ALIVE_MS = 15 * 60_000;
 
 /**
  * The commands of one member, in call order, each applied exactly once (Raft dissertation §6.3). They are numbered
- * within a session that the group keeps, sent to the leader, and sent again whenever they may have been lost.
+ * within a session that the group keeps, sent to the leader, and sent again if they were lost or the leader has changed.
  *
  *     none ─ the first command ─▶ opening ─ applied here ─▶ open ─ expired ─▶ none
  */
@@ -78,6 +55,7 @@ export class CommandSession {
   readonly #waiting = new IndexedQueue<PendingCommand>();
   /** Numbered commands, from `#first` on. The group applies them in this order, and they are settled in it. */
   readonly #inFlight = new IndexedQueue<PendingCommand>();
+  readonly #resends = new Resends();
   #session: number | undefined;
   /** All sessions that this member has had in the current log lineage. */
   readonly #sessions = new Set<number>();
@@ -191,18 +169,29 @@ export class CommandSession {
   restart(): void {
     this.#sent = 0;
     this.#isOpenSent = false;
+    this.#resends.clear();
     this.#progressAtMs = this.#options.runtime.now();
     this.#flushSoon();
   }
 
+  /**
+   * Checks whether commands were lost, with an empty run that follows them into the log. Its outcome is a gap if one of them is missing.
+   * Commands that are only slow must not be sent again: each copy would be replicated and stored, and delay them further.
+   */
+  probe(): void {
+    if (this.#session === undefined || this.#sent === 0) this.restart();
+    else if (this.#offerRun(this.#session, this.#resends.probe(this.#first + this.#sent - 1) + 1, []))
+      this.#progressAtMs = this.#options.runtime.now();
+  }
+
   tick(nowMs: number): void {
-    const { resendAfterMs } = this.#options;
+    const { probeAfterMs } = this.#options;
     if (this.#hasProgressed) this.#progressAtMs = nowMs;
     this.#hasProgressed = false;
     const idleMs = nowMs - this.#progressAtMs;
     if (this.length > 0) {
-      if (idleMs > resendAfterMs) this.restart();
-      else this.#flushSoon();
+      if (idleMs > probeAfterMs) this.probe();
+      this.#flushSoon();
     } else if (this.#session !== undefined && idleMs > KEEP_ALIVE_MS) {
       this.#progressAtMs = nowMs;
       this.#offerRun(this.#session, this.#first, []);
@@ -224,10 +213,11 @@ export class CommandSession {
   }
 
   outcome(sequence: number, outcome: Outcome<unknown>): void {
-    if (sequence < this.#first || sequence >= this.#first + this.#inFlight.length) return;
-    if (outcome.kind === 'gap') this.#resendFrom(outcome.expected);
+    if (sequence < this.#first || this.#inFlight.length === 0) return;
+    if (outcome.kind === 'gap') this.#resendFrom(outcome.expected, sequence);
     else if (outcome.kind === 'expired') this.#expired();
-    else if (this.#settleUpTo(sequence)) this.#settle(outcome);
+    else if (sequence < this.#first + this.#inFlight.length && this.#settleUpTo(sequence))
+      this.#settle(outcome);
   }
 
   /** Processes the restore of a snapshot, which may have skipped the outcomes of commands. */
@@ -368,6 +358,7 @@ export class CommandSession {
     if (this.#sent > 0) this.#sent--;
     if (this.#sentOnce > 0) this.#sentOnce--;
     this.#hasProgressed = true;
+    this.#resends.settled(sequence);
     if (command === this.#timed) {
       this.#timed = undefined;
       this.#options.onTimed?.(this.#options.runtime.now() - this.#timedSinceMs);
@@ -378,10 +369,11 @@ export class CommandSession {
     if (this.#waiting.length > 0) this.#flushSoon();
   }
 
-  #resendFrom(expected: number): void {
+  #resendFrom(expected: number, sequence: number): void {
     const place = expected - this.#first;
     // The group only expects a number below the settled ones if it has lost data. Ignore it.
     if (place < 0 || place >= this.#sent) return;
+    if (!this.#resends.begin({ expected, sequence, lastSent: this.#first + this.#sent - 1 })) return;
     this.#sent = place;
     this.#flushSoon();
   }
@@ -407,6 +399,7 @@ export class CommandSession {
     this.#sentOnce = 0;
     this.#inFlightBytes = 0;
     this.#timed = undefined;
+    this.#resends.clear();
     this.#progressAtMs = this.#options.runtime.now();
   }
 }

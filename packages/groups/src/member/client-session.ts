@@ -1,6 +1,7 @@
 import { shortId } from '@mosaik/primitives';
 import { encodeFor, versionOf } from '@mosaik/state-machine/applier';
-import { CommandSession, type CommandVersions } from '../client/session.ts';
+import { CommandSession } from '../client/session.ts';
+import type { CommandVersions } from '../client/session-options.ts';
 import { Reads } from '../driver/reads.ts';
 import type { MemberContext } from './context.ts';
 import { WAIT_BUDGET } from './options.ts';
@@ -23,7 +24,7 @@ export function createSession(member: MemberContext, { offer, isCaughtUp }: Sess
     runtime: member.runtime,
     offer,
     outcomeOf: (session, sequence) => member.works?.applier.outcomeOf(session, sequence),
-    resendAfterMs: WAIT_BUDGET * member.settings.electionTimeoutMs,
+    probeAfterMs: WAIT_BUDGET * member.settings.electionTimeoutMs,
     versions: versionOf(member.machine) === 1 ? undefined : commandVersions(member, isCaughtUp),
     onTimed: (durationMs) => commits.record(durationMs / 1000),
   });

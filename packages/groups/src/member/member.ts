@@ -170,7 +170,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   /** Periodic work that is not needed at each tick. Voters and other lineages are only reviewed when something may have changed. */
   #maintain(incarnation: LogIncarnation, works: Components): void {
     const { manager, replica, upgrades } = works;
-    if (this.#router.takeRefusal()) this.session.restart();
+    if (this.#router.takeRefusal()) this.session.probe();
     this.session.tick(this.runtime.now());
     this.reads.tick();
     upgrades.review();

@@ -53,7 +53,7 @@ export interface MemberOptions {
   readonly isNodeClosing: () => boolean;
 }
 
-/** Number of election timeouts after which a command or read without a response is sent again. */
+/** Number of election timeouts after which a command or read without a response may have been lost. */
 export const WAIT_BUDGET = 2;
 
 export type MemberState = 'opening' | 'running' | 'leaving' | 'closed' | 'failed';

@@ -33,7 +33,7 @@ export class Router {
     this.#parts = parts;
   }
 
-  /** Returns whether the leader has refused forwarded commands since the last call. If so, they must be sent again. */
+  /** Returns whether the leader has refused forwarded commands since the last call. */
   takeRefusal(): boolean {
     const wasRefused = this.#wasRefused;
     this.#wasRefused = false;

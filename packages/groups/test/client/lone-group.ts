@@ -69,7 +69,7 @@ export class LoneGroup {
         return this.isOnline;
       },
       outcomeOf: (session, sequence) => this.applier.outcomeOf(session, sequence),
-      resendAfterMs: 1_000,
+      probeAfterMs: 1_000,
     });
     this.commands = new Commands({
       session: this.session,

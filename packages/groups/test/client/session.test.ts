@@ -71,6 +71,43 @@ describe('a session', () => {
     expect(await call).toMatchObject({ result: 1 });
   });
 
+  it('sends only probes while its commands are slow', async () => {
+    const group = new LoneGroup();
+    const call = group.commands.runOne(1);
+    await group.deliver(1);
+    await group.offered();
+    for (group.nowMs of [1_001, 2_002]) group.session.tick(group.nowMs);
+    expect(short(await group.offered())).toEqual([
+      [1, 1, 1],
+      [1, 2, 0],
+      [1, 2, 0],
+    ]);
+    await group.deliver(3);
+    expect(await call).toMatchObject({ result: 1 });
+    expect(await group.offered()).toEqual([]);
+  });
+
+  it('sends commands again once for each loss, however many runs and probes report it', async () => {
+    const group = new LoneGroup();
+    const calls = [group.commands.runOne(1)];
+    await group.deliver(1);
+    await group.lose();
+    for (const command of [2, 3]) {
+      calls.push(group.commands.runOne(command));
+      await group.offered();
+    }
+    for (let losses = 0; losses < 3; losses++) {
+      group.session.probe();
+      group.session.probe();
+      await group.deliver((await group.offered()).length);
+      expect(short(await group.offered())).toEqual([[1, 1, 3]]);
+      await group.lose();
+    }
+    group.session.probe();
+    await group.deliver();
+    expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
+  });
+
   it('of a discarded log lineage is no longer used: its pending commands count as not sent', async () => {
     const group = new LoneGroup();
     const call = group.commands.runOne(1).catch((error: unknown) => error);

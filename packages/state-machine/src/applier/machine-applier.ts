@@ -228,7 +228,9 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     session?.forgetUpTo(run.settled);
     const fresh = session && this.#applyFresh(run, { session, entry, place });
     if (this.#observer.wants?.(run.session) !== true) return;
-    for (let sequence = run.sequence; sequence < run.sequence + run.commands.length; sequence++) {
+    // An empty run requests the outcome of the command before it, so that its sender can detect a loss without sending the commands again.
+    const first = run.commands.length === 0 ? run.sequence - 1 : run.sequence;
+    for (let sequence = first; sequence < run.sequence + run.commands.length; sequence++) {
       const outcome =
         fresh !== undefined && sequence >= before && sequence - before < fresh.results.length
           ? this.#outcomeOf(fresh, sequence - before)

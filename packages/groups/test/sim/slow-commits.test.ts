@@ -1,0 +1,45 @@
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type Disk, type World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
+
+const COMMAND_BYTES = 500_000;
+const LARGE = { put: 'large', value: 'x'.repeat(COMMAND_BYTES) as never };
+
+/** Waits for three voters. Returns the leader first. */
+async function formed(world: World, nodes: readonly Node[]): Promise<[Node, Node, Node]> {
+  await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+  const leader = leaderOf(nodes) as Node;
+  return [leader, ...nodes.filter((node) => node !== leader)] as [Node, Node, Node];
+}
+
+describe('a command that takes longer than the wait budget', () => {
+  it('crosses the slow link of a follower once', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [leader, follower] = await formed(world, await startCluster(world, 3));
+      world.faults.slow(leader.host, follower.host, { bytesPerSecond: 100_000 });
+      const before = world.stats.bytes;
+      await follower.group.execute(LARGE);
+      await world.sleep(20_000);
+      // To the leader, and from there to both followers.
+      expect(world.stats.bytes - before).toBeLessThan(4 * COMMAND_BYTES);
+    }));
+
+  it('enters the log once while the disks of a majority are blocked', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes: Node[] = [];
+      const disks: Disk[] = [];
+      for (const name of ['n0', 'n1', 'n2']) {
+        const disk = createDisk(world.host(name), { runtime: world.runtime });
+        nodes.push(await startNode(world, name, { bootstrap: ['sim://n0'], storage: simulated(disk) }));
+        disks.push(disk);
+      }
+      const [leader] = await formed(world, nodes);
+      await leader.group.execute({ put: 'first', value: 1 });
+      for (const disk of disks) if (disk.host !== leader.host) disk.stall(10_000);
+      const before = world.stats.bytes;
+      await leader.group.execute(LARGE);
+      expect(world.stats.bytes - before).toBeLessThan(3 * COMMAND_BYTES);
+    }));
+});

@@ -1,4 +1,4 @@
-import { InFlightMap } from '@mosaik/primitives';
+import { IndexedQueue } from '@mosaik/primitives';
 
 interface Waiter {
   /** Undefined when the read was answered or cancelled. A waiter in the old generation of the heap would otherwise keep its query alive. */
@@ -6,6 +6,8 @@ interface Waiter {
 }
 
 interface Asked {
+  /** The first request that was sent after these reads began. */
+  readonly context: number;
   readonly waiters: readonly Waiter[];
   readonly askedAtMs: number;
 }
@@ -14,20 +16,22 @@ interface ReadsOptions {
   /** Requests a read index. Returns false if no leader is known. */
   readonly ask: (context: number) => boolean;
   readonly now: () => number;
-  /** Time after which an unanswered request is considered lost. */
+  /** Time after which an unanswered request is repeated. */
   readonly budgetMs: number;
 }
 
 /**
- * Strong reads. All reads that begin in one turn of the event loop share one request to the leader. A read is only
- * answered by a request that was sent after it began.
+ * Strong reads. All reads that begin in one turn of the event loop share one request to the leader. A read is
+ * answered by any request that was sent after it began, and by no other.
  */
 export class Reads {
   readonly #options: ReadsOptions;
-  readonly #asked = new InFlightMap<number, Asked>();
+  /** Invariant: ascending by context. */
+  readonly #asked = new IndexedQueue<Asked>();
   #waiting: Waiter[] = [];
   #lastContext = 0;
   #count = 0;
+  #isRepeatDue = false;
 
   constructor(options: ReadsOptions) {
     this.#options = options;
@@ -45,35 +49,42 @@ export class Reads {
     return { cancel: () => void this.#end(waiter) };
   }
 
-  /** Sends a request for the waiting reads. */
+  /** Sends a request for the waiting reads, and for those whose request was refused or may have been lost. */
   flush(): void {
-    if (this.#waiting.length === 0) return;
-    this.#waiting = this.#waiting.filter(({ ready }) => ready !== undefined);
-    if (this.#waiting.length === 0) return;
+    if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter(isPending);
+    if (this.#waiting.length === 0 && !(this.#isRepeatDue && this.#count > 0)) return;
     const context = ++this.#lastContext;
     if (!this.#options.ask(context)) return;
-    this.#asked.set(context, { waiters: this.#waiting, askedAtMs: this.#options.now() });
+    this.#isRepeatDue = false;
+    if (this.#waiting.length === 0) return;
+    this.#asked.push({ context, waiters: this.#waiting, askedAtMs: this.#options.now() });
     this.#waiting = [];
   }
 
+  /** Answers all reads that began before one of these requests was sent. */
   confirmed(contexts: readonly number[]): void {
     for (const context of contexts) {
-      const asked = this.#asked.get(context);
-      this.#asked.delete(context);
-      for (const waiter of asked?.waiters ?? []) this.#end(waiter)?.();
+      while (this.#isNeeded(context))
+        for (const waiter of (this.#asked.shift() as Asked).waiters) this.#end(waiter)?.();
     }
   }
 
-  /** Puts rejected reads back, to be requested again. */
+  /** Makes the next flush repeat requests that were refused. */
   refused(contexts: readonly number[]): void {
-    for (const context of contexts) this.#takeBack(context);
+    this.#isRepeatDue ||= contexts.some((context) => this.#isNeeded(context));
   }
 
   tick(): void {
     const { now, budgetMs } = this.#options;
-    const lateMs = now() - budgetMs;
-    for (const [context, { askedAtMs }] of this.#asked) if (askedAtMs < lateMs) this.#takeBack(context);
+    const oldest = this.#asked.at(0);
+    if (oldest !== undefined && oldest.askedAtMs < now() - budgetMs) this.#repeat();
     this.flush();
+  }
+
+  /** Whether a request can answer reads that still wait. */
+  #isNeeded(context: number): boolean {
+    const oldest = this.#asked.at(0);
+    return oldest !== undefined && oldest.context <= context && context <= this.#lastContext;
   }
 
   /** Returns the callback of the read, or undefined if it was already answered or cancelled. */
@@ -84,10 +95,20 @@ export class Reads {
     return ready;
   }
 
-  #takeBack(context: number): void {
-    const asked = this.#asked.get(context);
-    if (asked === undefined) return;
-    this.#asked.delete(context);
-    this.#waiting = [...asked.waiters, ...this.#waiting];
+  /**
+   * Schedules another request, and removes cancelled reads. The earlier requests stay valid. Otherwise a member whose answers always take
+   * longer than the wait budget would never answer a read.
+   */
+  #repeat(): void {
+    const askedAtMs = this.#options.now();
+    for (const { context, waiters } of this.#asked.drain()) {
+      const pending = waiters.filter(isPending);
+      if (pending.length > 0) this.#asked.push({ context, waiters: pending, askedAtMs });
+    }
+    this.#isRepeatDue = this.#asked.length > 0;
   }
+}
+
+function isPending({ ready }: Waiter): boolean {
+  return ready !== undefined;
 }

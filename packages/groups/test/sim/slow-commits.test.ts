@@ -43,3 +43,16 @@ describe('a command that takes longer than the wait budget', () => {
       expect(world.stats.bytes - before).toBeLessThan(3 * COMMAND_BYTES);
     }));
 });
+
+it('a strong query is answered although each of its requests takes longer than the wait budget', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [leader, far, other] = await formed(world, await startCluster(world, 3));
+    world.faults.slow(far.host, [leader.host, other.host], { latencyMs: 800 });
+    await leader.group.execute({ put: 'x', value: 1 });
+    let value: number | undefined;
+    void far.group.query({ get: 'x' }, 'strong').then(({ result }) => {
+      value = result.entries[0]?.value;
+    });
+    await world.until(() => value !== undefined, { withinMs: 10_000 });
+    expect(value).toBe(1);
+  }));

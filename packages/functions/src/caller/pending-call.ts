@@ -16,6 +16,7 @@ import { CallError, type CallErrorCode } from '../errors.ts';
 import type { CallFailure } from '../link/frame.ts';
 import type { Multiplexer } from '../link/multiplexer.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
+import { REQUEST_BYTES_MAX } from '../link/window.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
@@ -264,8 +265,14 @@ export class PendingCall implements ResponseListener {
   #send(handler: PeerInfo): void {
     const { route, request, trace } = this.#options;
     this.#handler = handler;
+    const multiplexer = route.linkTo(handler.peer);
+    // The handler would refuse the request, but only after it has received much of it.
+    if (typeof request !== 'function' && multiplexer.requestBytes + request.length > REQUEST_BYTES_MAX) {
+      this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many large requests');
+      return;
+    }
     this.#attempt = new OutgoingCall({
-      multiplexer: route.linkTo(handler.peer),
+      multiplexer,
       functionId: route.functionId,
       request: typeof request === 'function' ? undefined : request,
       expectsStream: route.expectsStream,

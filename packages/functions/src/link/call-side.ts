@@ -1,5 +1,6 @@
 import { DecodeError, invariant } from '@mosaik/primitives';
 import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
+import { LARGE_MESSAGE_BYTES } from './large-messages.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
 import { MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
@@ -119,16 +120,19 @@ export abstract class CallSide implements LinkCall {
     });
   }
 
-  /** Returns the frame of the next part of the current message. */
+  /** Returns the frame of the next part of the current message. Undefined if there is none, or if it waits for other large messages. */
   protected nextPart(): Uint8Array | undefined {
     const message = this.#message;
     if (message === undefined) return undefined;
+    const isLarge = this.#isSendingLarge;
+    if (isLarge && !this.multiplexer.beginLarge(this)) return undefined;
     const start = this.#sentBytes;
     const end = start + PART_BYTES_MAX;
     if (end < message.length) {
       this.#sentBytes = end;
       return this.encodePart(Flag.Continued, message.subarray(start, end));
     }
+    if (isLarge) this.multiplexer.endLarge(this);
     this.#message = undefined;
     this.#sentBytes = 0;
     this.#resume();
@@ -190,8 +194,13 @@ export abstract class CallSide implements LinkCall {
     this.#isOver = true;
     this.#parts?.drop();
     this.multiplexer.remove(this);
+    if (this.#isSendingLarge) this.multiplexer.endLarge(this);
     this.#resume();
     if (this.#source !== undefined) void close(this.#source);
+  }
+
+  get #isSendingLarge(): boolean {
+    return this.#message !== undefined && this.#message.length > LARGE_MESSAGE_BYTES;
   }
 
   get #canSend(): boolean {

@@ -4,10 +4,7 @@ import { CallSide } from './call-side.ts';
 import { type CallFailure, encodeFailure, encodeFrame, Flag, type Frame, Kind } from './frame.ts';
 import type { Multiplexer } from './multiplexer.ts';
 import { ReceivedMessages } from './received-messages.ts';
-import { WINDOW_BYTES } from './window.ts';
-
-/** Maximum total size of the requests of one peer whose calls have not ended. Further calls are refused. */
-const REQUEST_BYTES_MAX = 64 * 1024 * 1024;
+import { REQUEST_BYTES_MAX, WINDOW_BYTES } from './window.ts';
 
 /** Receives the events of a call at its handler. */
 export interface RequestListener {
@@ -77,6 +74,7 @@ export class IncomingCall extends CallSide {
     if (this.isOver) return undefined;
     const part = this.nextPart();
     if (part !== undefined) return part;
+    if (this.isSending) return this.nextCredit();
     const final = this.takeFinal();
     if (final === undefined) return this.nextCredit();
     this.end();

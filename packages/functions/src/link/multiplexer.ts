@@ -9,6 +9,7 @@ import {
 } from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import { decodeFrame, type Frame } from './frame.ts';
+import { LargeMessages } from './large-messages.ts';
 
 /** Number of received frames after which other events run. Each takes about 10 µs. */
 const FRAMES_PER_TURN = 1_024;
@@ -35,7 +36,7 @@ export type UnknownFrameHandler = (frame: Frame) => Promise<void> | undefined;
  * message each, so that a large message delays the others only a little.
  */
 export class Multiplexer {
-  /** Total size of the received requests, complete or not, whose calls have not ended. */
+  /** Total size of the requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
   readonly #runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
@@ -44,6 +45,7 @@ export class Multiplexer {
   readonly #first: Uint8Array[] = [];
   /** Calls that may have something to send. */
   readonly #ready = new Set<LinkCall>();
+  readonly #large = new LargeMessages<LinkCall>();
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -74,6 +76,18 @@ export class Multiplexer {
 
   remove(call: LinkCall): void {
     this.#calls.delete(call.id);
+  }
+
+  /** Returns whether a call may send parts of a large message. Otherwise it gets a turn when it may. */
+  beginLarge(call: LinkCall): boolean {
+    return this.#large.begin(call);
+  }
+
+  /** Must be called when the large message of a call was sent, or will not be sent. */
+  endLarge(call: LinkCall): void {
+    // Calls only wait while the link is full or is being flushed, so the next one needs no flush of its own.
+    const next = this.#large.end(call);
+    if (next !== undefined) this.#ready.add(next);
   }
 
   /** Sends the frames of a call when it is its turn. */

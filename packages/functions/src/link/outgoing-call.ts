@@ -48,6 +48,7 @@ export class OutgoingCall extends CallSide {
     const { multiplexer, request } = options;
     super({ id: multiplexer.nextId(), multiplexer, credit: 0 });
     this.#options = options;
+    multiplexer.requestBytes += request?.length ?? 0;
     if (request === undefined) multiplexer.enqueue(this);
     else this.send(request, true);
   }
@@ -74,6 +75,7 @@ export class OutgoingCall extends CallSide {
     if (this.isOver) return undefined;
     const part = this.nextPart();
     if (part !== undefined) return part;
+    if (this.isSending) return this.nextCredit();
     if (!this.#hasBegun) return this.encodePart(Flag.Empty, NOTHING);
     return this.takeFinal() ?? this.nextCredit();
   }
@@ -113,5 +115,10 @@ export class OutgoingCall extends CallSide {
     if (this.isOver) return;
     this.end();
     this.#options.listener.onLost(reason);
+  }
+
+  protected override end(): void {
+    if (!this.isOver) this.multiplexer.requestBytes -= this.#options.request?.length ?? 0;
+    super.end();
   }
 }

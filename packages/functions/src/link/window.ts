@@ -3,3 +3,6 @@ export const WINDOW_BYTES: number = 256 * 1024;
 
 /** Counts for each response in addition to its length, which limits the number of small ones. */
 export const MESSAGE_COST_BYTES = 16;
+
+/** Maximum total size of the requests of one peer whose calls have not ended. Further calls are refused. */
+export const REQUEST_BYTES_MAX: number = 64 * 1024 * 1024;

@@ -60,6 +60,36 @@ describe('a large message', () => {
     });
   });
 
+  it('is sent once although the handler has no room for it at first', async () => {
+    await inWorld({ seed: 3 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      handler.functions.handler(Length, ({ length }) => world.sleep(3_000).then(() => length));
+      const length = caller.functions.caller(Length);
+      const request = new Uint8Array(8 * MIB);
+      await Promise.all(Array.from({ length: 9 }, () => length(request)));
+      expect(world.stats.bytes).toBeLessThan(10 * request.length);
+    });
+  });
+
+  it.each(['request', 'response'])(
+    'that is one of the first %ss on an overloaded link arrives in time',
+    async (side) => {
+      await inWorld({ seed: 1, network: { bytesPerSecond: MIB } }, async (world) => {
+        const { caller, handler } = await startNodes(world, 'caller', 'handler');
+        const large = new Uint8Array(MIB);
+        handler.functions.handler(Blob, () => large);
+        handler.functions.handler(Length, ({ length }) => length);
+        const blob = caller.functions.caller(Blob, { timeoutMs: 10_000 });
+        const length = caller.functions.caller(Length, { timeoutMs: 10_000 });
+        const call = (): Promise<unknown> => (side === 'request' ? length(large) : blob(MIB));
+        const calls = await Promise.allSettled(Array.from({ length: 20 }, call));
+        expect(calls.filter(({ status }) => status === 'fulfilled')).toHaveLength(8);
+        // The calls that have timed out do not hold up later ones.
+        await Promise.all(Array.from({ length: 6 }, call));
+      });
+    },
+  );
+
   it('of more than 16 MiB fails its call only', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');

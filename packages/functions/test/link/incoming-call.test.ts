@@ -1,0 +1,17 @@
+import { systemRuntime } from '@mosaik/primitives';
+import { expect, it, vi } from 'vitest';
+import { FunctionCode } from '../../src/codes.ts';
+import { decodeFailure, decodeFrame, Flag } from '../../src/link/frame.ts';
+import { IncomingCall } from '../../src/link/incoming-call.ts';
+import { Multiplexer } from '../../src/link/multiplexer.ts';
+import { REQUEST_BYTES_MAX } from '../../src/link/window.ts';
+
+it('a handler refuses the request of a caller that ignores the limit of 64 MiB', () => {
+  const multiplexer = new Multiplexer(systemRuntime, () => undefined);
+  multiplexer.requestBytes = REQUEST_BYTES_MAX;
+  const listener = { onRequest: vi.fn(), onCancelled: vi.fn() };
+  const call = new IncomingCall({ id: 1, multiplexer, listener });
+  call.begin(new Uint8Array(1), Flag.Last);
+  expect(listener.onRequest).not.toHaveBeenCalled();
+  expect(decodeFailure(decodeFrame(call.next() as Uint8Array).body).code).toBe(FunctionCode.Overloaded);
+});

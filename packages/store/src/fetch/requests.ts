@@ -17,7 +17,7 @@ import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 import type { Introductions } from './introductions.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
-export const ANSWER_MS = 5_000;
+const ANSWER_MS = 5_000;
 
 /** Opens links to replicas, including this node itself. */
 export interface Reach {

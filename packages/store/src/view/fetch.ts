@@ -9,8 +9,8 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
-import type { Link } from '@mosaik/transport';
-import { ANSWER_MS, type Reach, request, unanswered, withLink } from '../fetch/requests.ts';
+import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
+import { type Reach, request, unanswered, withLink } from '../fetch/requests.ts';
 import {
   CHUNK_BYTES,
   decodeChunk,
@@ -19,6 +19,11 @@ import {
   type SnapshotHead,
 } from '../wire/snapshots.ts';
 import { coveredBy, hashOf } from './snapshot.ts';
+
+/** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
+const CHUNK_MS = 30_000;
+/** Maximum number of further attempts without a new chunk, after the connection to a node was interrupted. */
+const RESUMES_MAX = 2;
 
 /** The newest snapshot of a node. */
 export interface HeldViewSnapshot {
@@ -70,8 +75,8 @@ export function newestOf(
 }
 
 /**
- * Fetches a snapshot in chunks, and verifies each chunk. If a node fails, the next one continues. Returns undefined if some chunks could not be
- * fetched.
+ * Fetches a snapshot in chunks, and verifies each chunk. If a node fails, the next one continues, or the same one again. Returns undefined if
+ * some chunks could not be fetched.
  */
 export async function fetchSnapshot(
   { reach, view, signal, onRefused }: FetchViewOptions,
@@ -80,11 +85,13 @@ export async function fetchSnapshot(
   const data = new Uint8Array(head.bytes);
   const to = head.chunks.length;
   let next = 0;
-  for (const peer of peers) {
+  const attempts = peers.map((peer) => ({ peer, resumes: RESUMES_MAX }));
+  for (const { peer, resumes } of attempts) {
+    const from = next;
     try {
       await withLink(reach, { peer, signal }, async (link) => {
         const asked = { reach, link, signal };
-        const answer = await askHead(asked, { view, hash: head.hash, from: next, to });
+        const answer = await askHead(asked, { view, hash: head.hash, from, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
           throw new Error('the node has replaced its snapshot');
         for (; next < to; next++) {
@@ -98,9 +105,15 @@ export async function fetchSnapshot(
     } catch (thrown) {
       if (signal.aborted) return undefined;
       onRefused(peer, toError(thrown));
+      const left = next > from ? RESUMES_MAX : resumes;
+      if (isInterruption(thrown) && left > 0) attempts.push({ peer, resumes: left - 1 });
     }
   }
   return undefined;
+}
+
+function isInterruption(thrown: unknown): boolean {
+  return thrown instanceof LinkEndedError || thrown instanceof PeerUnreachableError;
 }
 
 function* verify({ bytes, chunks }: SnapshotHead, index: number, chunk: Uint8Array): Sliced<void> {
@@ -124,7 +137,7 @@ async function askHead(
 }
 
 async function nextMessage({ reach, link, signal }: AskedPeer): Promise<Uint8Array> {
-  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
+  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: CHUNK_MS, signal };
   const message = await withTimeout(reach.runtime, limits, (limit) => link.receive({ signal: limit }));
   if (message === undefined) throw unanswered(link);
   return message;

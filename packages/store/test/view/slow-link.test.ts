@@ -1,0 +1,46 @@
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { memory, type ViewOptions } from '../../src/index.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+
+const Lengths = stream<number>('lengths');
+const padded: ViewOptions<string, number> = {
+  name: 'padded',
+  version: 1,
+  initial: () => '',
+  apply: (state, length) => state + 'x'.repeat(length),
+};
+
+/** Starts a replica with a snapshot of four chunks, and a node with a slow link to it. */
+async function start(world: World, bytesPerSecond: number): Promise<Record<'replica' | 'joiner', Node>> {
+  const { replica, joiner } = await startNodes(world, 'replica', 'joiner');
+  await replica.store.retain(Lengths, { storage: memory() });
+  await replica.streams.producer(Lengths).send(1_000_000);
+  const view = replica.store.view(Lengths, padded);
+  await view.when().reaches(1);
+  await view.snapshot();
+  await world.sleep(1_000);
+  world.faults.slow(replica.host, joiner.host, { bytesPerSecond });
+  return { replica, joiner };
+}
+
+describe('a view adopts the snapshot of another node', () => {
+  it('over a link on which a chunk takes more than five seconds', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { joiner } = await start(world, 40_000);
+      const view = joiner.store.view(Lengths, padded);
+      await view.when().reaches(1);
+      expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
+    }));
+
+  it('although their connection ends during the transfer', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { replica, joiner } = await start(world, 200_000);
+      const view = joiner.store.view(Lengths, padded);
+      await world.sleep(3_000);
+      await replica.transport.disconnect(joiner.transport.local.peerId);
+      await view.when().reaches(1);
+      expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
+    }));
+});

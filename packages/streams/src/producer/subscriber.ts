@@ -113,10 +113,10 @@ export class Subscriber implements LimitedSender {
     return this.queuedBytes >= softBytes || this.#copiedBytes >= copiedBytes / 2;
   }
 
-  /** Whether the queue has reached its hard limit. */
+  /** Whether the queue has reached its hard limit. A single block does not count, because one datum may exceed the limit. */
   get isOverfull(): boolean {
     const { bytes, copiedBytes } = this.#options.bounds;
-    return this.queuedBytes >= bytes || this.#copiedBytes >= copiedBytes;
+    return (this.queuedBytes >= bytes && this.#queue.length > 0) || this.#copiedBytes >= copiedBytes;
   }
 
   /** Size of all copies for this peer, or 0 if this subscription has none in its queue. */
@@ -129,10 +129,11 @@ export class Subscriber implements LimitedSender {
     return this.#isWaitingForEgress;
   }
 
-  /** Time in ms since the last block was sent, or 0 if nothing is queued. */
+  /** Time in ms since the last block or a part of one was sent, or 0 if nothing is queued. */
   stalledMs(nowMs: number): number {
     // The members of a share may take long for each datum. Their links show whether they are alive.
-    return this.isIdle || this.isShare || this.#isWaitingForEgress ? 0 : nowMs - this.#movedAtMs;
+    if (this.isIdle || this.isShare || this.#isWaitingForEgress) return 0;
+    return nowMs - Math.max(this.#movedAtMs, this.link.stats.sentAtMs);
   }
 
   view(): ChannelView {

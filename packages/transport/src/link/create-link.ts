@@ -114,6 +114,7 @@ class ChannelLink<M> implements Link<M> {
       sentMessages: this.#sender.messages,
       sentBytes: this.#sender.bytes,
       sentFrames: this.#sender.frames,
+      sentAtMs: this.#sender.sentAtMs,
       receivedMessages: this.#receiver.messages,
       receivedBytes: this.#receiver.bytes,
       unsentBytes: this.#sender.unsentBytes,

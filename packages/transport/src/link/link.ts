@@ -10,6 +10,8 @@ export interface LinkStats {
   readonly sentBytes: number;
   /** Number of writes to the channel. With many small messages in flight, it is much smaller than the number of messages. */
   readonly sentFrames: number;
+  /** Monotonic time of the last write to the channel, in ms. It shows the progress of a large message. `-Infinity` before the first write. */
+  readonly sentAtMs: number;
   readonly receivedMessages: number;
   readonly receivedBytes: number;
   /** Bytes that `send` has accepted and that have not been sent yet. */

@@ -49,6 +49,8 @@ export class LinkSender {
   messages = 0;
   bytes = 0;
   frames = 0;
+  /** Time of the last flush that wrote a frame. */
+  sentAtMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime, limits: Pick<Protocol<never>, 'maxFrameBytes' | 'sendBufferBytes'>) {
     this.#runtime = runtime;
@@ -198,6 +200,7 @@ export class LinkSender {
     const frame = this.#outbox.takeFrame();
     this.#framesThisTurn++;
     this.frames++;
+    this.sentAtMs = this.#flushedAtMs;
     if (this.#channel?.write(frame) === false) this.#isBlocked = true;
   }
 

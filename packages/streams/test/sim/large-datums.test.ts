@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { stream } from '../../src/index.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+
+const Blobs = stream<Uint8Array>('blobs');
+
+it.each([
+  { what: 'takes more than five seconds to arrive', names: ['first'], bytesPerSecond: 200_000 },
+  { what: 'exceeds the buffer', names: ['first', 'second'], bytesPerSecond: 125e6 },
+])('consumers that keep up stay connected although each datum $what', async ({ names, bytesPerSecond }) => {
+  await inWorld({ seed: 1, network: { bytesPerSecond } }, async (world) => {
+    const nodes = await startNodes(world, 'producer', ...names);
+    const producer = (nodes['producer'] as Node).streams.producer(Blobs, { bufferBytes: 1_500_000 });
+    const consumers = names.map((name) => (nodes[name] as Node).streams.consumer(Blobs));
+    for (const consumer of consumers) void Array.fromAsync(consumer.records());
+    await world.sleep(1_000);
+    const datum = new Uint8Array(2_000_000);
+    for (let count = 0; count < 5; count++) await producer.send(datum);
+    await world.sleep(50_000);
+    for (const { stats } of consumers) expect(stats).toMatchObject({ datums: 5, gaps: 0 });
+  });
+});

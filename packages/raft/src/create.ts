@@ -93,6 +93,7 @@ function snapshotAt(s: State, index: LogIndex): SnapshotMeta | undefined {
 
 function reportUnreachable(s: State, member: MemberId): void {
   const follower = s.lead && progressOf(s.lead, member);
+  if (follower) follower.transitTicks = 0;
   if (follower?.state !== 'replicate') return;
   follower.becomeProbe((follower.match + 1) as LogIndex);
   follower.isPaused = true;

@@ -10,9 +10,18 @@ import { isDiskStalled, type Lead, progressOf, type State, send } from './state.
 import { continueTransfer, tickTransfer, transferFromStalledDisk } from './transfer.ts';
 import type { LogIndex, Term } from './types.ts';
 
+/**
+ * Size of a probe for each heartbeat interval that it may take. Heartbeats overtake appends, so on a slow link each response would otherwise
+ * add another copy of the probe.
+ */
+const PROBE_BYTES_PER_HEARTBEAT = 64 * 1024;
+
 /** Processes a tick on a leader. */
 export function tickLead(s: State, lead: Lead): void {
-  for (const follower of lead.followers) follower.silentTicks++;
+  for (const follower of lead.followers) {
+    follower.silentTicks++;
+    if (follower.transitTicks > 0) follower.transitTicks--;
+  }
   if (s.options.rules.checksQuorum && !hasRecentQuorum(s, lead)) {
     becomeFollower(s, s.term, undefined);
     return;
@@ -43,7 +52,7 @@ export function handleHeartbeatResponse(s: State, lead: Lead, message: Heartbeat
   acknowledge(s, follower, message.match);
   if (follower.state === 'probe') {
     // An unanswered probe has taken longer than this heartbeat, or is lost. Allow the next one.
-    follower.isPaused = false;
+    if (follower.transitTicks === 0) follower.isPaused = false;
     if (follower.match >= s.log.last.index) follower.becomeReplicate();
   }
   advanceCommit(s);
@@ -129,8 +138,9 @@ function sendEntries(s: State, follower: Progress, withholdsCommit: boolean): vo
 
 function sendProbe(s: State, follower: Progress): void {
   if (follower.isPaused || follower.next > s.log.last.index) return;
-  sendAppend(s, follower, follower.next, s.options.appendBytesMax);
+  const { bytes } = sendAppend(s, follower, follower.next, s.options.appendBytesMax);
   follower.isPaused = true;
+  follower.transitTicks = Math.floor(bytes / PROBE_BYTES_PER_HEARTBEAT) * s.options.heartbeatTicks;
 }
 
 /**

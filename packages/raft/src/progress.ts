@@ -29,6 +29,8 @@ export class Progress {
   next: LogIndex;
   /** A probe was sent. No other append is sent until it is answered or considered lost. */
   isPaused = false;
+  /** Ticks for which the last probe may still be in transit because of its size. It is not considered lost before. */
+  transitTicks = 0;
   /** The highest commit index that was sent to the follower. */
   reportedCommit: LogIndex = 0 as LogIndex;
   /** The last heartbeat round that the follower answered. */
@@ -79,7 +81,10 @@ export class Progress {
   acknowledged(match: LogIndex): boolean {
     if (match <= this.match) return false;
     this.match = match;
-    if (this.next <= match) this.next = (match + 1) as LogIndex;
+    if (this.next <= match) {
+      this.next = (match + 1) as LogIndex;
+      this.transitTicks = 0;
+    }
     let done = 0;
     for (const each of this.#inflight) {
       if (each.last > match) break;
@@ -94,6 +99,7 @@ export class Progress {
     this.state = state;
     this.next = next;
     this.isPaused = false;
+    this.transitTicks = 0;
     this.#inflight = [];
     this.#inflightBytes = 0;
   }

@@ -40,6 +40,8 @@ export interface ParallelFetchOptions<Peer, Held> {
   readonly end?: () => number;
   /** Requests a piece and stores it. Can be called again for the same piece. If it rejects, the fetch fails. */
   readonly fetch: (peer: Peer, piece: number) => Promise<Delivery>;
+  /** Whether this node can reach no peer at all. The fetch then waits longer for its holders, because a new one could not use others. Default: never. */
+  readonly isCutOff?: () => boolean;
   /** Whether the pieces are still needed. Default: always. */
   readonly isNeeded?: () => boolean;
 }
@@ -172,12 +174,12 @@ class ParallelFetch<Peer, Held> {
   }
 
   async #fetch(peer: Peer, holder: PieceHolder<Held>, request: PieceRequest): Promise<void> {
-    const { runtime, fetch } = this.#options;
+    const { runtime, fetch, isCutOff } = this.#options;
     const sentAtMs = runtime.now();
     try {
       const delivery = await fetch(peer, request.piece);
       if (delivery === 'unreachable') {
-        if (!holder.isPaused) holder.unreachable++;
+        if (!holder.isPaused && isCutOff?.() !== true) holder.unreachable++;
         holder.isPaused = true;
       } else {
         this.#answeredAtMs = runtime.now();

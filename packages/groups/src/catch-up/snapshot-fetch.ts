@@ -52,6 +52,8 @@ export class SnapshotFetch {
       peers: members,
       ask: (id) => this.#ask(id),
       fetch: (id, position) => this.#fetch(id, position),
+      // A new fetch would start with the first chunk.
+      isCutOff: () => members().length === 0,
       isNeeded: () => replica.commit < this.#offer.meta.index,
     });
   }

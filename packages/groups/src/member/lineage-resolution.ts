@@ -160,10 +160,12 @@ export class LineageResolution {
    * the bootstrap member disappeared before it sent them, or if a majority of the voters has lost its log.
    */
   #isStranded(incarnation: LogIncarnation): boolean {
-    const { replica } = incarnation.works ?? {};
+    const { replica, fetcher } = incarnation.works ?? {};
     const { peers, leader } = this.#member;
     const isRecent = this.#runtime.now() - this.#lineageSinceMs < EMPTY_WAIT_MS;
     if (replica === undefined || incarnation.isEstablished || isRecent || leader !== undefined) return false;
+    // A member only fetches what is committed. If it is cut off meanwhile, it keeps the chunks of its first snapshot until the fetch ends.
+    if (peers.size === 0 && fetcher?.isActive === true) return false;
     const { voters } = replica.status.configuration.configuration;
     // This member would adopt the same lineage again, and quarantine an empty log every few seconds. Members that know the voters must not
     // wait for each other in this way.

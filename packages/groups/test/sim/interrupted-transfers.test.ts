@@ -1,7 +1,7 @@
 import type { World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
-import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
+import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
 
 const VALUE_BYTES = 100_000;
 const VALUE = 'x'.repeat(VALUE_BYTES) as never;
@@ -27,4 +27,22 @@ it('a follower on a slow link receives a large probe about once after a reconnec
     const before = world.stats.bytes;
     await untilApplied(world, follower, leader.group.stats.log.applied);
     expect(world.stats.bytes - before).toBeLessThan(45 * VALUE_BYTES);
+  }));
+
+it('a member that is cut off for 20 s continues its fetch of a snapshot', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const pruning = { ...consensus, snapshotEvery: 20, retainEntries: 0, retainBytes: 1, maxVoters: 1 };
+    const leader = await startNode(world, 'leader', { consensus: pruning });
+    await putValues(leader, 100);
+    await world.sleep(1_000);
+    const host = world.host('joiner');
+    world.faults.slow(leader.host, host, { bytesPerSecond: 1_000_000 });
+    const before = world.stats.bytes;
+    const joiner = await startNode(world, 'joiner', { bootstrap: ['sim://leader'], consensus: pruning });
+    await world.until(() => world.stats.bytes - before > 80 * VALUE_BYTES, { withinMs: 20_000 });
+    const cut = world.faults.isolate(host);
+    await world.sleep(20_000);
+    cut.heal();
+    await untilApplied(world, joiner, leader.group.stats.log.applied);
+    expect(world.stats.bytes - before).toBeLessThan(130 * VALUE_BYTES);
   }));

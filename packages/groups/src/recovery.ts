@@ -179,7 +179,11 @@ async function openEmpty(to: Storage, options: OpenOptions): Promise<LogStorage>
   const next = await to.open(options);
   if (next.recovered.snapshot === undefined) return next;
   await next.close();
-  if (!isIncomplete(next)) throw new RecoveryError(to.description, 'the new log must be empty');
+  if (!isIncomplete(next))
+    throw new RecoveryError(
+      to.description,
+      'the new log must be empty, but this storage contains a complete log',
+    );
   await to.quarantine('damaged');
   return await to.open(options);
 }

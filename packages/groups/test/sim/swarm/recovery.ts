@@ -2,7 +2,13 @@ import { randomInt, sample } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
 import type { Disk, Host } from '@mosaik/testing';
-import { continueGroup, inspectSurvivor, recoverGroup, type SurvivingLog } from '../../../src/recovery.ts';
+import {
+  continueGroup,
+  inspectSurvivor,
+  RecoveryError,
+  recoverGroup,
+  type SurvivingLog,
+} from '../../../src/recovery.ts';
 import type { Nodes } from './nodes.ts';
 
 interface Survivor {
@@ -71,7 +77,7 @@ async function recover(nodes: Nodes, { index, log }: Survivor): Promise<void> {
   await world.sleep(randomInt(runtime, 8) * plan.syncMs);
   host.crash({ mode: 'powerLoss' });
   host.restart();
-  if (!isDone) await run();
+  if (!isDone) await run().catch(acceptComplete);
   if (!isInPlace) {
     const mount = disk.mount();
     for (const ending of ['', '-mark']) {
@@ -81,4 +87,9 @@ async function recover(nodes: Nodes, { index, log }: Survivor): Promise<void> {
     await mount.sync();
   }
   host.crash({ mode: 'powerLoss' });
+}
+
+/** The power may fail when the last write of a recovery is durable, but not confirmed yet (seed 2108351345). The copy is complete then. */
+function acceptComplete(thrown: unknown): void {
+  if (!(thrown instanceof RecoveryError && thrown.message.includes('contains a complete log'))) throw thrown;
 }

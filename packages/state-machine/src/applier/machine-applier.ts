@@ -328,7 +328,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
         { signature: this.#signature, position },
         this.#sessions.limits,
       );
-      const own = reader.chunks();
+      const own = reader.chunks(this.#runtime);
       // Has no `return` method, so that the state machine cannot end the stream early. The remaining chunks are read below.
       await this.#machine.restore(header.switches, {
         [Symbol.asyncIterator]: () => ({ next: () => own.next() }),

@@ -1,8 +1,10 @@
-import { ByteReader, ByteWriter, DecodeError, toError } from '@mosaik/primitives';
+import { ByteReader, ByteWriter, DecodeError, type Runtime, toError, yieldNow } from '@mosaik/primitives';
 import { SnapshotFormatError } from '../errors.ts';
 
 /** Maximum size of a chunk that a state machine returns, in bytes. Creating a snapshot with a larger chunk fails. */
 const MACHINE_CHUNK_BYTES_MAX = 16 * 1024 * 1024;
+/** Size of the chunks after which other events run. Restoring 256 KiB of a priority queue took up to 60 ms. */
+const TURN_BYTES = 32 * 1024;
 /** Maximum size of the header, in bytes. It contains the session table, whose size is limited. */
 const HEADER_BYTES_MAX = 2 ** 31;
 
@@ -88,15 +90,19 @@ export class StreamReader {
   }
 
   /**
-   * Returns the state machine's chunks. Call it after `header`.
+   * Returns the state machine's chunks. Call it after `header`. With a runtime, other events run between large chunks.
    *
    * @throws {SnapshotFormatError} when the snapshot is malformed or ends early.
    */
-  async *chunks(): AsyncGenerator<Uint8Array, void, void> {
-    while (true) {
+  async *chunks(runtime?: Runtime): AsyncGenerator<Uint8Array, void, void> {
+    for (let bytes = 0; ; ) {
       const length = await this.#length(MACHINE_CHUNK_BYTES_MAX + 1);
       if (length === 0) break;
       yield await this.#take(length - 1);
+      bytes += length;
+      if (bytes < TURN_BYTES || runtime === undefined) continue;
+      bytes = 0;
+      await yieldNow(runtime);
     }
     if (!(await this.#isAtEnd())) throw new SnapshotFormatError('bytes after the end of the snapshot');
   }

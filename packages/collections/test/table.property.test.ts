@@ -2,7 +2,7 @@ import { encodeCbor } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
-import type { SnapshotRecords } from '../src/state/records.ts';
+import type { SnapshotRecords, StoredEntry } from '../src/state/records.ts';
 import { compareKeys, type SortKey } from '../src/state/sort-key.ts';
 import { type Range, Table } from '../src/state/table.ts';
 
@@ -26,7 +26,7 @@ const key: fc.Arbitrary<SortKey> = fc.oneof(
   fc.uint8Array({ maxLength: 1 }),
   fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 3 })),
 );
-const size = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.constantFrom(300, 5_000, 40_000));
+const size = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.constantFrom(300, 5_000, 40_000, 140_000));
 const bound = fc.option(key, { nil: undefined });
 const step = fc.oneof(
   { weight: 8, arbitrary: fc.record({ type: fc.constant('put' as const), key, size }) },
@@ -184,6 +184,33 @@ it('finds current entries only, also in a table that is too large to cache all o
   for (let number = 0; number < size; number += 5)
     clone.put(`key ${number}`, { value: encodeCbor(2), at: 2, by: 'me' });
   check();
+});
+
+it('has room for each write among entries that are about as large as a page', () => {
+  const write = fc.tuple(fc.nat(13), fc.constantFrom(1, 30_000, 70_000, 140_000), fc.nat(1_000));
+  fc.assert(
+    fc.property(fc.array(write, { minLength: 40, maxLength: 40 }), (writes) => {
+      const table = Table.create();
+      for (const [key, size, at] of writes) table.put(key, { value: new Uint8Array(size), at, by: 'me' });
+      const sizes = new Map([...table.entries()].map(([key, { value }]) => [key, value.length]));
+      expect(sizes).toEqual(new Map(writes.map(([key, size]) => [key, size])));
+    }),
+    { numRuns: 200 },
+  );
+});
+
+it.for(['imported', 'restored'])('changes most pages of a table in place after it was %s', (how) => {
+  const entryAt = (at: number): EncodedEntry => ({ value: new Uint8Array(100), at, by: 'me' });
+  const imported = Table.create();
+  for (let key = 0; key < 50_000; key++) imported.put(key, entryAt(key));
+  const table = how === 'imported' ? imported : Table.create();
+  if (how === 'restored') for (const records of imported.records()) table.restore(records);
+  let moved = 0;
+  for (let key = 0; key < 50_000; key += 1_000) {
+    const { before, after } = table.put(key, entryAt(50_000));
+    if ((before as StoredEntry).memory !== (after as StoredEntry).memory) moved++;
+  }
+  expect(moved).toBeLessThan(5);
 });
 
 it.for([24, 64, 1_000])('stores a key that is a list with a string of %d characters', (length) => {

@@ -1,6 +1,13 @@
 import { invariant } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
-import { lengthAt, Memory, recordBytes, type SnapshotRecords, StoredEntry } from './records.ts';
+import {
+  firstPositionIn,
+  lengthAt,
+  Memory,
+  recordBytes,
+  type SnapshotRecords,
+  StoredEntry,
+} from './records.ts';
 import { keyBytes, type SortKey } from './sort-key.ts';
 
 /**
@@ -13,6 +20,9 @@ const PAGE_BYTES = 131_072;
 const SPARE_MIN = 4_096;
 
 const STARTS_MIN = 4;
+
+/** Multiplier of Fibonacci hashing (Knuth, TAOCP §6.4). */
+const GOLDEN_RATIO = 0x9e3779b9;
 
 /** Stands for an index that no entry follows. */
 const NONE = -9;
@@ -51,7 +61,7 @@ export class Page {
    * @throws {DecodeError} when the records are incomplete.
    */
   static from(owner: object, records: SnapshotRecords): Page {
-    const memory = Memory.from(records);
+    const memory = Memory.from(records, spareOfFull(records.bytes.length, firstPositionIn(records)));
     const starts = Uint32Array.from(memory.starts());
     const page = new Page(owner, memory, starts, starts.length);
     page.#bytes = memory.end;
@@ -61,15 +71,20 @@ export class Page {
   /** Yields the records of several pages in blocks of similar size. Equal entries give equal blocks, however pages are divided. */
   static *blocksOf(pages: Iterable<Page>): Generator<SnapshotRecords, void, void> {
     let block = Memory.create(PAGE_BYTES);
-    for (const page of pages)
+    for (const page of pages) {
+      let [from, end] = [0, block.end];
       for (let index = 0; index < page.#size; index++) {
         const length = page.#lengthAt(index);
-        if (block.end + length > block.bytes.length) {
+        if (end + length > block.bytes.length) {
+          block.copy(page.memory, page.#starts.slice(from, index));
           if (block.end > 0) yield block.records;
           block = Memory.create(Math.max(PAGE_BYTES, length));
+          [from, end] = [index, 0];
         }
-        block.copy(page.memory, page.#starts[index] as number);
+        end += length;
       }
+      block.copy(page.memory, page.#starts.slice(from, page.#size));
+    }
     if (block.end > 0) yield block.records;
   }
 
@@ -122,6 +137,11 @@ export class Page {
 
   /** Adds an entry at an index, and returns it. Returns undefined if there is no room. */
   add(index: number, key: SortKey, entry: EncodedEntry): StoredEntry | undefined {
+    // Keys that are added in their order leave the spare memory to later changes.
+    return index === this.#size && this.#bytes >= PAGE_BYTES ? undefined : this.#insert(index, key, entry);
+  }
+
+  #insert(index: number, key: SortKey, entry: EncodedEntry): StoredEntry | undefined {
     const start = this.memory.add(key, entry);
     if (start === undefined) return undefined;
     if (this.#size === this.#starts.length) this.#starts = withLength(this.#starts, startsFor(this.#size));
@@ -176,8 +196,9 @@ export class Page {
     }
     if (index === size || (index > this.#last && index <= this.#last + NEXT_MAX)) {
       // The program adds keys in their order. The page before them stays full, and that of the next keys gets room.
-      const before = index === size ? this : this.#part(0, index, 0);
-      const next = this.#part(index, size, Math.max(PAGE_BYTES, room), this.dataBytes - before.dataBytes);
+      const before = index === size ? this : this.#part(0, index, spareOfFull(this.#bytes, entry.at));
+      const nextRoom = Math.max(PAGE_BYTES + spareOfFull(PAGE_BYTES, entry.at), room);
+      const next = this.#part(index, size, nextRoom, this.dataBytes - before.dataBytes);
       return [[before, next], next.#addToRoom(0, key, entry)];
     }
     const middle = this.#middle();
@@ -207,7 +228,7 @@ export class Page {
   }
 
   #addToRoom(index: number, key: SortKey, entry: EncodedEntry): StoredEntry {
-    const added = this.add(index, key, entry);
+    const added = this.#insert(index, key, entry);
     invariant(added !== undefined, 'a new page has no room for the entry that it was created for');
     return added;
   }
@@ -242,8 +263,9 @@ export class Page {
   }
 
   #copy(source: Page, from: number, to: number): void {
-    for (let index = from; index < to; index++)
-      this.#starts[this.#size++] = this.memory.copy(source.memory, source.#starts[index] as number);
+    this.#starts.set(source.#starts.subarray(from, to), this.#size);
+    this.memory.copy(source.memory, this.#starts.subarray(this.#size, this.#size + to - from));
+    this.#size += to - from;
     this.#bytes = this.memory.end;
   }
 
@@ -257,7 +279,7 @@ export class Page {
   #readDataBytes(from: number, to: number): number {
     let bytes = 0;
     for (let index = from; index < to; index++)
-      bytes += keyBytes(this.keyAt(index)) + this.entryAt(index).size;
+      bytes += this.memory.dataBytesAt(this.#starts[index] as number);
     return bytes;
   }
 
@@ -287,4 +309,13 @@ function withLength(starts: Uint32Array, length: number): Uint32Array<ArrayBuffe
 /** Returns how much memory to add to that of some records, for further ones. Large values would waste more. */
 function spareFor(bytes: number): number {
   return Math.ceil(Math.min(bytes, PAGE_BYTES) / 3);
+}
+
+/**
+ * Returns the spare memory of a page that a snapshot or an import has filled. Without it, the first write to each page would divide the page,
+ * and 500 writes to a large table took 150 ms. The amount varies with a log position, so that the pages do not all become full together.
+ */
+function spareOfFull(bytes: number, position: number): number {
+  const share = (Math.imul(position, GOLDEN_RATIO) >>> 0) / 2 ** 32;
+  return Math.floor((share * spareFor(bytes)) / 2);
 }

@@ -1,6 +1,6 @@
 import { cborCodec, DecodeError, inPlaceOf } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
-import { compareKeys, type SortKey } from './sort-key.ts';
+import { compareKeys, keyBytes, type SortKey } from './sort-key.ts';
 
 /*
  * A record has the position and the writer of an entry, the lengths of its key and its value, and both in CBOR.
@@ -128,13 +128,35 @@ export class Memory {
     return start;
   }
 
-  /** Adds a record of another memory, for which there must be room. Returns its start. */
-  copy({ bytes, view, writers }: Memory, from: number): number {
-    const start = this.end;
-    this.end += lengthAt(view, from);
-    this.bytes.set(bytes.subarray(from, from + this.end - start), start);
-    this.view.setUint16(start + WRITER, this.#indexOf(writers[view.getUint16(from + WRITER)] as string));
-    return start;
+  /** Adds records of another memory, for which there must be room. Replaces their `starts` by those in this memory. */
+  copy({ bytes, view, writers }: Memory, starts: Uint32Array): void {
+    // Records that follow each other are copied together.
+    let [from, to] = [0, 0];
+    const flush = (): void => this.bytes.set(bytes.subarray(from, to), this.end - (to - from));
+    for (let index = 0; index < starts.length; index++) {
+      const start = starts[index] as number;
+      if (start !== to) {
+        flush();
+        from = start;
+      }
+      to = start + lengthAt(view, start);
+      starts[index] = this.end;
+      this.end += to - start;
+    }
+    flush();
+    const own: number[] = [];
+    for (const start of starts) {
+      const writer = this.view.getUint16(start + WRITER);
+      own[writer] ??= this.#indexOf(writers[writer] as string);
+      this.view.setUint16(start + WRITER, own[writer]);
+    }
+  }
+
+  /** Returns the size of the key and the value of a record, as it counts towards `maxBytes`. */
+  dataBytesAt(start: number): number {
+    const { bytes } = this;
+    const length = asciiLengthAt(bytes, start + HEADER) ?? keyBytes(this.keyAt(start));
+    return length + wordAt(bytes, start + VALUE_LENGTH);
   }
 
   keyAt(start: number): SortKey {
@@ -154,10 +176,15 @@ export class Memory {
   }
 }
 
+/** Returns the log position of the first record, or 0 if there is none. */
+export function firstPositionIn({ bytes }: SnapshotRecords): number {
+  return bytes.length < HEADER ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getFloat64(0);
+}
+
 /** Upper limit for the memory that a record needs. */
 export function recordBytes(key: SortKey, { value }: EncodedEntry): number {
-  const keyBytes = typeof key === 'string' ? key.length * 3 : codec.encode(key).length;
-  return HEADER + keyBytes + SPARE + value.length;
+  const keyLength = typeof key === 'string' ? key.length * 3 : codec.encode(key).length;
+  return HEADER + keyLength + SPARE + value.length;
 }
 
 /** Reads four bytes as a big-endian number. This touches less memory than a `DataView`, which is another object. */
@@ -168,6 +195,16 @@ function wordAt(bytes: Uint8Array, at: number): number {
 
 export function lengthAt(view: DataView, start: number): number {
   return HEADER + view.getUint32(start + KEY_LENGTH) + view.getUint32(start + VALUE_LENGTH);
+}
+
+/** Returns the length of a short encoded string without decoding it. Undefined for other items, and if it is not ASCII. */
+function asciiLengthAt(bytes: Uint8Array, start: number): number | undefined {
+  const head = bytes[start] as number;
+  if (head < TEXT || head > LONGER_TEXT) return undefined;
+  const first = start + (head === LONGER_TEXT ? 2 : 1);
+  const length = head === LONGER_TEXT ? (bytes[start + 1] as number) : head - TEXT;
+  for (let at = first; at < first + length; at++) if ((bytes[at] as number) >= 0x80) return undefined;
+  return length;
 }
 
 /** Compares a short encoded string at `start` with another string, without decoding it. Undefined if they are not ASCII. */

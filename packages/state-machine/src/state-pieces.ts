@@ -12,7 +12,9 @@ export const NO_LIMITS: DecodeOptions = {
   maxItems: Number.MAX_SAFE_INTEGER,
   maxDepth: 512,
 };
-const { encode } = cborEncoder(NO_LIMITS);
+/** The keys of a state come from commands, so one that had no snapshot would let any client stop all members. */
+const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
+const { encode } = cborEncoder(STATE_LIMITS);
 
 /**
  * Approximate number of values in a piece, which takes about 10 ms to check and encode. A string counts as one more value for each
@@ -106,7 +108,7 @@ function* piecesOf(
   let content = contentFor(container);
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container)) {
-    assertRestorable(check.acceptsKey(at, depth + 1));
+    assertRestorable(check.acceptsKey(container, at, depth + 1));
     const after = budgetAfter(item, left - 1);
     if (after <= 0 && isContainer(item) && isLarge(item)) {
       if (left < PIECE_VALUES) yield [ADD, content];
@@ -200,10 +202,10 @@ export async function decodeState(chunks: AsyncIterable<Uint8Array>): Promise<ob
     isWhole ??= chunk[0] !== PIECE_ENDS && chunk[0] !== PIECE_CONTINUES;
     parts.push(isWhole ? chunk : chunk.subarray(1));
     if (isWhole || chunk[0] === PIECE_CONTINUES) continue;
-    builder.take(decodeCbor(joined(parts), NO_LIMITS) as StatePiece);
+    builder.take(decodeCbor(joined(parts), STATE_LIMITS) as StatePiece);
     parts = [];
   }
-  return isWhole === false ? builder.finish() : (decodeCbor(joined(parts), NO_LIMITS) as object);
+  return isWhole === false ? builder.finish() : (decodeCbor(joined(parts), STATE_LIMITS) as object);
 }
 
 /** Restores a state from its pieces. */
@@ -245,6 +247,7 @@ function put(container: Container, key: unknown, item: unknown): void {
   if (container instanceof Map) container.set(key, item);
   else if (container instanceof Set) container.add(item);
   else if (Array.isArray(container)) container.push(item);
+  else if (key === '__proto__') throw malformed('an object with the key __proto__');
   else container[key as string] = item;
 }
 

@@ -316,11 +316,11 @@ function readMap(low: number): Map<unknown, unknown> {
     if (left < 0 && isAtBreak()) break;
     const keyAt = at;
     const key = readItem();
-    if (key === PROTO) throw malformed(`the key ${PROTO}`, keyAt);
+    if (key === PROTO && !limits.allowsAnyKey) throw malformed(`the key ${PROTO}`, keyAt);
     entries.push([key, readItem()]);
   }
   depth--;
-  if (entries.length > CHECKED_SIZE_MIN) {
+  if (entries.length > CHECKED_SIZE_MIN && !limits.allowsAnyKey) {
     const keys = entries.map(([key]) => key);
     requireSpread(keys, from);
   }
@@ -330,7 +330,7 @@ function readMap(low: number): Map<unknown, unknown> {
 function readSet(low: number): Set<unknown> {
   const from = at;
   const items = readArray(low);
-  requireSpread(items, from);
+  if (!limits.allowsAnyKey) requireSpread(items, from);
   return new Set(items);
 }
 

@@ -177,7 +177,7 @@ class Encoder implements FieldEncoder {
     if (value instanceof Map) {
       this.#map(value, depth);
     } else if (value instanceof Set) {
-      requireDistinctHashes(value, value.size);
+      if (!this.#rules.allowsAnyKey) requireDistinctHashes(value, value.size);
       this.#tag(Tag.Set);
       const { size } = value;
       this.out.head(ARRAY, size);
@@ -194,11 +194,11 @@ class Encoder implements FieldEncoder {
 
   #map(map: ReadonlyMap<unknown, unknown>, depth: number): void {
     const { size } = map;
-    requireDistinctHashes(map.keys(), size);
+    if (!this.#rules.allowsAnyKey) requireDistinctHashes(map.keys(), size);
     this.#tag(Tag.Map);
     this.out.head(MAP, size);
     for (const [key, item] of map) {
-      if (key === '__proto__') throw protoError();
+      if (key === '__proto__' && !this.#rules.allowsAnyKey) throw protoError();
       this.#part(key, depth, '(a key)');
       this.#part(item, depth, typeof key === 'object' ? '(an object as key)' : String(key));
     }

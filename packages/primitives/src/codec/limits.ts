@@ -8,6 +8,11 @@ export interface CodecLimits {
   readonly maxDepth?: number | undefined;
   /** Maximum number of items: values, keys, tags and containers. Default 1,000,000. */
   readonly maxItems?: number | undefined;
+  /**
+   * Whether a `Map` may have the key `__proto__`, and a `Map` or `Set` numbers whose hashes collide. Only for data from a trusted source, such
+   * as the snapshot of a state. Default false.
+   */
+  readonly allowsAnyKey?: boolean | undefined;
 }
 
 /** {@link CodecLimits} with their defaults. */
@@ -15,6 +20,7 @@ export interface CheckedLimits {
   readonly maxBytes: number;
   readonly maxDepth: number;
   readonly maxItems: number;
+  readonly allowsAnyKey: boolean;
 }
 
 export const DEFAULT_MAX_DEPTH = 64;
@@ -23,11 +29,12 @@ const DEFAULT_MAX_ITEMS = 1_000_000;
 /** Highest value of `maxDepth`. Encoders and decoders are recursive, and this depth is far from exhausting any stack. */
 const DEPTH_CEILING = 512;
 
-export function checkedLimits({ maxBytes, maxDepth, maxItems }: CodecLimits): CheckedLimits {
+export function checkedLimits({ maxBytes, maxDepth, maxItems, allowsAnyKey }: CodecLimits): CheckedLimits {
   return {
     maxBytes: maxBytes ?? DEFAULT_MAX_BYTES,
     maxDepth: Math.min(maxDepth ?? DEFAULT_MAX_DEPTH, DEPTH_CEILING),
     maxItems: maxItems ?? DEFAULT_MAX_ITEMS,
+    allowsAnyKey: allowsAnyKey === true,
   };
 }
 

@@ -33,7 +33,7 @@ export function requireLossless(value: unknown): void {
 
 /**
  * Checks that a program can continue with the decoded value exactly as with the original. It also rejects the differences that
- * {@link requireLossless} allows.
+ * {@link requireLossless} allows. The value must be encoded and decoded with `allowsAnyKey`.
  *
  * @returns the number of values in `state`.
  * @throws {EncodeError} with the path to the first value that would not be restored unchanged.
@@ -55,8 +55,8 @@ export class RestorableParts {
   }
 
   /** Whether the key of an object or a `Map` can be restored. */
-  acceptsKey(key: unknown, depth: number): boolean {
-    return keyFlaw(key) === undefined && this.accepts(key, depth);
+  acceptsKey(container: object, key: unknown, depth: number): boolean {
+    return (container instanceof Map || keyFlaw(key) === undefined) && this.accepts(key, depth);
   }
 
   /** Whether a value can be restored with its content. */
@@ -178,7 +178,8 @@ class LosslessCheck {
 
   #flawInMap(map: ReadonlyMap<unknown, unknown>, depth: number): Flaw | undefined {
     for (const [key, value] of map) {
-      const found = keyFlaw(key) ?? this.flawIn(key, depth + 1) ?? this.flawIn(value, depth + 1);
+      const refused = this.#seen === undefined ? keyFlaw(key) : undefined;
+      const found = refused ?? this.flawIn(key, depth + 1) ?? this.flawIn(value, depth + 1);
       if (found !== undefined) return at(typeof key === 'object' ? '(an object as key)' : String(key), found);
     }
     return undefined;

@@ -6,7 +6,7 @@ import type { GroupState } from '../state/group-state.ts';
 import { LEASES_AT_ONCE, type Lease } from '../state/lease.ts';
 import { isRemoved } from '../state/removed-leases.ts';
 import type { SortKey } from '../state/sort-key.ts';
-import { addAgain } from './lost-writes.ts';
+import { addAgain, type WriteCommand } from './lost-writes.ts';
 import type { CollectionsReplica } from './replica.ts';
 
 /** Interval between checks of the leases, if there are any. */
@@ -98,11 +98,13 @@ export class LeaseKeeper {
     const { collections, dataVersion } = replica.state;
     const removed = this.#removed.filter((change) => change.dataVersion === dataVersion);
     this.#removed = [];
+    const commands: WriteCommand[] = [];
     for (const { in: name, key, before, leaseEnded } of removed) {
       // A queue adds its workers again itself.
       if (before === undefined || collections.get(name)?.kind === 'queue') continue;
-      void replica.execute(addAgain({ key, entry: before }, { in: name, lease: leaseEnded })).catch(() => {});
+      commands.push(addAgain({ key, entry: before }, { in: name, lease: leaseEnded }));
     }
+    if (commands.length > 0) void replica.writeAgain(commands);
   }
 
   async #check(): Promise<void> {

@@ -18,7 +18,8 @@ export interface DiscardedState {
   readonly by: string;
 }
 
-interface WriteCommand {
+/** A command that writes an entry again. */
+export interface WriteCommand {
   readonly if: readonly CommandCondition[];
   readonly do: readonly CommandOperation[];
 }

@@ -27,6 +27,7 @@ import { endingsOf } from './lease-endings.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { reportIfSlow } from './slow-wait.ts';
+import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
@@ -40,8 +41,6 @@ function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): b
 const log = createLog('collections');
 
 const LINEAGE_BYTES = 4;
-/** Number of commands that are sent at the same time to repeat writes. */
-const REPEATED_TOGETHER = 1_000;
 /** Maximum time for which closing a handle waits for the end of its leases. */
 const END_LEASES_MS = 1_000;
 const EMPTY = new GroupState();
@@ -228,6 +227,11 @@ export class CollectionsReplica {
     return sendInParts(operations, (part) => this.execute({ if: [], do: part }));
   }
 
+  /** Writes lost or removed entries of this node again. Never rejects. */
+  writeAgain(commands: readonly UnsentCommand[]): Promise<void> {
+    return writeAgain(commands, { name: this.#name, execute: (command) => this.execute(command) });
+  }
+
   opened(process: NonNullable<Lease['process']>): void {
     this.#openHandles.set(process[2], process);
   }
@@ -362,10 +366,8 @@ export class CollectionsReplica {
     const { lost: old, kept } = reports.at(-1) as (typeof reports)[number];
     const isRecovered = rootOf(old) === rootOf(kept);
     const missing = [...discarded.collections].filter(([name]) => !this.state.collections.has(name));
-    await this.create(
-      missing.map(([name, { kind, limits }]) => ({ in: name, kind, limits })),
-      {},
-    );
+    const wanted = missing.map(([name, { kind, limits }]) => ({ in: name, kind, limits }));
+    await sendInParts(wanted, (part) => this.create(part, {}));
     const from = isRecovered ? this.state.lineageFrom : 0;
     const { repeated, lost } = lostWritesOf({ discarded, surviving: this.state, from, by: this.by });
     if (lost.length > 0)
@@ -375,10 +377,7 @@ export class CollectionsReplica {
         lost.length,
         JSON.stringify(lost[0]),
       );
-    for (let next = 0; next < repeated.length; next += REPEATED_TOGETHER) {
-      const together = repeated.slice(next, next + REPEATED_TOGETHER);
-      await Promise.all(together.map((request) => this.execute(request)));
-    }
+    await this.writeAgain(repeated);
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

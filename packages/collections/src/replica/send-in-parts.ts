@@ -11,7 +11,7 @@ export async function sendInParts<Operation>(
   try {
     await send(operations);
   } catch (thrown) {
-    if ((thrown as MosaikError).code !== 'ERR_COMMAND_TOO_LARGE' || operations.length === 1) throw thrown;
+    if ((thrown as MosaikError).code !== 'ERR_COMMAND_TOO_LARGE' || operations.length <= 1) throw thrown;
     const middle = operations.length >> 1;
     const halves = [operations.slice(0, middle), operations.slice(middle)];
     // An operation that is too large by itself must not delay the others.

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { list, lock, map, priorityQueue, set, space } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
@@ -72,4 +73,22 @@ it('writes entries again that a recovery on another node has lost, and restores 
     await world.until(() => c!.has('after'), { withinMs: 60_000 });
     await b!.fresh();
     expect([...b!.keys()]).toEqual(['after', 'before']);
+  }));
+
+it('reports an entry of a discarded log that cannot be written again, and writes all later ones', () =>
+  inWorld({ seed: 63 }, async (world) => {
+    const alerts: string[] = [];
+    setLogSink(({ message }) => void alerts.push(message));
+    const Scores = map<number>('scores');
+    const old = await (await startNode(world, 'old')).collections.open(Scores);
+    await old.set('ann', 1);
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(Scores);
+    // The command that writes an entry again contains its key twice.
+    await young.set('a'.repeat(600_000), 1);
+    await young.setAll(Array.from({ length: 1_000 }, (_, index) => [`player ${index}`, index]));
+    await discovery.dial('sim://old');
+    await world.until(() => old.size === 1_001 && alerts.length === 2, { withinMs: 10_000 });
+    expect(alerts[1]).toMatch(/"scores" lacks 1 entries of this node .* is over the limit/);
   }));

@@ -1,6 +1,16 @@
-import { type AllOptions, requireInteger, type WaitOptions } from '@mosaik/primitives';
+import {
+  type AllOptions,
+  encodeCbor,
+  InvalidArgumentError,
+  requireInteger,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import type { Writer } from '../definition.ts';
 import type { LeaseTerms } from '../state/lease.ts';
+import type { SortKey } from '../state/sort-key.ts';
+
+/** Maximum size of the encoded key of an entry with a lease. The leader must be able to send it in the command that ends the lease. */
+const KEY_BYTES_MAX = 64 * 1024;
 
 /** Lifetime of an entry. Each later write to the entry replaces it. */
 export interface LeaseOptions {
@@ -23,14 +33,25 @@ export const LEASE_OPTIONS: AllOptions<WaitOptions & LeaseOptions> = {
   forMs: true,
 };
 
-/** @throws {InvalidArgumentError} when a duration is out of range. */
+/** @throws {InvalidArgumentError} when a duration is out of range, or the key is too long for a lease. */
 export function leaseOf(
   writer: Writer,
+  key: SortKey,
   { whileAlive = false, graceMs, forMs }: LeaseOptions,
 ): { readonly lease?: LeaseTerms } {
   if (forMs !== undefined) requireInteger('forMs', 1, forMs);
   if (graceMs !== undefined) requireInteger('graceMs', 1, graceMs);
   if (!whileAlive && forMs === undefined) return {};
+  const { length } = encodeCbor(key);
+  if (length > KEY_BYTES_MAX)
+    throw new InvalidArgumentError(
+      'key',
+      `must have at most ${KEY_BYTES_MAX} bytes with forMs or whileAlive`,
+      length,
+      {
+        remedy: 'Use a map with a shorter key, and put the rest into the value',
+      },
+    );
   return {
     lease: {
       ...(forMs === undefined ? {} : { forMs }),

@@ -91,7 +91,7 @@ export function mapWrites<Key extends CollectionKey, Value>(
         type: 'put',
         key,
         value: values.encode(value),
-        ...leaseOf(writer, options),
+        ...leaseOf(writer, key, options),
       } as const;
       const written = await writer.run([operation], { signal }, [
         ...ifVersion,

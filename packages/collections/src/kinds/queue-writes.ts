@@ -89,9 +89,12 @@ export function queueWrites<Value, Key, Priority>(
     async put(given, priority, value, options = {}) {
       requireKnownOptions(options, LEASE_OPTIONS);
       const entry = { key: keys(given), priority: priorities(priority), value: values.encode(value) };
-      const written = await writer.run([{ type: 'enqueue', ...entry, ...leaseOf(writer, options) }], {
-        signal: options.signal,
-      });
+      const written = await writer.run(
+        [{ type: 'enqueue', ...entry, ...leaseOf(writer, entry.key, options) }],
+        {
+          signal: options.signal,
+        },
+      );
       const done = entryWritten(true, written, values);
       return printable({
         version: done.version,

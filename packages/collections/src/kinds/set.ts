@@ -219,7 +219,8 @@ function setWrites<Value>(writer: Writer, { keyOf }: Members<Value>): SetWrites<
   return {
     async add(value, options = {}) {
       requireKnownOptions(options, LEASE_OPTIONS);
-      const operation = { type: 'addAll', keys: [keyOf(value)], ...leaseOf(writer, options) } as const;
+      const key = keyOf(value);
+      const operation = { type: 'addAll', keys: [key], ...leaseOf(writer, key, options) } as const;
       const { version, changed } = await count(operation, { signal: options.signal });
       return { version, added: changed > 0 };
     },

@@ -1,6 +1,6 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { map, set } from '../../src/index.ts';
+import { map, priorityQueue, set } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Online = map<string>('online');
@@ -145,7 +145,7 @@ describe('an entry with a limited life', () => {
 });
 
 describe('leases whose keys together exceed maxCommandBytes', () => {
-  const keys = ['a', 'b', 'c'].map((letter) => letter.repeat(400_000));
+  const keys = Array.from('abcdefghijklmnopqrst', (letter) => letter.repeat(60_000));
 
   it('end when they have expired', () =>
     inWorld({ seed: 1 }, async (world) => {
@@ -163,3 +163,16 @@ describe('leases whose keys together exceed maxCommandBytes', () => {
       expect(online.size).toBe(0);
     }));
 });
+
+it('refuses a lease on a key that may be too long for the command that ends it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections } = await startNode(world, 'node');
+    const online = await collections.open(Online);
+    const names = await collections.open(set('names'));
+    const jobs = await collections.open(priorityQueue<string>('jobs'));
+    const key = 'é'.repeat(40_000);
+    await expect(online.set(key, 'here', { forMs: 1 })).rejects.toThrow('at most 65536 bytes');
+    await expect(names.add(key, { whileAlive: true })).rejects.toThrow('at most 65536 bytes');
+    await expect(jobs.put(key, 1, 'work', { forMs: 1 })).rejects.toThrow('at most 65536 bytes');
+    await online.set(key, 'permanent');
+  }));

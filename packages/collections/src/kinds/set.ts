@@ -82,7 +82,7 @@ export interface SetOptions<Value>
 export type SetDefinition<Value> = CollectionDefinition<SetReads<Value>, SetWrites<Value>, SetChange<Value>>;
 
 /**
- * Defines a replicated set, sorted by value.
+ * Defines a replicated set, sorted by value. A bigint is stored and returned as a number, so it must be a safe integer.
  *
  * @throws {InvalidArgumentError} when an option is out of range.
  */
@@ -94,12 +94,14 @@ export function set<Value = string>(name: string, options: SetOptions<Value> = {
 interface Members<Value> {
   /** @throws {ValueRefusedError} */
   keyOf(value: Value): SortKey;
+  /** Like `keyOf`. The schema must also accept the value as readers decode it, because each iteration would fail otherwise. */
+  newKeyOf(value: Value): SortKey;
   /** @throws {ValueRefusedError} */
   valueFrom(key: SortKey): Value;
 }
 
 function membersOf<Value>(schema: StandardSchemaV1<unknown, Value> | undefined): Members<Value> {
-  return {
+  const members: Members<Value> = {
     keyOf(value) {
       checkWith(schema, value);
       try {
@@ -112,11 +114,17 @@ function membersOf<Value>(schema: StandardSchemaV1<unknown, Value> | undefined):
         throw new ValueRefusedError(`the value cannot be written: ${cause.message}`, { value, cause });
       }
     },
+    newKeyOf(value) {
+      const key = members.keyOf(value);
+      if (schema !== undefined) members.valueFrom(key);
+      return key;
+    },
     valueFrom(key) {
       const value = isCollectionKey(key) ? copyKey(key) : decodeKey(key);
       return checkWith(schema, value as Value);
     },
   };
+  return members;
 }
 
 function decodeKey({ encoded }: OpaqueKey): unknown {
@@ -213,13 +221,13 @@ function* iterate<Value>(set: SetLike<Value>): Generator<Value, void, void> {
   for (let item = keys.next(); item.done !== true; item = keys.next()) yield item.value;
 }
 
-function setWrites<Value>(writer: Writer, { keyOf }: Members<Value>): SetWrites<Value> {
+function setWrites<Value>(writer: Writer, { keyOf, newKeyOf }: Members<Value>): SetWrites<Value> {
   const count = async (operation: StoreOperation, options?: WaitOptions): Promise<ChangedCount> =>
     changedCount(await writer.run([operation], options));
   return {
     async add(value, options = {}) {
       requireKnownOptions(options, LEASE_OPTIONS);
-      const key = keyOf(value);
+      const key = newKeyOf(value);
       const operation = { type: 'addAll', keys: [key], ...leaseOf(writer, key, options) } as const;
       const { version, changed } = await count(operation, { signal: options.signal });
       return { version, added: changed > 0 };
@@ -228,7 +236,8 @@ function setWrites<Value>(writer: Writer, { keyOf }: Members<Value>): SetWrites<
       const { version, results } = await writer.run([{ type: 'delete', key: keyOf(value) }], options);
       return { version, deleted: results[0]?.before !== undefined };
     },
-    addAll: async (values, options) => await count({ type: 'addAll', keys: [...values].map(keyOf) }, options),
+    addAll: async (values, options) =>
+      await count({ type: 'addAll', keys: [...values].map(newKeyOf) }, options),
     deleteAll: async (values, options) =>
       await count({ type: 'deleteAll', keys: [...values].map(keyOf) }, options),
     clear: (options) => count({ type: 'clear' }, options),

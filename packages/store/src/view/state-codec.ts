@@ -30,8 +30,27 @@ export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> 
   return {
     encode: (state) =>
       encodeCanonicalInSlices(state, { maps: isMap() ? 'outermost' : 'none', bigints: 'tagged' }),
-    decode: (bytes) => (isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS)) as Sliced<State>,
+    *decode(bytes) {
+      const state = yield* isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS);
+      removePrototypes(state, initial());
+      return state as State;
+    },
   };
+}
+
+/** Removes the prototypes of the objects that have none in the initial state. Otherwise a key such as `constructor` would exist after a restore. */
+function removePrototypes(restored: unknown, initial: unknown): void {
+  if (!hasFields(restored) || !hasFields(initial)) return;
+  if (Object.getPrototypeOf(initial) === null && !Array.isArray(restored))
+    Object.setPrototypeOf(restored, null);
+  for (const key of Object.keys(initial))
+    if (Object.hasOwn(restored, key)) removePrototypes(restored[key], initial[key]);
+}
+
+function hasFields(value: unknown): value is Record<string, unknown> {
+  return (
+    typeof value === 'object' && value !== null && !(value instanceof Uint8Array || value instanceof Map)
+  );
 }
 
 /** The decoder would return an object, whose keys cannot be listed in slices. So the map is read as an array of its keys and values. */

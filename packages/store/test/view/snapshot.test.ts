@@ -58,3 +58,10 @@ it('reads and serves the snapshot of a view with as many logs as it can make one
   expect(decodeSnapshotHead(encodeSnapshotHead(head))?.positions).toHaveLength(20_000);
   expect(() => offerWith(20_001)).toThrow(EncodeError);
 });
+
+it('the snapshot of a view restores objects without a prototype where the initial state has them', () => {
+  const codec = canonicalCodec(() => ({ counts: Object.create(null), totals: {} }));
+  const state = { counts: Object.assign(Object.create(null), { word: 1 }), totals: {} };
+  const { counts, totals } = runAtOnce(codec.decode(runAtOnce(codec.encode(state))));
+  expect([counts.word, counts.constructor, totals.constructor]).toEqual([1, undefined, Object]);
+});

@@ -2,9 +2,12 @@ import {
   type FunctionId,
   type GroupId,
   InvalidArgumentError,
+  isUniqueId,
   type NetworkId,
   type PeerId,
   type Runtime,
+  requireInteger,
+  requireObject,
   type StoreId,
   type StreamId,
   type Tag,
@@ -87,10 +90,10 @@ export class OwnEntry {
 
   /** Adds a ticket. Removes those that it replaces, and all that have expired. */
   addTicket(ticket: Ticket, nowMs: number, isReplaced: (former: Ticket) => boolean = () => false): void {
+    requireTicket(ticket);
     const before = this.#tickets;
     const after = [...before.filter((held) => !hasExpired(held, nowMs) && !isReplaced(held)), ticket];
     requireRoom('the number of tickets', after.length, ENTRY_LIMITS.tickets);
-    requireRoom('the size of a ticket in bytes', ticket.data.length, ENTRY_LIMITS.ticketBytes);
     this.#tickets = after;
     this.#requireFit('ticket', () => {
       this.#tickets = before;
@@ -233,6 +236,23 @@ export class OwnEntry {
       `an entry of ${bytes} bytes without names and addresses`,
     );
   }
+}
+
+/** Rejects a ticket that other nodes cannot decode. They would refuse each later entry of this node. */
+function requireTicket(ticket: Ticket): void {
+  requireObject('ticket', ticket);
+  const { data, expiresAtMs } = ticket;
+  if (!isUniqueId(ticket.class))
+    throw new InvalidArgumentError(
+      'the class of a ticket',
+      'must be an id, such as uniqueId("licence")',
+      ticket.class,
+    );
+  // The data may be a secret.
+  if (!(data instanceof Uint8Array))
+    throw new InvalidArgumentError('the data of a ticket', 'must be a Uint8Array', typeof data);
+  requireRoom('the size of a ticket in bytes', data.length, ENTRY_LIMITS.ticketBytes);
+  if (expiresAtMs !== undefined) requireInteger('expiresAtMs', 0, expiresAtMs);
 }
 
 function hasExpired({ expiresAtMs = Number.POSITIVE_INFINITY }: Ticket, nowMs: number): boolean {

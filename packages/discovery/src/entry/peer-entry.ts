@@ -31,7 +31,7 @@ export interface Ticket {
   readonly class: UniqueId;
   /** The credential itself, at most 16 KiB. */
   readonly data: Uint8Array;
-  /** Wall clock time in ms since the Unix epoch at which the ticket expires. A ticket without it never expires. */
+  /** Wall clock time in ms since the Unix epoch at which the ticket expires, as an integer. A ticket without it never expires. */
   readonly expiresAtMs?: number | undefined;
 }
 

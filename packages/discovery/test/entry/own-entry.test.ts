@@ -136,3 +136,16 @@ it('a ticket can be renewed any number of times, because expired tickets are rem
     635, 645,
   ]);
 });
+
+it.each([
+  { expiresAtMs: 2_000_000_000_000.5 },
+  { expiresAtMs: Number.POSITIVE_INFINITY },
+  { expiresAtMs: new Date(0) },
+  { class: 'licence' },
+  { data: 'text' },
+])('a ticket with %o is refused, and other nodes can still read the entry', async (fields) => {
+  const entry = own();
+  const ticket = { class: uniqueId('licence'), data: Uint8Array.of(1), ...fields };
+  expect(() => entry.addTicket(ticket as never, 0)).toThrow(InvalidArgumentError);
+  expect((await asRead(entry)).tickets).toEqual([]);
+});

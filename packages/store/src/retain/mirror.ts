@@ -1,4 +1,12 @@
-import { type Log, type PeerId, type Scope, type StreamId, shortId, sleep } from '@mosaik/primitives';
+import {
+  type Log,
+  type PeerId,
+  type Scope,
+  type StreamId,
+  shortId,
+  sleep,
+  toError,
+} from '@mosaik/primitives';
 import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
@@ -18,6 +26,8 @@ const SWEEP_EVERY_MS = 30_000;
 const CLOCK_MIN_MS = 1_000;
 /** Delay before a copy is opened again after an error, such as on a full disk. */
 const REOPEN_AFTER_MS = 1_000;
+/** Time without a failed copy after which the next failure causes an alert again. */
+const ALERT_AGAIN_MS = 60_000;
 
 export interface MirrorOptions {
   readonly scope: Scope;
@@ -46,6 +56,8 @@ export class Mirror {
   readonly #clock: RetentionClock;
   /** Whether a log is offered for which there is no room. */
   #isFull = false;
+  /** Monotonic time of the last failure of a copy. */
+  #failedAtMs = Number.NEGATIVE_INFINITY;
   /** Shared by all failed copies. Resolves with whether the disk has room. */
   #probe: Promise<boolean> | undefined;
 
@@ -138,9 +150,23 @@ export class Mirror {
     try {
       await this.#copy({ stream, producer, log });
     } catch (error) {
-      this.#options.log.error('the log %s of %s cannot be copied: %o', log, producer, error);
+      this.#reportFailure(producer, toError(error));
       this.#beginAgain({ stream, producer, log });
     }
+  }
+
+  #reportFailure(producer: PeerId, { message }: Error): void {
+    const { scope, log, name } = this.#options;
+    if (scope.isClosing) return;
+    const nowMs = scope.runtime.now();
+    const write = nowMs - this.#failedAtMs < ALERT_AGAIN_MS ? log.error : log.alert;
+    this.#failedAtMs = nowMs;
+    write(
+      'the mirror of "%s" cannot store the log of %s, and tries again: %s',
+      name,
+      shortId(producer),
+      message,
+    );
   }
 
   #beginAgain(identity: LogIdentity, former?: MirrorLog): void {
@@ -191,7 +217,7 @@ export class Mirror {
       onRetained,
       onGap,
       onFailed: (error) => {
-        this.#options.log.error('a copy of %s has ended: %o', identity.producer, error);
+        this.#reportFailure(identity.producer, error);
         this.#beginAgain(identity, copy);
       },
       onMisbehaviour,

@@ -1,4 +1,4 @@
-import { equalBytes, type Runtime, runInSlices } from '@mosaik/primitives';
+import { equalBytes, type Runtime, runInSlices, toError } from '@mosaik/primitives';
 import type { StoreContext } from '../context.ts';
 import type { LogStore } from '../log/log-storage.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
@@ -9,6 +9,8 @@ interface SnapshotSlotOptions {
   readonly log: StoreContext['log'];
   readonly storage: LogStore | undefined;
   readonly key: string;
+  /** Name of the view. */
+  readonly name: string;
   /** Version of the view. */
   readonly version: string;
 }
@@ -19,6 +21,8 @@ export class SnapshotSlot {
   /** Hash of the stored snapshot, if it is known. */
   #hash: Uint8Array | undefined;
   #saving: Promise<void> | undefined;
+  /** Whether the last snapshot could not be saved. */
+  #isFailing = false;
 
   constructor(options: SnapshotSlotOptions) {
     this.#options = options;
@@ -49,14 +53,23 @@ export class SnapshotSlot {
 
   /** Stores snapshots one after the other, so that the newest one remains. Skips a snapshot that is already stored. */
   save({ head: { hash }, data }: ViewSnapshot): void {
-    const { runtime, log, storage, key, version } = this.#options;
+    const { runtime, storage, key, version } = this.#options;
     const save = async (): Promise<void> => {
       if (storage === undefined || (this.#hash !== undefined && equalBytes(this.#hash, hash))) return;
       this.#hash = undefined;
       await storage.saveSnapshot(key, await runInSlices(runtime, encodeSaved({ version, hash, data })));
       this.#hash = hash;
+      this.#isFailing = false;
     };
     this.#saving = this.saving.then(save, save);
-    this.#saving.catch((error) => log.error('a snapshot cannot be saved: %o', error));
+    this.#saving.catch((error) => this.reportUnsaved(error));
+  }
+
+  /** Reports that a snapshot was not saved. After a restart, the view would lack the data that is no longer retained. */
+  reportUnsaved(error: unknown): void {
+    const { log, name } = this.#options;
+    const write = this.#isFailing ? log.error : log.alert;
+    this.#isFailing = true;
+    write('the snapshot of the view "%s" cannot be saved: %s', name, toError(error).message);
   }
 }

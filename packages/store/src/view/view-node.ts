@@ -176,7 +176,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await this.#replay?.close();
     await this.#making?.catch(() => {});
     if (this.settings.storage !== undefined && this.#stats.applied > 0 && this.#failure === undefined)
-      await this.#makeSnapshot().catch(() => {});
+      await this.#makeSnapshot().catch((error) => this.#slot.reportUnsaved(error));
     await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
     this.events.close();

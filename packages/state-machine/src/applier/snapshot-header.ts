@@ -8,7 +8,7 @@ const FORMAT = 1;
 const VERSIONED_FORMAT = 2;
 
 const textEncoder = new TextEncoder();
-const textDecoder = new TextDecoder();
+const textDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The part of a snapshot that precedes the state. */
 interface Header {

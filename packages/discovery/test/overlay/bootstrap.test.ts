@@ -242,6 +242,8 @@ it('a tab dials an address that does not answer less and less often, and at once
   };
   expect(await dialsWithin(30)).toBeLessThan(9);
   expect(await dialsWithin(30)).toBeLessThan(3);
+  // The last pause may have started a dial.
+  await settled();
   const before = room.dialled.length;
   goOnline();
   expect(room.dialled.length).toBe(before + 1);

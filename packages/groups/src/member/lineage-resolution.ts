@@ -3,7 +3,14 @@ import { createLog, type Runtime, shortId, toError } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import { decideFounding, type FoundingDecision, isNewGroup } from '../founding/bootstrap.ts';
 import { diagnoseClaim } from '../founding/diagnosis.ts';
-import { commonEnd, compareLineages, continuedIn, createLineage, type Lineage } from '../wire/lineage.ts';
+import {
+  commonEnd,
+  compareLineages,
+  continuedIn,
+  createLineage,
+  type Lineage,
+  prunedEnd,
+} from '../wire/lineage.ts';
 import type { MemberContext } from './context.ts';
 import { type DiscardedLineage, readCommands } from './discarded-lineage.ts';
 import type { LogIncarnation } from './log-incarnation.ts';
@@ -258,10 +265,11 @@ export class LineageResolution {
     const { machine, options } = this.#member;
     const { works } = incarnation;
     works?.replica.stop();
-    const { last, commit: recovered } = incarnation.opened.log.recovered;
-    const { lastIndex = last.index, commit = recovered } = works?.replica.status ?? {};
+    const { last, hardState, commit: recovered } = incarnation.opened.log.recovered;
+    const { lastIndex = last.index, commit = recovered, term = hardState.term } = works?.replica.status ?? {};
     const stored = incarnation.opened.log;
-    const after = commonEnd({ lost, kept }, { lastIndex, termAt: (index) => stored.termAt(index) });
+    const common = commonEnd({ lost, kept }, { lastIndex, termAt: (index) => stored.termAt(index) });
+    const after = common > 0 ? common : prunedEnd({ lost, kept }, { term, commit });
     const { commands, upTo } = await readCommands(stored, machine, { after, to: lastIndex, commit });
     await incarnation.close();
     const where = await options.storage.quarantine('reverted');

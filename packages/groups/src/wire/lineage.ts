@@ -100,6 +100,20 @@ export function commonEnd(
 }
 
 /**
+ * Index up to which the committed entries of a log are in a recovered lineage, although the survivor had pruned them. 0 if this is unknown, as
+ * after several recoveries. A log with an entry of some term contains all earlier entries that were committed up to that term (Raft §5.4).
+ */
+export function prunedEnd(
+  { lost, kept }: { readonly lost: Lineage; readonly kept: Lineage },
+  member: { readonly term: Term; readonly commit: LogIndex },
+): LogIndex {
+  const [start, first] =
+    kept.recovery?.epoch === 1 && kept.recovery.root === lost.id ? kept.recovery.ends : [];
+  const isKnown = start !== undefined && first !== undefined && member.term <= first.term;
+  return (isKnown ? Math.min(member.commit, start.index) : 0) as LogIndex;
+}
+
+/**
  * Returns the last entry of each of the latest terms in a log, ascending. Before them is the position after which the first of these terms
  * begins, with term 0.
  */

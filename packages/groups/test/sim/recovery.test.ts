@@ -3,6 +3,7 @@ import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { openLog } from '../../src/member/log-recovery.ts';
+import type { ConsensusOptions } from '../../src/options.ts';
 import { inspectSurvivor, recoverGroup } from '../../src/recovery.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
@@ -10,10 +11,14 @@ import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 const NAMES = ['n0', 'n1', 'n2'];
 
 /** Three members with disks, and a command in their logs. */
-async function startThree(world: World) {
+async function startThree(world: World, consensus: ConsensusOptions = {}) {
   const disks = NAMES.map((name) => createDisk(world.host(name), { runtime: world.runtime }));
   const start = (index: number, storage: Storage): Promise<Node> =>
-    startNode(world, NAMES[index] as string, { bootstrap: NAMES.map((name) => `sim://${name}`), storage });
+    startNode(world, NAMES[index] as string, {
+      bootstrap: NAMES.map((name) => `sim://${name}`),
+      storage,
+      consensus,
+    });
   const nodes = await Promise.all(disks.map((disk, index) => start(index, simulated(disk))));
   await world.until(() => isFormed(nodes, 3), { withinMs: 20_000 });
   await nodes[0]?.group.execute({ put: 'x', value: 1 });
@@ -100,6 +105,24 @@ describe('a group that has lost a majority of its logs', () => {
         expect(group.reverted()).toMatchObject([
           { kept: { recovery: { epoch: 1 } }, commands: [{ command: { put: 'y', value: 2 } }] },
         ]);
+    }));
+
+  it('reports no commands of a former member as lost that the survivor has in its snapshot', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { disks, nodes, start } = await startThree(world, { snapshotEvery: 50, retainEntries: 0 });
+      const leader = leaderOf(nodes) as Node;
+      const behind = nodes.findIndex((node) => node !== leader);
+      for (let value = 0; value < 5; value++) await nodes[behind]?.group.execute({ put: 'y', value });
+      nodes[behind]?.host.crash({ mode: 'kill' });
+      for (let value = 0; value < 60; value++) await leader.group.execute({ put: 'z', value });
+      for (const { host } of nodes.toSpliced(behind, 1)) host.crash({ mode: 'kill' });
+      for (const { host } of nodes) host.restart();
+      const index = nodes.indexOf(leader);
+      const survivor = await start(index, await recover(world, disks[index] as Disk));
+      const back = await start(behind, simulated(disks[behind] as Disk));
+      await world.until(() => back.group.reverted().length > 0, { withinMs: 30_000 });
+      expect(await valueAt(survivor, 'y')).toBe(4);
+      expect(back.group.reverted()[0]?.commands.filter(({ wasCommitted }) => wasCommitted)).toEqual([]);
     }));
 
   it('does not apply a command again that it has kept, although its sender did not receive the result', () =>

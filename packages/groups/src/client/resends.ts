@@ -14,30 +14,38 @@ interface Gap {
  * `recover` in TCP NewReno, RFC 6582).
  */
 export class Resends {
-  /** The missing command that was sent again. 0 if there is none. */
-  #expected = 0;
-  /** The highest number that was in flight at that time. */
-  #staleUpTo = 0;
+  /** By command that is not settled: the highest number whose report that the command is missing is stale. */
+  readonly #staleUpTo = new Map<number, number>();
 
   /** Returns whether the commands must be sent again, and assumes that they are. */
   begin({ expected, sequence, lastSent }: Gap): boolean {
-    if (expected === this.#expected && sequence <= this.#staleUpTo) return false;
-    this.#expected = expected;
-    this.#staleUpTo = this.probe(lastSent);
+    if (sequence <= (this.#staleUpTo.get(expected) ?? 0)) return false;
+    this.#staleUpTo.set(expected, this.#aboveStale(lastSent));
     return true;
   }
 
   /** Returns the number whose outcome a probe requests. It exceeds the stale ones, so that a second loss is noticed. */
   probe(lastSent: number): number {
-    return Math.max(lastSent, this.#staleUpTo + 1);
+    const sequence = this.#aboveStale(lastSent);
+    // If nothing is lost, this probe reports the next command as missing, which may be on its way by then.
+    if (sequence > lastSent)
+      this.#staleUpTo.set(lastSent + 1, Math.max(sequence, this.#staleUpTo.get(lastSent + 1) ?? 0));
+    return sequence;
   }
 
   settled(sequence: number): void {
-    if (sequence === this.#expected) this.clear();
+    if (this.#staleUpTo.size > 0) this.#staleUpTo.delete(sequence);
   }
 
   clear(): void {
-    this.#expected = 0;
-    this.#staleUpTo = 0;
+    this.#staleUpTo.clear();
+  }
+
+  /** Returns the lowest number from `lastSent` on that is stale for no command that was sent. */
+  #aboveStale(lastSent: number): number {
+    let sequence = lastSent;
+    for (const [missing, upTo] of this.#staleUpTo)
+      if (missing <= lastSent) sequence = Math.max(sequence, upTo + 1);
+    return sequence;
   }
 }

@@ -108,6 +108,28 @@ describe('a session', () => {
     expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
   });
 
+  it('sends each later command once after a loss, although probes for it are under way', async () => {
+    const group = new LoneGroup();
+    void group.commands.runOne(1);
+    await group.deliver(1);
+    await group.lose();
+    group.session.probe();
+    await group.deliver(1);
+    for (const sequence of [2, 3, 4]) {
+      // The previous command is slow, and this one is sent between its outcome and that of its probe.
+      await group.offered();
+      group.session.probe();
+      await group.deliver(1);
+      void group.commands.runOne(sequence);
+      await group.deliver(1);
+      expect(short(await group.offered())).toEqual([[1, sequence, 1]]);
+    }
+    await group.lose();
+    group.session.probe();
+    await group.deliver();
+    expect(group.sum).toBe(10);
+  });
+
   it('of a discarded log lineage is no longer used: its pending commands count as not sent', async () => {
     const group = new LoneGroup();
     const call = group.commands.runOne(1).catch((error: unknown) => error);

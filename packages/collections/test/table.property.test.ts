@@ -213,6 +213,16 @@ it.for(['imported', 'restored'])('changes most pages of a table in place after i
   expect(moved).toBeLessThan(5);
 });
 
+it('keeps descending keys that follow a full page in one page', () => {
+  const entryOf = (size: number): EncodedEntry => ({ value: new Uint8Array(size), at: 1, by: 'me' });
+  const table = Table.create();
+  table.put(0, entryOf(140_000));
+  const keys = Array.from({ length: 200 }, (_, place) => 1_000 - place);
+  for (const key of keys) table.put(key, entryOf(100));
+  expect(new Set(keys.map((key) => (table.get(key) as StoredEntry).memory)).size).toBe(1);
+  expect([...table.entries({ from: 1 })].map(([key]) => key)).toEqual(keys.toReversed());
+});
+
 it.for([24, 64, 1_000])('stores a key that is a list with a string of %d characters', (length) => {
   const table = Table.create();
   const key = [1, 'k'.repeat(length)];

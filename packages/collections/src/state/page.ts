@@ -180,6 +180,11 @@ export class Page {
     return page;
   }
 
+  /** Whether the page is too large to get more memory for an entry. */
+  isFullFor(key: SortKey, entry: EncodedEntry): boolean {
+    return this.#size > 0 && this.#bytes + recordBytes(key, entry) > PAGE_BYTES;
+  }
+
   /** Like {@link Page.add}, but moves the entries to one or two other pages with more room. */
   addToOthers(
     index: number,
@@ -188,7 +193,7 @@ export class Page {
   ): [pages: readonly Page[], added: StoredEntry] {
     const { size } = this;
     const room = recordBytes(key, entry);
-    if (size === 0 || this.#bytes + room <= PAGE_BYTES) {
+    if (!this.isFullFor(key, entry)) {
       // Small pages whose entries are overwritten again and again get more memory each time.
       const spare = Math.max(spareFor(this.#bytes + room), Math.min(this.memory.bytes.length, SPARE_MIN));
       const page = this.#withRoom(room + spare);

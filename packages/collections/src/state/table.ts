@@ -231,12 +231,25 @@ export class Table {
     const page = place[1];
     const added = page.add(index, key, entry);
     if (added === undefined) {
+      const isAfterFull = index === page.size && page.isFullFor(key, entry);
+      const inNext = isAfterFull ? this.#addToNext(place, { key, entry }) : undefined;
+      if (inNext !== undefined) return inNext;
       const [pages, moved] = page.addToOthers(index, key, entry);
       this.#replace(place, pages);
       return moved;
     }
     // Only the first page gets keys below its own.
     if (page.size === 1 || (index === 0 && compareKeys(key, place[0]) < 0)) this.#replace(place, [page]);
+    return added;
+  }
+
+  /** Adds an entry at the start of the following page, if that has room. Otherwise each of many descending keys would get a page of its own. */
+  #addToNext([first]: LocatedPage, { key, entry }: WrittenRow): StoredEntry | undefined {
+    const next = this.#pages.nextHigherPair(first);
+    if (next === undefined) return undefined;
+    const page = this.#owned(next);
+    const added = page.add(0, key, entry);
+    if (added !== undefined) this.#replace([next[0], page], [page]);
     return added;
   }
 

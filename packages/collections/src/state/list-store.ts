@@ -20,16 +20,14 @@ const PLACE_DIGIT_BYTES = 8;
 /**
  * Stores lists.
  *
- * Invariant: the elements are sorted by place, and `bytes` is the sum of their sizes.
+ * Invariant: the elements are sorted by place.
  */
 export class ListStore implements EntryStore {
   #elements: ItemSequence<Element>;
-  #bytes: number;
   readonly #slab = new SlabAllocator();
 
-  constructor(elements: ItemSequence<Element> = new ItemSequence(), bytes = 0) {
+  constructor(elements: ItemSequence<Element> = new ItemSequence()) {
     this.#elements = elements;
-    this.#bytes = bytes;
   }
 
   get size(): number {
@@ -37,7 +35,7 @@ export class ListStore implements EntryStore {
   }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#elements.bytes;
   }
 
   get(id: SortKey): Element | undefined {
@@ -64,12 +62,11 @@ export class ListStore implements EntryStore {
   }
 
   apply(operation: StoreOperation, context: OperationContext): OperationResult {
-    const [elements, bytes] = [this.#elements.clone(), this.#bytes];
+    const elements = this.#elements.clone();
     try {
       return this.#apply(operation, context);
     } catch (thrown) {
       this.#elements = elements;
-      this.#bytes = bytes;
       throw thrown;
     }
   }
@@ -104,7 +101,7 @@ export class ListStore implements EntryStore {
   }
 
   clone(): ListStore {
-    return new ListStore(this.#elements.clone(), this.#bytes);
+    return new ListStore(this.#elements.clone());
   }
 
   createEmpty(): ListStore {
@@ -171,8 +168,7 @@ export class ListStore implements EntryStore {
     const before = this.at(index);
     if (before === undefined) return {};
     const after = { ...before, value: this.#slab.copyOf(value), at: context.at, by: context.by };
-    this.#elements.replace(index, after);
-    this.#bytes += value.length - before.value.length;
+    this.#elements.replace(index, after, sizeOf(after));
     context.changed({ key: idOf(after), index, before, after });
     this.#makeRoom(context);
     return { before: before.value };
@@ -190,7 +186,6 @@ export class ListStore implements EntryStore {
     const before = this.at(index);
     if (before === undefined) return undefined;
     this.#elements.delete(index);
-    this.#bytes -= sizeOf(before);
     changed({ key: idOf(before), index, before, after: undefined });
     return before;
   }
@@ -199,8 +194,6 @@ export class ListStore implements EntryStore {
     const former = this.#elements.clone();
     const count = Math.max(0, this.size - length);
     this.#elements.delete(length, count);
-    // Reads the removed elements or the remaining ones, whichever are fewer.
-    this.#bytes = count < length ? this.#bytes - bytesOf(former.items(length)) : bytesOf(this.elements());
     removed(count, function* () {
       for (let index = former.size - 1; index >= length; index--) {
         const before = former.get(index) as Element;
@@ -211,8 +204,7 @@ export class ListStore implements EntryStore {
   }
 
   #put(index: number, element: Element): void {
-    this.#elements.insert(index, element);
-    this.#bytes += sizeOf(element);
+    this.#elements.insert(index, element, sizeOf(element));
   }
 
   /**
@@ -223,7 +215,7 @@ export class ListStore implements EntryStore {
   #makeRoom(context: OperationContext): number {
     const { maxEntries, maxBytes, whenFull } = context.limits;
     let dropped = 0;
-    while (this.size > maxEntries || this.#bytes > maxBytes) {
+    while (this.size > maxEntries || this.bytes > maxBytes) {
       if (whenFull !== 'dropFirst' || this.size === 1) throw fullError(context.limits);
       this.#delete(0, context);
       dropped++;
@@ -259,10 +251,6 @@ function isPlace(value: unknown): value is Place {
 
 function sizeOf({ value, place }: Element): number {
   return value.length + PLACE_DIGIT_BYTES * place.length;
-}
-
-function bytesOf(elements: IteratorObject<Element>): number {
-  return elements.reduce((sum, element) => sum + sizeOf(element), 0);
 }
 
 function isSameValue(a: Element, b: Element): boolean {

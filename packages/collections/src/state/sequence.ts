@@ -2,7 +2,11 @@ interface TreapNode<Item> {
   readonly item: Item;
   /** A node ranks above its children, which keeps the tree balanced: ranks are as good as random. */
   readonly rank: number;
+  /** Size of the item. */
+  readonly itemBytes: number;
+  /** Number and total size of the items in this node and below it. */
   readonly size: number;
+  readonly bytes: number;
   readonly left: Treap<Item>;
   readonly right: Treap<Item>;
 }
@@ -19,6 +23,11 @@ export class ItemSequence<Item> {
 
   get size(): number {
     return sizeOf(this.#root);
+  }
+
+  /** Total size of the items, as it was given for each of them. */
+  get bytes(): number {
+    return bytesOf(this.#root);
   }
 
   get(index: number): Item | undefined {
@@ -49,14 +58,14 @@ export class ItemSequence<Item> {
     return counted;
   }
 
-  insert(index: number, item: Item): void {
+  insert(index: number, item: Item, itemBytes: number): void {
     const [before, after] = split(this.#root, index);
-    const added = nodeOf({ item, rank: rankOf(this.#inserted++) }, undefined, undefined);
+    const added = nodeOf({ item, itemBytes, rank: rankOf(this.#inserted++) }, undefined, undefined);
     this.#root = merge(merge(before, added), after);
   }
 
-  replace(index: number, item: Item): void {
-    this.#root = replaced(this.#root, index, item);
+  replace(index: number, item: Item, itemBytes: number): void {
+    this.#root = replaced(this.#root, index, { item, itemBytes });
   }
 
   /** Deletes up to `count` items from `index` on. */
@@ -102,12 +111,17 @@ function sizeOf(tree: Treap<unknown>): number {
   return tree === undefined ? 0 : tree.size;
 }
 
+function bytesOf(tree: Treap<unknown>): number {
+  return tree === undefined ? 0 : tree.bytes;
+}
+
 function nodeOf<Item>(
-  { item, rank }: Pick<TreapNode<Item>, 'item' | 'rank'>,
+  { item, itemBytes, rank }: Pick<TreapNode<Item>, 'item' | 'itemBytes' | 'rank'>,
   left: Treap<Item>,
   right: Treap<Item>,
 ): TreapNode<Item> {
-  return { item, rank, size: sizeOf(left) + sizeOf(right) + 1, left, right };
+  const size = sizeOf(left) + sizeOf(right) + 1;
+  return { item, itemBytes, rank, size, bytes: bytesOf(left) + bytesOf(right) + itemBytes, left, right };
 }
 
 function merge<Item>(a: Treap<Item>, b: Treap<Item>): Treap<Item> {
@@ -128,13 +142,18 @@ function split<Item>(tree: Treap<Item>, count: number): [Treap<Item>, Treap<Item
   return [nodeOf(tree, tree.left, first), rest];
 }
 
-function replaced<Item>(tree: Treap<Item>, index: number, item: Item): Treap<Item> {
+function replaced<Item>(
+  tree: Treap<Item>,
+  index: number,
+  content: Pick<TreapNode<Item>, 'item' | 'itemBytes'>,
+): Treap<Item> {
   if (tree === undefined) return undefined;
-  const before = sizeOf(tree.left);
-  if (index === before) return { ...tree, item };
+  const { rank, left, right } = tree;
+  const before = sizeOf(left);
+  if (index === before) return nodeOf({ ...content, rank }, left, right);
   return index < before
-    ? { ...tree, left: replaced(tree.left, index, item) }
-    : { ...tree, right: replaced(tree.right, index - before - 1, item) };
+    ? nodeOf(tree, replaced(left, index, content), right)
+    : nodeOf(tree, left, replaced(right, index - before - 1, content));
 }
 
 /** Spreads consecutive numbers over 30 bits (the finalizer of MurmurHash3). V8 would allocate an object for a larger one. */

@@ -13,6 +13,8 @@ const READ_BYTES = 256 * 1024;
 const UNBUFFERED_READ_BYTES = 32 * 1024;
 /** Number of bytes whose transfer takes about as long as waking a reader. */
 const BYTES_PER_ITEM = 32 * 1024;
+/** The same for small blocks. A log to which single data were sent has over 10,000 of them in one read. */
+const BLOCKS_PER_ITEM = 64;
 
 /** A request to read a log over a link. */
 export interface Reading {
@@ -88,7 +90,9 @@ class Pass {
 
   async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
     const { log, link, onSent, budget } = this.#reading;
+    let count = 0;
     for (const block of blocks) {
+      if (++count % BLOCKS_PER_ITEM === 0) await budget.admit();
       // Data that retention has removed in the meantime is not sent, even if its block still exists.
       const begin = Math.max(block.first, log.extent.first);
       if (begin >= block.next) continue;

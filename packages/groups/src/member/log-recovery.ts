@@ -26,6 +26,8 @@ const log = createLog('groups:log');
 
 /** Number of bytes to read at once when a log is opened. */
 const READ_BYTES = 4 * 1024 * 1024;
+/** The same for entries. That many bytes can be 150,000 of them, which would block the event loop and exceed the limit for arguments. */
+const READ_ENTRIES = 4_096;
 
 /**
  * Number of chunks that are written in one transaction. With one, a log can grow faster than the snapshot is written. With many, other writes
@@ -129,9 +131,10 @@ async function readLineage(opened: LogStorage): Promise<Lineage | undefined> {
 }
 
 async function readEntries(opened: LogStorage, after: number): Promise<Entry[]> {
-  const to = opened.recovered.last.index;
+  const last = opened.recovered.last.index;
   const entries: Entry[] = [];
-  for (let from = after + 1; from <= to; from = after + entries.length + 1) {
+  for (let from = after + 1; from <= last; from = after + entries.length + 1) {
+    const to = Math.min(last, from + READ_ENTRIES - 1) as LogIndex;
     const read = await opened.read({ from: from as LogIndex, to, maxBytes: READ_BYTES });
     if (read.length === 0) break;
     entries.push(...read);

@@ -30,7 +30,7 @@ import { Bootstrap } from '../overlay/bootstrap.ts';
 import { busyPeers } from '../overlay/busy-peers.ts';
 import { Overlay } from '../overlay/overlay.ts';
 import { countSync } from '../sync/metrics.ts';
-import { NEWS_GOSSIPED_MAX, Syncer } from '../sync/syncer.ts';
+import { Syncer } from '../sync/syncer.ts';
 import { CatalogUpdates } from './catalog-updates.ts';
 import { watchConnections } from './connections.ts';
 import { detectorHost } from './detector-host.ts';
@@ -331,14 +331,12 @@ export class DiscoveryWiring {
     return new Syncer({
       scope: this.scope,
       transport: this.transport,
-      source: syncSource({
-        state: this.state,
-        validation: this.validation,
-        detector: this.detector,
-        onUpdates: (entries) => this.#spreadUpdates(entries),
-      }),
+      source: syncSource({ state: this.state, validation: this.validation, detector: this.detector }),
       intervalMs: this.settings.syncIntervalMs,
       isUnknown: (peer) => this.state.get(peer) === undefined,
+      onNews: (entries) => {
+        for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });
+      },
       onResult: (_, result) => {
         this.claims.compared();
         countSync(this.transport.metrics, result);
@@ -351,11 +349,5 @@ export class DiscoveryWiring {
     this.claims.announced(signed.entry);
     this.me.set(signed.entry);
     this.gossip.publish({ kind: 'entry', bytes: signed.bytes });
-  }
-
-  /** Gossips the entries that a sync brought, unless there are many. No other node may know a peer that has joined through this node. */
-  #spreadUpdates(entries: readonly Uint8Array[]): void {
-    if (entries.length > NEWS_GOSSIPED_MAX) return;
-    for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });
   }
 }

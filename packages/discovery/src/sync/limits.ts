@@ -30,6 +30,15 @@ export const ENTRIES_MAX = 20_000;
 /** Maximum size of the entries in one message. Larger entries are not synced. */
 export const CHUNK_BYTES_MAX: number = 128 * 1024;
 
+/** Size up to which a sender combines entries in one message. It arrives within the step timeout at {@link SLOWEST_BYTES_PER_MS}. */
+export const CHUNK_BYTES: number = 32 * 1024;
+
+/** Speed of the slowest link for which the time limits allow: 16 kB/s. */
+export const SLOWEST_BYTES_PER_MS = 16;
+
+/** Maximum number of new entries from a sync that are gossiped. A larger number is spread by syncing with neighbours. */
+export const NEWS_GOSSIPED_MAX = 8;
+
 /** Maximum size of a message. It suffices for all limits above: 25 bytes per range, 49 per item or tombstone, 34 per requested peer. */
 export const FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 

@@ -1,5 +1,5 @@
 import type { PeerId } from '@mosaik/primitives';
-import { CHUNK_BYTES_MAX, ITEMS_MAX } from './limits.ts';
+import { CHUNK_BYTES, CHUNK_BYTES_MAX, ITEMS_MAX } from './limits.ts';
 import type { SentEntry } from './message.ts';
 import type { EntryItem, SyncReply } from './reconcile.ts';
 import type { SyncSource, Tombstone } from './source.ts';
@@ -38,12 +38,12 @@ export function* entriesOf(turn: Turn, source: SyncSource, count: number): Gener
   }
 }
 
-/** Divides entries into messages, each as large as the limits allow. */
+/** Divides entries into messages. An entry that exceeds {@link CHUNK_BYTES} gets a message of its own. */
 export function* chunksOf(entries: Iterable<SentEntry>): Generator<SentEntry[], void> {
   let chunk: SentEntry[] = [];
   let bytes = 0;
   for (const entry of entries) {
-    if (chunk.length > 0 && (bytes + entry.bytes.length > CHUNK_BYTES_MAX || chunk.length === ITEMS_MAX)) {
+    if (chunk.length > 0 && (bytes + entry.bytes.length > CHUNK_BYTES || chunk.length === ITEMS_MAX)) {
       yield chunk;
       chunk = [];
       bytes = 0;

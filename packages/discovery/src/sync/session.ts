@@ -3,7 +3,7 @@ import type { Link } from '@mosaik/transport';
 import { DiscoveryCode } from '../codes.ts';
 import { compareVersions } from '../entry/peer-entry.ts';
 import { FINGERPRINT_BYTES, fingerprintFromBytes, type Salt, SyncIndex } from './fingerprints.ts';
-import { ENTRIES_MAX, TURNS_MAX } from './limits.ts';
+import { ENTRIES_MAX, NEWS_GOSSIPED_MAX, TURNS_MAX } from './limits.ts';
 import type { SentEntry, StepMessage, SyncMessage } from './message.ts';
 import { chunksOf, entriesOf, inOrder, isQuiet, type Turn } from './outgoing.ts';
 import type { ListedItem, SyncRange } from './range.ts';
@@ -19,6 +19,10 @@ export interface SyncOptions extends TimedLinkOptions {
    * with code 20413. Default 20000.
    */
   readonly entriesMax?: number | undefined;
+  /** Called after each message that changed the catalog. */
+  readonly onProgress?: () => void;
+  /** Called after each turn of the other side with the entries that changed the catalog, unless the session has brought many. */
+  readonly onNews?: (entries: readonly Uint8Array[]) => void;
 }
 
 /** Result of a sync session for one side. */
@@ -70,12 +74,14 @@ export function serveSync(
 class SyncSession {
   readonly #line: TimedLink;
   readonly #source: SyncSource;
-  readonly #runtime: Runtime;
+  readonly #options: SyncOptions;
   readonly #entriesMax: number;
   #index: SyncIndex = new SyncIndex([], [0, 0]);
   #asked: TurnValidation = new TurnValidation({ ranges: [], wants: [], sent: [] });
   /** Tombstones to send in reply to received entries of peers that have left or failed. */
   #replies: Tombstone[] = [];
+  /** Entries of the current turn that changed the catalog. Empty once the session has brought many. */
+  #news: readonly Uint8Array[] = [];
   #turns = 0;
   #sent = 0;
   #received = 0;
@@ -85,13 +91,13 @@ class SyncSession {
   constructor(line: TimedLink, source: SyncSource, options: SyncOptions) {
     this.#line = line;
     this.#source = source;
-    this.#runtime = options.runtime;
+    this.#options = options;
     this.#entriesMax = options.entriesMax ?? ENTRIES_MAX;
   }
 
   /** Runs the initiating side. It ends the session when it has nothing more to send, because then no range is open on either side. */
   async initiate(): Promise<SyncResult> {
-    const salt = drawSalt(this.#runtime);
+    const salt = drawSalt(this.#options.runtime);
     this.#index = new SyncIndex(this.#source.items(), salt);
     const range = openingRange(this.#index);
     this.#countTurn();
@@ -165,11 +171,15 @@ class SyncSession {
     if (this.#received > this.#entriesMax) {
       throw this.#line.refusal(DiscoveryCode.TooManyEntries, `more than ${this.#entriesMax} entries`);
     }
-    if (alive.length > 0)
-      this.#changed += await this.#source.apply(
-        alive.map(({ bytes }) => bytes),
-        this.#line.peer,
-      );
+    if (alive.length > 0) await this.#apply(alive.map(({ bytes }) => bytes));
+  }
+
+  async #apply(entries: readonly Uint8Array[]): Promise<void> {
+    const changed = await this.#source.apply(entries, this.#line.peer);
+    if (changed.length === 0) return;
+    this.#changed += changed.length;
+    this.#news = this.#changed > NEWS_GOSSIPED_MAX ? [] : [...this.#news, ...changed];
+    this.#options.onProgress?.();
   }
 
   /** Whether a tombstone covers a received entry. If so, the tombstone is sent in reply. */
@@ -181,6 +191,8 @@ class SyncSession {
   }
 
   #answer(step: StepMessage): Turn {
+    this.#options.onNews?.(this.#news);
+    this.#news = [];
     this.#countTurn();
     const violation = this.#asked.findViolation(step);
     if (violation !== undefined) throw this.#line.refusal(DiscoveryCode.NotRequested, violation);

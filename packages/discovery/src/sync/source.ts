@@ -33,9 +33,9 @@ export interface SyncSource {
   /**
    * Checks received signed entries and adds the valid ones to the catalog. Refused entries are counted by the catalog.
    *
-   * @returns the number of entries that changed the catalog.
+   * @returns the entries that changed the catalog.
    */
-  apply(entries: readonly Uint8Array[], from: PeerId): Promise<number>;
+  apply(entries: readonly Uint8Array[], from: PeerId): Promise<readonly Uint8Array[]>;
   /** Handles another node's claim that peers have left or failed, as a hint to probe them. */
   suspect(tombstones: readonly Tombstone[], from: PeerId): void;
 }

@@ -1,11 +1,11 @@
 import { abortable, jitter, type PeerId, type Scope, sample, type WaitOptions } from '@mosaik/primitives';
-import type { Direction, Link, Transport } from '@mosaik/transport';
+import { CloseCode, type Direction, type Link, type Transport } from '@mosaik/transport';
+import { InitialFetch } from './initial-fetch.ts';
+import { NEWS_GOSSIPED_MAX } from './limits.ts';
 import { type SyncMessage, syncProtocol } from './protocol.ts';
 import { type SyncResult, serveSync, syncWith } from './session.ts';
 import type { SyncSource } from './source.ts';
 
-/** Maximum number of new entries from a sync that are gossiped. A larger number is spread by syncing with neighbours. */
-export const NEWS_GOSSIPED_MAX = 8;
 /** Number of neighbours to sync with after a sync that brought many new entries. */
 const SPREAD_TO = 3;
 /** Number of peers with which a node syncs after it had no connections, even if it knows these peers. */
@@ -22,6 +22,8 @@ interface SyncerOptions {
   readonly intervalMs: number;
   /** Whether a connected peer is missing in the catalog. Such peers are preferred for the next sync. */
   readonly isUnknown: (peer: PeerId) => boolean;
+  /** Called with the new entries of a sync, unless there are many. No other node may know a peer that has joined through this node. */
+  readonly onNews: (entries: readonly Uint8Array[]) => void;
   /** Called after each successful sync. */
   readonly onResult: (peer: PeerId, result: SyncResult) => void;
 }
@@ -40,11 +42,15 @@ export class Syncer {
   readonly #opening = new Set<PeerId>();
   /** The links of the syncs that peers have started. */
   readonly #served = new Set<Link<SyncMessage>>();
+  readonly #fetch: InitialFetch;
   #isSpreading = false;
   #initialSyncs = 0;
 
   constructor(options: SyncerOptions) {
     this.#options = options;
+    this.#fetch = new InitialFetch(options.scope, (peer) => {
+      if (options.transport.connections.value.has(peer)) this.syncSoon(peer);
+    });
   }
 
   start(): void {
@@ -69,8 +75,8 @@ export class Syncer {
     return abortable(syncing, 'syncing with a peer', options);
   }
 
-  #start(peer: PeerId): Promise<SyncResult> {
-    const syncing = this.#sync(peer, this.#options.scope.signal).finally(() => this.#running.delete(peer));
+  #start(peer: PeerId, resumesFetch = false): Promise<SyncResult> {
+    const syncing = this.#sync(peer, resumesFetch).finally(() => this.#running.delete(peer));
     // The callers may all have stopped waiting when it fails.
     syncing.catch(() => {});
     this.#running.set(peer, syncing);
@@ -129,29 +135,56 @@ export class Syncer {
   syncSoon(peer: PeerId): void {
     const { scope } = this.#options;
     if (scope.isClosing) return;
+    if (this.#fetch.isRunning) {
+      this.#fetch.postpone(peer);
+      return;
+    }
     scope.spawn('sync', async (signal) => {
       await this.syncWith(peer, { signal }).catch(() => {});
     });
   }
 
-  async #sync(peer: PeerId, signal: AbortSignal): Promise<SyncResult> {
-    const { transport, source, scope } = this.#options;
+  async #sync(peer: PeerId, resumesFetch: boolean): Promise<SyncResult> {
+    const { transport, source, scope, onNews } = this.#options;
+    const { signal } = scope;
     this.#opening.add(peer);
     const link = await transport
       .open(peer, syncProtocol, { signal })
       .finally(() => this.#opening.delete(peer));
+    const isJoining = source.items().length <= 1;
+    let isFetching = resumesFetch;
+    const onProgress = (): void => {
+      isFetching ||= isJoining;
+      if (isFetching) this.#fetch.onProgress();
+    };
     try {
-      const result = await syncWith(link, source, { runtime: scope.runtime, signal });
+      const result = await syncWith(link, source, { runtime: scope.runtime, signal, onNews, onProgress });
+      if (isFetching) this.#fetch.end();
       this.#finished(peer, result);
       return result;
+    } catch (error) {
+      if (isFetching) this.#resumeFetch();
+      throw error;
     } finally {
       void link.close();
     }
   }
 
+  #resumeFetch(): void {
+    const connected = this.#options.transport.connections.value;
+    const next = this.#fetch.resume((peer) => connected.has(peer) && !this.#running.has(peer));
+    if (next !== undefined) void this.#start(next, true);
+  }
+
   async #serve(link: Link<SyncMessage>): Promise<void> {
-    const { source, scope } = this.#options;
-    const options = { runtime: scope.runtime, signal: scope.signal };
+    const { source, scope, onNews } = this.#options;
+    if (this.#fetch.isRunning) await this.#fetch.waitBriefly();
+    if (this.#fetch.isRunning) {
+      this.#fetch.postpone(link.peer);
+      await link.close(CloseCode.TooMany, 'this node is still fetching the catalog');
+      return;
+    }
+    const options = { runtime: scope.runtime, signal: scope.signal, onNews };
     this.#served.add(link);
     const result = await serveSync(link, source, options).catch(() => undefined);
     this.#served.delete(link);

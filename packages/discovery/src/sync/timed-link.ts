@@ -9,13 +9,16 @@ import {
 import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
 import { DiscoveryCode } from '../codes.ts';
 import { SyncRefusedError } from './errors.ts';
-import { SESSION_TIMEOUT_MS, STEP_TIMEOUT_MS } from './limits.ts';
+import { SESSION_TIMEOUT_MS, SLOWEST_BYTES_PER_MS, STEP_TIMEOUT_MS } from './limits.ts';
 import type { SyncMessage } from './message.ts';
 
 /** Time limits of a session. */
 export interface TimedLinkOptions extends WaitOptions {
   readonly runtime: Runtime;
-  /** Time in ms in which the other side has to send or accept one message. After that, the link closes with code 20408. Default 5000. */
+  /**
+   * Time in ms in which the other side has to send or accept one message. After that, the link closes with code 20408. It is longer when the
+   * other side has many entries to read first. Default 5000.
+   */
   readonly stepTimeoutMs?: number | undefined;
   /** Maximum duration of the session in ms. After that, the link closes with code 20408. Default 60000. */
   readonly sessionTimeoutMs?: number | undefined;
@@ -28,6 +31,8 @@ export class TimedLink {
   readonly #options: TimedLinkOptions;
   readonly #stepTimeoutMs: number;
   readonly #endsAtMs: number;
+  /** Bytes of the entries that this side has sent since it last received a message. They may still be in buffers. */
+  #unansweredBytes = 0;
 
   private constructor(link: Link<SyncMessage>, options: TimedLinkOptions) {
     const { runtime, stepTimeoutMs = STEP_TIMEOUT_MS, sessionTimeoutMs = SESSION_TIMEOUT_MS } = options;
@@ -63,12 +68,22 @@ export class TimedLink {
   }
 
   send(message: SyncMessage): Promise<void> {
-    return this.#limited('a message to leave', (signal) => this.#link.send(message, { signal }));
+    if (message.kind === 'entries')
+      for (const { bytes } of message.entries) this.#unansweredBytes += bytes.length;
+    return this.#limited('a message to leave', this.#stepTimeoutMs, (signal) =>
+      this.#link.send(message, { signal }),
+    );
   }
 
   /** Receives the next message, or undefined when the other side has closed the link cleanly. */
-  receive(): Promise<SyncMessage | undefined> {
-    return this.#limited('the next message', (signal) => this.#link.receive({ signal }));
+  async receive(): Promise<SyncMessage | undefined> {
+    // The other side cannot answer before it has received the entries of this side.
+    const stepMs = Math.max(this.#stepTimeoutMs, this.#unansweredBytes / SLOWEST_BYTES_PER_MS);
+    const message = await this.#limited('the next message', stepMs, (signal) =>
+      this.#link.receive({ signal }),
+    );
+    this.#unansweredBytes = 0;
+    return message;
   }
 
   close(): Promise<void> {
@@ -87,9 +102,9 @@ export class TimedLink {
     return this.refusal(DiscoveryCode.NotRequested, 'it ended before its time');
   }
 
-  async #limited<T>(what: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #limited<T>(what: string, stepMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { runtime, signal } = this.#options;
-    const timeoutMs = Math.max(0, Math.min(this.#stepTimeoutMs, this.#endsAtMs - runtime.now()));
+    const timeoutMs = Math.max(0, Math.min(stepMs, this.#endsAtMs - runtime.now()));
     try {
       return await withTimeout(runtime, { what: `waiting for ${what}`, timeoutMs, signal }, work);
     } catch (cause) {

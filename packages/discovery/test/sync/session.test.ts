@@ -175,7 +175,7 @@ describe('a sync session', { timeout: 60_000 }, () => {
         fc.nat({ max: 40 }),
         async (script, isInitiator, count) => {
           const source = ModelCatalog.numbered(0, count);
-          source.apply = () => Promise.resolve(0);
+          source.apply = () => Promise.resolve([]);
           const before = source.contents;
           const { near, far } = memoryLinks();
           const [own, other] = isInitiator ? [near, far] : [far, near];

@@ -86,9 +86,9 @@ export class ModelCatalog implements SyncSource {
     return at && { peer: id, version: at };
   }
 
-  apply(entries: readonly Uint8Array[]): Promise<number> {
+  apply(entries: readonly Uint8Array[]): Promise<readonly Uint8Array[]> {
     this.applied += entries.length;
-    return Promise.resolve(entries.filter((bytes) => this.insert(readEntry(bytes))).length);
+    return Promise.resolve(entries.filter((bytes) => this.insert(readEntry(bytes))));
   }
 
   suspect(tombstones: readonly Tombstone[]): void {

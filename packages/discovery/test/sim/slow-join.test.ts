@@ -1,0 +1,44 @@
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
+
+const COUNT = 24;
+/** Tags that make the catalog larger than the buffers of a link. */
+const TAGS = Array.from({ length: 300 }, (_, index) => `${index}`.padEnd(50, 'x'));
+/** An entry contains the id and the name of each tag. */
+const CATALOG_BYTES = COUNT * TAGS.length * 120;
+
+async function joinSlowly(world: World, bytesPerSecond: number) {
+  const nodes = await startCluster(world, COUNT, { tags: TAGS });
+  await world.until(() => knowEachOther(nodes), { withinMs: 10_000, everyMs: 100 });
+  await world.sleep(3_000);
+  const host = world.host('newcomer');
+  const hosts = nodes.map((node) => node.host);
+  world.faults.slow(host, hosts, { bytesPerSecond, latencyMs: 50 });
+  const bytesBefore = world.stats.bytes;
+  return { nodes, bytesBefore, newcomer: await startNode(host, { bootstrap: ['sim://n0'] }) };
+}
+
+it.each([100_000, 20_000])(
+  'a node that joins at %i bytes a second receives the catalog once',
+  async (speed) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { nodes, newcomer, bytesBefore } = await joinSlowly(world, speed);
+      const withinMs = 2_000 + (1_200 * CATALOG_BYTES) / speed;
+      await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs, everyMs: 100 });
+      await world.sleep(2_000);
+      // This includes the probes and syncs of all other nodes.
+      expect(world.stats.bytes - bytesBefore).toBeLessThan(2 * CATALOG_BYTES);
+    });
+  },
+);
+
+it('a node whose bootstrap node stalls during the first sync fetches the rest from other nodes', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { nodes, newcomer } = await joinSlowly(world, 100_000);
+    const { discovery } = newcomer;
+    await world.until(() => discovery.catalog.size > 0, { withinMs: 3_000 });
+    world.faults.partition([newcomer.host], [(nodes[0] as Node).host]);
+    await world.until(() => discovery.catalog.size >= COUNT - 1, { withinMs: 16_000, everyMs: 100 });
+  });
+});

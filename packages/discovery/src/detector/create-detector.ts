@@ -230,14 +230,19 @@ class SwimDetector implements Detector {
     const { target, version, reason } = run.plan;
     const isFirstHand = reason !== 'rumour';
     this.#aliveAtMs.delete(target);
-    const isNew = this.#suspicions.raise(target, version, {
-      isLost: reason !== 'turn' && isRefused,
-      isFirstHand,
-    });
-    if (isNew && isFirstHand) {
+    this.#suspicions.raise(target, version, { isLost: reason !== 'turn' && isRefused, isFirstHand });
+    if (isFirstHand && !this.#seemsCutOff(run) && this.#suspicions.markReported(target)) {
       this.#host.spread({ kind: 'suspect', peer: target, version, by: this.#host.self });
     }
     this.#probeAgain(run);
+  }
+
+  /**
+   * Whether no helper replied, although poor health had already extended the timeouts. A rumour would wait in the links until this node is
+   * back, and then make a healthy peer announce its entry to all nodes. With normal timeouts, the replies may only be late on a long path.
+   */
+  #seemsCutOff(run: ProbeRun): boolean {
+    return run.lacksAllNacks && run.plan.timeoutMs > this.#options.probeTimeoutMs;
   }
 
   #probeAgain({ plan, startedAtMs }: ProbeRun): void {

@@ -50,6 +50,7 @@ export class ProbeRun {
   #direct: 'open' | 'failed' | 'refused' = 'open';
   #helpersOpen = 0;
   #missingNacks = 0;
+  #hasNack = false;
 
   constructor(host: DetectorHost, watch: EventLoopLag, plan: ProbePlan, onEnd: ProbeListener) {
     this.#host = host;
@@ -57,6 +58,11 @@ export class ProbeRun {
     this.#onEnd = onEnd;
     this.plan = plan;
     this.startedAtMs = host.runtime.now();
+  }
+
+  /** Whether helpers were asked and none of them has replied. This node may then be the one that is cut off. */
+  get lacksAllNacks(): boolean {
+    return this.#missingNacks > 0 && !this.#hasNack;
   }
 
   start(): void {
@@ -125,6 +131,7 @@ export class ProbeRun {
 
   #onHelper(isAlive: boolean): void {
     this.#helpersOpen--;
+    this.#hasNack ||= !isAlive;
     if (isAlive) this.#end({ kind: 'reached' });
     else this.#endIfHopeless();
   }

@@ -12,6 +12,8 @@ interface Suspicion {
   isLost: boolean;
   /** Whether this node suspected the peer without a rumour. It then informs the other nodes. */
   readonly isFirstHand: boolean;
+  /** Whether this node has informed the other nodes. */
+  isReported: boolean;
   /** Time in ms that does not count, because this process was stalled. */
   stalledMs: number;
   expiry: Timer | undefined;
@@ -73,24 +75,39 @@ export class Suspicions {
     return this.#confirmations.has(peer);
   }
 
-  /** Suspects a version of a peer, or records that its process has ended. Returns whether this is a new suspicion. */
+  /** Suspects a version of a peer, or records that its process has ended. */
   raise(
     peer: PeerId,
     version: EntryVersion,
     { isLost, isFirstHand }: Pick<Suspicion, 'isLost' | 'isFirstHand'>,
-  ): boolean {
+  ): void {
     const held = this.#suspicions.get(peer);
     if (held !== undefined && compareVersions(held.version, version) >= 0) {
       held.isLost ||= isLost;
       this.#arm(peer, held);
-      return false;
+      return;
     }
     this.clear(peer, version);
     const nowMs = this.#parts.host.runtime.now();
     const startedAtMs = this.#confirmations.get(peer)?.sinceMs ?? nowMs;
-    const suspicion = { version, startedAtMs, isLost, isFirstHand, stalledMs: 0, expiry: undefined };
+    const suspicion = {
+      version,
+      startedAtMs,
+      isLost,
+      isFirstHand,
+      isReported: false,
+      stalledMs: 0,
+      expiry: undefined,
+    };
     this.#suspicions.set(peer, suspicion);
     this.#arm(peer, suspicion);
+  }
+
+  /** Marks the suspicion of a peer as reported. Returns false if it already was, or if it began with the rumour of another node. */
+  markReported(peer: PeerId): boolean {
+    const suspicion = this.#suspicions.get(peer);
+    if (suspicion === undefined || !suspicion.isFirstHand || suspicion.isReported) return false;
+    suspicion.isReported = true;
     return true;
   }
 

@@ -22,6 +22,12 @@ import type { LogPosition, MemberId, Term } from './types.ts';
 
 /** Processes a tick on a member that does not lead. */
 export function tickElection(s: State): void {
+  // A candidate's requests leave only when its own vote is durable. The voters then need about as long for theirs, and may have to finish
+  // another write first. So this tick does not count, and the candidate waits two more.
+  if (s.role === 'candidate' && !s.writes.isHardStateDurable) {
+    s.electionTimeout += 2;
+    return;
+  }
   s.electionTicks++;
   if (s.electionTicks * s.options.electionTicks < s.electionTimeout * s.silenceTicks) return;
   if (mayCampaign(s)) preCampaign(s);

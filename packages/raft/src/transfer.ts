@@ -33,7 +33,7 @@ export function tickTransfer(s: State, lead: Lead): void {
 
 /**
  * Transfers leadership when the leader's disk does not respond. The target is the reachable voter with the most durable
- * entries.
+ * entries. While it has not stored more of the pending entries than the leader, its disk is no faster, and an election would gain nothing.
  */
 export function transferFromStalledDisk(s: State, lead: Lead): void {
   if (lead.transfer) return;
@@ -42,5 +42,8 @@ export function transferFromStalledDisk(s: State, lead: Lead): void {
   const successor = lead.followers
     .filter(({ id, silentTicks }) => isCandidate(id) && silentTicks < s.silenceTicks)
     .sort((a, b) => b.match - a.match)[0];
-  if (successor) transferLeadership(s, successor.id);
+  if (successor === undefined) return;
+  const { durable } = s.writes;
+  const isAsSlow = durable < s.log.last.index && successor.match <= durable;
+  if (!isAsSlow) transferLeadership(s, successor.id);
 }

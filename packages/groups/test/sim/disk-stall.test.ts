@@ -14,11 +14,11 @@ interface Scene {
   diskOf(node: Node): Disk;
 }
 
-async function threeOnDisks(world: World): Promise<Scene> {
+async function threeOnDisks(world: World, syncMs?: () => number): Promise<Scene> {
   const nodes: Node[] = [];
   const disks = new Map<Node, Disk>();
   for (const name of ['n0', 'n1', 'n2']) {
-    const disk = createDisk(world.host(name), { runtime: world.runtime });
+    const disk = createDisk(world.host(name), { runtime: world.runtime, ...(syncMs && { syncMs }) });
     const consensus = { electionTimeoutMs: ELECTION_TIMEOUT_MS };
     const node = await startNode(world, name, {
       bootstrap: ['sim://n0'],
@@ -91,6 +91,33 @@ describe('a blocked disk', () => {
       expect(slow.group.stats).toMatchObject({ term, bonds: 2 });
       await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
       expect(leader.group.stats.term).toBe(term);
+    }));
+});
+
+describe.each([700, 1_500])('a group whose disks all take %i ms for a sync', (slowMs) => {
+  it('keeps its leader while it executes commands', () =>
+    inWorld({ seed: 3 }, async (world) => {
+      let syncMs = 1;
+      const { leader, others } = await threeOnDisks(world, () => syncMs);
+      const { term } = leader.group.stats;
+      syncMs = slowMs;
+      let slowestMs: number | undefined;
+      void slowestOf(world, others[0] as Node, world.now + 10_000).then(
+        (ms) => (slowestMs = ms),
+        () => {},
+      );
+      await world.until(() => slowestMs !== undefined, { withinMs: 20_000 });
+      expect(slowestMs).toBeLessThan(4 * slowMs);
+      expect(leader.group.stats.term).toBe(term);
+    }));
+
+  it('elects a new leader when the old one is cut off', () =>
+    inWorld({ seed: 4 }, async (world) => {
+      let syncMs = 1;
+      const { leader, others } = await threeOnDisks(world, () => syncMs);
+      syncMs = slowMs;
+      world.faults.isolate(leader.host);
+      await world.until(() => others.some(isLeading), { withinMs: 20 * slowMs });
     }));
 });
 

@@ -20,12 +20,16 @@ import {
 } from './state.ts';
 import type { LogPosition, MemberId, Term } from './types.ts';
 
+/** Number of election timeouts up to which a slow disk extends a candidate's timer. A disk that was full for an hour is not slow afterwards. */
+const SLOW_DISK_TIMEOUTS_MAX = 20;
+
 /** Processes a tick on a member that does not lead. */
 export function tickElection(s: State): void {
   // A candidate's requests leave only when its own vote is durable. The voters then need about as long for theirs, and may have to finish
   // another write first. So this tick does not count, and the candidate waits two more.
   if (s.role === 'candidate' && !s.writes.isHardStateDurable) {
-    s.electionTimeout += 2;
+    const most = SLOW_DISK_TIMEOUTS_MAX * s.options.electionTicks;
+    if (s.electionTimeout < most) s.electionTimeout += 2;
     return;
   }
   s.electionTicks++;

@@ -160,3 +160,17 @@ describe('two members that reach each other only through a third one', () => {
     expect(cluster.raft('b').status.leader).toBe(id('a'));
   });
 });
+
+it('a candidate whose disk was blocked for a long time campaigns again soon', () => {
+  const cluster = founded('ab');
+  cluster.timeout('a');
+  cluster.hold('a');
+  cluster.deliver();
+  cluster.tick('a', 10_000);
+  expect(cluster.raft('a').status.role).toBe('candidate');
+  cluster.sync('a');
+  cluster.drop();
+  cluster.tick('a', 205);
+  cluster.deliver();
+  expect(cluster.leaders()).toEqual(['a']);
+});

@@ -24,9 +24,14 @@ const PLACE_DIGIT_BYTES = 8;
  */
 export class ListStore implements EntryStore {
   #elements: ItemSequence<Element>;
-  readonly #slab = new SlabAllocator();
+  /** Shared with clones. A clone replaces this store after a rejected command, and would otherwise begin a new slab each time. */
+  readonly #slab: SlabAllocator;
 
-  constructor(elements: ItemSequence<Element> = new ItemSequence()) {
+  constructor(
+    elements: ItemSequence<Element> = new ItemSequence(),
+    slab: SlabAllocator = new SlabAllocator(),
+  ) {
+    this.#slab = slab;
     this.#elements = elements;
   }
 
@@ -101,7 +106,7 @@ export class ListStore implements EntryStore {
   }
 
   clone(): ListStore {
-    return new ListStore(this.#elements.clone());
+    return new ListStore(this.#elements.clone(), this.#slab);
   }
 
   createEmpty(): ListStore {

@@ -46,14 +46,20 @@ function follow(
 let restoreLog = (): void => {};
 afterEach(() => restoreLog());
 
+/** Starts two nodes, of which the second has a ticket, and collects the lines of the log. */
+async function loggedPair(world: World) {
+  const lines: string[] = [];
+  restoreLog = setLogSink(({ message }) => lines.push(message));
+  const [a, b] = await pair(world);
+  b.discovery.addTicket(ticketOf('a'));
+  await world.sleep(1_000);
+  return { a, b, lines };
+}
+
 describe('ticket rules', () => {
   it('that throw refuse the peer, report the error, and run again later', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const lines: string[] = [];
-      restoreLog = setLogSink(({ message }) => lines.push(message));
-      const [a, b] = await pair(world);
-      b.discovery.addTicket(ticketOf('a'));
-      await world.sleep(1_000);
+      const { a, b, lines } = await loggedPair(world);
       let isBroken = true;
       const { refusal } = follow(a.discovery, b.discovery, {
         isValid: () => {
@@ -70,11 +76,7 @@ describe('ticket rules', () => {
 
   it('report the error of a listener that throws when an answer has arrived', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const lines: string[] = [];
-      restoreLog = setLogSink(({ message }) => lines.push(message));
-      const [a, b] = await pair(world);
-      b.discovery.addTicket(ticketOf('a'));
-      await world.sleep(1_000);
+      const { a, b, lines } = await loggedPair(world);
       const rules = { signature: 'test/1', class: Pass, isValid: async () => true };
       const check = a.discovery.checkTickets([rules], () => {
         throw new Error('bad listener');

@@ -15,7 +15,8 @@ import { GroupCode } from '../codes.ts';
 import type { Bond, BondAdmission, BondedGroup, BondRefusal, GroupBonds } from './bond.ts';
 import { BulkLinks } from './bulk-links.ts';
 import { INSTANCE_BYTES } from './codec.ts';
-import { BondConnection, type ConnectionHost } from './connection.ts';
+import { BondConnection } from './connection.ts';
+import type { ConnectionHost } from './connection-host.ts';
 import { BondConnections } from './connections.ts';
 import { Dialer } from './dialer.ts';
 import { type BondOptions, type BondSettings, bondSettings } from './options.ts';
@@ -27,10 +28,12 @@ import { type SafeGroup, safeCallbacks } from './safe-callbacks.ts';
 /** Ticks per heartbeat interval. It limits how late a heartbeat is sent or silence is detected. */
 const TICKS_PER_BEAT = 2;
 /**
- * Interval between reviews of all peers, in ms. They retry refused joins, and end the access of peers within a second after a ticket has
- * expired. All other changes trigger a review themselves.
+ * Shortest interval between periodic reviews of all peers, in ms. They retry refused joins, and end the access of peers within a second
+ * after a ticket has expired. All other changes trigger a review themselves.
  */
 const REVIEW_MS = 900;
+/** Interval between reviews while no join is due and no group checks its peers, in ms. They are a fallback in case a change was missed. */
+const RARE_REVIEW_MS = 15_000;
 /** Changes of the catalog within this time are handled in one review, in ms. */
 const REVIEW_AFTER_MS = 10;
 /** Maximum number of groups that one review joins with a peer. Each needs a proof, and the next review joins further ones. */
@@ -65,11 +68,10 @@ interface BondedMember {
 }
 
 /** Maintains the bonds of a node: one connection to each peer in the catalog that shares a group with it. */
-export class BondManager implements ConnectionHost {
+export class BondManager implements ConnectionHost<BondConnection> {
   readonly scope: Scope;
   readonly settings: BondSettings;
   readonly tickMs: number;
-  readonly #ticksPerReview: number;
   readonly self: PeerId;
   readonly instance: Uint8Array;
   readonly #transport: Transport;
@@ -83,21 +85,17 @@ export class BondManager implements ConnectionHost {
   readonly #refused: ReturnType<Metrics['counter']>;
   readonly #budget: TurnBudget;
   #lastChannel = 0;
-  #ticks = 0;
   /** Whether at least one wanted peer has no connection. */
   #isIncomplete = false;
-  #isReviewDue = false;
   #tickedAtMs: number;
-  /** Runs only while this node has connections or dials a peer. */
+  /** Runs only while a connection needs ticks or this node dials a peer. */
   #ticking: Timer | undefined;
-  /** Starts the next periodic review while there are no ticks. */
-  #reviewTimer: Timer | undefined;
+  #nextReview: { readonly atMs: number; readonly timer: Timer } | undefined;
 
   constructor({ scope, transport, discovery, options }: BondManagerOptions) {
     this.scope = scope;
     this.settings = bondSettings(options);
     this.tickMs = this.settings.beatIntervalMs / TICKS_PER_BEAT;
-    this.#ticksPerReview = Math.max(1, Math.floor(REVIEW_MS / this.tickMs));
     this.self = transport.local.peerId;
     this.instance = transport.runtime.randomBytes(INSTANCE_BYTES);
     this.#transport = transport;
@@ -125,12 +123,15 @@ export class BondManager implements ConnectionHost {
       maxLinks: LINKS_PER_PEER_MAX,
     });
     this.#bulkLinks.start();
-    const unwatch = this.#discovery.watch().subscribe(() => {
-      if (!this.#isIdle) this.#reviewSoon();
-    });
+    const onChange = (): void => {
+      if (!this.#isIdle) this.#reviewWithin(REVIEW_AFTER_MS);
+    };
+    const unwatch = this.#discovery.watch().subscribe(onChange);
+    const unwatchMe = this.#discovery.watchMe().subscribe(onChange);
     this.scope.onClose(() => {
       accepted[Symbol.dispose]();
       unwatch();
+      unwatchMe();
       this.#protected.clear();
     });
   }
@@ -155,7 +156,7 @@ export class BondManager implements ConnectionHost {
     });
     const member: BondedMember = { group: seen, channel, bonds, refusals };
     this.#members.set(group.id, member);
-    this.#reviewSoon();
+    this.#reviewWithin(REVIEW_AFTER_MS);
     return {
       group: group.id,
       channel,
@@ -169,7 +170,7 @@ export class BondManager implements ConnectionHost {
 
   /** Call this when the tickets of any peer may have become valid or invalid. */
   ticketsChanged(): void {
-    this.#reviewSoon();
+    this.#reviewWithin(REVIEW_AFTER_MS);
   }
 
   /** Closes all connections. */
@@ -218,11 +219,16 @@ export class BondManager implements ConnectionHost {
     const retryMs = isUpToPeer ? NOT_ALLOWED_RETRY_MS : jitter(runtime, this.settings.retryMaxMs / 2, 0.5);
     member.refusals.set(peer, { untilMs: runtime.now() + retryMs, versions: this.#versionsWith(peer) });
     member.group.onRefused(peer, refusal);
+    this.#reviewWithin(REVIEW_MS);
   }
 
   onEnded(connection: BondConnection): void {
     this.#connections.ended(connection);
-    this.#reviewSoon();
+    this.#reviewWithin(REVIEW_AFTER_MS);
+  }
+
+  isListed(peer: PeerId): boolean {
+    return this.#discovery.catalog.get(peer) !== undefined;
   }
 
   get entry(): Uint8Array {
@@ -256,7 +262,7 @@ export class BondManager implements ConnectionHost {
   }
 
   #begin(connection: BondConnection): void {
-    this.#keepTicking();
+    this.keepTicking();
     this.#connections.begin(connection);
   }
 
@@ -268,20 +274,21 @@ export class BondManager implements ConnectionHost {
     for (const connection of this.#connections.inForce) connection.leave(id, reason);
     member.group.reportEnds();
     this.#members.delete(id);
-    this.#reviewSoon();
+    this.#reviewWithin(REVIEW_AFTER_MS);
   }
 
-  #reviewSoon(): void {
-    if (this.#isReviewDue || this.scope.isClosing) return;
-    this.#isReviewDue = true;
-    this.scope.after(REVIEW_AFTER_MS, () => {
-      this.#isReviewDue = false;
-      this.#review();
-    });
+  /** Schedules a review, unless one is due by then. */
+  #reviewWithin(delayMs: number): void {
+    const atMs = this.scope.runtime.now() + delayMs;
+    if (this.scope.isClosing || (this.#nextReview !== undefined && this.#nextReview.atMs <= atMs)) return;
+    this.#nextReview?.timer.cancel();
+    this.#nextReview = { atMs, timer: this.scope.after(delayMs, () => this.#review()) };
   }
 
   /** Reviews all peers: dials the ones without a connection, joins missing groups and ends bonds that are no longer allowed. */
   #review(): void {
+    this.#nextReview?.timer.cancel();
+    this.#nextReview = undefined;
     const nowMs = this.scope.runtime.now();
     const wanted = this.#wantedPeers(this.#discovery.catalog);
     const missing = [...wanted].filter((peer) => !this.#connections.has(peer) && this.#hasDueJoin(peer));
@@ -290,10 +297,19 @@ export class BondManager implements ConnectionHost {
     this.#dials.forget((peer) => wanted.has(peer));
     for (const connection of this.#connections.inForce) this.#reviewPeer(connection);
     this.#protected.update(wanted, (peer) => this.#connections.has(peer));
-    this.#reviewTimer?.cancel();
-    if (this.#isIncomplete) this.#keepTicking();
-    else if (this.#ticking === undefined && !this.#isIdle)
-      this.#reviewTimer = this.scope.after(REVIEW_MS, () => this.#review());
+    this.#entries.reportIfChanged(this.#connections.inForce);
+    if (this.#isIncomplete) this.keepTicking();
+    else if (!this.#isIdle) this.#reviewWithin(this.#reviewDelayMs(nowMs));
+  }
+
+  #reviewDelayMs(nowMs: number): number {
+    let delayMs = RARE_REVIEW_MS;
+    for (const { group, refusals } of this.#members.values()) {
+      if (group.isSelective) return REVIEW_MS;
+      for (const { untilMs } of refusals.values())
+        if (untilMs > nowMs) delayMs = Math.min(delayMs, untilMs - nowMs);
+    }
+    return Math.max(delayMs, REVIEW_MS);
   }
 
   #wantedPeers(catalog: Catalog): Set<PeerId> {
@@ -335,6 +351,7 @@ export class BondManager implements ConnectionHost {
     for (const session of connection.sessions.all) {
       connection.review(session);
     }
+    connection.reviewDetector();
     const info = this.#discovery.catalog.get(connection.peer);
     if (info === undefined) return;
     // All bonds that wait for the bulk link are established in the turn in which it opens.
@@ -343,15 +360,15 @@ export class BondManager implements ConnectionHost {
       if (!this.#isJoinDue(member, connection.peer)) continue;
       member.refusals.delete(connection.peer);
       if (joins++ >= JOINS_PER_REVIEW) {
-        this.#reviewSoon();
+        this.#reviewWithin(REVIEW_AFTER_MS);
         return;
       }
       connection.join(member.group);
     }
   }
 
-  #keepTicking(): void {
-    if (this.#ticking !== undefined) return;
+  keepTicking(): void {
+    if (this.#ticking !== undefined || this.scope.isClosing) return;
     this.#tickedAtMs = this.scope.runtime.now();
     this.#ticking = this.scope.every(
       () => jitter(this.scope.runtime, this.tickMs),
@@ -365,14 +382,11 @@ export class BondManager implements ConnectionHost {
     this.#tickedAtMs = nowMs;
     const connections = this.#connections.all;
     if (lateMs > this.settings.beatIntervalMs)
-      for (const connection of connections) connection.suspended(lateMs);
+      for (const { heartbeat } of connections) heartbeat.suspended(lateMs);
     for (const connection of connections) connection.tick(nowMs);
-    this.#entries.reportIfChanged(this.#connections.inForce);
-    this.#ticks++;
-    if (this.#isIncomplete || this.#ticks % this.#ticksPerReview === 0) this.#review();
-    if (this.#isIncomplete || !this.#connections.areNone) return;
+    if (this.#isIncomplete) this.#review();
+    if (this.#isIncomplete || this.#connections.all.some(({ needsTicks }) => needsTicks)) return;
     this.#ticking?.cancel();
     this.#ticking = undefined;
-    this.#reviewSoon();
   }
 }

@@ -3,6 +3,13 @@ import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Direction } from '@mosaik/transport';
 import type { Writers } from './writer-keys.ts';
 
+/**
+ * The component that has to notice the failure of a peer, from the fastest and most expensive to the cheapest. `heartbeats` of the bond
+ * report silence within an election timeout. The `transport` ends a dead connection after `silenceMs`. `discovery` notices within seconds
+ * that the node has failed, but not that only this connection has.
+ */
+export type FailureDetector = 'heartbeats' | 'transport' | 'discovery';
+
 /** An authenticated connection to another member of a group. Both sides have proven that they have the group's key. */
 export interface Bond {
   readonly peer: PeerId;
@@ -16,7 +23,7 @@ export interface Bond {
   /** The status that the other member sent last. */
   readonly status: Uint8Array;
   readonly isAlive: boolean;
-  /** Time since the last message of the peer in any group, in ms. Heartbeats count as messages. */
+  /** Time since the last message of the peer in any group, in ms. Heartbeats count as messages. 0 while no group wants any. */
   readonly silentMs: number;
   /** Whether the peer has missed heartbeats. Time during which this process was suspended does not count. */
   readonly isSilent: boolean;
@@ -31,6 +38,8 @@ export interface Bond {
    * `send`.
    */
   sendBulk(frame: Uint8Array): boolean;
+  /** Chooses the failure detector that this group needs, which is `heartbeats` at first. Another group may need a faster one. */
+  detectBy(detector: FailureDetector): void;
   /** Ends the bond. The other side receives the code and may try again. */
   end(code: number, reason: string): void;
 }

@@ -8,7 +8,7 @@ import {
   idToBytes,
   textCodec,
 } from '@mosaik/primitives';
-import { bytes, type Field, record, rest, restUpTo, uint32 } from '../fields.ts';
+import { bytes, type Field, flag, record, rest, restUpTo, uint32 } from '../fields.ts';
 import { NONCE_BYTES, PROOF_BYTES } from './proof.ts';
 import { SIGNATURE_BYTES } from './writer-keys.ts';
 
@@ -23,7 +23,8 @@ import { SIGNATURE_BYTES } from './writer-keys.ts';
  *   refuse   05 | group (32) | code (4) | reason (rest, UTF-8)
  *   message  06 | channel (4) | payload (rest)
  *   entry    07 | signed entry of discovery (rest)
- *   join     08 | channel (4) | group (32) | proof (32) | signature (64) | status (rest)
+ *   watch    08 | whether the sender wants heartbeats (1)
+ *   join     09 | channel (4) | group (32) | proof (32) | signature (64) | status (rest)
  *
  * The first frame of a bulk link is the token. All further frames are messages of kind 06.
  */
@@ -63,7 +64,8 @@ export type BondMessage =
   | { readonly kind: 'leave'; readonly group: GroupId }
   | { readonly kind: 'refuse'; readonly group: GroupId; readonly code: number; readonly reason: string }
   | { readonly kind: 'message'; readonly channel: number; readonly payload: Uint8Array }
-  | { readonly kind: 'entry'; readonly signed: Uint8Array };
+  | { readonly kind: 'entry'; readonly signed: Uint8Array }
+  | { readonly kind: 'watch'; readonly isWatching: boolean };
 
 type BondMessageKind = BondMessage['kind'];
 type BondMessageBody<Name extends BondMessageKind> = Omit<Extract<BondMessage, { kind: Name }>, 'kind'>;
@@ -89,6 +91,7 @@ const BODIES: { readonly [Name in BondMessageKind]: Field<BondMessageBody<Name>>
   refuse: record({ group, code: uint32, reason }),
   message: record({ channel: uint32, payload: rest }),
   entry: record({ signed: restUpTo(ENTRY_BYTES_MAX) }),
+  watch: record({ isWatching: flag }),
 };
 /** The position of a kind is its code. */
 const KINDS = Object.keys(BODIES) as BondMessageKind[];

@@ -1,22 +1,15 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import {
-  DecodeError,
-  type GroupId,
-  type PeerId,
-  type Scope,
-  setNewest,
-  TurnBudget,
-  toError,
-} from '@mosaik/primitives';
+import { DecodeError, type GroupId, type PeerId, setNewest, TurnBudget, toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
-import type { BondAdmission, BondEnd, BondedGroup, BondRefusal } from './bond.ts';
+import type { BondEnd, BondedGroup } from './bond.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
+import type { ConnectionHost } from './connection-host.ts';
+import { DetectorChoice } from './detector-choice.ts';
 import type { GroupSession } from './group-session.ts';
 import { GroupSessions } from './group-sessions.ts';
 import { Handshake } from './handshake.ts';
 import { Heartbeat } from './heartbeat.ts';
-import type { BondSettings } from './options.ts';
 import type { BondRole } from './proof.ts';
 import { RateLimit } from './rate-limit.ts';
 
@@ -27,30 +20,6 @@ const REFUSALS_WITHIN_MS = 60_000;
 const LEFT_MAX = 16_384;
 
 const BEAT = encodeBondMessage({ kind: 'beat' });
-
-/** The services that a connection uses from its node. */
-export interface ConnectionHost {
-  readonly scope: Scope;
-  readonly settings: BondSettings;
-  /** Interval between ticks of a connection, in ms. */
-  readonly tickMs: number;
-  readonly self: PeerId;
-  readonly instance: Uint8Array;
-  group(id: GroupId): BondedGroup | undefined;
-  channelOf(group: BondedGroup): number;
-  admission(group: BondedGroup, connection: BondConnection): BondAdmission;
-  /** Called when the other side has sent its hello. */
-  onGreeted(connection: BondConnection): void;
-  /** Called when either side refuses a bond in this group. */
-  onRefused(connection: BondConnection, group: GroupId, refusal: BondRefusal): void;
-  onEnded(connection: BondConnection): void;
-  /** This node's signed catalog entry. */
-  readonly entry: Uint8Array;
-  /** Called when the peer has sent its signed catalog entry. The peer has proven that it shares a group with this node. */
-  onEntry(connection: BondConnection, signed: Uint8Array): void;
-  /** Counts a refusal by this node. */
-  count(code: number): void;
-}
 
 /**
  * The connection to a peer, shared by all groups of which both nodes are members. Both sides first exchange hellos with nonces. Then each
@@ -67,16 +36,18 @@ export class BondConnection {
   readonly openedAtMs: number;
   readonly link: Link<Uint8Array>;
   readonly sessions: GroupSessions;
+  readonly heartbeat: Heartbeat;
   /** The peer's last catalog entry. It stays when the catalog drops the peer, so that its tickets still expire. */
   info: PeerInfo | undefined;
-  readonly #host: ConnectionHost;
+  readonly #host: ConnectionHost<BondConnection>;
   readonly #handshake: Handshake;
   /** The entry of this node that was last sent to the peer. */
   #reportedEntry: Uint8Array | undefined;
   #bulkLink: Link<Uint8Array> | undefined;
   #isEnded = false;
   #hasBonded = false;
-  readonly #heartbeat: Heartbeat;
+  readonly #detector: DetectorChoice;
+  /** Monotonic time at which the last bond ended, or at which the connection was opened. */
   #idleSinceMs: number;
   readonly #refusals: RateLimit;
   /**
@@ -85,7 +56,7 @@ export class BondConnection {
    */
   readonly #left = new Map<GroupId, true>();
 
-  constructor(host: ConnectionHost, link: Link<Uint8Array>) {
+  constructor(host: ConnectionHost<BondConnection>, link: Link<Uint8Array>) {
     const { runtime } = host.scope;
     this.#host = host;
     this.link = link;
@@ -94,12 +65,21 @@ export class BondConnection {
     const { self, instance } = host;
     this.#handshake = new Handshake({ runtime, self, instance, peer: this.peer, role: this.role });
     this.openedAtMs = runtime.now();
-    this.#heartbeat = new Heartbeat({
+    this.heartbeat = new Heartbeat({
       runtime,
       settings: host.settings,
       lookEveryMs: host.tickMs,
       sentMessages: () => link.stats.sentMessages,
       beat: () => void this.#sendControl(BEAT),
+    });
+    this.#detector = new DetectorChoice({
+      heartbeat: this.heartbeat,
+      isListed: () => host.isListed(this.peer),
+      setIdle: (isIdle) => {
+        link.setIdle(isIdle);
+        this.#bulkLink?.setIdle(isIdle);
+      },
+      reportWatch: (isWatching) => this.#report({ kind: 'watch', isWatching }),
     });
     this.#idleSinceMs = this.openedAtMs;
     this.#refusals = new RateLimit({
@@ -110,8 +90,11 @@ export class BondConnection {
     this.sessions = new GroupSessions({
       connection: this,
       runtime,
-      onBonded: () => {
+      onDetector: (before, now) => {
         this.#hasBonded = true;
+        this.#idleSinceMs = runtime.now();
+        this.#detector.replace(before, now);
+        this.reviewDetector();
       },
       send: (frame) => this.#sendControl(frame),
       sendBulk: (frame) => this.#sendOn(this.#bulkLink, frame),
@@ -207,32 +190,28 @@ export class BondConnection {
   tick(nowMs: number): void {
     const { handshakeTimeoutMs } = this.#host.settings;
     if (this.#isEnded) return;
-    if (this.#heartbeat.takeSilence(nowMs)) this.#reportOfSilence();
+    if (this.heartbeat.takeSilence(nowMs)) this.#reportOfSilence();
     if (this.#bulkLink === undefined && nowMs - this.openedAtMs > handshakeTimeoutMs) {
       this.fail(GroupCode.Timeout, 'the handshake stalled');
-    } else if (nowMs - this.#idleSince(nowMs) > handshakeTimeoutMs) {
+    } else if (this.#detector.needed === undefined && nowMs - this.#idleSinceMs > handshakeTimeoutMs) {
       this.#endIdle();
+    } else if (this.#detector.hasPeerFailed) {
+      this.#abort('discovery has dropped the peer, and it does not respond');
     } else {
-      this.#heartbeat.tick(nowMs);
+      this.reviewDetector();
+      this.heartbeat.tick(nowMs);
     }
   }
 
-  /** Time since the last message of the peer, in ms. */
-  get silentMs(): number {
-    return this.#heartbeat.silentMs;
+  get needsTicks(): boolean {
+    return this.heartbeat.needsTicks || this.#bulkLink === undefined;
   }
 
-  /** Whether the peer has missed heartbeats. */
-  get isSilent(): boolean {
-    return this.#heartbeat.isSilent;
-  }
-
-  /**
-   * Excludes a time during which this process was suspended from the silence of the peer: messages that arrived in the meantime have not been
-   * read yet.
-   */
-  suspended(forMs: number): void {
-    this.#heartbeat.suspended(forMs);
+  /** Call this when the catalog may have added or dropped the peer. */
+  reviewDetector(): void {
+    if (this.#isEnded) return;
+    this.#detector.apply();
+    if (this.needsTicks) this.#host.keepTicking();
   }
 
   /** Closes the connection because the peer misbehaved or did not respond in time. The code is counted. */
@@ -250,9 +229,10 @@ export class BondConnection {
     this.#finish({ kind: code === 0 ? 'closed' : 'refused', code, reason });
   }
 
-  #idleSince(nowMs: number): number {
-    if (this.sessions.areBonded) this.#idleSinceMs = nowMs;
-    return this.#idleSinceMs;
+  #abort(reason: string): void {
+    this.link.abort(reason);
+    this.#bulkLink?.abort(reason);
+    this.#finish({ kind: 'lost', code: 0, reason });
   }
 
   /** Closes a connection on which no group has had a bond for `handshakeTimeoutMs`. If there never was one, the handshake has failed. */
@@ -270,7 +250,7 @@ export class BondConnection {
     const handle = (bytes: Uint8Array): unknown => this.#isEnded || onFrame(bytes);
     try {
       for await (const batch of link.batches()) {
-        this.#heartbeat.received();
+        this.heartbeat.received();
         // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
         await budget.forEach(batch, handle, () => this.link.end === undefined);
         if (this.#isEnded) return;
@@ -293,6 +273,7 @@ export class BondConnection {
       // A peer that closes the connection closes both links. The control link may still deliver its last messages, such as that the member
       // leaves. If that link stays open, `tick` closes the connection, because it has no bulk link.
       this.#bulkLink = undefined;
+      this.#host.keepTicking();
       return;
     }
     const other = link === this.link ? this.#bulkLink : this.link;
@@ -327,6 +308,11 @@ export class BondConnection {
         this.sessions.onChannel(message.channel)?.receive(message.payload);
         break;
       case 'beat':
+        break;
+      case 'watch':
+        this.heartbeat.watched(message.isWatching);
+        this.heartbeat.tick(this.#host.scope.runtime.now());
+        this.reviewDetector();
         break;
       case 'join':
         this.#onJoin(message);

@@ -1,15 +1,14 @@
 import { type GroupId, invariant, type PeerId, type Runtime } from '@mosaik/primitives';
 import type { Direction, Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
-import type { Bond, BondEnd, BondedGroup } from './bond.ts';
+import type { Bond, BondEnd, BondedGroup, FailureDetector } from './bond.ts';
 
 /** A connection, as its group sessions use it. */
 interface SessionConnection {
   readonly peer: PeerId;
   readonly link: Link<Uint8Array>;
   readonly bulkLink: Link<Uint8Array> | undefined;
-  readonly silentMs: number;
-  readonly isSilent: boolean;
+  readonly heartbeat: Pick<Bond, 'silentMs' | 'isSilent'>;
   refuse(group: GroupId, code: number, reason: string): void;
 }
 
@@ -17,7 +16,8 @@ interface SessionConnection {
 export interface GroupSessionHost {
   readonly connection: SessionConnection;
   readonly runtime: Runtime;
-  readonly onBonded: () => void;
+  /** Called when a bond begins, ends, or needs another failure detector. */
+  readonly onDetector: (before: FailureDetector | undefined, now: FailureDetector | undefined) => void;
   readonly send: (frame: Uint8Array) => boolean;
   readonly sendBulk: (frame: Uint8Array) => boolean;
 }
@@ -35,6 +35,7 @@ export class GroupSession {
   readonly #host: GroupSessionHost;
   #status: Uint8Array = new Uint8Array(0);
   #bond: LiveBond | undefined;
+  #detector: FailureDetector | undefined;
   #isOver = false;
 
   constructor(group: BondedGroup, host: GroupSessionHost) {
@@ -66,8 +67,15 @@ export class GroupSession {
     if (!isProven || this.#bond !== undefined || this.#isOver) return;
     if (this.#host.connection.bulkLink === undefined) return;
     this.#bond = new LiveBond(this, this.#host);
-    this.#host.onBonded();
+    this.detectBy('heartbeats');
     this.group.onBonded(this.#bond);
+  }
+
+  /** Sets the failure detector that the bond needs. Undefined when it ends. */
+  detectBy(detector: FailureDetector | undefined): void {
+    const before = this.#detector;
+    this.#detector = detector;
+    if (detector !== before) this.#host.onDetector(before, detector);
   }
 
   /** Records whether the other side has the tickets that writers need. */
@@ -90,6 +98,7 @@ export class GroupSession {
   end(end: BondEnd): void {
     invariant(!this.#isOver, 'the group session has already ended');
     this.#isOver = true;
+    this.detectBy(undefined);
     if (this.#bond !== undefined) this.group.onEnded(this.#bond, end);
   }
 }
@@ -130,11 +139,11 @@ class LiveBond implements Bond {
   }
 
   get silentMs(): number {
-    return this.#host.connection.silentMs;
+    return this.#host.connection.heartbeat.silentMs;
   }
 
   get isSilent(): boolean {
-    return this.#host.connection.isSilent;
+    return this.#host.connection.heartbeat.isSilent;
   }
 
   send(frame: Uint8Array): boolean {
@@ -143,6 +152,10 @@ class LiveBond implements Bond {
 
   sendBulk(frame: Uint8Array): boolean {
     return this.isAlive && this.#host.sendBulk(frame);
+  }
+
+  detectBy(detector: FailureDetector): void {
+    if (this.isAlive) this.#session.detectBy(detector);
   }
 
   end(code: number, reason: string): void {

@@ -18,11 +18,6 @@ export class GroupSessions {
     return [...this.#byGroup.values()];
   }
 
-  /** Whether at least one group has a bond. */
-  get areBonded(): boolean {
-    return this.#some(({ bond }) => bond !== undefined);
-  }
-
   /** Whether this side has sent its proof for at least one group. */
   get areOffered(): boolean {
     return this.#some(({ isOffered }) => isOffered);

@@ -19,13 +19,15 @@ interface HeartbeatOptions {
   readonly beat: () => void;
 }
 
-/** Sends heartbeats to one peer and detects its silence. */
+/** Sends heartbeats to one peer while it watches this node, and detects its silence while this node watches it. Both watch at first. */
 export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #receivedAtMs: number;
   #beatDueAtMs = 0;
   #sentMessages = 0;
   #isSilent = false;
+  #isWatching = true;
+  #isWatched = true;
 
   constructor(options: HeartbeatOptions) {
     this.#options = options;
@@ -37,9 +39,32 @@ export class Heartbeat {
     return this.#isSilent;
   }
 
-  /** Time since the last message of the peer, in ms. */
+  /** Time since the last message of the peer, in ms. It only passes while this node watches the peer. */
   get silentMs(): number {
-    return this.#options.runtime.now() - this.#receivedAtMs;
+    return this.#isWatching ? this.#options.runtime.now() - this.#receivedAtMs : 0;
+  }
+
+  /** Whether either side watches the other. */
+  get needsTicks(): boolean {
+    return this.#isWatching || this.#isWatched;
+  }
+
+  /** Starts or stops watching the peer. Returns whether this is a change, which the peer has to know. */
+  watch(isWatching: boolean): boolean {
+    if (isWatching === this.#isWatching) return false;
+    this.#isWatching = isWatching;
+    this.received();
+    return true;
+  }
+
+  /** Records whether the peer watches this node. */
+  watched(isWatched: boolean): void {
+    if (isWatched && !this.#isWatched) {
+      // Messages from before the request do not replace the first heartbeat.
+      this.#sentMessages = this.#options.sentMessages();
+      this.#beatDueAtMs = 0;
+    }
+    this.#isWatched = isWatched;
   }
 
   received(): void {
@@ -54,12 +79,13 @@ export class Heartbeat {
   /** Returns whether the peer has become silent since the last call. */
   takeSilence(nowMs: number): boolean {
     const wasSilent = this.#isSilent;
-    this.#isSilent = nowMs - this.#receivedAtMs >= silentAfterMs(this.#options.settings);
+    this.#isSilent = this.#isWatching && nowMs - this.#receivedAtMs >= silentAfterMs(this.#options.settings);
     return this.#isSilent && !wasSilent;
   }
 
   /** Sends a heartbeat if one is due and no other message was sent. */
   tick(nowMs: number): void {
+    if (!this.#isWatched) return;
     const { sentMessages, beat, lookEveryMs } = this.#options;
     const isOther = sentMessages() !== this.#sentMessages;
     if (!isOther && nowMs + lookEveryMs / 2 < this.#beatDueAtMs) return;

@@ -2,7 +2,7 @@ import { InvalidArgumentError, requireKnownOptions, requirePositive } from '@mos
 
 /** Options for bonds between nodes. Durations are in ms. Members may use different values. */
 export interface BondOptions {
-  /** Interval between heartbeats to a peer that was sent no other message, jittered by 10 %. Default 250. */
+  /** Interval between heartbeats to a peer that wants them and was sent no other message, jittered by 10 %. Default 250. */
   readonly beatIntervalMs?: number;
   /** Maximum duration of a handshake. Default 5000. */
   readonly handshakeTimeoutMs?: number;

@@ -16,6 +16,7 @@ import { MemberContext } from './context.ts';
 import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
+import { chooseDetectors } from './failure-detectors.ts';
 import { GracefulLeave, untilOut } from './graceful-leave.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
@@ -151,6 +152,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     const incarnation = this.current;
     if (incarnation === undefined || this.replacement.isRunning) return;
     if (incarnation.works === undefined) {
+      chooseDetectors(this, this.quiescence);
       this.lineages.found(incarnation);
       if (this.lineages.isWaitingAlone) this.options.ticking()?.pause(WAITING_PAUSE_MS);
       return;
@@ -174,6 +176,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.session.tick(this.runtime.now());
     this.reads.tick();
     upgrades.review();
+    chooseDetectors(this, this.quiescence);
     // A leaving member waits for the progress of others, which is not reported.
     if (this.#leaving !== undefined) this.changes.notify();
     this.#maintenanceRuns++;

@@ -4,6 +4,7 @@ import type { Bond } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
 import type { GroupMessage } from '../wire/messages.ts';
 import type { MemberContext } from './context.ts';
+import { chooseDetectors } from './failure-detectors.ts';
 import type { Components } from './log-incarnation.ts';
 import type { LogReplacement } from './log-replacement.ts';
 import { type QuiescenceRules, safeQuiescenceRules } from './test-overrides.ts';
@@ -156,6 +157,7 @@ export class Quiescence {
     );
     this.#state = state;
     this.#others = others;
+    chooseDetectors(this.#member, this);
     const restMs = jitter(runtime, this.#rules.restMs, 1 / 3);
     options.ticking()?.pause(restMs * (state === 'leading' ? 1 : RESTS_MISSED));
   }

@@ -63,8 +63,8 @@ export class SimChannel implements Channel {
   #hasEndArrived = false;
   #isEndReported = false;
 
-  /** Whether the channel counts as use of the connection. */
-  readonly isUse: boolean;
+  readonly #isBackground: boolean;
+  #isIdle = false;
 
   constructor(
     side: ChannelSide,
@@ -73,10 +73,19 @@ export class SimChannel implements Channel {
   ) {
     this.#side = side;
     this.#lane = priority;
-    this.isUse = !isBackground;
+    this.#isBackground = isBackground;
     this.#events = events;
     side.channels.add(this);
     side.windows.tune(this.#window);
+  }
+
+  /** Whether a dead connection has to be detected within `silenceMs`. */
+  get isActive(): boolean {
+    return !this.#isBackground && !this.#isIdle;
+  }
+
+  setIdle(isIdle: boolean): void {
+    this.#isIdle = isIdle;
   }
 
   /** Connects this end with `accepted`, the other end. */

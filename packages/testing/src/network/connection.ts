@@ -224,8 +224,8 @@ export class ConnectionSide {
 
   #onSilentPeriod(): void {
     this.#silence = undefined;
-    const isUsed = [...this.channels].some((channel) => channel.isUse);
-    if (++this.#silentPeriods < UNUSED_PERIODS && !isUsed) {
+    const isActive = [...this.channels].some((channel) => channel.isActive);
+    if (++this.#silentPeriods < UNUSED_PERIODS && !isActive) {
       this.review();
       return;
     }

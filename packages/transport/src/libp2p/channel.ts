@@ -54,6 +54,7 @@ class StreamChannel implements Channel, WaitingSender {
   #hasFinished = false;
   #isAborted = false;
   #isClosed = false;
+  #isActive = false;
   #isResuming = false;
   #pausesAfterwards = false;
 
@@ -62,7 +63,8 @@ class StreamChannel implements Channel, WaitingSender {
     this.#context = context;
     this.#events = events;
     context.windows.tune(stream);
-    if (!context.isBackground && ++context.traffic.linksInUse === 1) context.traffic.onUse();
+    if (!context.isBackground) context.traffic.linksInUse++;
+    this.setIdle(false);
     stream.addEventListener('message', (event) => this.#guard(() => this.#onMessage(event)));
     stream.addEventListener('drain', () => queueMicrotask(() => this.#guard(() => this.#onDrain())));
     stream.addEventListener('end', () => this.#guard(() => this.#onEnd()));
@@ -149,6 +151,15 @@ class StreamChannel implements Channel, WaitingSender {
     this.#stream.abort(new Error(reason));
   }
 
+  setIdle(isIdle: boolean): void {
+    const { isBackground, traffic } = this.#context;
+    const isActive = !isIdle && !isBackground && !this.#isClosed;
+    if (isActive === this.#isActive) return;
+    this.#isActive = isActive;
+    if (!isActive) traffic.linksActive--;
+    else if (++traffic.linksActive === 1) traffic.onActive();
+  }
+
   #onMessage(event: StreamMessageEvent): void {
     this.#context.traffic.received++;
     const chunks = event.data instanceof Uint8Array ? [event.data] : event.data;
@@ -174,6 +185,7 @@ class StreamChannel implements Channel, WaitingSender {
     this.#isClosed = true;
     this.#held = undefined;
     if (!this.#context.isBackground) this.#context.traffic.linksInUse--;
+    this.setIdle(true);
     this.#context.scheduler.leave(this);
     this.#events.closed(this.#endOf(event));
   }

@@ -65,7 +65,7 @@ export const livenessProtocol: Protocol<LivenessMessage> = protocol({
 const BEATS_PER_SILENCE = 4;
 
 /**
- * Factor by which both times are longer while no link uses the connection. Discovery probes some of its neighbours much more often, and
+ * Factor by which both times are longer while the connection has no active link. Discovery probes some of its neighbours much more often, and
  * closes the connections to those that have failed.
  */
 const UNUSED_FACTOR = 12;
@@ -78,7 +78,7 @@ export interface LivenessEvents {
   rtt(rttMs: number): void;
   /** The peer has reported the address at which it sees this node. Called at most once. */
   seen(address: Multiaddr): void;
-  /** Nothing was received for `silenceMs`, or for much longer if the connection was not used. */
+  /** Nothing was received for `silenceMs`, or for much longer if the connection had no active link. */
   silent(): void;
   /** The liveness link has ended. */
   ended(end: LinkEnd): void;
@@ -103,7 +103,7 @@ export function watchLiveness(
   events: LivenessEvents,
 ): void {
   const { runtime } = scope;
-  const factor = (): number => (traffic.linksInUse > 0 ? 1 : UNUSED_FACTOR);
+  const factor = (): number => (traffic.linksActive > 0 ? 1 : UNUSED_FACTOR);
   const periodMs = (): number => (factor() * silenceMs) / BEATS_PER_SILENCE;
   let timer: Timer | undefined;
   let receivedAtMs = runtime.now();
@@ -141,22 +141,28 @@ export function watchLiveness(
     timer = scope.after(jitter(runtime, periodMs()), sendHeartbeats);
   };
 
-  // Silence before the first use does not count, because the peer was not expected to send anything.
-  traffic.onUse = () => {
+  const restart = (): void => {
     receivedAtMs = runtime.now();
     lastBeatMs = receivedAtMs;
     timer?.cancel();
     timer = scope.after(jitter(runtime, periodMs()), sendHeartbeats);
   };
 
+  // Silence without an active link does not count, because the peer was not expected to send anything.
+  traffic.onActive = restart;
+
   const receive = (message: LivenessMessage): void => {
     const nowMs = runtime.now();
     receivedAtMs = nowMs;
     const isFirst = echo === undefined;
     echo = { ofMs: message.sentAtMs, atMs: nowMs };
-    // The first beat is answered at once, so that both sides know the round-trip time from the start. If only the other side still has
-    // open links, it relies on answers, because this side rarely sends beats.
-    if (isFirst || (traffic.linksInUse === 0 && !hasJustSent())) send(nowMs);
+    // The first beat is answered at once, so that both sides know the round-trip time from the start.
+    if (isFirst) send(nowMs);
+    else if (traffic.linksActive === 0 && !hasJustSent()) {
+      // The other side may have active links, and then relies on answers. An answer replaces the next beat.
+      send(nowMs);
+      restart();
+    }
     if (isFirst && message.seenAt !== undefined) events.seen(message.seenAt);
     const rttMs = nowMs - message.echoMs - message.heldMs;
     if (rttMs >= 0) events.rtt(rttMs);

@@ -6,10 +6,12 @@ export interface Traffic {
   received: number;
   /** Number of open links that use the connection. */
   linksInUse: number;
-  /** Called when the first of these links has opened. */
-  onUse: () => void;
+  /** Number of these links that are not idle. */
+  linksActive: number;
+  /** Called when the connection gets its first active link. */
+  onActive: () => void;
 }
 
 export function createTraffic(): Traffic {
-  return { controlSent: 0, received: 0, linksInUse: 0, onUse: () => {} };
+  return { controlSent: 0, received: 0, linksInUse: 0, linksActive: 0, onActive: () => {} };
 }

@@ -40,6 +40,8 @@ export interface Channel {
   closeWrite(): void;
   /** Ends the channel at once. The other side sees a reset. */
   abort(reason: string): void;
+  /** See `Link.setIdle`. Channels without heartbeats omit it. */
+  setIdle?(isIdle: boolean): void;
 }
 
 /** Creates a channel that reports to `events`, so that no event is lost before the link listens. */

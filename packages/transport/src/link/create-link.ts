@@ -122,6 +122,10 @@ class ChannelLink<M> implements Link<M> {
     };
   }
 
+  setIdle(isIdle: boolean): void {
+    this.#channel.setIdle?.(isIdle);
+  }
+
   send(message: M, options?: WaitOptions): Promise<void> {
     if (this.#end) return Promise.reject(new LinkEndedError(this.#end));
     try {

@@ -71,6 +71,11 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   close(code?: number, reason?: string): Promise<void>;
   /** Ends the link at once and drops unsent messages. The other side sees a reset. */
   abort(reason?: string): void;
+  /**
+   * Declares whether this side can do without learning of a dead connection within `silenceMs`. While all links of a connection are idle,
+   * its heartbeats and its timeout take twelve times as long. An idle link carries messages as usual. Links are not idle at first.
+   */
+  setIdle(isIdle: boolean): void;
   /** How the link ended; undefined while it is open. */
   readonly end: LinkEnd | undefined;
   /** Resolves when the link has ended. Never rejects. */

@@ -28,7 +28,7 @@ afterEach(() => end());
 function watched(): Watched {
   const { a, b, runtime } = linkPair(livenessProtocol, livenessProtocol);
   const [beatsAtMs, silentAtMs]: [number[], number[]] = [[], []];
-  const traffic = { ...createTraffic(), linksInUse: 1 };
+  const traffic = { ...createTraffic(), linksActive: 1 };
   const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
   watchLiveness(
     { scope, link: a, silenceMs: SILENCE_MS, traffic },
@@ -78,22 +78,22 @@ describe('liveness', () => {
     expect(silentAtMs).toEqual([25_000]);
   });
 
-  it('beats a twelfth as often while no link uses the connection', async () => {
+  it('beats a twelfth as often while the connection has no active link', async () => {
     const { runtime, traffic, beatsAtMs, silentAtMs } = watched();
-    traffic.linksInUse = 0;
+    traffic.linksActive = 0;
     await runtime.advance(26 * PERIOD_MS);
     expect(beatsAtMs).toEqual([0, 1_000, 13_000, 25_000]);
-    traffic.linksInUse = 1;
-    traffic.onUse();
+    traffic.linksActive = 1;
+    traffic.onActive();
     await runtime.advance(5 * PERIOD_MS);
     expect(beatsAtMs.slice(4)).toEqual([27_000, 28_000, 29_000, 30_000]);
     expect(silentAtMs).toEqual([31_000]);
   });
 
-  it('answers the beats of a peer that still has open links', async () => {
+  it('answers the beats of a peer that still has active links', async () => {
     const { runtime, traffic, other, beatsAtMs } = watched();
     await runtime.advance(PERIOD_MS);
-    traffic.linksInUse = 0;
+    traffic.linksActive = 0;
     for (let period = 0; period < 5; period++) {
       await runtime.advance(PERIOD_MS);
       other.trySend({ sentAtMs: runtime.now(), echoMs: Number.NaN, heldMs: 0 });
@@ -128,7 +128,7 @@ describe('the address at which a dialler is seen', () => {
           scope,
           link,
           silenceMs: SILENCE_MS,
-          traffic: { ...createTraffic(), linksInUse: 1 },
+          traffic: { ...createTraffic(), linksActive: 1 },
           diallerAddress,
         },
         { rtt: () => {}, seen: (at) => reports.push(`${name} ${at}`), silent: () => {}, ended: () => {} },

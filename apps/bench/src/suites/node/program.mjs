@@ -6,14 +6,21 @@ const PAUSE_RESOLUTION_MS = 5;
 
 /** Resolves when the node knows a number of others. */
 let joined;
+/** Opens a map that all nodes share, and writes to it. */
+let share;
 
 /** Functions that start a node. Each imports only what it needs. */
 const start = {
   async ours(bootstrap) {
-    const { Network } = await import('mosaik');
+    const { Network, map, memory } = await import('mosaik');
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const node = await Network.create('bench', { listen, bootstrap: bootstrap === '' ? [] : [bootstrap] });
     joined = (others) => node.discovery.watch().until(({ size }) => size >= others);
+    share = async () => {
+      const options = { storage: memory(), consensus: { founders: 1 } };
+      const shared = await node.collections.open(map('shared'), options);
+      await shared.set(node.local.peerId, true);
+    };
     return node.local.addresses.value[0];
   },
   /** Starts libp2p as its README shows: TCP, Noise and Yamux with default options. */
@@ -61,7 +68,7 @@ async function pause(durationMs) {
   return delay.max / 1_000_000 - PAUSE_RESOLUTION_MS;
 }
 
-const requests = { idle, startCpu, pause };
+const requests = { idle, startCpu, pause, share: () => share?.() };
 const [system, bootstrap = ''] = process.argv.slice(2);
 process.on('disconnect', () => process.exit(0));
 process.on('message', async ({ what, numbers }) =>

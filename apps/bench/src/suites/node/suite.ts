@@ -32,6 +32,7 @@ const startCpuEmpty = { ...startCpu, name: 'node/start-cpu-empty', peerName: 'em
 const startMany = { ...startCpu, name: `node/start-cpu-${LARGER}` };
 const cpu = { name: 'node/idle-cpu', unit: '% of a core' };
 const cpuLarger = { ...cpu, name: `node/idle-cpu-${LARGER}` };
+const cpuSharing = { ...cpu, name: `node/idle-cpu-${LARGER}-map` };
 const rss = { name: 'node/rss', unit: 'MiB' };
 const pause = { name: 'node/idle-pause', unit: 'ms' };
 const about = { peerName: 'plain libp2p node', isTime: true };
@@ -48,8 +49,9 @@ export const nodeSuite: Suite = {
     rss.name,
     pause.name,
     cpuLarger.name,
+    cpuSharing.name,
   ],
-  extras: [startMany.name, cpuLarger.name],
+  extras: [startMany.name, cpuLarger.name, cpuSharing.name],
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
@@ -57,33 +59,16 @@ export const nodeSuite: Suite = {
     const startNode: StartNode = (system, address = bootstrap) =>
       startChild(process.execPath, [fileURLToPath(program), system, address]);
     let bootstrap = '';
-    for (let other = 0; other < OTHERS; other++) {
-      const child = stack.use(await startNode('ours'));
-      bootstrap ||= child.ready;
-    }
-    const sides = { ours: 'ours', peer: 'bare' } as const;
-    await context.measure([start.name], async () => {
-      const take = (system: System): Promise<number> => timeOfStart(startNode, system);
-      const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
-      return [resultOf({ ...start, ...about }, runs)];
-    });
-    await context.measure([startCpu.name, startCpuEmpty.name], async () => {
-      const take = (system: System): Promise<number> => cpuOfStart(startNode, system);
-      const rounds = await takeTurns<System, number>(['ours', 'bare', 'empty'], {
-        runs: context.runs,
-        take,
-        warmUp: take,
-      });
-      return [
-        resultOf({ ...about, ...startCpu }, pairsWith(rounds, 0)),
-        resultOf({ ...about, ...startCpuEmpty }, pairsWith(rounds, 1)),
-      ];
-    });
-    await context.measure([startMany.name], async () => {
-      const take = (system: System): Promise<number> => cpuOfManyStarts(startNode, system);
-      const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
-      return [resultOf({ ...about, ...startMany }, runs)];
-    });
+    const others: Child[] = [];
+    const growTo = async (count: number): Promise<void> => {
+      while (others.length < count) {
+        const child = stack.use(await startNode('ours'));
+        others.push(child);
+        bootstrap ||= child.ready;
+      }
+    };
+    await growTo(OTHERS);
+    await measureStarts(context, startNode);
     await context.measure([cpu.name, rss.name, pause.name], async () => {
       const figures = await measureIdle(context, startNode);
       return [
@@ -93,12 +78,44 @@ export const nodeSuite: Suite = {
       ];
     });
     await context.measure([cpuLarger.name], async () => {
-      for (let other = OTHERS; other < LARGER - 1; other++) stack.use(await startNode('ours'));
+      await growTo(LARGER - 1);
       const figures = await measureIdle(context, startNode);
       return [resultOf({ ...cpuLarger, ...about }, figures('cpuPercent'))];
     });
+    await context.measure([cpuSharing.name], async () => {
+      await growTo(LARGER - 1);
+      for (const child of others) await child.request('share');
+      const figures = await measureIdle(context, startNode, { isSharing: true });
+      return [resultOf({ ...cpuSharing, ...about }, figures('cpuPercent'))];
+    });
   },
 };
+
+async function measureStarts(context: SuiteContext, startNode: StartNode): Promise<void> {
+  const sides = { ours: 'ours', peer: 'bare' } as const;
+  await context.measure([start.name], async () => {
+    const take = (system: System): Promise<number> => timeOfStart(startNode, system);
+    const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
+    return [resultOf({ ...start, ...about }, runs)];
+  });
+  await context.measure([startCpu.name, startCpuEmpty.name], async () => {
+    const take = (system: System): Promise<number> => cpuOfStart(startNode, system);
+    const rounds = await takeTurns<System, number>(['ours', 'bare', 'empty'], {
+      runs: context.runs,
+      take,
+      warmUp: take,
+    });
+    return [
+      resultOf({ ...about, ...startCpu }, pairsWith(rounds, 0)),
+      resultOf({ ...about, ...startCpuEmpty }, pairsWith(rounds, 1)),
+    ];
+  });
+  await context.measure([startMany.name], async () => {
+    const take = (system: System): Promise<number> => cpuOfManyStarts(startNode, system);
+    const runs = await inTurns<System, number>(sides, { runs: context.runs, take, warmUp: take });
+    return [resultOf({ ...about, ...startMany }, runs)];
+  });
+}
 
 /** Returns the time from starting the process until its node is ready. */
 async function timeOfStart(startNode: StartNode, system: System): Promise<number> {
@@ -126,8 +143,9 @@ async function cpuOfManyStarts(startNode: StartNode, system: System): Promise<nu
   return (await timesOf()).reduce((sum, ms) => sum + ms) / LARGER;
 }
 
-async function measureIdle(context: SuiteContext, startNode: StartNode) {
+async function measureIdle(context: SuiteContext, startNode: StartNode, { isSharing = false } = {}) {
   await using ours = await startNode('ours');
+  if (isSharing) await ours.request('share');
   await using peer = await startNode('bare');
   // Both are measured at the same time, as idle nodes do not disturb each other.
   const idle = (forMs: number) => Promise.all([ours, peer].map((child) => idleFor(child, forMs)));

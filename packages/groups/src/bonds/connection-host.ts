@@ -1,0 +1,31 @@
+import type { GroupId, PeerId, Scope } from '@mosaik/primitives';
+import type { BondAdmission, BondedGroup, BondRefusal } from './bond.ts';
+import type { BondSettings } from './options.ts';
+
+/** The services that a connection uses from its node. */
+export interface ConnectionHost<Connection> {
+  readonly scope: Scope;
+  readonly settings: BondSettings;
+  /** Interval between ticks of a connection, in ms. */
+  readonly tickMs: number;
+  readonly self: PeerId;
+  readonly instance: Uint8Array;
+  group(id: GroupId): BondedGroup | undefined;
+  channelOf(group: BondedGroup): number;
+  admission(group: BondedGroup, connection: Connection): BondAdmission;
+  /** Called when the other side has sent its hello. */
+  onGreeted(connection: Connection): void;
+  /** Called when either side refuses a bond in this group. */
+  onRefused(connection: Connection, group: GroupId, refusal: BondRefusal): void;
+  onEnded(connection: Connection): void;
+  /** Whether a peer is in the catalog, so that discovery watches it. */
+  isListed(peer: PeerId): boolean;
+  /** Starts the ticks, unless they are running. */
+  keepTicking(): void;
+  /** This node's signed catalog entry. */
+  readonly entry: Uint8Array;
+  /** Called when the peer has sent its signed catalog entry. The peer has proven that it shares a group with this node. */
+  onEntry(connection: Connection, signed: Uint8Array): void;
+  /** Counts a refusal by this node. */
+  count(code: number): void;
+}

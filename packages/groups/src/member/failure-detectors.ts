@@ -1,0 +1,37 @@
+import type { MemberId } from '@mosaik/raft';
+import type { FailureDetector } from '../bonds/bond.ts';
+import type { MemberContext } from './context.ts';
+
+/**
+ * Chooses the cheapest failure detector that suffices for each bond of a member. All members have bonds with each other, so heartbeats on
+ * all of them would make each idle member pay for the size of its group. See docs/internals/raft.md, "Failure detectors".
+ */
+export function chooseDetectors(member: MemberContext, { isResting }: { readonly isResting: boolean }): void {
+  const { voters = [] } = member.works?.replica.status.configuration.configuration ?? {};
+  const choose = member.isLeader ? forLeader : forFollower;
+  const detectorOf = voters.length === 0 ? () => 'heartbeats' as const : choose(member, voters, isResting);
+  for (const { bond, status } of member.peers.all()) bond.detectBy(detectorOf(status.member));
+}
+
+type Choice = (other: MemberId) => FailureDetector;
+
+/** A resting leader only has to notice the loss of its quorum, so it watches as many voters as form a majority with it. */
+function forLeader({ peers }: MemberContext, voters: readonly MemberId[], isResting: boolean): Choice {
+  const connected = voters.filter((id) => peers.of(id) !== undefined);
+  const watched = isResting ? connected.slice(0, Math.floor(voters.length / 2)) : connected;
+  return (other) => (watched.includes(other) ? 'heartbeats' : 'transport');
+}
+
+/** A resting learner does not watch its leader, because it takes no part in elections. Voters keep their connections ready for one. */
+function forFollower(member: MemberContext, voters: readonly MemberId[], isResting: boolean): Choice {
+  const { leader, peers, incarnation } = member;
+  const isVoter = voters.some((id) => id === incarnation?.member);
+  const hasLeader = leader !== undefined && peers.isReachable(leader) && !peers.of(leader)?.status.isCutOff;
+  return (other) => {
+    if (other === leader) return isVoter || !isResting ? 'heartbeats' : 'transport';
+    if (!member.isOurs(other)) return 'transport';
+    if (!voters.includes(other)) return 'discovery';
+    if (!hasLeader) return 'heartbeats';
+    return isVoter ? 'transport' : 'discovery';
+  };
+}

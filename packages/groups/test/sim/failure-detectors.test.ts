@@ -1,0 +1,99 @@
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
+
+const IDLE_MS = 60_000;
+
+interface IdleGroup {
+  readonly nodes: readonly Node[];
+  readonly leader: Node;
+  /** The voters other than the leader. */
+  readonly voters: readonly Node[];
+  readonly learners: readonly Node[];
+}
+
+async function startIdleGroup(world: World, count: number): Promise<IdleGroup> {
+  const nodes = await startCluster(world, count);
+  await world.until(() => isFormed(nodes, Math.min(count, 5)), { withinMs: 30_000, everyMs: 100 });
+  await world.sleep(10_000);
+  await world.until(() => nodes.every(({ group }) => group.stats.isResting));
+  const leader = leaderOf(nodes) as Node;
+  const others = nodes.filter((node) => node !== leader);
+  const isVoter = ({ group: { stats } }: Node): boolean => stats.voters.some((id) => id === stats.member);
+  return { nodes, leader, voters: others.filter(isVoter), learners: others.filter((node) => !isVoter(node)) };
+}
+
+function receivedOnBonds({ transport }: Node): number {
+  const links = transport.links().filter(({ protocol }) => protocol.includes('/groups/'));
+  return links.reduce((sum, { stats }) => sum + stats.receivedMessages, 0);
+}
+
+/** Returns the highest number of messages per second that one of the nodes receives on its bonds. */
+async function highestRate(world: World, nodes: readonly Node[]): Promise<number> {
+  const before = nodes.map(receivedOnBonds);
+  await world.sleep(IDLE_MS);
+  const received = nodes.map((node, index) => receivedOnBonds(node) - (before[index] as number));
+  return (1_000 * Math.max(...received)) / IDLE_MS;
+}
+
+describe('the bonds of an idle group', () => {
+  it('carry the heartbeats of one peer to each of three members', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes } = await startIdleGroup(world, 3);
+      const rate = await highestRate(world, nodes);
+      expect(rate).toBeGreaterThan(3.5);
+      expect(rate).toBeLessThan(5.5);
+    }));
+
+  it.each([7, 25])('cost followers the same, whatever the number of members: %d', (count) =>
+    inWorld({ seed: count }, async (world) => {
+      const { voters, learners } = await startIdleGroup(world, count);
+      expect(await highestRate(world, voters)).toBeLessThan(5);
+      expect(await highestRate(world, learners)).toBeLessThan(1);
+    }),
+  );
+});
+
+describe('an idle group with learners', () => {
+  it.each(['leader', 'voter', 'learner'] as const)('ends all bonds with a %s that loses power', (role) =>
+    inWorld({ seed: role }, async (world) => {
+      const { nodes, leader, voters, learners } = await startIdleGroup(world, 9);
+      const victim = { leader, voter: voters.at(-1), learner: learners[0] }[role] as Node;
+      victim.host.crash({ mode: 'powerLoss' });
+      const others = nodes.filter((node) => node !== victim);
+      await world.until(() => others.every(({ group }) => group.stats.bonds === 7), { withinMs: 5_100 });
+    }),
+  );
+
+  it('reports a new leader to the learners as soon as it is elected', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { leader, voters, learners } = await startIdleGroup(world, 9);
+      leader.host.crash({ mode: 'powerLoss' });
+      await world.until(() => leaderOf(voters) !== undefined, { withinMs: 3_000 });
+      await world.until(() => leaderOf([...voters, ...learners]) !== undefined, { withinMs: 50 });
+    }));
+
+  it('takes a learner offline that cannot reach any member', () =>
+    inWorld({ seed: 3 }, async (world) => {
+      const { nodes, learners } = await startIdleGroup(world, 9);
+      const [learner] = learners as [Node];
+      const cut = world.faults.isolate(learner.host);
+      await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 6_000 });
+      cut.heal();
+      await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
+    }));
+
+  it.each([
+    [0, 1, 2],
+    [1, 2, 3],
+    [0, 2, 3],
+    [0, 1, 3],
+  ])('has a leader that steps down in time without the voters %d, %d and %d', (...lost) =>
+    inWorld({ seed: 4 }, async (world) => {
+      const { leader, voters } = await startIdleGroup(world, 7);
+      for (const index of lost) voters[index]?.host.crash({ mode: 'powerLoss' });
+      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 2_000 });
+    }),
+  );
+});

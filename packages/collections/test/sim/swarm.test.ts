@@ -20,7 +20,7 @@ describe('a collection on nodes that crash and are cut off', () => {
   );
 
   it('becomes equal everywhere if an aborted write is applied after the last operation', async () => {
-    const { operations, answered } = await runSwarm(subjects['map']!, { seed: 161 });
+    const { operations, answered } = await runSwarm(subjects['map']!, { seed: 57 });
     expect(answered).toBeLessThan(operations);
   });
 

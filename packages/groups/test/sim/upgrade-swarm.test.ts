@@ -16,9 +16,9 @@ describe('a rolling upgrade of a state machine under load', () => {
       results.reduce((sum, result) => sum + result[field], 0);
     console.log(
       `${results.length} seeds: ${total('acknowledged')} commands acknowledged, none lost; ` +
-        `${total('before')} applied before the switches, ${total('refused')} refused before them`,
+        `${total('before')} applied before the switches, ${total('refused')} refused before them, ${total('after')} acknowledged after them`,
     );
-    expect(total('acknowledged')).toBeGreaterThan(total('before'));
+    expect(total('after')).toBeGreaterThan(0);
     if (results.length >= 25) expect(total('refused')).toBeGreaterThan(0);
   }, 21_600_000);
 });

@@ -25,6 +25,8 @@ export interface UpgradeResult {
   readonly acknowledged: number;
   /** Items that were added before the switch. */
   readonly before: number;
+  /** Acknowledged items that were added after the switch. */
+  readonly after: number;
   /** Calls of the new version that were refused before the switch. */
   readonly refused: number;
 }
@@ -222,7 +224,8 @@ class Swarm {
     if (!list.slice(0, before).every((item) => item.startsWith('1:')))
       throw new UpgradeError('one version at a time', `${list}`);
     await Promise.all(this.#sites.map(({ running }) => running?.close()));
-    return { acknowledged: this.#acknowledged.size, before, refused: this.#refused };
+    const after = [...this.#acknowledged.values()].filter((place) => place > before).length;
+    return { acknowledged: this.#acknowledged.size, before, after, refused: this.#refused };
   }
 
   /** Reports of members that must not occur. */

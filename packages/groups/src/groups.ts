@@ -293,7 +293,7 @@ class GroupsNode implements Groups {
     options: Joined<Command, Result, Query, Answer>,
   ): Group<Command, Result, Query, Answer> {
     const { id, name, storage, member, ticking } = options;
-    const { transport, discovery } = this.#options;
+    const { discovery } = this.#options;
     const advertised = discovery.advertise({ kind: 'group', id, ...(name ? { name } : {}) });
     const withdraw = (): void => {
       ticking[Symbol.dispose]();
@@ -304,7 +304,6 @@ class GroupsNode implements Groups {
     const handle = new GroupHandle<Command, Result, Query, Answer>({
       member,
       durability: storage.durability,
-      rtt: (peer) => transport.rtt(peer),
       onClosed: () => {
         withdraw();
         this.joined.delete(id);

@@ -15,7 +15,7 @@ import {
   type WatchSource,
   waitFor,
 } from '@mosaik/primitives';
-import type { Configuration, LogIndex, MemberId, Term } from '@mosaik/raft';
+import type { Configuration, LogIndex, Term } from '@mosaik/raft';
 import type { Durability } from '@mosaik/raft-log';
 import { versionOf } from '@mosaik/state-machine/applier';
 import { Commands } from './client/commands.ts';
@@ -38,11 +38,11 @@ import type {
   GroupStats,
   IndexRange,
   LogView,
-  MemberRole,
   Queried,
   Reverted,
   VersionView,
 } from './group.ts';
+import { BondViews, roleOf } from './member/bond-views.ts';
 import { diagnose } from './member/diagnosis.ts';
 import type { Member } from './member/member.ts';
 
@@ -51,7 +51,6 @@ const NOBODY: Configuration = { voters: [], learners: [] };
 interface HandleOptions {
   readonly member: Member;
   readonly durability: Durability;
-  readonly rtt: (peer: PeerId) => number | undefined;
   /** Releases the resources that serve the member. */
   readonly onClosed: () => void;
 }
@@ -62,7 +61,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   readonly #member: Member;
   readonly #options: HandleOptions;
   readonly #commands: Commands;
-  readonly #bonds: WatchSource<readonly BondView[]> = createWatch<readonly BondView[]>([]);
+  readonly #bonds: BondViews;
   readonly #log: WatchSource<LogView>;
   /** Describes the commits of this group in traces. */
   readonly #span: SpanOptions;
@@ -74,6 +73,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const { member } = options;
     this.#member = member;
     this.#options = options;
+    this.#bonds = new BondViews(member);
     this.durability = options.durability;
     this.#span = { kind: 'INTERNAL', attributes: { 'mosaik.group': shortId(member.id) } };
     this.#commands = new Commands({
@@ -173,7 +173,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   }
 
   bonds(): Watch<readonly BondView[]> {
-    return this.#bonds;
+    return this.#bonds.watch;
   }
 
   log(): Watch<LogView> {
@@ -194,7 +194,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const { voters, learners } = this.configuration;
     return {
       member: member.incarnation?.member,
-      role: this.#roleOf(member.incarnation?.member),
+      role: roleOf(member, member.incarnation?.member),
       epoch: works?.lineage.recovery?.epoch ?? 0,
       leader: member.leader === undefined ? undefined : member.peers.peerOf(member.leader),
       term: this.#logView().term,
@@ -289,7 +289,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
     await this.#member.leave(this.#hurry.signal, forGood);
     this.#options.onClosed();
-    this.#bonds.close();
+    this.#bonds.watch.close();
     this.#log.close();
   }
 
@@ -346,28 +346,9 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
       const { failure } = this.#member;
       this.#commands.close((outcomes) => new GroupFailedError(failure, outcomes));
     }
-    if (this.#bonds.isClosed) return;
-    this.#bonds.set(this.#bondViews());
+    if (this.#bonds.watch.isClosed) return;
+    this.#bonds.refresh();
     this.#log.set(this.#logView());
-  }
-
-  #bondViews(): readonly BondView[] {
-    return this.#member.peers.all().map(({ bond, status }) => ({
-      peer: bond.peer,
-      member: status.member,
-      direction: bond.direction,
-      bondedAtMs: bond.bondedAtMs,
-      rttMs: this.#options.rtt(bond.peer),
-      role: this.#roleOf(status.member),
-      isLeaving: status.isLeaving,
-    }));
-  }
-
-  #roleOf(member: MemberId | undefined): MemberRole {
-    if (member === undefined) return 'new';
-    if (member === this.#member.leader) return 'leader';
-    if (this.configuration.voters.includes(member)) return 'voter';
-    return this.configuration.learners.includes(member) ? 'learner' : 'new';
   }
 
   #logView(): LogView {

@@ -304,10 +304,11 @@ export class LogIncarnation {
     });
   }
 
-  /** Returns the minimum election timeout: a multiple of the time in which a majority of the members responds. */
+  /** Returns the minimum election timeout: a multiple of the time in which a majority of the voters responds. */
   #minElectionMs(): number {
     const { peers, options } = this.#host;
-    const all = peers.all().map(({ bond }) => options.rttMs(bond.peer) ?? 0);
+    const { voters = [] } = this.#works?.replica.status.configuration.configuration ?? {};
+    const all = voters.flatMap((id) => peers.of(id) ?? []).map(({ bond }) => options.rttMs(bond.peer) ?? 0);
     return ELECTION_ROUND_TRIPS * (all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0);
   }
 

@@ -176,13 +176,13 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.session.tick(this.runtime.now());
     this.reads.tick();
     upgrades.review();
-    chooseDetectors(this, this.quiescence);
     // A leaving member waits for the progress of others, which is not reported.
     if (this.#leaving !== undefined) this.changes.notify();
     this.#maintenanceRuns++;
     if (this.peers.reviewQuorum(replica.status.configuration.configuration)) this.onStatusChanged();
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
+    chooseDetectors(this, this.quiescence);
     this.startup.addresses.review(incarnation.opened.log, replica.status.configuration.configuration);
     this.#acknowledgements.report();
     if (incarnation.damaged !== undefined) this.damage.resolve(incarnation, works);
@@ -231,6 +231,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onSilent(bond: Bond): void {
+    this.#needsReview = true;
     this.quiescence.silent(bond);
   }
 

@@ -24,9 +24,9 @@ interface QuiescenceParts {
 
 type QuiescenceState = 'awake' | 'leading' | 'following';
 
-/** Returns the followers with which a leader rests. A missing voter that returns creates a new bond, which wakes the group. */
+/** Returns the followers with which a leader rests. A missing member that returns creates a new bond, which wakes the group. */
 function presentFollowers({ replica, manager }: Components) {
-  return replica.status.followers.filter(({ id }) => !manager.isAwaited(id));
+  return replica.status.followers.filter(({ id }) => !manager.isAway(id));
 }
 
 /**
@@ -34,7 +34,7 @@ function presentFollowers({ replica, manager }: Components) {
  *
  * Safety does not depend on ticks. Liveness requires that ticks resume when they are needed, which follows from these rules:
  *
- * - A leader rests only while all members of its configuration are connected and up to date, except for voters that have been away for a
+ * - A leader rests only while all members of its configuration are connected and up to date, except for members that have been away for a
  *   while. It notifies each of them.
  * - Any event wakes a resting member.
  * - A member that wakes notifies the members with which it rests.
@@ -159,7 +159,8 @@ export class Quiescence {
     this.#others = others;
     chooseDetectors(this.#member, this);
     const restMs = jitter(runtime, this.#rules.restMs, 1 / 3);
-    options.ticking()?.pause(restMs * (state === 'leading' ? 1 : RESTS_MISSED));
+    const forgetsInMs = this.#works?.manager.forgetsInMs ?? restMs;
+    options.ticking()?.pause(state === 'leading' ? Math.min(restMs, forgetsInMs) : restMs * RESTS_MISSED);
   }
 
   /** Whether this member leads, nothing is in progress, and nothing has happened since the last check. */
@@ -175,7 +176,7 @@ export class Quiescence {
   }
 
   /**
-   * Whether all members of the configuration are connected, responding and up to date, except for voters that have been away for a while.
+   * Whether all members of the configuration are connected, responding and up to date, except for members that have been away for a while.
    * Also requires that no other member is connected and that no change of the configuration is due.
    */
   #areAllMembersIdle(works: Components): boolean {

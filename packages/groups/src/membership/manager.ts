@@ -72,7 +72,7 @@ export class MembershipManager {
     if (configuration.learners.some((id) => this.#mayLead(id))) this.#adjust(configuration);
   }
 
-  /** Whether a leader has no change to make, and none will become due without a further event. */
+  /** Whether a leader has no change to make, and none will become due without a further event or before `forgetsInMs`. */
   get isSettled(): boolean {
     const { status } = this.#options.replica;
     const { configuration, isCommitted } = status.configuration;
@@ -81,15 +81,22 @@ export class MembershipManager {
     if (this.#options.placement.isSurveying) return false;
     this.#noteAbsence(configuration);
     const isNothingToDo = this.#plan(configuration) === undefined && this.#leavingSinceMs.size === 0;
-    return isNothingToDo && [...this.#absentSinceMs.keys()].every((id) => this.isAwaited(id));
+    return isNothingToDo && [...this.#absentSinceMs.keys()].every((id) => this.isAway(id));
   }
 
-  /** Whether a voter is away and keeps its vote until it returns or is replaced, regardless of how long that takes. */
-  isAwaited(id: MemberId): boolean {
-    const { replica, peers, rules } = this.#options;
-    const isVoter = replica.status.configuration.configuration.voters.includes(id);
-    const isAway = peers.of(id) === undefined && this.#absentTicksOf(id) > rules.demoteAfterTicks;
-    return isVoter && isAway && peers.lastStatusOf(id)?.isEphemeral !== true;
+  /** Whether a member has been without a bond for so long that the group has replaced it as a voter, if that is possible. */
+  isAway(id: MemberId): boolean {
+    const { peers, rules } = this.#options;
+    return peers.of(id) === undefined && this.#absentTicksOf(id) > rules.demoteAfterTicks;
+  }
+
+  /** Time until the next member has been away for longer than `forgetAfterMs`. Infinity if there is none. */
+  get forgetsInMs(): number {
+    const { rules, tickMs } = this.#options;
+    const ticks = [...this.#absentSinceMs.keys()].map(
+      (id) => rules.forgetAfterTicks + 1 - this.#absentTicksOf(id),
+    );
+    return tickMs * Math.min(...ticks.filter((left) => left > 0));
   }
 
   /** Whether a member has been away for longer than `forgetAfterMs`, after which learners are removed. */

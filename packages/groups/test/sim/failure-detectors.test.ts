@@ -13,8 +13,8 @@ interface IdleGroup {
   readonly learners: readonly Node[];
 }
 
-async function startIdleGroup(world: World, count: number): Promise<IdleGroup> {
-  const nodes = await startCluster(world, count);
+async function startIdleGroup(world: World, count: number, restMs = 15_000): Promise<IdleGroup> {
+  const nodes = await startCluster(world, count, { rules: { quiescence: { restMs } } });
   await world.until(() => isFormed(nodes, Math.min(count, 5)), { withinMs: 30_000, everyMs: 100 });
   await world.sleep(10_000);
   await world.until(() => nodes.every(({ group }) => group.stats.isResting));
@@ -65,6 +65,18 @@ describe('an idle group with learners', () => {
       await world.until(() => others.every(({ group }) => group.stats.bonds === 7), { withinMs: 5_100 });
     }),
   );
+
+  it('rests while a learner is away, and removes it after a minute', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      const { nodes, leader, learners } = await startIdleGroup(world, 7, Number.POSITIVE_INFINITY);
+      const [victim] = learners as [Node];
+      victim.host.crash({ mode: 'kill' });
+      await world.sleep(30_000);
+      expect(nodes.every((node) => node === victim || node.group.stats.isResting)).toBe(true);
+      await world.sleep(29_000);
+      expect(leader.group.stats.learners).toHaveLength(2);
+      await world.until(() => leader.group.stats.learners.length === 1, { withinMs: 3_000 });
+    }));
 
   it('reports a new leader to the learners as soon as it is elected', () =>
     inWorld({ seed: 2 }, async (world) => {

@@ -59,6 +59,17 @@ async function foundTwice(world: World) {
   return { old, young };
 }
 
+it('reports no change of the bonds for a command', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [{ group }] = (await formed(world, 3)) as [Node];
+    await world.sleep(5_000);
+    await group.execute({ put: 'x', value: 0 });
+    const before = group.bonds().value;
+    for (let value = 1; value < 10; value++) await group.execute({ put: 'x', value });
+    expect(group.bonds().value).toBe(before);
+    expect(before.map(({ role }) => role)).toEqual(['voter', 'voter']);
+  }));
+
 describe('the only member of a group', () => {
   it('lets other events run while a program awaits commands or queries one by one', () =>
     inWorld({ seed: 40 }, async (world) => {

@@ -100,6 +100,9 @@ class Swarm {
     // A restarted member gets its state from the log, its snapshot, or another member.
     for (const site of this.#sites) if (this.#chance(0.5)) await this.#restart(site, 2);
     await this.#until('all members are back', () => this.#isUpgraded());
+    // All clients may still wait for calls to members that have restarted since.
+    const { size } = this.#acknowledged;
+    await this.#until('commands are acknowledged again', () => this.#acknowledged.size > size + 3);
     await this.#world.sleep(500);
     this.#isOver = true;
     await Promise.all(clients);

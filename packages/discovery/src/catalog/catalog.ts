@@ -1,4 +1,13 @@
-import { compareIds, type FunctionId, type PeerId, type StreamId, type Tag, tag } from '@mosaik/primitives';
+import {
+  type FunctionId,
+  type GroupId,
+  type PeerId,
+  type StoreId,
+  type StreamId,
+  type Tag,
+  tag,
+} from '@mosaik/primitives';
+import { type OfferIndex, offerIndexOf } from './offer-index.ts';
 import { type PeerInfo, peerInfo } from './peer-info.ts';
 import type { SortedRecords } from './sorted-records.ts';
 
@@ -18,6 +27,8 @@ export interface Catalog extends Iterable<PeerInfo> {
   producersOf(stream: StreamId): PeerInfo[];
   /** Returns the peers that handle a function. */
   handlersOf(id: FunctionId): PeerInfo[];
+  /** Returns the peers that offer a stream, a group, a store or a function. Unlike `filter`, it does not examine each peer. */
+  offering(id: StreamId | GroupId | StoreId | FunctionId): PeerInfo[];
 }
 
 /** Creates a catalog from records that do not change any more. */
@@ -25,16 +36,9 @@ export function catalogOf(records: SortedRecords): Catalog {
   return new RecordCatalog(records);
 }
 
-/** Peers by the streams and functions that they list, and the peers that offer more than they list. */
-interface OfferIndex {
-  readonly byId: ReadonlyMap<StreamId | FunctionId, PeerInfo[]>;
-  readonly withOthers: readonly PeerInfo[];
-}
-
 class RecordCatalog implements Catalog {
   readonly #records: SortedRecords;
-  /** Built once per snapshot, because every consumer and caller of a node looks up its peers after each change. */
-  #offers: OfferIndex | undefined;
+  #offers: readonly OfferIndex[] | undefined;
 
   constructor(records: SortedRecords) {
     this.#records = records;
@@ -63,37 +67,21 @@ class RecordCatalog implements Catalog {
   }
 
   producersOf(stream: StreamId): PeerInfo[] {
-    return this.#offering(stream);
+    return this.offering(stream);
   }
 
   handlersOf(id: FunctionId): PeerInfo[] {
-    return this.#offering(id);
+    return this.offering(id);
   }
 
-  #offering(id: StreamId | FunctionId): PeerInfo[] {
-    this.#offers ??= indexOffers(this);
-    const { byId, withOthers } = this.#offers;
-    const listed = byId.get(id) ?? [];
-    const others = withOthers.filter((peer) => !listed.includes(peer) && peer.offers(id));
-    if (others.length === 0) return [...listed];
-    return [...listed, ...others].sort((a, b) => compareIds(a.peer, b.peer));
+  offering(id: StreamId | GroupId | StoreId | FunctionId): PeerInfo[] {
+    this.#offers ??= this.#records.pages.map(offerIndexOf);
+    const peers: PeerInfo[] = [];
+    for (const index of this.#offers) index.collect(id, peers);
+    return peers;
   }
 
   *[Symbol.iterator](): Iterator<PeerInfo> {
     for (const record of this.#records.values()) yield peerInfo(record.entry, record.rttMs);
   }
-}
-
-function indexOffers(peers: Iterable<PeerInfo>): OfferIndex {
-  const byId = new Map<StreamId | FunctionId, PeerInfo[]>();
-  const withOthers: PeerInfo[] = [];
-  for (const peer of peers) {
-    if (peer.others.length > 0) withOthers.push(peer);
-    for (const id of new Set([...peer.streams, ...peer.functions])) {
-      const offering = byId.get(id);
-      if (offering === undefined) byId.set(id, [peer]);
-      else offering.push(peer);
-    }
-  }
-  return { byId, withOthers };
 }

@@ -5,7 +5,7 @@ import type { PeerRecord } from './record.ts';
 const PAGE_MAX = 128;
 
 /** A page is replaced as a whole and never changed, so that clones can share it. It is never empty. */
-type RecordPage = readonly PeerRecord[];
+export type RecordPage = readonly PeerRecord[];
 
 interface PagePosition {
   /** Index of the page with the peer, or of the page into which it belongs. */
@@ -30,6 +30,10 @@ export class SortedRecords {
 
   get size(): number {
     return this.#size;
+  }
+
+  get pages(): readonly RecordPage[] {
+    return this.#pages;
   }
 
   has(peer: PeerId): boolean {

@@ -43,6 +43,8 @@ const JOINS_PER_REVIEW = 64;
  * jitter, so that all groups try on one connection.
  */
 const NOT_ALLOWED_RETRY_MS = 60_000;
+/** Number of peers per group from which it is faster to look up each group in the catalog than to examine each peer. */
+const PEERS_PER_LOOKUP = 16;
 /** Maximum number of links from one peer: an active one, one that replaces it, and some that are being refused. */
 const LINKS_PER_PEER_MAX = 8;
 
@@ -314,8 +316,10 @@ export class BondManager implements ConnectionHost<BondConnection> {
 
   #wantedPeers(catalog: Catalog): Set<PeerId> {
     const wanted = new Set<PeerId>();
-    if (this.#members.size === 0) return wanted;
-    for (const peer of catalog) if (this.#groupsWith(peer).next().done === false) wanted.add(peer.peer);
+    const isLarge = catalog.size >= PEERS_PER_LOOKUP * this.#members.size;
+    const candidates = isLarge ? this.#members.keys().flatMap((id) => catalog.offering(id)) : catalog;
+    for (const peer of candidates)
+      if (!wanted.has(peer.peer) && this.#groupsWith(peer).next().done === false) wanted.add(peer.peer);
     return wanted;
   }
 

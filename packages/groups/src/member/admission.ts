@@ -70,8 +70,8 @@ export class MemberAdmission {
   #ownRefusal(): Obstacle | undefined {
     const { options, id } = this.#member;
     if (options.refusalOf === undefined) return undefined;
-    for (const peer of options.discovery.catalog) {
-      const reason = peer.offers(id) ? this.refusalOf(peer) : undefined;
+    for (const peer of options.discovery.catalog.offering(id)) {
+      const reason = this.refusalOf(peer);
       if (reason === undefined) continue;
       return {
         code: 'refused',

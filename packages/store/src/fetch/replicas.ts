@@ -164,7 +164,7 @@ export class Replicas {
   #evaluate(): void {
     const { scope, discovery, store, reach, includesSelf } = this.#options;
     if (scope.isClosing) return;
-    const known = discovery.catalog.filter((peer) => peer.offers(store));
+    const known = discovery.catalog.offering(store);
     const refusals = known.map((peer) => this.#tickets.refusalOf(peer));
     this.#ticketRefusal = refusals.find((reason) => reason !== undefined);
     const peers = known.filter((_, index) => refusals[index] === undefined).map(({ peer }) => peer);

@@ -212,8 +212,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await context.discovery
       .watch()
       .until(
-        (catalog) =>
-          isRetainedHere() || catalog.filter((peer) => peer.offers(store) || peer.offers(this.id)).length > 0,
+        (catalog) => isRetainedHere() || [store, this.id].some((id) => catalog.offering(id).length > 0),
         { signal },
       );
   }
@@ -272,9 +271,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** Returns random peers that have the same view. */
   #peers(count: number): PeerId[] {
     const { discovery } = this.#options.context;
-    const replicas = discovery.catalog.filter(
-      (peer) => peer.offers(this.id) && this.#tickets.refusalOf(peer) === undefined,
-    );
+    const replicas = discovery.catalog
+      .offering(this.id)
+      .filter((peer) => this.#tickets.refusalOf(peer) === undefined);
     return sample(this.#options.scope.runtime, replicas, count).map(({ peer }) => peer);
   }
 

@@ -60,6 +60,8 @@ export class LockClaim implements HeldLock {
   #expiresAtMs = 0;
   #expiry: Timer | undefined;
   #renewal: Timer | undefined;
+  /** Monotonic time from which a change of the state starts the next renewal. Infinity while one is in progress. */
+  #renewableAtMs = Number.POSITIVE_INFINITY;
   #released: Promise<void> | undefined;
 
   private constructor(
@@ -128,6 +130,7 @@ export class LockClaim implements HeldLock {
       const isOver = (): boolean => this.isFirst || this.signal.aborted || !this.#isInLine;
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
       await abortable(earlier, 'waiting until the lock is free', { signal: ended });
+      this.#renewWithOthers();
       await this.#writer.until('the lock is free', isOver, { signal: ended });
     } catch (thrown) {
       void this.release();
@@ -184,9 +187,25 @@ export class LockClaim implements HeldLock {
     }
     this.#expiry = runtime.setTimer(leftMs, () => this.#lose());
     this.#renewal = runtime.setTimer(this.#leaseMs / RENEWALS, () => void this.#renew());
+    this.#renewableAtMs = runtime.now() + this.#leaseMs / RENEWALS / 2;
+  }
+
+  /**
+   * Renews the lease early if the state changes in the second half of an interval. The renewals of all nodes then move to the same moment and
+   * share a few log entries. Otherwise each of n waiting nodes would send an entry of its own to all n.
+   */
+  #renewWithOthers(): void {
+    const { live, runtime } = this.#writer;
+    if (live === undefined || this.signal.aborted) return;
+    const unsubscribe = live.subscribe(() => {
+      if (runtime.now() >= this.#renewableAtMs) void this.#renew();
+    });
+    onAbort(this.signal, unsubscribe);
   }
 
   async #renew(): Promise<void> {
+    this.#renewal?.cancel();
+    this.#renewableAtMs = Number.POSITIVE_INFINITY;
     const sentAtMs = this.#writer.runtime.now();
     try {
       const { results } = await this.#writer.run([{ type: 'renew', key: this.#key }], {

@@ -2,8 +2,11 @@ import type { Runtime, Scope, Timer } from '@mosaik/primitives';
 import type { Subscriber } from './subscriber.ts';
 import { BURST_MS, type TimeAccount } from './time-account.ts';
 
-/** A consumer that takes no data for this time while senders wait is disconnected, even if it is the only one. */
-const STALL_MS = 5_000;
+/**
+ * A consumer that takes no data for this time while senders wait is disconnected, even if it is the only one. A link may have to wait until two
+ * frames have arrived, which takes 6.6 s at 20 kB/s.
+ */
+const STALL_MS = 7_000;
 
 interface BackpressureOptions {
   readonly scope: Scope;

@@ -168,7 +168,7 @@ describe('a producer with a fixed pace', () => {
 });
 
 describe('a consumer that does not read', () => {
-  it('is dropped after five seconds, although it is the only one, and receives the gap when it reads', async () => {
+  it('is dropped after seven seconds, although it is the only one, and receives the gap when it reads', async () => {
     await inWorld({ seed: 5, network }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       const producer = await startProducer(producerNode, { bufferBytes: 128 * KIB });

@@ -20,3 +20,20 @@ it.each([
     for (const { stats } of consumers) expect(stats).toMatchObject({ datums: 5, gaps: 0 });
   });
 });
+
+it.each([1_000, 50_000, 1_000_000])(
+  'the only consumer stays connected at 20 kB/s with datums of %i bytes',
+  async (size) => {
+    await inWorld({ seed: 1, network: { bytesPerSecond: 20_000 } }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Blobs);
+      const consumer = consumerNode.streams.consumer(Blobs);
+      void Array.fromAsync(consumer.records());
+      await producer.when().subscribed();
+      const datums = 4_000_000 / size;
+      for (let count = 0; count < datums; count++) await producer.send(new Uint8Array(size));
+      await world.sleep(200_000);
+      expect(consumer.stats).toMatchObject({ datums, gaps: 0 });
+    });
+  },
+);

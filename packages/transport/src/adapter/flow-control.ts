@@ -16,6 +16,13 @@ const WINDOW_BYTES_MIN = 64 * 1024;
  */
 const UPDATE_SHARE = 3 / 8;
 
+/**
+ * A slow stream also gets a window update when it has used this many bytes, and the last update is {@link SLOW_UPDATE_MS} old. The sender sees
+ * no other sign of progress, and would take the reader for a stalled one.
+ */
+const SLOW_UPDATE_BYTES = 16 * 1024;
+const SLOW_UPDATE_MS = 1_000;
+
 /** A window holds the data of this many round trips. With one, the sender would wait for each window update. */
 const ROUND_TRIPS = 2;
 
@@ -98,11 +105,16 @@ export class FlowControl {
     stream.sendWindowUpdate = (): void => {
       if (stream.state === ESTABLISHED) {
         const usedBytes = stream.recvWindow - stream.recvWindowCapacity;
-        if (usedBytes < Math.min(stream.recvWindow, this.#options.sharedBytes) * UPDATE_SHARE) return;
+        const isLow = usedBytes >= Math.min(stream.recvWindow, this.#options.sharedBytes) * UPDATE_SHARE;
+        if (!isLow && !this.#isSlow(pace, usedBytes)) return;
         stream.recvWindow = this.#windowFor(pace, usedBytes);
       }
       sendWindowUpdate.call(stream);
     };
+  }
+
+  #isSlow(pace: Pace, usedBytes: number): boolean {
+    return usedBytes >= SLOW_UPDATE_BYTES && this.#options.runtime.now() - pace.sinceMs >= SLOW_UPDATE_MS;
   }
 
   #windowFor(pace: Pace, usedBytes: number): number {

@@ -33,8 +33,8 @@ export const CHUNK_BYTES_MAX: number = 128 * 1024;
 /** Size up to which a sender combines entries in one message. It arrives within the step timeout at {@link SLOWEST_BYTES_PER_MS}. */
 export const CHUNK_BYTES: number = 32 * 1024;
 
-/** Speed of the slowest link for which the time limits allow: 16 kB/s. */
-export const SLOWEST_BYTES_PER_MS = 16;
+/** Speed of the slowest link for which the time limits allow: 10 kB/s. */
+export const SLOWEST_BYTES_PER_MS = 10;
 
 /** Maximum number of new entries from a sync that are gossiped. A larger number is spread by syncing with neighbours. */
 export const NEWS_GOSSIPED_MAX = 8;

@@ -145,8 +145,10 @@ export class Syncer {
   }
 
   async #sync(peer: PeerId, resumesFetch: boolean): Promise<SyncResult> {
-    const { transport, source, scope, onNews } = this.#options;
+    const { transport, source, scope } = this.#options;
     const { signal } = scope;
+    // The other nodes have the rest of the catalog. Gossip about it would delay the probes on a slow link.
+    const onNews = resumesFetch ? () => {} : this.#options.onNews;
     this.#opening.add(peer);
     const link = await transport
       .open(peer, syncProtocol, { signal })

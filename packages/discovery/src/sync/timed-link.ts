@@ -68,11 +68,13 @@ export class TimedLink {
   }
 
   send(message: SyncMessage): Promise<void> {
-    if (message.kind === 'entries')
-      for (const { bytes } of message.entries) this.#unansweredBytes += bytes.length;
-    return this.#limited('a message to leave', this.#stepTimeoutMs, (signal) =>
-      this.#link.send(message, { signal }),
-    );
+    const entries = message.kind === 'entries' ? message.entries : [];
+    for (const { bytes } of entries) this.#unansweredBytes += bytes.length;
+    return this.#limited('a message to leave', this.#stepTimeoutMs, async (signal) => {
+      await this.#link.send(message, { signal });
+      // The link would otherwise combine messages in a frame, which arrives as a whole and may take longer than the step timeout.
+      if (entries.length > 0) await this.#link.flushed({ signal });
+    });
   }
 
   /** Receives the next message, or undefined when the other side has closed the link cleanly. */

@@ -42,3 +42,16 @@ it('a node whose bootstrap node stalls during the first sync fetches the rest fr
     await world.until(() => discovery.catalog.size >= COUNT - 1, { withinMs: 16_000, everyMs: 100 });
   });
 });
+
+it.each([14_000, 10_000])(
+  'a node whose fetch at %i bytes a second exceeds the time limit continues it, and gossips none of it',
+  async (speed) => {
+    await inWorld({ seed: 2 }, async (world) => {
+      const { nodes, newcomer, bytesBefore } = await joinSlowly(world, speed);
+      const withinMs = (1_300 * CATALOG_BYTES) / speed;
+      await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs, everyMs: 100 });
+      await world.sleep(10_000);
+      expect(world.stats.bytes - bytesBefore).toBeLessThan(2.5 * CATALOG_BYTES);
+    });
+  },
+);

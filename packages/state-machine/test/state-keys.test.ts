@@ -1,4 +1,4 @@
-import { encodeCbor } from '@mosaik/primitives';
+import { decodeCbor, encodeCbor } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { StateCheck } from '../src/state-check.ts';
 import { decodeState } from '../src/state-pieces.ts';
@@ -24,10 +24,25 @@ describe.each([
     };
     expect(await decodeState(streamOf(new StateCheck('test.keys').encode(state)))).toEqual(state);
   });
+
+  it.each(['🎉🎉'.slice(0, 3), '🎉🎉'.slice(1), '\udc00\ud800', '\ufeff\ud7ff\udfff\ufeff\ufffd'])(
+    'restores the string %j, which has a lone surrogate',
+    async (text) => {
+      const state = { text, [text]: { [text]: [text], padding }, map: new Map([[text, new Set([text])]]) };
+      expect(await decodeState(streamOf(new StateCheck('test.keys').encode(state)))).toEqual(state);
+    },
+  );
 });
 
 it('refuses a snapshot that would set the prototype of an object', async () => {
   const pieces = [[0, 0, null], [0, 0, '__proto__'], [2], [2]];
   const chunks = pieces.map((piece) => Uint8Array.of(0, ...encodeCbor(piece)));
   await expect(decodeState(streamOf(chunks))).rejects.toThrow('__proto__');
+});
+
+it('other decoders refuse the encoding of a lone surrogate in a state', () => {
+  for (const state of [['\ud800'], { '\ud800': 1 }]) {
+    const [bytes] = new StateCheck('test.keys').encode(state);
+    expect(() => decodeCbor(bytes as Uint8Array)).toThrow(/unsupported tag|cannot have/);
+  }
 });

@@ -34,6 +34,7 @@ import type { FieldDecoder } from './record-code.ts';
 import type { KeyRecords } from './records.ts';
 import { bigintOf, dateOf, isDateHead, isTypedArrayTag, RECORD_TAG, Tag, typedArrayOf } from './tags.ts';
 import { readKeyText, readText } from './text.ts';
+import { decodeWtf8 } from './wtf8.ts';
 
 const BREAK = 0xff;
 const PROTO = '__proto__';
@@ -368,9 +369,10 @@ function readKey(): string {
   }
   at = keyAt;
   items--;
-  const key =
-    head >> 5 === UNSIGNED || head >> 5 === NEGATIVE || head >> 5 === SIMPLE ? readItem() : undefined;
-  if (key === undefined || key === null) throw malformed('a key that an object cannot have', keyAt);
+  const isScalar = head >> 5 === UNSIGNED || head >> 5 === NEGATIVE || head >> 5 === SIMPLE;
+  const key = isScalar || (head >> 5 === TAG && limits.allowsAnyKey) ? readItem() : undefined;
+  if (key === undefined || typeof key === 'object' || key === PROTO)
+    throw malformed('a key that an object cannot have', keyAt);
   return String(key);
 }
 
@@ -394,6 +396,7 @@ function readTagged(tag: number): unknown {
       return readMap(low);
     default:
   }
+  if (tag === Tag.Wtf8 && major === BYTES && limits.allowsAnyKey) return decodeWtf8(readBytes(low));
   const isBignum = tag === Tag.Bignum || tag === Tag.NegativeBignum;
   if (!(isBignum || isTypedArrayTag(tag))) throw malformed(`the unsupported tag ${tag}`, contentAt);
   if (major !== BYTES) throw wrong();

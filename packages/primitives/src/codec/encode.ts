@@ -6,6 +6,7 @@ import { type CheckedLimits, type CodecLimits, checkedLimits } from './limits.ts
 import type { FieldEncoder } from './record-code.ts';
 import type { RecordDefinition, RecordDefinitions } from './records.ts';
 import { BIGNUM_BYTES_MAX, bytesOfBigint, Tag, typedArrayTag } from './tags.ts';
+import { encodeWtf8 } from './wtf8.ts';
 
 const isOwn = Object.prototype.hasOwnProperty;
 const INT64_END = 2n ** 64n;
@@ -292,7 +293,10 @@ class Encoder implements FieldEncoder {
   }
 
   #text(text: string): void {
-    if (!this.out.text(text)) throw new EncodeError('cannot be encoded: text with a lone surrogate');
+    if (this.out.text(text)) return;
+    if (!this.#rules.allowsAnyKey) throw new EncodeError('cannot be encoded: text with a lone surrogate');
+    this.#tag(Tag.Wtf8);
+    this.#bytes(encodeWtf8(text));
   }
 
   /** Writes a bigint with 64 bits, which decoders recognise as a bigint, or as a bignum. */

@@ -9,8 +9,8 @@ export interface CodecLimits {
   /** Maximum number of items: values, keys, tags and containers. Default 1,000,000. */
   readonly maxItems?: number | undefined;
   /**
-   * Whether a `Map` may have the key `__proto__`, and a `Map` or `Set` numbers whose hashes collide. Only for data from a trusted source, such
-   * as the snapshot of a state. Default false.
+   * Whether a `Map` may have the key `__proto__`, and a `Map` or `Set` numbers whose hashes collide. Keys and other strings may then have lone
+   * surrogates, too. Only for data from a trusted source, such as the snapshot of a state. Default false.
    */
   readonly allowsAnyKey?: boolean | undefined;
 }

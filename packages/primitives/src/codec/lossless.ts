@@ -33,7 +33,7 @@ export function requireLossless(value: unknown): void {
 
 /**
  * Checks that a program can continue with the decoded value exactly as with the original. It also rejects the differences that
- * {@link requireLossless} allows. The value must be encoded and decoded with `allowsAnyKey`.
+ * {@link requireLossless} allows. It accepts lone surrogates, because the value must be encoded and decoded with `allowsAnyKey`.
  *
  * @returns the number of values in `state`.
  * @throws {EncodeError} with the path to the first value that would not be restored unchanged.
@@ -56,7 +56,7 @@ export class RestorableParts {
 
   /** Whether the key of an object or a `Map` can be restored. */
   acceptsKey(container: object, key: unknown, depth: number): boolean {
-    return (container instanceof Map || keyFlaw(key) === undefined) && this.accepts(key, depth);
+    return (container instanceof Map || key !== '__proto__') && this.accepts(key, depth);
   }
 
   /** Whether a value can be restored with its content. */
@@ -83,7 +83,9 @@ class LosslessCheck {
     this.count++;
     switch (typeof value) {
       case 'string':
-        return value.isWellFormed() ? undefined : flaw('text with a lone surrogate');
+        return this.#seen !== undefined || value.isWellFormed()
+          ? undefined
+          : flaw('text with a lone surrogate');
       case 'object':
         return value === null ? undefined : this.#flawInObject(value, depth);
       case 'bigint':
@@ -140,7 +142,8 @@ class LosslessCheck {
     const hidden = this.#hiddenIn(value);
     if (hidden !== undefined) return hidden;
     for (const key in value) {
-      const found = keyFlaw(key) ?? this.flawIn((value as Record<string, unknown>)[key], depth + 1);
+      const refused = this.#seen === undefined || key === '__proto__' ? keyFlaw(key) : undefined;
+      const found = refused ?? this.flawIn((value as Record<string, unknown>)[key], depth + 1);
       if (found !== undefined) return at(key, found);
     }
     return undefined;

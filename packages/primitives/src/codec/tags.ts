@@ -1,7 +1,7 @@
 import { malformed, overLimit } from './head.ts';
 
-/** Supported tags, in addition to those of typed arrays. */
-export const Tag = { Date: 1, Bignum: 2, NegativeBignum: 3, Set: 258, Map: 259 } as const;
+/** Supported tags, in addition to those of typed arrays. `Wtf8` needs `allowsAnyKey`. */
+export const Tag = { Date: 1, Bignum: 2, NegativeBignum: 3, Set: 258, Map: 259, Wtf8: 273 } as const;
 
 /**
  * Tag of an object whose keys are defined elsewhere, once for many objects. Its content is an array: the index of the definition, followed

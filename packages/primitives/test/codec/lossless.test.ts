@@ -44,11 +44,15 @@ const LOSSY: readonly [string, unknown, (string | number)[]][] = [
   // biome-ignore lint/suspicious/noSparseArray: it is what is tested
   ['an empty slot of an array', { list: [1, , 3] }, ['list', 1]],
   ['the result of a match', 'abc'.match(/b/), ['index']],
+  ['the key __proto__', JSON.parse('{"__proto__":1}'), ['__proto__']],
+  ['a bigint of 2,049 bits', { n: 1n << 2048n }, ['n']],
+];
+
+/** Values that only a state may contain. */
+const ILL_FORMED: readonly [string, unknown, (string | number)[]][] = [
   ['half an emoji', { title: '🎉'.slice(0, 1) }, ['title']],
   ['half an emoji in a key', { a: { ['🎉'.slice(0, 1)]: 1 } }, ['a', '\ud83c']],
   ['half an emoji in the key of a Map', new Map([['\ud83c', 1]]), ['\ud83c']],
-  ['the key __proto__', JSON.parse('{"__proto__":1}'), ['__proto__']],
-  ['a bigint of 2,049 bits', { n: 1n << 2048n }, ['n']],
 ];
 
 /** Values that a receiver gets well enough, but that differ for a program that continues with them. */
@@ -72,7 +76,7 @@ const CHANGED: readonly [string, unknown, (string | number)[]][] = [
 ];
 
 describe('requireLossless', () => {
-  it.each(LOSSY)('rejects %s, with its path', (_, value, path) => {
+  it.each([...LOSSY, ...ILL_FORMED])('rejects %s, with its path', (_, value, path) => {
     expect(pathOf(() => requireLossless(value))).toEqual(path);
   });
 
@@ -92,6 +96,10 @@ describe('requireRestorable', () => {
 
   it('refuses a cycle', () => {
     expect(pathOf(() => requireRestorable(cycle))).toEqual(['self']);
+  });
+
+  it.each(ILL_FORMED)('accepts %s', (_, state) => {
+    expect(pathOf(() => requireRestorable(state))).toBeUndefined();
   });
 
   it('accepts a frozen object in two places, but not a mutable object within it', () => {

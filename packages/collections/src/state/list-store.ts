@@ -172,18 +172,24 @@ export class ListStore implements EntryStore {
   #replace(index: number, value: Uint8Array, context: OperationContext): OperationResult {
     const before = this.at(index);
     if (before === undefined) return {};
-    const after = { ...before, value: this.#slab.copyOf(value), at: context.at, by: context.by };
-    this.#elements.replace(index, after, sizeOf(after));
-    context.changed({ key: idOf(after), index, before, after });
-    this.#makeRoom(context);
+    this.#setValue(index, value, context);
+    // A list may exceed limits that were lowered. It then accepts the changes that do not enlarge it.
+    if (value.length > before.value.length && this.bytes > context.limits.maxBytes) this.#makeRoom(context);
     return { before: before.value };
+  }
+
+  #setValue(index: number, value: Uint8Array, { at, by, changed }: OperationContext): void {
+    const before = this.at(index) as Element;
+    const after = { ...before, value: this.#slab.copyOf(value), at, by };
+    this.#elements.replace(index, after, sizeOf(after));
+    changed({ key: idOf(after), index, before, after });
   }
 
   #swap(a: number, b: number, context: OperationContext): OperationResult {
     const [first, second] = [this.at(a), this.at(b)];
     if (first === undefined || second === undefined) return {};
-    this.#replace(a, second.value, context);
-    this.#replace(b, first.value, context);
+    this.#setValue(a, second.value, context);
+    this.#setValue(b, first.value, context);
     return { swapped: [first.value, second.value] };
   }
 

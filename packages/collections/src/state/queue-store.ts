@@ -155,15 +155,17 @@ export class QueueStore implements EntryStore {
     { limits: { maxEntries, maxBytes, whenFull } }: OperationContext,
   ): void {
     const freed = before === undefined ? 0 : keyBytes(placeOf(before)) + before.value.length;
-    const entries = this.size + (before === undefined ? 1 : 0);
-    const isFull = entries > maxEntries || this.bytes - freed + size > maxBytes;
-    if (size > maxBytes || (isFull && whenFull === 'reject')) throw fullError({ maxEntries, maxBytes });
+    // A queue may exceed limits that were lowered. It then accepts the changes that do not enlarge it.
+    const isFull =
+      (before === undefined && this.size >= maxEntries) ||
+      (size > freed && this.bytes - freed + size > maxBytes);
+    if (whenFull === 'reject' ? isFull : size > maxBytes) throw fullError({ maxEntries, maxBytes });
   }
 
   #evict(context: OperationContext): TakenEntry[] {
     const { maxEntries, maxBytes, whenFull } = context.limits;
     const evicted: TakenEntry[] = [];
-    while (this.size > maxEntries || this.bytes > maxBytes) {
+    while (whenFull !== 'reject' && (this.size > maxEntries || this.bytes > maxBytes)) {
       const next = whenFull === 'evictMax' ? this.entriesFromMax() : this.entries();
       evicted.push(...this.#take(next.take(1), context));
     }

@@ -10,6 +10,7 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
+import type { Epoch } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
@@ -49,6 +50,8 @@ export class LogReplica {
   readonly #backoff: Backoff;
   #state: ReplicaState = 'unanswered';
   #offers: readonly LogOffer[] = [];
+  /** The same offers by their log. The source of each log looks up its own after each answer. */
+  #byLog = new Map<Epoch, LogOffer[]>();
   #error: Error | undefined;
   #failures = 0;
   #busySinceMs = 0;
@@ -91,6 +94,11 @@ export class LogReplica {
     return this.#offers;
   }
 
+  /** Its offers for one log of a producer. */
+  offersOf(producer: PeerId, log: Epoch): readonly LogOffer[] {
+    return this.#byLog.get(log)?.filter((offer) => offer.producer === producer) ?? [];
+  }
+
   /** Number of the last request that was answered or has failed. */
   get done(): number {
     return this.#done;
@@ -129,6 +137,7 @@ export class LogReplica {
     while (!signal.aborted && link.end === undefined) {
       const token = this.#wanted;
       this.#offers = await this.#ask(link, signal);
+      this.#byLog = Map.groupBy(this.#offers, ({ log }) => log);
       this.#state = 'answered';
       this.#error = undefined;
       this.#failures = 0;
@@ -170,6 +179,7 @@ export class LogReplica {
     else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
     if (cause !== 'full') this.#failures++;
     this.#offers = [];
+    this.#byLog.clear();
     const isOverloaded = (cause === 'full' && this.#busyMs >= BUSY_MS_MAX) || (wasBusy && !this.isBusy);
     if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';

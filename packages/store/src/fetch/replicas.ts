@@ -113,10 +113,8 @@ export class Replicas {
 
   /** The replicas that have a log of a producer. */
   offersOf(producer: PeerId, log: Epoch): Offered[] {
-    return this.all.flatMap(({ peer, offers }) =>
-      offers
-        .filter((offer) => offer.producer === producer && offer.log === log)
-        .map((offer) => ({ peer, offer })),
+    return this.all.flatMap((replica) =>
+      replica.offersOf(producer, log).map((offer) => ({ peer: replica.peer, offer })),
     );
   }
 

@@ -26,6 +26,7 @@ import { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
+import { EndedLogs } from './ended-logs.ts';
 import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
@@ -39,8 +40,9 @@ import type {
 import type { ReplaySettings } from './settings.ts';
 import { whyReplay } from './why.ts';
 
-/** Maximum number of logs that one replay merges. Further ones are ignored, and mentioned in `why()`. */
+/** Maximum number of logs that one replay merges. Further ones wait until others have ended, and the replay is not caught up meanwhile. */
 const LOGS_MAX = 4_096;
+const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
 const BATCH_MAX = 256;
 
 interface ReplayNodeOptions<Out> {
@@ -72,13 +74,15 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #caughtUp: Condition;
   readonly #options: ReplayNodeOptions<Out>;
   readonly #followed = new Map<string, Followed>();
-  /** Logs that had ended according to the initial cursor. */
-  readonly #over: readonly CursorPosition[];
+  /** Positions of the initial cursor in logs that are not followed yet. */
+  readonly #resumed = new Map<string, CursorPosition>();
+  readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
   #misbehaved = 0;
-  /** Explains why some logs are ignored. Undefined if none is. */
-  #obstacle: string | undefined;
+  /** Whether a log is not followed because of {@link LOGS_MAX}. */
+  #isFull = false;
+  #hasReportedFull = false;
 
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
@@ -87,7 +91,11 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
-    this.#over = begin.kind === 'cursor' ? begin.cursor.positions.filter(({ isOver }) => isOver) : [];
+    for (const position of begin.kind === 'cursor' ? begin.cursor.positions : []) {
+      const key = keyOf(position.producer, position.log);
+      if (position.isOver === true) this.#ended.add(key, position);
+      else this.#resumed.set(key, position);
+    }
     this.#caughtUp = watchCondition({
       watch: this.#marks,
       check: () => this.#marks.value,
@@ -119,8 +127,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   get cursor(): Cursor {
     const followed = Array.from(this.#followed.values(), ({ queue }) => positionOf(queue));
-    const begun = this.#hasBegun ? [] : this.#resumed();
-    return { version: 1, stream: this.stream, positions: [...followed, ...begun, ...this.#over] };
+    const positions = [...this.#ended.positions, ...followed, ...this.#resumed.values()];
+    return { version: 1, stream: this.stream, positions };
   }
 
   get sources(): readonly ReplaySource[] {
@@ -176,7 +184,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ticketRefusal: this.replicas.ticketRefusal,
       sources: this.sources,
     });
-    return this.#obstacle === undefined ? why : { ...why, isOnline: false, text: this.#obstacle };
+    return this.#isFull ? { ...why, isOnline: false, text: FULL } : why;
   }
 
   async #release(): Promise<void> {
@@ -192,10 +200,15 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#options.scope.isClosing) return;
     if (!this.#hasBegun && this.#mayBegin) this.#begin();
     if (!this.#hasBegun) return;
-    for (const [key, offers] of this.#offered()) {
+    this.#releaseEnded();
+    this.#isFull = false;
+    this.#resume();
+    const offered = this.#offered();
+    for (const [key, offers] of offered) {
       const offer = offers[0] as LogOffer;
       if (!this.#isKnown(key)) this.#follow(offer.producer, offer.log, this.#laterStart(offers), false);
     }
+    if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
     // The last replica may have answered without offering anything new.
     this.#merge.onArrival();
   }
@@ -218,7 +231,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #begin(): void {
     const { begin } = this.#options.settings;
     this.#hasBegun = true;
-    for (const { producer, log, next } of this.#resumed()) this.#follow(producer, log, next, true);
+    this.#resume();
     for (const [key, offers] of this.#offered()) {
       const { producer, log } = offers[0] as LogOffer;
       if (this.#isKnown(key)) continue;
@@ -235,13 +248,26 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return kind === 'cursor' || kind === 'offset' ? 0 : firstOf(offers);
   }
 
-  #resumed(): readonly CursorPosition[] {
-    const { begin } = this.#options.settings;
-    return begin.kind === 'cursor' ? begin.cursor.positions.filter(({ isOver }) => isOver !== true) : [];
+  /** Follows the logs of the initial cursor, as far as there is room. */
+  #resume(): void {
+    for (const [key, { producer, log, next }] of this.#resumed) {
+      this.#follow(producer, log, next, true);
+      if (this.#followed.has(key)) this.#resumed.delete(key);
+    }
+  }
+
+  /** Stops following the logs whose end the readers have received, so that they do not count towards {@link LOGS_MAX}. */
+  #releaseEnded(): void {
+    for (const [key, { queue, source }] of this.#followed) {
+      if (!queue.isOver || !queue.isCaughtUp) continue;
+      this.#followed.delete(key);
+      this.#ended.add(key, positionOf(queue));
+      this.#options.scope.spawn('close a source', () => source.close());
+    }
   }
 
   #isKnown(key: string): boolean {
-    return this.#followed.has(key) || this.#over.some(({ producer, log }) => keyOf(producer, log) === key);
+    return this.#followed.has(key) || this.#resumed.has(key) || this.#ended.has(key);
   }
 
   #offered(): Map<string, LogOffer[]> {
@@ -289,14 +315,14 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   #reportFull(): void {
-    if (this.#obstacle !== undefined) return;
-    this.#obstacle = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
-    this.#options.log.alert('a replay of "%s" %s', this.name, this.#obstacle);
+    this.#isFull = true;
+    if (!this.#hasReportedFull) this.#options.log.alert('a replay of "%s" %s', this.name, FULL);
+    this.#hasReportedFull = true;
   }
 
   /** Returns true once: when the readers have read everything that was retained when the replay began. */
   #takeMark(): boolean {
-    if (this.#marks.value || this.#marks.isClosed || !this.#hasBegun) return false;
+    if (this.#marks.value || this.#marks.isClosed || !this.#hasBegun || this.#isFull) return false;
     const { minReplicas } = this.#options.settings;
     if (this.replicas.answered < minReplicas || !this.replicas.isComplete) return false;
     for (const { queue } of this.#followed.values()) if (!queue.isCaughtUp) return false;

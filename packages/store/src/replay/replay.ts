@@ -155,7 +155,7 @@ export interface Replay<Out> extends AsyncIterable<Out>, AsyncDisposable {
   readonly gaps: EventStream<ReplayGap>;
   /** Reports data that cannot be decoded or that its schema rejects. */
   readonly invalid: EventStream<InvalidReplayedDatum>;
-  /** State of the replay for each log. */
+  /** State of the replay for each log. Logs that have ended are removed. */
   readonly sources: readonly ReplaySource[];
   readonly stats: ReplayStats;
   /** Returns conditions that can be awaited, such as `when().caughtUp()`. */

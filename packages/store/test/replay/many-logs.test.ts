@@ -2,7 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Cursor, memory } from '../../src/index.ts';
-import { inWorld, startNodes } from '../support/cluster.ts';
+import { dataIn, inWorld, restart, startNodes, takeToMark, takeUntil } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -24,4 +24,58 @@ it('a replay reports that it ignores a log because it follows too many', () =>
     await world.until(() => alerts.length > 0, { withinMs: 1_000 });
     expect(alerts).toEqual([expect.stringContaining('limit of 4096 logs')]);
     expect(replay.why().text).toContain('limit of 4096 logs');
+  }));
+
+/** Positions in logs of a producer that is offline. */
+function positionsOf(count: number, isOver: boolean): Cursor['positions'] {
+  const logs = Array.from({ length: count }, (_, index) => index.toString(16).padStart(16, '0'));
+  return logs.map((log) => ({ producer: 'ab'.repeat(32), log, next: 0, isOver })) as never;
+}
+
+const cursorOf = (positions: Cursor['positions']): Cursor => ({ version: 1, stream: Numbers.id, positions });
+
+it('a replay that ignores a log is not caught up, and keeps its position in the cursor', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    onTestFinished(setLogSink(() => {}));
+    const { node } = await startNodes(world, 'node');
+    const storage = memory();
+    const positions = positionsOf(4_097, false);
+    for (const position of positions.slice(0, -1))
+      await (await storage.openMirror({ stream: Numbers.id, ...position })).close();
+    await node.store.retain(Numbers, { storage, mirror: true, own: false });
+    const replay = node.store.replay(Numbers, { from: cursorOf(positions) });
+    const records: unknown[] = [];
+    void takeToMark(replay).then((taken) => records.push(...taken));
+    await world.until(() => replay.why().facts['caughtUp'] === 4_096, { withinMs: 10_000, everyMs: 500 });
+    await world.sleep(100);
+    expect(records).toEqual([]);
+    expect(replay.cursor.positions).toHaveLength(4_097);
+  }));
+
+it('a log that has ended makes room for the next log of its producer', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    onTestFinished(setLogSink(() => {}));
+    const { reader, producer } = await startNodes(world, 'reader', 'producer');
+    await producer.store.retain(Numbers, { storage: memory() });
+    await producer.streams.producer(Numbers).send(1);
+    const replay = reader.store.replay(Numbers, { from: cursorOf(positionsOf(4_095, false)) });
+    await takeUntil(replay, ({ type }) => type === 'datum');
+    const again = await restart(producer, reader);
+    await again.store.retain(Numbers, { storage: memory() });
+    await again.streams.producer(Numbers).send(2);
+    const next = takeUntil(replay, ({ type }) => type === 'datum');
+    const records = await Promise.race([next, world.sleep(70_000)]);
+    expect(records).toMatchObject([{ type: 'gap', to: undefined }, { datum: 2 }]);
+  }));
+
+it('a cursor keeps the newest 4,096 ended logs, and older ones that a replica still has', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const { own } = await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).send(1);
+    const offered = { producer: own?.producer, log: own?.log, next: 1, isOver: true } as never;
+    const ended = positionsOf(9_000, true);
+    const replay = node.store.replay(Numbers, { from: cursorOf([offered, ...ended]) });
+    expect(dataIn(await takeToMark(replay))).toEqual([]);
+    expect(replay.cursor.positions).toEqual([offered, ...ended.slice(-4_096)]);
   }));

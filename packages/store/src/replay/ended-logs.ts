@@ -1,0 +1,29 @@
+import type { CursorPosition } from './cursor.ts';
+
+/** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
+const KEPT_MAX = 4_096;
+
+/** The positions in logs whose end a replay has reported. A replay does not read these logs again when a replica offers them. */
+export class EndedLogs {
+  /** By the key of the log, from the oldest to the newest. */
+  readonly #positions = new Map<string, CursorPosition>();
+
+  get positions(): Iterable<CursorPosition> {
+    return this.#positions.values();
+  }
+
+  has(key: string): boolean {
+    return this.#positions.has(key);
+  }
+
+  add(key: string, position: CursorPosition): void {
+    this.#positions.set(key, position);
+  }
+
+  /** Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. */
+  prune(offered: ReadonlyMap<string, unknown>): void {
+    if (this.#positions.size <= KEPT_MAX) return;
+    const unoffered = [...this.#positions.keys()].filter((key) => !offered.has(key));
+    for (const key of unoffered.slice(0, -KEPT_MAX)) this.#positions.delete(key);
+  }
+}

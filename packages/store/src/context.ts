@@ -1,6 +1,7 @@
 import type { Discovery, PeerInfo } from '@mosaik/discovery';
 import type { Log, PeerId } from '@mosaik/primitives';
 import type { Streams } from '@mosaik/streams';
+import type { LimitedAlert } from './alerts.ts';
 import type { Reach } from './fetch/requests.ts';
 import type { StoreMetrics } from './metrics.ts';
 
@@ -11,6 +12,7 @@ export interface StoreContext {
   readonly streams: Streams;
   readonly metrics: StoreMetrics;
   readonly log: Log;
+  readonly alert: LimitedAlert;
   /** Identifies the machine of a connected peer, see {@link machineOf}. */
   readonly machineOf: (peer: PeerInfo) => string;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;

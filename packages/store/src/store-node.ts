@@ -16,11 +16,12 @@ import {
   TurnBudget,
 } from '@mosaik/primitives';
 import { LinkPool, ReadBudget, type StreamDefinition } from '@mosaik/streams';
+import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
-import type { LogStore } from './log/log-storage.ts';
+import type { LogIdentity, LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
 import { observeView, replayObserver, storeMetrics } from './metrics.ts';
 import type { Replay, ReplayOptions } from './replay/replay.ts';
@@ -100,6 +101,7 @@ export class StoreNode extends Closable implements Store {
       streams,
       metrics,
       log,
+      alert: limitedAlerts(this.#scope, log),
       machineOf: (peer) => machineOf(peer, transport),
       onMisbehaviour: (peer, error) => {
         metrics.misbehaved();
@@ -113,8 +115,7 @@ export class StoreNode extends Closable implements Store {
       findView: (view) => this.#views.get(view),
       lookUp: (peer) => this.#lookUp(peer),
       onSent: ({ count, bytes }) => metrics.served(count, bytes.length),
-      onDamaged: ({ log: damaged, producer }, { first, next }) =>
-        log.error('%d to %d of the log %s of %s are damaged here', first, next, damaged, producer),
+      onUnreadable: (identity, reason) => this.#reportUnreadable(identity, reason),
       onRefused: (code) => metrics.refused(code),
     });
     this.#scope.onClose(discovery.watch().subscribe(() => this.#server.admitted.reconsider()));
@@ -202,6 +203,17 @@ export class StoreNode extends Closable implements Store {
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) onAbort();
     return replay;
+  }
+
+  #reportUnreadable({ stream, producer, log }: LogIdentity, reason: string): void {
+    this.#context.alert(
+      `read ${stream}`,
+      'this node cannot read the log %s of %s in the stream "%s": %s. Readers need another replica for this data',
+      log,
+      shortId(producer),
+      this.#retained.get(stream)?.name ?? shortId(stream),
+      reason,
+    );
   }
 
   #replayedStream<In, Out>(definition: StreamDefinition<In, Out>): ReplayedStream {

@@ -1,9 +1,11 @@
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { expect, it, onTestFinished } from 'vitest';
-import { memory } from '../src/index.ts';
+import { type LogStore, memory } from '../src/index.ts';
+import { LogStorageError } from '../src/log/errors.ts';
+import type { StoreLog } from '../src/log/log-storage.ts';
 import { LogDisk } from './simulated-disk.ts';
-import { inWorld, startNodes } from './support/cluster.ts';
+import { inWorld, startNodes, takeToMark } from './support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
@@ -55,5 +57,44 @@ it.each(['full', 'unable to open logs'])('a mirror reports once that its disk is
     await mirror.store.retain(Numbers, { storage, mirror: true });
     await world.sleep(10_000);
     expect(alerts).toEqual([expect.stringContaining('the mirror of "numbers" cannot store')]);
+  });
+});
+
+/** Replaces methods of the log that a producer opens. */
+function withFaults(storage: LogStore, faults: Partial<StoreLog>): LogStore {
+  const openOwn = storage.openOwn.bind(storage);
+  storage.openOwn = async (...identity) => Object.assign(await openOwn(...identity), faults);
+  return storage;
+}
+
+it.each([
+  ['a damaged block', new LogStorageError('damaged', 'a wrong checksum', { damaged: { first: 0, next: 1 } })],
+  ['a log that cannot be read', new LogStorageError('io', 'an I/O error')],
+])('a replica reports %s once', async (_, error) => {
+  const alerts = collectAlerts();
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const disk = new LogDisk();
+    const retained = await node.store.retain(Numbers, { storage: disk.mount(node.host.runtime) });
+    await node.streams.producer(Numbers).send(1);
+    await retained.close();
+    const read = async (from: number) => (from === 0 ? Promise.reject(error) : []);
+    const reopened = withFaults(disk.mount(node.host.runtime), { read });
+    await node.store.retain(Numbers, { storage: reopened });
+    for (let count = 0; count < 2; count++) void takeToMark(node.store.replay(Numbers));
+    await world.sleep(10_000);
+    expect(alerts).toEqual([expect.stringMatching(/cannot read the log \w+ of/)]);
+  });
+});
+
+it('a replica reports once that it cannot remove old data', () => {
+  const alerts = collectAlerts();
+  return inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const trim = () => Promise.reject(new LogStorageError('io', 'an I/O error'));
+    await node.store.retain(Numbers, { storage: withFaults(memory(), { trim }), retention: { maxItems: 1 } });
+    await node.streams.producer(Numbers).sendMany([1, 2, 3]);
+    await world.sleep(10_000);
+    expect(alerts).toEqual([expect.stringMatching(/cannot remove old data .*an I\/O error/)]);
   });
 });

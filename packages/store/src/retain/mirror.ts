@@ -44,6 +44,7 @@ export interface MirrorOptions {
   readonly log: Log;
   readonly onRetained: (block: RetainedBlock) => void;
   readonly onGap: () => void;
+  readonly onTrimFailed: (error: Error) => void;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
 }
 
@@ -207,7 +208,8 @@ export class Mirror {
     const own = scope.child(`log ${shortId(identity.producer)} ${identity.log}`);
     own.onClose(() => opened.close());
     const log = new ServedLog(opened, { isOwn: false, retention });
-    new Trimmer(log, retention, { scope: own, wallNow, clock: newestMs === 0 ? this.#clock : undefined });
+    const clock = newestMs === 0 ? this.#clock : undefined;
+    new Trimmer(log, retention, { scope: own, wallNow, clock, onFailed: this.#options.onTrimFailed });
     const copy: MirrorLog = new MirrorLog({
       scope: own,
       reach,

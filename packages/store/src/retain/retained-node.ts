@@ -80,6 +80,14 @@ export class RetainedNode extends Closable implements Retained, Served {
 
   readonly #wallNow = (): number => this.#context.discovery.wallNow();
 
+  readonly #onTrimFailed = ({ message }: Error): void =>
+    this.#context.alert(
+      `trim ${this.stream}`,
+      'this node cannot remove old data of the stream "%s", and tries again: %s',
+      this.name,
+      message,
+    );
+
   get stream(): StreamId {
     return this.definition.id;
   }
@@ -175,7 +183,8 @@ export class RetainedNode extends Closable implements Retained, Served {
       },
     });
     this.#scope.onClose(() => log.storage.close());
-    this.#trimmers.push(new Trimmer(log, settings.retention, { scope: this.#scope, wallNow: this.#wallNow }));
+    const trimming = { scope: this.#scope, wallNow: this.#wallNow, onFailed: this.#onTrimFailed };
+    this.#trimmers.push(new Trimmer(log, settings.retention, trimming));
     this.#keepIn(log);
     this.#scope.onClose(() => this.#journal?.[Symbol.dispose]());
     this.#own = log;
@@ -268,6 +277,7 @@ export class RetainedNode extends Closable implements Retained, Served {
         this.#gaps++;
         this.#context.metrics.gap();
       },
+      onTrimFailed: this.#onTrimFailed,
       onMisbehaviour,
     });
     const listed = await storage.list(definition.id);

@@ -57,8 +57,8 @@ export interface LogServerOptions {
   /** Catalog information about a peer, this node included. */
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly onSent: (block: RetainedBlock) => void;
-  /** Called when a part of a log is damaged. */
-  readonly onDamaged: (log: LogIdentity, range: DamagedRange) => void;
+  /** Called when a part of a log is damaged, or its storage fails to read it. */
+  readonly onUnreadable: (log: LogIdentity, reason: string) => void;
   readonly onRefused: (code: number) => void;
 }
 
@@ -175,11 +175,19 @@ export class LogServer {
 
   async #read(reading: Omit<Reading, 'onSent' | 'onDamaged'>, signal: AbortSignal): Promise<void> {
     const { log, link } = reading;
-    const { onSent, onDamaged } = this.#options;
-    await Promise.all([
-      serveReading({ ...reading, onSent, onDamaged: (range) => onDamaged(log.identity, range) }, signal),
-      receiveReports(log, link, signal),
-    ]);
+    const { onSent, onUnreadable } = this.#options;
+    const onDamaged = ({ first, next }: DamagedRange): void =>
+      onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged`);
+    try {
+      await Promise.all([
+        serveReading({ ...reading, onSent, onDamaged }, signal),
+        receiveReports(log, link, signal),
+      ]);
+    } catch (error) {
+      if (error instanceof LogStorageError && error.reason !== 'closed')
+        onUnreadable(log.identity, error.message);
+      throw error;
+    }
   }
 
   async #snapshot(link: Link<Uint8Array>, request: AskSnapshot, signal: AbortSignal): Promise<void> {

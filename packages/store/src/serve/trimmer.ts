@@ -1,4 +1,5 @@
 import type { Scope } from '@mosaik/primitives';
+import { LogStorageError } from '../log/errors.ts';
 import type { Retention } from '../log/log-storage.ts';
 import { RetentionClock } from './retention-clock.ts';
 import type { ServedLog } from './served-log.ts';
@@ -9,6 +10,8 @@ const TRIM_EVERY_MS = 1_000;
 interface TrimmerOptions {
   readonly scope: Scope;
   readonly wallNow: () => number;
+  /** Called when the storage fails to remove data in the background. The next attempt follows a second later. */
+  readonly onFailed: (error: Error) => void;
   /** Default: a clock that begins now, or at the newest block of the log. */
   readonly clock?: RetentionClock | undefined;
 }
@@ -19,12 +22,14 @@ export class Trimmer {
   readonly #retention: Retention;
   readonly #scope: Scope;
   readonly #clock: RetentionClock;
+  readonly #onFailed: TrimmerOptions['onFailed'];
   #isAtWork = false;
 
-  constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock }: TrimmerOptions) {
+  constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock, onFailed }: TrimmerOptions) {
     this.#log = log;
     this.#retention = retention;
     this.#scope = scope;
+    this.#onFailed = onFailed;
     const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
     const { newestMs } = log.storage.extent;
     this.#clock = clock ?? new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
@@ -45,6 +50,10 @@ export class Trimmer {
     this.#scope.spawn('trim', async () => {
       try {
         await this.trim();
+      } catch (error) {
+        if (!(error instanceof LogStorageError)) throw error;
+        // A log is closed while it is opened again after a write error.
+        if (error.reason !== 'closed') this.#onFailed(error);
       } finally {
         this.#isAtWork = false;
       }

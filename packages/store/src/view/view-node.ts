@@ -227,7 +227,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     } catch (error) {
       if (signal.aborted) throw error;
       // The view can still be computed from the log.
-      this.#options.context.log.error('the saved snapshot of %s is damaged: %o', this.settings.name, error);
+      this.#options.context.log.alert('the saved snapshot of "%s" is damaged: %s', this.name, String(error));
       this.events.emit({ type: 'rebuilt', version: undefined });
     }
   }

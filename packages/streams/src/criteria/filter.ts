@@ -1,5 +1,5 @@
 import { deriveId, encodeCbor, type StreamId, type UniqueId } from '@mosaik/primitives';
-import { checkCriteria, costOf, isOperators } from './criteria.ts';
+import { checkCriteria, costOf, type FieldCriteria, isOperators } from './criteria.ts';
 
 /** Returns whether a datum matches. Never throws: a datum for which the criteria cannot be evaluated does not match. */
 export type Filter = (datum: unknown) => boolean;
@@ -10,6 +10,15 @@ export interface Selector {
   readonly id: UniqueId;
   readonly cost: number;
   readonly isWanted: Filter;
+  /** A condition that all matching data fulfil. Undefined if the criteria contain no such equality. */
+  readonly key: Equality | undefined;
+}
+
+/** The condition that a field has one of some values. */
+export interface Equality {
+  readonly field: string;
+  /** The values in the form in which {@link visitValues} reports them. */
+  readonly values: ReadonlySet<unknown>;
 }
 
 /**
@@ -19,7 +28,39 @@ export interface Selector {
  */
 export function selectorOf(stream: StreamId, criteria: unknown): Selector {
   const isWanted = compileCriteria(criteria);
-  return { id: deriveId(stream, encodeCbor(criteria)), cost: costOf(criteria), isWanted };
+  return {
+    id: deriveId(stream, encodeCbor(criteria)),
+    cost: costOf(criteria),
+    isWanted,
+    key: keyOf(criteria as object),
+  };
+}
+
+/** Returns the first equality that valid criteria require. */
+function keyOf(query: object): Equality | undefined {
+  for (const [field, operand] of Object.entries(query)) {
+    const key =
+      field === '$and' ? (operand as object[]).map(keyOf).find(Boolean) : equalityOf(field, operand);
+    if (key !== undefined) return key;
+  }
+  return undefined;
+}
+
+function equalityOf(field: string, operand: unknown): Equality | undefined {
+  if (field.startsWith('$')) return undefined;
+  const operators: FieldCriteria = isOperators(operand) ? operand : { $eq: operand };
+  const values = '$eq' in operators ? [operators.$eq] : operators.$in;
+  return values && { field, values: new Set(values.map(comparable)) };
+}
+
+/** Returns a function that calls `visit` with each value of a datum with which criteria compare a field. It never throws, and returns false. */
+export function visitValues(field: string, visit: (value: unknown) => void): Filter {
+  return withoutErrors(
+    hasItem(field.split('.'), (value) => {
+      visit(value);
+      return false;
+    }),
+  );
 }
 
 /**
@@ -30,7 +71,10 @@ export function selectorOf(stream: StreamId, criteria: unknown): Selector {
  */
 export function compileCriteria(criteria: unknown): Filter {
   checkCriteria(criteria);
-  const test = compileQuery(criteria);
+  return withoutErrors(compileQuery(criteria));
+}
+
+function withoutErrors(test: Filter): Filter {
   return (datum) => {
     try {
       return test(datum);
@@ -71,6 +115,11 @@ function compileOperator(path: FieldPath, name: string, wanted: unknown): Filter
     return wanted === true ? exists : not(exists);
   }
   const test = name === '$in' ? oneOf(wanted as unknown[]) : comparison(name, comparable(wanted));
+  return hasItem(path, test);
+}
+
+/** Returns a filter for data whose value at the path passes the test, or is a list with an item that does. */
+function hasItem(path: FieldPath, test: Test): Filter {
   return hasValue(path, (value) =>
     Array.isArray(value) ? value.some((item) => test(comparable(item))) : test(comparable(value)),
   );

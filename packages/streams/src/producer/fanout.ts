@@ -6,19 +6,18 @@ import {
   type Runtime,
   requireWaitOptions,
   type Scope,
-  type UniqueId,
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
 import { StreamCode } from '../codes.ts';
-import type { Selector } from '../criteria/filter.ts';
-import { MeasuredFilter } from '../criteria/measured-filter.ts';
+import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
 import type { Sequence } from '../wire/messages.ts';
 import { Backpressure } from './backpressure.ts';
 import { DeliveryTracker } from './delivery-tracker.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
+import { Matches } from './matches.ts';
 import { hasOthers } from './peer-accounts.ts';
 import type { Subscriber } from './subscriber.ts';
 
@@ -33,12 +32,6 @@ const FEW_CONSUMERS = 4;
 
 /** Time for criteria after which a block counts as full, so that other events run. Hundreds of different criteria take 0.1 ms for each datum. */
 const CRITERIA_MS_PER_BLOCK = 10;
-
-/** Consumers with equal criteria. */
-interface CriteriaGroup {
-  readonly filter: MeasuredFilter;
-  readonly channels: Set<Subscriber>;
-}
 
 interface FanoutOptions {
   readonly scope: Scope;
@@ -64,8 +57,8 @@ export class Fanout {
   readonly #runtime: Runtime;
   readonly #writer: BlockWriter;
   readonly #channels = new Set<Subscriber>();
-  /** Consumers with criteria, grouped by equal criteria, which are evaluated once for each datum. */
-  readonly #selected = new Map<UniqueId, CriteriaGroup>();
+  readonly #criteria: CriteriaIndex<Subscriber>;
+  readonly #matches = new Matches();
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
   #next: Sequence;
@@ -95,6 +88,14 @@ export class Fanout {
     this.#writer = new BlockWriter({ isLending: journal === undefined && onUndelivered === undefined });
     this.#next = journal?.next ?? 0;
     this.#dispatchedTo = this.#next;
+    this.#criteria = new CriteriaIndex({
+      runtime: scope.runtime,
+      onMatch: (sequence, channels) => this.#matches.add(sequence, channels),
+      onSpent: (channels, ms, excessMs) => {
+        this.#criteriaMs += ms;
+        if (excessMs > 0) this.#charge(channels, excessMs);
+      },
+    });
     const onChange = (): void => this.#updateHeld();
     this.#backpressure = new Backpressure(
       { scope, disconnectLagging, channels: this.#channels, drop: (channel) => this.#drop(channel) },
@@ -129,7 +130,7 @@ export class Fanout {
   }
 
   get hasCriteria(): boolean {
-    return this.#selected.size > 0;
+    return !this.#criteria.isEmpty;
   }
 
   /** Pending from a full block until the next turn of the event loop. */
@@ -172,8 +173,7 @@ export class Fanout {
   taken(datum: unknown): Promise<void> | undefined {
     const sequence = this.#next++;
     const persisted = this.#journalWriter?.current;
-    // Creating an iterator for each datum, even over an empty map, would take 1 % of a producer's time.
-    if (this.#selected.size > 0) this.#select(sequence, datum);
+    if (!this.#criteria.isEmpty) this.#select(sequence, datum);
     if (this.#writer.isFull || this.#criteriaMs >= CRITERIA_MS_PER_BLOCK) {
       this.seal();
       this.#endTurn();
@@ -187,25 +187,17 @@ export class Fanout {
   #select(sequence: Sequence, datum: unknown): void {
     this.#isReadingDatum = true;
     try {
-      for (const { filter, channels } of this.#selected.values())
-        if (filter.isWanted(datum)) for (const channel of channels) channel.select(sequence);
+      this.#criteria.select(sequence, datum);
     } finally {
       this.#isReadingDatum = false;
     }
   }
 
-  #selectionOf({ isWanted }: Selector): CriteriaGroup {
-    const channels = new Set<Subscriber>();
-    const onSpent = (ms: number): void => this.#charge(channels, ms);
-    return { filter: new MeasuredFilter(isWanted, this.#runtime, onSpent), channels };
-  }
-
   /**
-   * Charges the consumers with equal criteria for the time of their evaluation. Disconnects those whose peer has used up its share, unless it
+   * Charges consumers for the time by which their criteria have exceeded the allowance. Disconnects those whose peer has used up its share, unless it
    * is the only one.
    */
   #charge(channels: ReadonlySet<Subscriber>, ms: number): void {
-    this.#criteriaMs += ms;
     const nowMs = this.#runtime.now();
     const each = ms / channels.size;
     const overdrawn = [...channels].filter((channel) => channel.account.criteria.spend(each, nowMs) < 0);
@@ -224,31 +216,19 @@ export class Fanout {
     this.#channels.add(channel);
     this.#hasSeveralPeers = undefined;
     channel.begin(this.#dispatchedTo);
-    const { selector } = channel;
-    if (selector !== undefined) {
-      const selection = this.#selected.get(selector.id) ?? this.#selectionOf(selector);
-      this.#selected.set(selector.id, selection);
-      selection.channels.add(channel);
-    }
+    if (channel.selector !== undefined) this.#criteria.add(channel, channel.selector);
     this.levelChanged();
   }
 
   remove(channel: Subscriber): boolean {
     channel.drop();
-    this.#deselect(channel);
+    if (channel.selector !== undefined) this.#criteria.remove(channel, channel.selector);
     if (!this.#channels.delete(channel)) return false;
     this.#hasSeveralPeers = undefined;
     // The next assessment charges the peer again if it has another subscription.
     channel.account.waiting.setWaiting(false, this.#runtime.now());
     this.levelChanged();
     return true;
-  }
-
-  #deselect(channel: Subscriber): void {
-    const { selector } = channel;
-    const selection = selector && this.#selected.get(selector.id);
-    selection?.channels.delete(channel);
-    if (selector !== undefined && selection?.channels.size === 0) this.#selected.delete(selector.id);
   }
 
   /** Call this when the queue of a consumer has reached or left one of its limits. */
@@ -328,6 +308,7 @@ export class Fanout {
     const readers = channels.filter((channel) => channel.selector === undefined).length;
     block.lease?.give((readers + 1) * block.bytes.length);
     try {
+      this.#matches.distribute(block);
       for (const channel of channels) channel.offer(block);
     } finally {
       block.lease?.returned(block.bytes.length);

@@ -5,6 +5,7 @@ import { describeStreamCode, StreamCode } from '../codes.ts';
 import type { Selector } from '../criteria/filter.ts';
 import { type ChannelView, channelStats } from '../stats.ts';
 import type { Block } from '../wire/block.ts';
+import type { BlockCursor } from '../wire/block-reader.ts';
 import { type Epoch, encodeAccepted, encodeFinished, type Sequence } from '../wire/messages.ts';
 import { CriteriaWriter } from './criteria-writer.ts';
 import type { DeliveryTracker } from './delivery-tracker.ts';
@@ -154,9 +155,9 @@ export class Subscriber implements LimitedSender {
     return this.#options.selector;
   }
 
-  /** Marks the datum that has just been sent as matching the criteria. */
-  select(sequence: Sequence): void {
-    this.#criteriaWriter?.select(sequence);
+  /** Copies a datum that matches the criteria. Call this before {@link Subscriber.offer} receives its block. */
+  copy(cursor: BlockCursor): void {
+    if (!this.#isOver) this.#criteriaWriter?.copy(cursor);
   }
 
   /**
@@ -180,7 +181,7 @@ export class Subscriber implements LimitedSender {
   offer(shared: Block): void {
     if (this.#isOver) return;
     if (this.#offeredTo === this.#doneTo && this.isIdle) this.#movedAtMs = this.#options.runtime.now();
-    const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.filter(shared);
+    const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.seal(shared.next);
     this.#offeredTo = shared.next;
     this.#hasShare = own !== undefined && own.count > 0;
     if (own === undefined) {

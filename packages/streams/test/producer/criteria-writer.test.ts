@@ -17,6 +17,11 @@ function numbersIn(block: Block): [place: number, value: number][] {
   return numbers;
 }
 
+function copyEven(block: Block, writer: CriteriaWriter): void {
+  const cursor = new BlockCursor(block);
+  while (!cursor.isDone) if ((cursor.take()[0] as number) % 2 === 0) writer.copy(cursor);
+}
+
 describe('a filtered view of blocks', () => {
   it('keeps matching data at its position, in consecutive blocks', () => {
     fc.assert(
@@ -34,11 +39,9 @@ describe('a filtered view of blocks', () => {
           seen.push(...numbersIn(scanned));
         };
         for (const run of data) {
-          for (const value of run) {
-            if (value % 2 === 0) criteriaWriter.select(sequence);
-            writer.append(sequence++, Uint8Array.of(value));
-          }
-          follow(criteriaWriter.filter(writer.seal()));
+          for (const value of run) writer.append(sequence++, Uint8Array.of(value));
+          copyEven(writer.seal(), criteriaWriter);
+          follow(criteriaWriter.seal(sequence));
         }
         follow(criteriaWriter.rest(sequence));
         expect(reported).toBe(sequence);
@@ -54,7 +57,7 @@ describe('a filtered view of blocks', () => {
     const reported: number[] = [];
     for (let sequence = 0; sequence < 5_000; sequence++) {
       writer.append(sequence, Uint8Array.of(1));
-      const block = criteriaWriter.filter(writer.seal());
+      const block = criteriaWriter.seal(writer.seal().next);
       if (block !== undefined) reported.push(block.next);
     }
     expect(reported).toEqual([1_024, 2_048, 3_072, 4_096]);

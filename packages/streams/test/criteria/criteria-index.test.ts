@@ -1,0 +1,80 @@
+import { streamId } from '@mosaik/primitives';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { CriteriaIndex } from '../../src/criteria/criteria-index.ts';
+import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
+import { data, queries } from './arbitraries.ts';
+
+const STREAM = streamId('prices');
+
+/** An index whose subscribers are numbers, with a clock that the test advances. */
+function createIndex() {
+  const clock = { nowMs: 0 };
+  const excessMs = new Map<number, number>();
+  let matched: number[] = [];
+  let sequence = 0;
+  const index = new CriteriaIndex<number>({
+    runtime: { now: () => clock.nowMs },
+    onMatch: (_, subscribers) => matched.push(...subscribers),
+    onSpent: (subscribers, _, ms) => {
+      for (const each of subscribers) excessMs.set(each, (excessMs.get(each) ?? 0) + ms);
+    },
+  });
+  const select = (datum: unknown): number[] => {
+    matched = [];
+    index.select(sequence++, datum);
+    return matched.sort((a, b) => a - b);
+  };
+  return { index, clock, excessMs, select };
+}
+
+describe('an index of criteria', () => {
+  it('finds each matching subscriber once, while subscribers come and go', () => {
+    const steps = fc.array(fc.tuple(fc.nat(7), data), { minLength: 20, maxLength: 40 });
+    const property = fc.property(fc.array(queries, { minLength: 1, maxLength: 6 }), steps, (all, toggles) => {
+      const { index, select } = createIndex();
+      const present = new Map<number, Selector>();
+      for (const [subscriber, datum] of toggles) {
+        const selector = selectorOf(STREAM, all[subscriber % all.length]);
+        if (present.delete(subscriber)) {
+          index.remove(subscriber, selector);
+        } else {
+          present.set(subscriber, selector);
+          index.add(subscriber, selector);
+        }
+        const wanted = [...present].filter(([, { isWanted }]) => isWanted(datum));
+        expect(select(datum)).toEqual(wanted.map(([each]) => each).sort());
+        expect(index.isEmpty).toBe(present.size === 0);
+      }
+    });
+    fc.assert(property, { numRuns: 300 });
+  });
+
+  it.each<[string, (symbol: string) => object]>([
+    ['a value', (symbol) => ({ symbol })],
+    ['a list', (symbol) => ({ symbol: { $in: [symbol, `${symbol}!`] } })],
+    ['$and', (symbol) => ({ $and: [{ price: { $gt: 0 } }, { symbol: { $eq: symbol } }] })],
+  ])('reads a datum twice for 500 criteria that select a symbol by %s', (_, criteriaOf) => {
+    const { index, select } = createIndex();
+    for (let each = 0; each < 500; each++) index.add(each, selectorOf(STREAM, criteriaOf(`S${each}`)));
+    let reads = 0;
+    const get = (): string => {
+      reads++;
+      return 'S77';
+    };
+    expect(select(Object.defineProperty({ price: 1 }, 'symbol', { get }))).toEqual([77]);
+    expect(reads).toBe(2);
+  });
+
+  it('charges only slow criteria, even if ordinary ones take all the time of a producer', () => {
+    const { index, clock, excessMs, select } = createIndex();
+    const taking = (ms: number) => ({ get: () => (clock.nowMs += ms) });
+    const datum = Object.defineProperties({ symbol: 'A' }, { price: taking(0.000_3), long: taking(0.01) });
+    index.add(1, selectorOf(STREAM, { symbol: 'A', price: { $gt: 0 } }));
+    index.add(2, selectorOf(STREAM, { price: { $lt: 0 } }));
+    index.add(3, selectorOf(STREAM, { symbol: 'A', long: { $lt: 0 } }));
+    for (let count = 0; count < 10_000; count++) select(datum);
+    expect([excessMs.get(1), excessMs.get(2)]).toEqual([0, 0]);
+    expect(excessMs.get(3)).toBeGreaterThan(80);
+  });
+});

@@ -6,6 +6,7 @@ import type { Reach } from '../fetch/requests.ts';
 import type { Sink } from '../fetch/sink.ts';
 import type { RetainedBlock } from '../log/log-storage.ts';
 import type { ServedLog } from '../serve/served-log.ts';
+import type { Trimmer } from '../serve/trimmer.ts';
 import { acknowledge } from './acknowledge.ts';
 
 /** Maximum number of bytes that may be pending in the storage before the source has to wait. */
@@ -17,6 +18,7 @@ export interface MirrorLogOptions {
   readonly reach: Reach;
   readonly replicas: Replicas;
   readonly log: ServedLog;
+  readonly trimmer: Trimmer;
   readonly start: Sequence;
   readonly onRetained: (block: RetainedBlock) => void;
   readonly onGap: () => void;
@@ -27,6 +29,7 @@ export interface MirrorLogOptions {
 /** A continuous copy of another producer's log, with the same blocks, offsets and times. */
 export class MirrorLog implements Sink {
   readonly log: ServedLog;
+  readonly trimmer: Trimmer;
   readonly #options: MirrorLogOptions;
   readonly #source: LogSource;
   #failure: Error | undefined;
@@ -35,6 +38,7 @@ export class MirrorLog implements Sink {
     const { scope, reach, replicas, log, start } = options;
     this.#options = options;
     this.log = log;
+    this.trimmer = options.trimmer;
     const isDurable = log.storage.durability === 'fsync';
     // The producer may wait for this mirror to confirm its data, and a hole is never filled.
     const mayLackStart = isDurable && replicas.isBusy(log.identity.producer);

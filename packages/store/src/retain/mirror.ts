@@ -209,12 +209,18 @@ export class Mirror {
     own.onClose(() => opened.close());
     const log = new ServedLog(opened, { isOwn: false, retention });
     const clock = newestMs === 0 ? this.#clock : undefined;
-    new Trimmer(log, retention, { scope: own, wallNow, clock, onFailed: this.#options.onTrimFailed });
+    const trimmer = new Trimmer(log, retention, {
+      scope: own,
+      wallNow,
+      clock,
+      onFailed: this.#options.onTrimFailed,
+    });
     const copy: MirrorLog = new MirrorLog({
       scope: own,
       reach,
       replicas,
       log,
+      trimmer,
       start: newestMs > 0 || offers.length === 0 ? next : firstOf(offers),
       onRetained,
       onGap,

@@ -146,7 +146,8 @@ export class RetainedNode extends Closable implements Retained, Served {
   }
 
   async trim(): Promise<void> {
-    for (const trimmer of this.#trimmers) await trimmer.trim();
+    const ofCopies = this.#mirror?.copies.map(({ trimmer }) => trimmer) ?? [];
+    for (const trimmer of [...this.#trimmers, ...ofCopies]) await trimmer.trim();
   }
 
   why(): Why {

@@ -49,6 +49,23 @@ describe('mirrors', () => {
     });
   });
 
+  it('remove data beyond their retention limits on request', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { mirrorNode, producerNode } = await startNodes(world, 'mirrorNode', 'producerNode');
+      await producerNode.store.retain(Blobs, { storage: memory() });
+      const retention = { maxBytes: 50_000 };
+      const copy = await mirrorNode.store.retain(Blobs, { storage: memory(), mirror: true, retention });
+      const producer = producerNode.streams.producer(Blobs);
+      await producer.send(new Uint8Array(1));
+      await world.until(() => copy.logs[0]?.extent.next === 1);
+      for (const _ of range(0, 8)) await producer.send(new Uint8Array(10_000));
+      await world.until(() => copy.logs[0]?.extent.next === 9);
+      expect(copy.logs[0]?.extent.first).toBe(0);
+      await copy.trim();
+      expect(copy.logs[0]?.extent.first).toBeGreaterThan(3);
+    });
+  });
+
   it('serve the history, and the producer serves new data', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producerNode, firstMirrorNode, secondMirrorNode, consumerNode } = await startNodes(

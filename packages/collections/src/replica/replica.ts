@@ -367,7 +367,8 @@ export class CollectionsReplica {
     const isRecovered = rootOf(old) === rootOf(kept);
     const missing = [...discarded.collections].filter(([name]) => !this.state.collections.has(name));
     const wanted = missing.map(([name, { kind, limits }]) => ({ in: name, kind, limits }));
-    await sendInParts(wanted, (part) => this.create(part, {}));
+    // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
+    await sendInParts(wanted, (part) => this.create(part, {})).catch(() => {});
     const from = isRecovered ? this.state.lineageFrom : 0;
     const { repeated, lost } = lostWritesOf({ discarded, surviving: this.state, from, by: this.by });
     if (lost.length > 0)

@@ -1,6 +1,7 @@
 import { setLogSink } from '@mosaik/primitives';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { list, lock, map, priorityQueue, set, space } from '../../src/index.ts';
+import { CollectionsReplica } from '../../src/replica/replica.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
 const Shared = space('shared', {
@@ -91,4 +92,22 @@ it('reports an entry of a discarded log that cannot be written again, and writes
     await discovery.dial('sim://old');
     await world.until(() => old.size === 1_001 && alerts.length === 2, { withinMs: 10_000 });
     expect(alerts[1]).toMatch(/"scores" lacks 1 entries of this node .* is over the limit/);
+  }));
+
+it('reports the entries of a part that cannot be created again, and writes those of the other parts', () =>
+  inWorld({ seed: 64 }, async (world) => {
+    const alerts: string[] = [];
+    setLogSink(({ message }) => void alerts.push(message));
+    const scores = map<number>('scores');
+    const old = await (await startNode(world, 'old')).collections.open(space('game', { scores }));
+    await old.scores.set('ann', 1);
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(space('game', { scores, online: set('online') }));
+    await young.scores.set('bob', 2);
+    await young.online.add('bob');
+    using _ = vi.spyOn(CollectionsReplica.prototype, 'create').mockRejectedValue(new Error('overloaded'));
+    await discovery.dial('sim://old');
+    await world.until(() => old.scores.has('bob'));
+    await world.until(() => alerts.some((text) => text.includes('"game" lacks 1 entries of this node')));
   }));

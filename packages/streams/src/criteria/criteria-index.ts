@@ -39,16 +39,19 @@ export class CriteriaIndex<Subscriber> {
   #unindexed: readonly CriteriaGroup<Subscriber>[] = [];
   /** Results of the lookups for the current datum. They are evaluated afterwards, so that their time is not charged to all users of a field. */
   readonly #candidates: (readonly CriteriaGroup<Subscriber>[])[] = [];
+  #size = 0;
 
   constructor(options: CriteriaIndexOptions<Subscriber>) {
     this.#options = options;
   }
 
-  get isEmpty(): boolean {
-    return this.#groups.size === 0;
+  /** Number of subscribers. */
+  get size(): number {
+    return this.#size;
   }
 
   add(subscriber: Subscriber, selector: Selector): void {
+    this.#size++;
     const group = this.#groups.get(selector.id) ?? this.#addGroup(selector);
     group.subscribers.add(subscriber);
     if (selector.key !== undefined) this.#fieldOf(selector.key.field).subscribers.add(subscriber);
@@ -57,6 +60,7 @@ export class CriteriaIndex<Subscriber> {
   remove(subscriber: Subscriber, selector: Selector): void {
     const group = this.#groups.get(selector.id);
     if (group?.subscribers.delete(subscriber) !== true) return;
+    this.#size--;
     if (group.subscribers.size === 0) this.#removeGroup(group, selector);
     const { key } = selector;
     if (key === undefined) return;

@@ -14,6 +14,7 @@ import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
 import type { Sequence } from '../wire/messages.ts';
 import { Backpressure } from './backpressure.ts';
+import { BlockLimit } from './block-limit.ts';
 import { DeliveryTracker } from './delivery-tracker.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
@@ -30,12 +31,11 @@ const SAME_TURN_MS = 0.05;
  */
 const FEW_CONSUMERS = 4;
 
-/** Time for criteria after which a block counts as full, so that other events run. Hundreds of different criteria take 0.1 ms for each datum. */
-const CRITERIA_MS_PER_BLOCK = 10;
-
 interface FanoutOptions {
   readonly scope: Scope;
   readonly disconnectLagging: boolean;
+  /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
+  readonly copiedBytes: number;
   /** Receives data that was handed to no connection. */
   readonly onUndelivered: ((datum: BlockDatum) => void) | undefined;
   /** Persists each block before it is sent. The sequence continues where the journal ends. */
@@ -59,13 +59,14 @@ export class Fanout {
   readonly #channels = new Set<Subscriber>();
   readonly #criteria: CriteriaIndex<Subscriber>;
   readonly #matches = new Matches();
+  readonly #limit: BlockLimit;
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
   #next: Sequence;
   /** End of the data that was passed to the consumers. If there is a journal, all of this data is persisted. */
   #dispatchedTo: Sequence;
-  /** Estimated time that criteria have taken for the current block. */
-  #criteriaMs = 0;
+  /** Encoded size of the datum that was added last. */
+  #datumBytes = 0;
   /** Whether the consumers are on more than one node. Undefined after they have changed. */
   #hasSeveralPeers: boolean | undefined;
   #isHeld = false;
@@ -88,11 +89,15 @@ export class Fanout {
     this.#writer = new BlockWriter({ isLending: journal === undefined && onUndelivered === undefined });
     this.#next = journal?.next ?? 0;
     this.#dispatchedTo = this.#next;
+    this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal: journal !== undefined });
     this.#criteria = new CriteriaIndex({
       runtime: scope.runtime,
-      onMatch: (sequence, channels) => this.#matches.add(sequence, channels),
+      onMatch: (sequence, channels) => {
+        this.#matches.add(sequence, channels);
+        this.#limit.copiedBytes += channels.size * this.#datumBytes;
+      },
       onSpent: (channels, ms, excessMs) => {
-        this.#criteriaMs += ms;
+        this.#limit.criteriaMs += ms;
         if (excessMs > 0) this.#charge(channels, excessMs);
       },
     });
@@ -130,7 +135,7 @@ export class Fanout {
   }
 
   get hasCriteria(): boolean {
-    return !this.#criteria.isEmpty;
+    return this.#criteria.size > 0;
   }
 
   /** Pending from a full block until the next turn of the event loop. */
@@ -146,6 +151,7 @@ export class Fanout {
   /** Adds an encoded datum with its trace context, if it has one. Call {@link Fanout.taken} afterwards. */
   append(encoded: Uint8Array, trace: Uint8Array | undefined): void {
     this.#writer.append(this.#next, encoded);
+    this.#datumBytes = encoded.length;
     if (trace !== undefined) this.#writer.trace(trace);
   }
 
@@ -157,10 +163,10 @@ export class Fanout {
   encode<In>(datum: In, codec: Codec<In>): number {
     this.#isReadingDatum = true;
     try {
-      const length = this.#writer.encode(this.#next, datum, codec);
+      this.#datumBytes = this.#writer.encode(this.#next, datum, codec);
       const trace = activeTrace();
       if (trace !== undefined) this.#writer.trace(trace);
-      return length;
+      return this.#datumBytes;
     } finally {
       this.#isReadingDatum = false;
     }
@@ -173,8 +179,9 @@ export class Fanout {
   taken(datum: unknown): Promise<void> | undefined {
     const sequence = this.#next++;
     const persisted = this.#journalWriter?.current;
-    if (!this.#criteria.isEmpty) this.#select(sequence, datum);
-    if (this.#writer.isFull || this.#criteriaMs >= CRITERIA_MS_PER_BLOCK) {
+    const { hasCriteria } = this;
+    if (hasCriteria) this.#select(sequence, datum);
+    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull) {
       this.seal();
       this.#endTurn();
     } else if (!this.#isSealPending) {
@@ -214,9 +221,9 @@ export class Fanout {
   /** Adds a consumer. It receives all data from {@link Fanout.next} on. Call {@link Fanout.seal} before reading `next`. */
   add(channel: Subscriber): void {
     this.#channels.add(channel);
-    this.#hasSeveralPeers = undefined;
     channel.begin(this.#dispatchedTo);
     if (channel.selector !== undefined) this.#criteria.add(channel, channel.selector);
+    this.#channelsChanged();
     this.levelChanged();
   }
 
@@ -224,11 +231,16 @@ export class Fanout {
     channel.drop();
     if (channel.selector !== undefined) this.#criteria.remove(channel, channel.selector);
     if (!this.#channels.delete(channel)) return false;
-    this.#hasSeveralPeers = undefined;
+    this.#channelsChanged();
     // The next assessment charges the peer again if it has another subscription.
     channel.account.waiting.setWaiting(false, this.#runtime.now());
     this.levelChanged();
     return true;
+  }
+
+  #channelsChanged(): void {
+    this.#hasSeveralPeers = undefined;
+    this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
   }
 
   /** Call this when the queue of a consumer has reached or left one of its limits. */
@@ -246,7 +258,7 @@ export class Fanout {
   seal(): void {
     if (this.#writer.isEmpty) return;
     const block: Block = this.#writer.seal();
-    this.#criteriaMs = 0;
+    this.#limit.reset();
     this.#sealedAtMs = this.#runtime.now();
     if (this.#journalWriter === undefined) this.#dispatch(block);
     else this.#journalWriter.write(block);

@@ -233,6 +233,7 @@ export class ProducerNode<In> {
     return new Fanout({
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
+      copiedBytes: this.settings.bounds.copiedBytes,
       journal,
       onUndelivered: this.#undelivered?.add,
       onHeld: () => this.sendQueue.update(),

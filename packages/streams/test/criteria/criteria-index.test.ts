@@ -44,7 +44,7 @@ describe('an index of criteria', () => {
         }
         const wanted = [...present].filter(([, { isWanted }]) => isWanted(datum));
         expect(select(datum)).toEqual(wanted.map(([each]) => each).sort());
-        expect(index.isEmpty).toBe(present.size === 0);
+        expect(index.size).toBe(present.size);
       }
     });
     fc.assert(property, { numRuns: 300 });

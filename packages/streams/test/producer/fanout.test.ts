@@ -21,6 +21,7 @@ it('data of one turn shares a block, even if queueing it for many consumers take
   const fanout = new Fanout({
     scope,
     disconnectLagging: true,
+    copiedBytes: 1e6,
     onUndelivered: undefined,
     journal: undefined,
     onHeld: nothing,

@@ -35,6 +35,21 @@ describe('fan-out', () => {
     });
   }, 30_000);
 
+  it('keeps 40 consumers of one node whose criteria all match, although their copies of a full block exceed its limit', async () => {
+    await inWorld({ seed: 2 }, async (world) => {
+      const { source, gateway, other } = await startNodes(world, 'source', 'gateway', 'other');
+      const criteria = { n: { $gte: 0 } };
+      const seen = range(0, 40).map(() => readAll(gateway.streams.consumer(Items, { criteria })));
+      readAll(other.streams.consumer(Items, { criteria: { n: -1 } }));
+      const producer = source.streams.producer(Items, { bufferBytes: 256 * 1024 });
+      await producer.when().subscribed().minimumOf(41);
+      await producer.sendMany(range(0, 500).map((n) => ({ n, weight: KILOBYTE })));
+      await world.sleep(2_000);
+      expect(producer.stats.droppedTooSlow).toBe(0);
+      for (const records of seen) expect(numbersOf(records)).toEqual(range(0, 500));
+    });
+  });
+
   it('of one producer reaches all consumers, although it has more connections than it would keep', async () => {
     await inWorld({ seed: 3 }, async (world) => {
       const nodes = Object.values(await startNodes(world, ...names(31, 'n')));

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
-import type { Element, ListStore } from '../state/list-store.ts';
+import type { Element } from '../state/elements.ts';
+import type { ListStore } from '../state/list-store.ts';
 import { idOf } from '../state/place.ts';
 import { sameValueAs } from '../state/same-value.ts';
 import type { Values } from '../values.ts';
@@ -46,9 +47,9 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
   };
   const get = (element: ListElement): Value | undefined => {
     const found = store().at(indexOf(element));
-    return found && values.decode(found.value);
+    return found && values.read(found);
   };
-  const decode = ({ value }: Element): Value => values.decode(value);
+  const decode = (element: Element): Value => values.read(element);
   return {
     get size() {
       return store().size;

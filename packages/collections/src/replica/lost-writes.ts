@@ -1,9 +1,9 @@
 import type { Lineage } from '@mosaik/groups';
 import type { EncodedEntry } from '../state/change.ts';
 import type { CollectionKind, CommandCondition, CommandOperation, StoreOperation } from '../state/command.ts';
+import type { Element } from '../state/elements.ts';
 import type { GroupState, StoredCollection } from '../state/group-state.ts';
 import { type Lease, type LeaseTerms, leaseKey } from '../state/lease.ts';
-import type { Element } from '../state/list-store.ts';
 import type { QueueEntry } from '../state/queue-store.ts';
 import { sameValueAs } from '../state/same-value.ts';
 import type { SortKey } from '../state/sort-key.ts';

@@ -1,21 +1,19 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { DecodeError, SlabAllocator } from '@mosaik/primitives';
-import type { EncodedEntry } from './change.ts';
+import { DecodeError } from '@mosaik/primitives';
 import type { ElementReference, OperationResult, StoreOperation } from './command.ts';
+import { type Element, Elements, sizeOfElement } from './elements.ts';
 import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
-import { ItemSequence } from './sequence.ts';
 import { compareBytes, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
 import { fullError } from './table.ts';
 
-/** An element of a list. */
-export interface Element extends EncodedEntry {
-  readonly place: Place;
-  /** Log position of the command that added the element. Together with `place`, it identifies the element. */
-  readonly born: number;
+/** The amount by which a write enlarges a list. */
+interface Growth {
+  readonly entries: number;
+  readonly bytes: number;
+  /** The element that it puts at the end, if any. */
+  readonly last: Pick<Element, 'place' | 'value'> | undefined;
 }
-
-const PLACE_DIGIT_BYTES = 8;
 
 /**
  * Stores lists.
@@ -23,15 +21,9 @@ const PLACE_DIGIT_BYTES = 8;
  * Invariant: the elements are sorted by place.
  */
 export class ListStore implements EntryStore {
-  #elements: ItemSequence<Element>;
-  /** Shared with clones. A clone replaces this store after a rejected command, and would otherwise begin a new slab each time. */
-  readonly #slab: SlabAllocator;
+  #elements: Elements;
 
-  constructor(
-    elements: ItemSequence<Element> = new ItemSequence(),
-    slab: SlabAllocator = new SlabAllocator(),
-  ) {
-    this.#slab = slab;
+  constructor(elements: Elements = new Elements()) {
     this.#elements = elements;
   }
 
@@ -55,7 +47,7 @@ export class ListStore implements EntryStore {
   indexOf(id: SortKey): number {
     const wanted = identityOf(id);
     if (wanted === undefined) return -1;
-    const index = this.#elements.count(({ place }) => comparePlaces(place, wanted.place) < 0);
+    const index = this.#elements.countBefore(wanted.place);
     const found = this.at(index);
     const isSame = found?.born === wanted.born && comparePlaces(found.place, wanted.place) === 0;
     return isSame ? index : -1;
@@ -67,16 +59,6 @@ export class ListStore implements EntryStore {
   }
 
   apply(operation: StoreOperation, context: OperationContext): OperationResult {
-    const elements = this.#elements.clone();
-    try {
-      return this.#apply(operation, context);
-    } catch (thrown) {
-      this.#elements = elements;
-      throw thrown;
-    }
-  }
-
-  #apply(operation: StoreOperation, context: OperationContext): OperationResult {
     switch (operation.type) {
       case 'push':
         return this.#insert(this.size, operation.values, context);
@@ -106,7 +88,7 @@ export class ListStore implements EntryStore {
   }
 
   clone(): ListStore {
-    return new ListStore(this.#elements.clone(), this.#slab);
+    return new ListStore(this.#elements.clone());
   }
 
   createEmpty(): ListStore {
@@ -143,28 +125,24 @@ export class ListStore implements EntryStore {
       typeof at !== 'number'
     )
       throw new DecodeError('malformed', 'not an element of a list');
-    // A decoded array has room for 16 more digits.
-    this.#put(this.size, {
-      place: place.slice(),
-      born,
-      value: this.#slab.copyOf(value),
-      at,
-      by: by as string,
-    });
+    this.#elements.insert(this.size, { place, born, value, at, by: by as string });
   }
 
   #insert(from: number, values: readonly Uint8Array[], context: OperationContext): OperationResult {
     const { at, by, changed } = context;
-    const ids: string[] = [];
     const end = this.at(from)?.place;
-    for (const value of values) {
-      const index = from + ids.length;
-      const place = placeBetween(this.at(index - 1)?.place, end);
-      const after = { place, born: at, value: this.#slab.copyOf(value), at, by };
-      this.#put(index, after);
-      ids.push(idOf(after));
-      changed({ key: idOf(after), index, before: undefined, after });
-    }
+    let place = this.at(from - 1)?.place;
+    const added = values.map((value) => {
+      place = placeBetween(place, end);
+      return { place, born: at, value, at, by };
+    });
+    const bytes = added.reduce((sum, element) => sum + sizeOfElement(element), 0);
+    this.#requireRoom({ entries: added.length, bytes, last: end ? undefined : added.at(-1) }, context);
+    const ids = added.map((element, offset) => {
+      const [key, index] = [idOf(element), from + offset];
+      changed({ key, index, before: undefined, after: this.#elements.insert(index, element) });
+      return key;
+    });
     const dropped = this.#makeRoom(context);
     return { ids, index: Math.max(0, from - dropped) };
   }
@@ -172,17 +150,22 @@ export class ListStore implements EntryStore {
   #replace(index: number, value: Uint8Array, context: OperationContext): OperationResult {
     const before = this.at(index);
     if (before === undefined) return {};
-    this.#setValue(index, value, context);
+    const bytes = value.length - before.value.length;
     // A list may exceed limits that were lowered. It then accepts the changes that do not enlarge it.
-    if (value.length > before.value.length && this.bytes > context.limits.maxBytes) this.#makeRoom(context);
+    const needsRoom = bytes > 0 && this.bytes + bytes > context.limits.maxBytes;
+    if (needsRoom) {
+      const last = index === this.size - 1 ? { place: before.place, value } : undefined;
+      this.#requireRoom({ entries: 0, bytes, last }, context);
+    }
+    this.#setValue(index, value, context);
+    if (needsRoom) this.#makeRoom(context);
     return { before: before.value };
   }
 
   #setValue(index: number, value: Uint8Array, { at, by, changed }: OperationContext): void {
     const before = this.at(index) as Element;
-    const after = { ...before, value: this.#slab.copyOf(value), at, by };
-    this.#elements.replace(index, after, sizeOf(after));
-    changed({ key: idOf(after), index, before, after });
+    const element = { place: before.place, born: before.born, value, at, by };
+    changed({ key: idOf(element), index, before, after: this.#elements.replace(index, element) });
   }
 
   #swap(a: number, b: number, context: OperationContext): OperationResult {
@@ -204,7 +187,7 @@ export class ListStore implements EntryStore {
   #truncate(length: number, { removed }: OperationContext): OperationResult {
     const former = this.#elements.clone();
     const count = Math.max(0, this.size - length);
-    this.#elements.delete(length, count);
+    this.#elements.truncate(length);
     removed(count, function* () {
       for (let index = former.size - 1; index >= length; index--) {
         const before = former.get(index) as Element;
@@ -214,23 +197,23 @@ export class ListStore implements EntryStore {
     return { changed: count };
   }
 
-  #put(index: number, element: Element): void {
-    this.#elements.insert(index, element, sizeOf(element));
+  /**
+   * Checks a write before it changes the list.
+   *
+   * @throws {CommandRejectedError} `full` when the list would exceed its limits and may not drop elements, or would have to drop all.
+   */
+  #requireRoom({ entries, bytes, last }: Growth, { limits }: OperationContext): void {
+    const { maxEntries, maxBytes, whenFull } = limits;
+    if (this.size + entries <= maxEntries && this.bytes + bytes <= maxBytes) return;
+    const kept = last ?? (this.at(this.size - 1) as Element);
+    if (whenFull !== 'dropFirst' || maxEntries < 1 || sizeOfElement(kept) > maxBytes) throw fullError(limits);
   }
 
-  /**
-   * Drops elements from the start of the list until it is within its limits. Returns their number.
-   *
-   * @throws {CommandRejectedError} `full` when the list may not drop elements, or would be empty.
-   */
+  /** Drops elements from the start of the list until it is within its limits. Returns their number. */
   #makeRoom(context: OperationContext): number {
-    const { maxEntries, maxBytes, whenFull } = context.limits;
+    const { maxEntries, maxBytes } = context.limits;
     let dropped = 0;
-    while (this.size > maxEntries || this.bytes > maxBytes) {
-      if (whenFull !== 'dropFirst' || this.size === 1) throw fullError(context.limits);
-      this.#delete(0, context);
-      dropped++;
-    }
+    for (; this.size > maxEntries || this.bytes > maxBytes; dropped++) this.#delete(0, context);
     return dropped;
   }
 
@@ -260,10 +243,6 @@ function isPlace(value: unknown): value is Place {
   return Array.isArray(value) && value.length > 0 && value.every(Number.isSafeInteger);
 }
 
-function sizeOf({ value, place }: Element): number {
-  return value.length + PLACE_DIGIT_BYTES * place.length;
-}
-
 function isSameValue(a: Element, b: Element): boolean {
-  return a === b || (a.at === b.at && compareBytes(a.value, b.value) === 0);
+  return a.at === b.at && compareBytes(a.value, b.value) === 0;
 }

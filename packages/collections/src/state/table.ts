@@ -88,6 +88,13 @@ export class Table {
     return entry;
   }
 
+  /** Returns the first entry whose key is not below `key`. Unlike {@link Table.entries}, it does not make the next write copy a page. */
+  firstFrom(key: SortKey): StoredEntry | undefined {
+    const [first, page] = this.#placeOf(key);
+    const index = page.indexFrom(key);
+    return index < page.size ? page.entryAt(index) : this.#pages.nextHigherPair(first)?.[1].entryAt(0);
+  }
+
   /** Yields the current entries. Later changes do not affect the iteration. */
   entries(range: Range = {}): Generator<[SortKey, EncodedEntry], void, void> {
     // The clone shares the current pages, so this table copies them before it changes them.

@@ -31,11 +31,8 @@ export class JobChanges {
     const aheadMs = table.nowMs - now;
     table.nowMs = now;
     if (aheadMs <= 0) return;
-    for (const job of table.jobs()) {
-      const { state, addedAtMs, sinceMs } = job;
-      // An earlier delay may be longer than the clock was ahead. An attempt may be repeated earlier.
-      const isWrong = state === 'delayed' ? addedAtMs > now : sinceMs > now;
-      if (!isWrong) continue;
+    for (const job of table.jobsAfter(now)) {
+      const { addedAtMs, sinceMs } = job;
       const corrected = { addedAtMs: Math.min(addedAtMs, now), sinceMs: Math.max(now, sinceMs - aheadMs) };
       table.setJob(job, { ...job, ...corrected });
     }
@@ -46,9 +43,8 @@ export class JobChanges {
       if (schedule.afterMs > now) table.setSchedule({ ...schedule, afterMs: now, nextMs: null });
   }
 
-  /** Adds a job. Returns false if the id exists, because a command may contain it twice. */
-  add({ id, value, priority = 0, key = null, attempts, delayMs = 0, trace }: NewJob): boolean {
-    if (this.table.job(id) !== undefined) return false;
+  /** Adds a job whose id does not exist. */
+  add({ id, value, priority = 0, key = null, attempts, delayMs = 0, trace }: NewJob): void {
     const { at, by, now } = this.context;
     this.#put(undefined, {
       id,
@@ -73,7 +69,6 @@ export class JobChanges {
       at,
       by,
     });
-    return true;
   }
 
   /**
@@ -250,7 +245,8 @@ export class JobChanges {
     const { id, nextMs, value, priority, key, attempts } = schedule;
     const job = { id: `${id}:${nextMs}`, value, priority, key, attempts };
     // A full queue skips the job.
-    if (this.makeRoom({ size: 1, bytes: sizeOfNew(job) })) this.add(job);
+    const hasRoom = this.makeRoom({ size: 1, bytes: sizeOfNew(job) });
+    if (hasRoom && this.table.job(job.id) === undefined) this.add(job);
     this.table.setSchedule({ ...schedule, afterMs: Math.max(this.context.now, nextMs ?? 0), nextMs: null });
     return true;
   }

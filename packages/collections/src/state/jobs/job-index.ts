@@ -53,10 +53,6 @@ export class JobIndex {
     return job?.key === key ? job : undefined;
   }
 
-  *jobs(): Generator<Job, undefined, void> {
-    for (const jobs of Object.values(this.clone().#places)) yield* jobs.items();
-  }
-
   jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
     return this.#places[state].items();
   }
@@ -80,6 +76,12 @@ export class JobIndex {
 /** Returns a search key that precedes all jobs of a worker or with a key. */
 function before(place: { readonly worker: string } | { readonly key: string }): Job {
   return { ...place, priority: Number.POSITIVE_INFINITY, order: 0 } as Job;
+}
+
+/** Compares two jobs in the same state, unless they are active. Negative if `a` leaves the state first. */
+export function compareJobs(a: Job, b: Job): number {
+  if (a.state === 'ready') return compareReady(a, b);
+  return a.state === 'blocked' ? compareBlocked(a, b) : compareDue(a, b);
 }
 
 function compareReady(a: Job, b: Job): number {

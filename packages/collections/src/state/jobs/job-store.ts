@@ -169,7 +169,12 @@ export class JobStore implements EntryStore {
     const bytes = added.reduce((sum, job) => sum + sizeOfNew(job), 0);
     if (added.length > 0 && !changes.makeRoom({ size: added.length, bytes }))
       throw fullError(changes.context.limits);
-    for (const job of added) changes.add(job);
+    // A command may contain an id twice.
+    const ids = added.length > 1 ? new Set<string>() : undefined;
+    for (const job of added) {
+      if (ids?.has(job.id) !== true) changes.add(job);
+      ids?.add(job.id);
+    }
     return existing.size === 0 ? {} : { ids: [...existing].map(({ id }) => id) };
   }
 
@@ -288,7 +293,12 @@ export class JobStore implements EntryStore {
 
   #drain(max: number, changes: JobChanges): OperationResult {
     const states: readonly StoredJobState[] = ['ready', 'blocked', 'delayed', 'retrying'];
-    const jobs = states.flatMap((state) => [...this.table.jobsIn(state).take(max)]).slice(0, max);
+    const jobs = [
+      ...states
+        .values()
+        .flatMap((state) => this.table.jobsIn(state))
+        .take(max),
+    ];
     for (const job of jobs) changes.set(job, undefined);
     for (const { key } of jobs) changes.unblock(key);
     return { changed: jobs.length };

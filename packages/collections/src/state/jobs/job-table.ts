@@ -1,15 +1,14 @@
 import { SlabAllocator } from '@mosaik/primitives';
 import type { Job, KeyUsage, Schedule, StoredJobState, Worker } from './job.ts';
-import { compareText, JobIndex } from './job-index.ts';
-import { JobMap } from './job-map.ts';
+import { compareText } from './job-index.ts';
+import { Jobs } from './jobs.ts';
 import { SortedList } from './sorted-list.ts';
 
 /** States in which a job counts towards the limits of its key. */
 const HOLDS_KEY: ReadonlySet<StoredJobState> = new Set(['ready', 'active', 'retrying']);
 
 interface Content {
-  readonly jobs: JobMap;
-  readonly index: JobIndex;
+  readonly jobs: Jobs;
   /** By id. */
   readonly workers: SortedList<Worker>;
   /** The workers that can get a job, by their turns. */
@@ -26,7 +25,7 @@ interface Content {
 /**
  * The jobs, workers, keys and schedules of a queue.
  *
- * Invariant: `index` contains each job, `free` each free worker, `limited` each key with a current period, and `scheduled` each schedule. The
+ * Invariant: `free` contains each free worker, `limited` each key with a current period, and `scheduled` each schedule. The
  * counts in workers and keys match the jobs.
  */
 export class JobTable {
@@ -41,9 +40,9 @@ export class JobTable {
   nowMs = 0;
 
   constructor(
+    slab: SlabAllocator = new SlabAllocator(),
     content: Content = {
-      jobs: new JobMap(),
-      index: new JobIndex(),
+      jobs: new Jobs(slab),
       workers: new SortedList((a, b) => compareText(a.id, b.id)),
       free: new SortedList((a, b) => a.turn - b.turn),
       keys: new SortedList((a, b) => compareText(a.key, b.key)),
@@ -51,7 +50,6 @@ export class JobTable {
       schedules: new SortedList((a, b) => compareText(a.id, b.id)),
       scheduled: new SortedList((a, b) => (a.nextMs ?? -1) - (b.nextMs ?? -1) || compareText(a.id, b.id)),
     },
-    slab: SlabAllocator = new SlabAllocator(),
   ) {
     this.#content = content;
     this.#slab = slab;
@@ -59,20 +57,16 @@ export class JobTable {
 
   /** Returns an independent copy, in O(1). */
   clone(): JobTable {
-    const { jobs, index, workers, free, keys, limited, schedules, scheduled } = this.#content;
-    const copy = new JobTable(
-      {
-        jobs: jobs.clone(),
-        index: index.clone(),
-        workers: workers.clone(),
-        free: free.clone(),
-        keys: keys.clone(),
-        limited: limited.clone(),
-        schedules: schedules.clone(),
-        scheduled: scheduled.clone(),
-      },
-      this.#slab,
-    );
+    const { jobs, workers, free, keys, limited, schedules, scheduled } = this.#content;
+    const copy = new JobTable(this.#slab, {
+      jobs: jobs.clone(),
+      workers: workers.clone(),
+      free: free.clone(),
+      keys: keys.clone(),
+      limited: limited.clone(),
+      schedules: schedules.clone(),
+      scheduled: scheduled.clone(),
+    });
     copy.bytes = this.bytes;
     copy.completedBytes = this.completedBytes;
     copy.last = this.last;
@@ -81,7 +75,7 @@ export class JobTable {
   }
 
   get size(): number {
-    return this.#content.index.size;
+    return this.#content.jobs.size;
   }
 
   /** Returns a number that is greater than all earlier ones. */
@@ -95,7 +89,7 @@ export class JobTable {
 
   /** Number of jobs in a state. */
   count(state: StoredJobState): number {
-    return this.#content.index.count(state);
+    return this.#content.jobs.count(state);
   }
 
   job(id: string): Job | undefined {
@@ -117,7 +111,12 @@ export class JobTable {
 
   /** Yields all jobs, sorted by their states. */
   jobs(): Generator<Job, undefined, void> {
-    return this.#content.index.jobs();
+    return this.#content.jobs.all();
+  }
+
+  /** Yields the jobs with a later time than `nowMs`, which shows that the clock was ahead. */
+  jobsAfter(nowMs: number): Generator<Job, undefined, void> {
+    return this.#content.jobs.after(nowMs);
   }
 
   workers(): IterableIterator<Worker> {
@@ -134,22 +133,22 @@ export class JobTable {
 
   /** Yields the jobs in a state, in the order in which they leave it. */
   jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
-    return this.#content.index.jobsIn(state);
+    return this.#content.jobs.jobsIn(state);
   }
 
   /** Yields the jobs that a worker has. */
   jobsOf(worker: string): Generator<Job, undefined, void> {
-    return this.#content.index.activeOf(worker);
+    return this.#content.jobs.activeOf(worker);
   }
 
   /** Returns the job that leaves a state first. */
   firstJob(state: StoredJobState): Job | undefined {
-    return this.#content.index.first(state);
+    return this.#content.jobs.first(state);
   }
 
   /** Returns the first job that waits for others with the same key. */
   firstBlocked(key: string): Job | undefined {
-    return this.#content.index.firstBlocked(key);
+    return this.#content.jobs.firstBlocked(key);
   }
 
   /** Returns the worker that gets the next job. */
@@ -174,12 +173,9 @@ export class JobTable {
 
   /** Adds, replaces or deletes a job. `worker` is the new state of the worker that gets the job, without counting it. */
   setJob(before: Job | undefined, after: Job | undefined, worker?: Worker): void {
-    const { jobs, index } = this.#content;
     this.#addBytes(before, -1);
     this.#addBytes(after, 1);
-    if (after !== undefined) jobs.set(after);
-    else if (before !== undefined) jobs.delete(before);
-    index.replace(before, after);
+    this.#content.jobs.replace(before, after);
     if (before?.state === after?.state) return;
     // In this order, because a lost worker is deleted when it has no jobs.
     this.#count(after, 1, worker);

@@ -1,13 +1,13 @@
 import { DecodeError, validateSync } from '@mosaik/primitives';
 import * as v from 'valibot';
-import { hashOf } from '../place-cache.ts';
 import type { Row } from '../store.ts';
 import type { KeyUsage, Schedule, Worker } from './job.ts';
+import { fieldsOf, isJobFields, jobOf } from './job-fields.ts';
 import type { JobTable } from './job-table.ts';
 
 /*
- * The rows of a queue in a snapshot. Each begins with its type. The fields follow in the order of the schemas below. Values that depend on the
- * jobs are left out, and are counted again when the jobs are restored.
+ * The rows of a queue in a snapshot. Each begins with its type. The fields follow in the order of the schemas below, or of `JobFields`. Values that
+ * depend on the jobs are left out, and are counted again when the jobs are restored.
  */
 
 /** The state of a queue, besides the contents of its table. */
@@ -46,26 +46,6 @@ const schemas = {
     nextMs: v.nullable(count),
     ...entry,
   }),
-  job: v.object({
-    id: text,
-    state: v.picklist(['blocked', 'ready', 'delayed', 'retrying', 'active', 'completed', 'failed']),
-    order: count,
-    priority: count,
-    key: v.nullable(text),
-    attempts: count,
-    starts: count,
-    failures: count,
-    stalls: count,
-    addedAtMs: count,
-    sinceMs: count,
-    worker: v.nullable(text),
-    token: count,
-    error: v.nullable(text),
-    progress: v.nullable(bytes),
-    result: v.nullable(bytes),
-    trace: v.nullable(bytes),
-    ...entry,
-  }),
 };
 
 type RowType = keyof typeof schemas;
@@ -76,14 +56,19 @@ export function* rowsOf({ table, isPaused }: QueueState): Generator<Row, void, v
   for (const worker of table.workers()) yield rowOf('worker', worker);
   for (const usage of table.keys()) if (usage.endsAtMs > 0) yield rowOf('key', { ...usage, ...NO_ENTRY });
   for (const schedule of table.schedules()) yield rowOf('schedule', schedule);
-  for (const job of table.jobs()) yield rowOf('job', job);
+  for (const job of table.jobs()) yield ['job', ...fieldsOf(job)];
 }
 
 /** @throws {DecodeError} when the row is malformed. */
-export function restoreRow(state: QueueState, [type, ...fields]: Row): void {
+export function restoreRow(state: QueueState, row: Row): void {
+  const [type, fields] = [row[0], row.slice(1)];
+  const { table } = state;
+  if (type === 'job' && isJobFields(fields)) {
+    table.setJob(undefined, jobOf(fields, table));
+    return;
+  }
   if (typeof type !== 'string' || !Object.hasOwn(schemas, type))
     throw new DecodeError('malformed', 'not a row of a job queue');
-  const { table } = state;
   switch (type as RowType) {
     case 'queue': {
       const { last, nowMs, isPaused } = read(schemas.queue, fields);
@@ -102,21 +87,6 @@ export function restoreRow(state: QueueState, [type, ...fields]: Row): void {
     case 'schedule': {
       const schedule: Schedule = read(schemas.schedule, fields);
       table.setSchedule({ ...schedule, value: table.copyOf(schedule.value) });
-      return;
-    }
-    case 'job': {
-      const job = read(schemas.job, fields);
-      const [value, progress, result, trace] = [job.value, job.progress, job.result, job.trace].map(
-        (part) => part && table.copyOf(part),
-      );
-      table.setJob(undefined, {
-        ...job,
-        hash: hashOf(job.id),
-        value: value as Uint8Array,
-        progress: progress ?? null,
-        result: result ?? null,
-        trace: trace ?? null,
-      });
     }
   }
 }

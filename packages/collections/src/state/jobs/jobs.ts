@@ -1,0 +1,125 @@
+import type { SlabAllocator } from '@mosaik/primitives';
+import type { Job, StoredJobState } from './job.ts';
+import { clockTimeOf, STORED_STATES } from './job-fields.ts';
+import { compareJobs, JobIndex } from './job-index.ts';
+import { JobMap } from './job-map.ts';
+import { PagedJobs } from './paged-jobs.ts';
+
+/**
+ * Number of jobs in each state that are stored as objects, of about 430 bytes each. With 500,000 of them, garbage collections took more than
+ * 100 ms.
+ */
+const OBJECTS_MAX = 8_192;
+
+/**
+ * The jobs of a queue, by id and in the order of each state. They are objects while their state has few jobs, because objects are faster.
+ * Further jobs are stored in pages. Members may store the same job differently, which cannot be observed.
+ *
+ * Invariant: each job is either in `#byId` and `#index`, or in `#paged`.
+ */
+export class Jobs {
+  readonly #slab: SlabAllocator;
+  readonly #objectsMax: number;
+  readonly #byId: JobMap;
+  readonly #index: JobIndex;
+  /** Undefined while it would be empty. */
+  #paged: PagedJobs | undefined;
+
+  /** Creates an empty set of jobs, or a copy of `source`. */
+  constructor(slab: SlabAllocator, objectsMax: number = OBJECTS_MAX, source?: Jobs) {
+    this.#slab = slab;
+    this.#objectsMax = objectsMax;
+    this.#byId = source === undefined ? new JobMap() : source.#byId.clone();
+    this.#index = source === undefined ? new JobIndex() : source.#index.clone();
+    this.#paged = source === undefined ? undefined : source.#paged?.clone();
+  }
+
+  /** Returns an independent copy, in O(1). */
+  clone(): Jobs {
+    return new Jobs(this.#slab, this.#objectsMax, this);
+  }
+
+  get size(): number {
+    return this.#index.size + (this.#paged?.size ?? 0);
+  }
+
+  count(state: StoredJobState): number {
+    return this.#index.count(state) + (this.#paged?.count(state) ?? 0);
+  }
+
+  get(id: string): Job | undefined {
+    return this.#byId.get(id) ?? this.#paged?.get(id);
+  }
+
+  first(state: StoredJobState): Job | undefined {
+    return earlier(this.#index.first(state), this.#paged?.first(state));
+  }
+
+  firstBlocked(key: string): Job | undefined {
+    return earlier(this.#index.firstBlocked(key), this.#paged?.firstBlocked(key));
+  }
+
+  /** Yields the current jobs, sorted by their states. Later changes do not affect the iteration. */
+  *all(): Generator<Job, undefined, void> {
+    const jobs = this.clone();
+    for (const state of STORED_STATES) yield* jobs.jobsIn(state);
+  }
+
+  /** Yields the current jobs in a state. Later changes do not affect the iteration. */
+  *jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
+    const objects = this.#index.jobsIn(state);
+    const paged = this.#paged?.jobsIn(state);
+    let [object, other] = [objects.next().value, paged?.next().value];
+    for (let job = earlier(object, other); job !== undefined; job = earlier(object, other)) {
+      yield job;
+      if (job === object) object = objects.next().value;
+      else other = paged?.next().value;
+    }
+  }
+
+  /** Yields the current jobs whose {@link clockTimeOf} is after `nowMs`, in any order. Later changes do not affect the iteration. */
+  *after(nowMs: number): Generator<Job, undefined, void> {
+    const jobs = this.clone();
+    for (const state of STORED_STATES)
+      yield* jobs.#index.jobsIn(state).filter((job) => clockTimeOf(job) > nowMs);
+    yield* jobs.#paged?.after(nowMs) ?? [];
+  }
+
+  activeOf(worker: string): Generator<Job, undefined, void> {
+    return this.#index.activeOf(worker);
+  }
+
+  /** Adds, replaces or deletes a job. */
+  replace(before: Job | undefined, after: Job | undefined): void {
+    const oldObject = before !== undefined && this.#deletePaged(before) ? undefined : before;
+    const newObject = after !== undefined && this.#addPaged(after) ? undefined : after;
+    if (newObject !== undefined) this.#byId.set(newObject);
+    else if (oldObject !== undefined) this.#byId.delete(oldObject);
+    this.#index.replace(oldObject, newObject);
+  }
+
+  /** Returns whether the job was in a page. */
+  #deletePaged(job: Job): boolean {
+    const paged = this.#paged;
+    if (paged === undefined || paged.count(job.state) === 0 || this.#byId.get(job.id) !== undefined)
+      return false;
+    paged.delete(job);
+    if (paged.size === 0) this.#paged = undefined;
+    return true;
+  }
+
+  /** Returns whether the job belongs in a page. The workers limit the number of active jobs. */
+  #addPaged(job: Job): boolean {
+    if (job.state === 'active' || this.#index.count(job.state) < this.#objectsMax) return false;
+    const paged = this.#paged ?? new PagedJobs(this.#slab);
+    if (!paged.add(job)) return false;
+    this.#paged = paged;
+    return true;
+  }
+}
+
+/** Returns the one of two jobs in the same state that leaves it first. */
+function earlier(a: Job | undefined, b: Job | undefined): Job | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return compareJobs(a, b) < 0 ? a : b;
+}

@@ -1,4 +1,4 @@
-import { invariant } from './invariant.ts';
+import { invariant, RaftInvariantError } from './invariant.ts';
 import type { Entry, LogIndex, LogPosition, Term } from './types.ts';
 
 /** Size of an entry for all limits: its data plus 32 bytes, the approximate overhead in messages and in memory. */
@@ -77,8 +77,11 @@ class MemoryRaftLog implements RaftLog {
 
   append(entry: Entry): void {
     const { last } = this;
-    invariant(entry.index === last.index + 1, `entry ${entry.index} does not follow ${last.index}`);
-    invariant(entry.term >= last.term, `the term falls from ${last.term} to ${entry.term} at ${entry.index}`);
+    // `invariant` would create the messages for each entry, which took most of the time of opening a long log.
+    if (entry.index !== last.index + 1)
+      throw new RaftInvariantError(`entry ${entry.index} does not follow ${last.index}`);
+    if (entry.term < last.term)
+      throw new RaftInvariantError(`the term falls from ${last.term} to ${entry.term} at ${entry.index}`);
     this.#entries.push(entry);
     this.unappliedBytes += sizeOf(entry);
   }

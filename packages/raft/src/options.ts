@@ -43,11 +43,7 @@ export function withDefaults({ stored: _, rules, ...given }: RaftOptions & TestO
 
 /** Requires a consistent stored log. An inconsistent one is corrupted in a way that the storage did not detect. */
 export function checkStored({ hardState, snapshot, entries = [] }: StoredState): void {
-  let last = { index: snapshot?.index ?? 0, term: snapshot?.term ?? 0 };
-  for (const entry of entries) {
-    invariant(entry.index === last.index + 1, `the stored log has a hole before ${entry.index}`);
-    invariant(entry.term >= last.term, `the stored log's term falls at ${entry.index}`);
-    last = entry;
-  }
-  invariant((hardState?.term ?? 0) >= last.term, 'the stored term is older than the stored log');
+  // The log checks the order of the entries when it appends them.
+  const lastTerm = entries.at(-1)?.term ?? snapshot?.term ?? 0;
+  invariant((hardState?.term ?? 0) >= lastTerm, 'the stored term is older than the stored log');
 }

@@ -6,6 +6,9 @@ import type { ConfigurationInForce, Leadership, Output, OutputOptions } from './
 import { acknowledgeable, isConfigurationCommitted, type State, send } from './state.ts';
 import type { Entry, LogIndex } from './types.ts';
 
+/** Maximum number of committed entries in one output. After a restart, `applyingBytesMax` alone admits 100,000 small ones. */
+const COMMITTED_MAX = 4_096;
+
 /** The last reported state, to report only changes. */
 export interface Reported {
   leadership: Leadership | undefined;
@@ -51,7 +54,7 @@ function acknowledgeToLeader(s: State): void {
 }
 
 /**
- * Returns committed entries, up to `applyingBytesMax`. Returns none while a snapshot is being installed.
+ * Returns committed entries, up to `applyingBytesMax` and {@link COMMITTED_MAX}. Returns none while a snapshot is being installed.
  *
  * A quorum has stored them, so they need not be durable on this member as well. Otherwise each delay of its disk would delay its clients. If
  * the disk lags behind by more than `unwrittenBytesMax`, this member waits for it, which limits the memory for pending writes.
@@ -63,7 +66,8 @@ function takeCommitted(s: State): Entry[] {
   const room = s.options.applyingBytesMax - s.applyingBytes;
   const isRestoring = s.delivered < s.log.base.index;
   if (to <= s.delivered || isRestoring || room <= 0) return [];
-  const entries = s.log.slice((s.delivered + 1) as LogIndex, to, room);
+  const last = Math.min(to, s.delivered + COMMITTED_MAX) as LogIndex;
+  const entries = s.log.slice((s.delivered + 1) as LogIndex, last, room);
   for (const entry of entries) s.applyingBytes += sizeOf(entry);
   s.delivered = (s.delivered + entries.length) as LogIndex;
   return entries;

@@ -188,3 +188,32 @@ function sizesOf({ wire }: Cluster): number[] {
   const isAppend = (message: Message): message is AppendRequest => message.type === 'append';
   return wire.filter(isAppend).map(({ entries }) => entries.length);
 }
+
+describe('a stored log', () => {
+  const open = (entries: readonly Entry[]) =>
+    createRaft({
+      id: id('a'),
+      random: () => 0,
+      stored: {
+        hardState: { term: inTerm(2), vote: undefined },
+        snapshot: { index: at(0), term: inTerm(0), configuration: configuration('abc') },
+        entries,
+        commit: at(entries.length),
+      },
+    });
+
+  it('is returned for application in outputs of at most 4,096 entries', () => {
+    const raft = open(Array.from({ length: 5_000 }, (_, index) => entryOfX(index + 1)));
+    const lastOfOutput = () => raft.takeOutput().committed.at(-1)?.index;
+    expect([lastOfOutput(), lastOfOutput(), lastOfOutput()]).toEqual([4_096, 5_000, undefined]);
+  });
+
+  it.each([
+    ['a hole after its snapshot', [entryOfX(2)], 'entry 2 does not follow 0'],
+    ['a hole between its entries', [entryOfX(1), entryOfX(3)], 'entry 3 does not follow 1'],
+    ['a term that falls', [entry(1, 2, 'x'), entryOfX(2)], 'the term falls from 2 to 1'],
+    ['a term above the stored one', [entry(1, 3, 'x')], 'the stored term is older'],
+  ])('is rejected with %s', (_, entries, message) => {
+    expect(() => open(entries)).toThrow(message);
+  });
+});

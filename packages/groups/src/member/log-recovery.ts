@@ -73,7 +73,7 @@ export async function openLog({
     const entries = await readEntries(opened, snapshot?.index ?? 0);
     const isFounded = snapshot !== undefined && snapshot.configuration.voters.length > 0;
     const stored: StoredState = { hardState, entries, commit, ...(isFounded ? { snapshot } : {}) };
-    const configurations = [snapshot?.configuration, ...entries.map(configurationOf)];
+    const configurations = [snapshot?.configuration, ...configurationsIn(entries)];
     const member = memberIn(configurations, opened.incarnation) ?? memberId(peer, opened.incarnation);
     return { opened: { log: opened, member, lineage, isEstablished: commit > 0 }, stored };
   } catch (thrown) {
@@ -113,8 +113,8 @@ function memberIn(
     .find((id) => incarnationOf(id) === incarnation);
 }
 
-function configurationOf({ kind, data }: Entry): Configuration | undefined {
-  return kind === 'configuration' ? decodeConfiguration(data) : undefined;
+function configurationsIn(entries: readonly Entry[]): readonly (Configuration | undefined)[] {
+  return entries.filter(({ kind }) => kind === 'configuration').map(({ data }) => decodeConfiguration(data));
 }
 
 /** Quarantines a damaged log, which must be closed. The next log belongs to a new member. Returns the new location of the damaged log. */

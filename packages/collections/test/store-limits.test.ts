@@ -53,12 +53,21 @@ it.each(['reject', 'dropFirst'] as const)(
   },
 );
 
-it('a list and its clone share memory for their values, and do not overwrite each other', () => {
+it('a list and its clone do not overwrite each other', () => {
   const list = listOf(1);
   const clone = list.clone();
   apply(clone, { type: 'push', values: [Uint8Array.of(1)] });
   apply(list, { type: 'push', values: [Uint8Array.of(2)] });
   const values = [list.at(0), clone.at(1), list.at(1)].map((element) => element?.value);
   expect(values).toEqual([Uint8Array.of(0), Uint8Array.of(1), Uint8Array.of(2)]);
-  expect(new Set(values.map((value) => value?.buffer)).size).toBe(1);
+});
+
+it('a list that its clone replaces after each write keeps little memory', () => {
+  let list = listOf(1);
+  for (let count = 0; count < 1_000; count++) {
+    list = list.clone();
+    apply(list, { type: 'push', values: [Uint8Array.of(1)] }, { maxEntries: 2_000, maxBytes: 100_000 });
+  }
+  const buffers = new Set(Array.from({ length: list.size }, (_, index) => list.at(index)?.value.buffer));
+  expect([...buffers].reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0)).toBeLessThan(256 * 1024);
 });

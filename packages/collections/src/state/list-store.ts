@@ -21,7 +21,7 @@ interface Growth {
  * Invariant: the elements are sorted by place.
  */
 export class ListStore implements EntryStore {
-  #elements: Elements;
+  readonly #elements: Elements;
 
   constructor(elements: Elements = new Elements()) {
     this.#elements = elements;

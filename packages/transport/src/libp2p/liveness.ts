@@ -112,7 +112,6 @@ export function watchLiveness(
   let { controlSent, received } = traffic;
   let leftOut = 0;
   let sentAtMs = Number.NEGATIVE_INFINITY;
-  const hasJustSent = (): boolean => runtime.now() - sentAtMs < silenceMs / BEATS_PER_SILENCE / 2;
 
   const beat = (): void => {
     const nowMs = runtime.now();
@@ -131,9 +130,9 @@ export function watchLiveness(
     leftOut = 0;
     if (link.end !== undefined) return;
     const seenAt = sentAtMs === Number.NEGATIVE_INFINITY ? diallerAddress : undefined;
-    sentAtMs = nowMs;
     const echoMs = echo?.ofMs ?? Number.NaN;
-    link.trySend({ sentAtMs: nowMs, echoMs, heldMs: echo ? nowMs - echo.atMs : 0, seenAt });
+    const heldMs = echo ? nowMs - echo.atMs : 0;
+    if (link.trySend({ sentAtMs: nowMs, echoMs, heldMs, seenAt })) sentAtMs = nowMs;
   };
 
   const sendHeartbeats = (): void => {
@@ -156,10 +155,8 @@ export function watchLiveness(
     receivedAtMs = nowMs;
     const isFirst = echo === undefined;
     echo = { ofMs: message.sentAtMs, atMs: nowMs };
-    // The first beat is answered at once, so that both sides know the round-trip time from the start.
-    if (isFirst) send(nowMs);
-    else if (traffic.linksActive === 0 && !hasJustSent()) {
-      // The other side may have active links, and then relies on answers. An answer replaces the next beat.
+    if (needsAnswer(message, sentAtMs)) {
+      // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.
       send(nowMs);
       restart();
     }
@@ -175,6 +172,14 @@ export function watchLiveness(
     if (!signal.aborted) events.ended(await link.ended);
   });
   scope.onClose(() => link.close());
+}
+
+/**
+ * Whether a beat needs an answer. An answer needs none, because that exchange would never end. Neither does a beat that has crossed the last
+ * one of this side, which was sent at `sentAtMs`.
+ */
+function needsAnswer({ echoMs, heldMs }: LivenessMessage, sentAtMs: number): boolean {
+  return Number.isNaN(echoMs) || (heldMs > 0 && echoMs === sentAtMs);
 }
 
 /** Returns the next beat, or undefined after any end of the link. `link.ended` contains the reason. */

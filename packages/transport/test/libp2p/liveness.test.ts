@@ -112,6 +112,83 @@ describe('liveness', () => {
   });
 });
 
+interface Side {
+  readonly silenceMs: number;
+  readonly traffic: Traffic;
+}
+
+interface WatchedPair {
+  readonly runtime: ManualRuntime;
+  /** When either end reported the other one as silent. */
+  readonly silentAtMs: readonly number[];
+  readonly sentBeats: () => number;
+}
+
+function side(silenceMs: number, linksActive: number): Side {
+  return { silenceMs, traffic: { ...createTraffic(), linksActive } };
+}
+
+/** Two ends that monitor each other. */
+function watchedPair(near: Side, far: Side, latencyMs = 1): WatchedPair {
+  const { a, b, runtime } = linkPair(livenessProtocol, livenessProtocol);
+  const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
+  const silentAtMs: number[] = [];
+  let sentBeats = 0;
+  for (const [link, options] of [
+    [a, near],
+    [b, far],
+  ] as const) {
+    const send = link.trySend.bind(link);
+    link.trySend = (beat) => {
+      sentBeats++;
+      scope.after(latencyMs, () => void send(beat));
+      return true;
+    };
+    watchLiveness(
+      { scope, link, ...options },
+      { rtt: () => {}, seen: () => {}, silent: () => silentAtMs.push(runtime.now()), ended: () => {} },
+    );
+  }
+  end = () => runtime.run(scope.close());
+  return { runtime, silentAtMs, sentBeats: () => sentBeats };
+}
+
+describe('the liveness of two ends', () => {
+  it.each([0, 1])('keeps the connection to a peer with a longer limit and %d active links', async (links) => {
+    const { runtime, silentAtMs } = watchedPair(side(2_500, 1), side(30_000, links));
+    await runtime.advance(60_000);
+    expect(silentAtMs).toEqual([]);
+  });
+
+  it('keeps a connection whose idle side becomes active while the other one skips beats', async () => {
+    // Jitter can make the intervals of one side this much longer.
+    const [active, idle] = [side(SILENCE_MS, 1), side(1.1 * SILENCE_MS, 0)];
+    const { runtime, silentAtMs } = watchedPair(active, idle);
+    await runtime.advance(1.5 * PERIOD_MS);
+    idle.traffic.controlSent++;
+    for (let period = 0; period < 2; period++) {
+      active.traffic.controlSent++;
+      await runtime.advance(1.2 * PERIOD_MS);
+    }
+    idle.traffic.linksActive = 1;
+    idle.traffic.onActive();
+    await runtime.advance(5 * PERIOD_MS);
+    expect(silentAtMs).toEqual([]);
+  });
+
+  it.each([
+    [0, 1],
+    [0, 600],
+    [1, 1],
+    [1, 600],
+  ])('sends one beat per side and interval with %d active links and a latency of %d ms', async (links, ms) => {
+    const { runtime, sentBeats } = watchedPair(side(SILENCE_MS, links), side(SILENCE_MS + 1, links), ms);
+    const intervals = 20;
+    await runtime.advance(intervals * (links === 0 ? 12 : 1) * PERIOD_MS);
+    expect(sentBeats()).toBeLessThanOrEqual(2 * intervals + 6);
+  });
+});
+
 describe('the address at which a dialler is seen', () => {
   const address = multiaddr('/ip4/192.0.2.7/tcp/40000');
 

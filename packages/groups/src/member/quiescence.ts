@@ -105,6 +105,7 @@ export class Quiescence {
   wake(): void {
     if (!this.isResting) return;
     const others = this.#others;
+    if (this.#state === 'leading') this.#member.works?.manager.resumed(others);
     this.#state = 'awake';
     this.#others = [];
     this.#idleChecks = 0;

@@ -77,6 +77,7 @@ export class Router {
     switch (message.kind) {
       case 'raft':
         if (message.message.type === 'readRequest') works.placement.requested(from);
+        works.manager.responded(from);
         works.replica.step(message.message);
         break;
       case 'forward':

@@ -33,9 +33,20 @@ export class MembershipManager {
   readonly #absentSinceMs = new Map<MemberId, number>();
   /** Members that want to leave, and since when this member knows it. */
   readonly #leavingSinceMs = new Map<MemberId, number>();
+  /** Followers that have sent nothing since the group last rested. */
+  #unconfirmed = new Set<MemberId>();
 
   constructor(options: ManagerOptions) {
     this.#options = options;
+  }
+
+  /** Records the end of a rest, during which most of these followers were not watched. Each has to respond before a change relies on it. */
+  resumed(followers: readonly MemberId[]): void {
+    this.#unconfirmed = new Set(followers);
+  }
+
+  responded(id: MemberId): void {
+    this.#unconfirmed.delete(id);
   }
 
   /** Makes the next change of the configuration if one is due. Returns whether to check again soon. */
@@ -173,15 +184,18 @@ export class MembershipManager {
     return status !== undefined && !status.isLeaving && status.preference !== 'observer';
   }
 
-  #plan(configuration: Configuration): Configuration | undefined {
+  #plan(configuration: Configuration, members = this.#views(configuration)): Configuration | undefined {
     const { replica, self, rules } = this.#options;
-    const members = this.#views(configuration);
     const { lastIndex } = replica.status;
     return planConfiguration({ self, configuration, members, lastIndex }, rules);
   }
 
   #adjust(configuration: Configuration): boolean {
-    const next = this.#plan(configuration);
+    const members = this.#views(configuration).map((view) => ({
+      ...view,
+      isUnconfirmed: this.#unconfirmed.has(view.id),
+    }));
+    const next = this.#plan(configuration, members);
     if (next === undefined) return false;
     const result = this.#options.replica.proposeConfiguration(next);
     log('voters %j, learners %j: %s', next.voters, next.learners, result.ok ? 'proposed' : result.reason);

@@ -17,6 +17,8 @@ export interface MemberView {
   readonly absentTicks: number;
   /** Number of ticks without a message. 0 for the leader itself. */
   readonly silentTicks: number;
+  /** Whether it has sent nothing since the group last rested. A resting group has no ticks, so it may have failed in the meantime. */
+  readonly isUnconfirmed?: boolean;
   readonly match: LogIndex;
   /** Whether it receives new entries as they are appended, not from a snapshot or from other members. */
   readonly isStreaming: boolean;
@@ -248,7 +250,7 @@ function isWell(view: MembershipView, member: MemberView, rules: MembershipRules
 
 function isPromotable(view: MembershipView, member: MemberView, rules: MembershipRules): boolean {
   if (!member.isBonded || isGone(member) || member.preference === 'observer') return false;
-  if (!member.isStreaming || member.silentTicks > rules.respondedWithinTicks) return false;
+  if (!member.isStreaming || !isResponding(view, member.id, rules)) return false;
   return view.lastIndex - member.match <= rules.promoteWithin;
 }
 
@@ -263,7 +265,8 @@ function isResponding(
   { respondedWithinTicks }: MembershipRules,
 ): boolean {
   const member = memberOf(view, id);
-  return id === view.self || (member?.isBonded === true && member.silentTicks <= respondedWithinTicks);
+  if (id === view.self) return true;
+  return member?.isBonded === true && !member.isUnconfirmed && member.silentTicks <= respondedWithinTicks;
 }
 
 function otherVoters(view: MembershipView): MemberView[] {

@@ -1,7 +1,8 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
+import { voterTarget } from '../../src/membership/reconfiguration.ts';
 import { inWorld } from '../support/world.ts';
-import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
+import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
 
 const IDLE_MS = 60_000;
 
@@ -15,7 +16,7 @@ interface IdleGroup {
 
 async function startIdleGroup(world: World, count: number, restMs = 15_000): Promise<IdleGroup> {
   const nodes = await startCluster(world, count, { rules: { quiescence: { restMs } } });
-  await world.until(() => isFormed(nodes, Math.min(count, 5)), { withinMs: 30_000, everyMs: 100 });
+  await world.until(() => isFormed(nodes, voterTarget(count, 5)), { withinMs: 30_000, everyMs: 100 });
   await world.sleep(10_000);
   await world.until(() => nodes.every(({ group }) => group.stats.isResting));
   const leader = leaderOf(nodes) as Node;
@@ -94,6 +95,18 @@ describe('an idle group with learners', () => {
       await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 6_000 });
       cut.heal();
       await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
+    }));
+
+  it('does not promote a learner that has failed unnoticed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { leader, learners } = await startIdleGroup(world, 4);
+      const [failed] = learners as [Node];
+      const { member } = failed.group.stats;
+      failed.host.crash({ mode: 'powerLoss' });
+      await world.sleep(1_000);
+      await startNode(world, 'newcomer', { bootstrap: [`sim://${leader.host.name}`] });
+      await world.sleep(30_000);
+      expect(leader.group.stats.voters).not.toContain(member);
     }));
 
   it.each([

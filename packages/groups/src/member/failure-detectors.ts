@@ -15,10 +15,17 @@ export function chooseDetectors(member: MemberContext, { isResting }: { readonly
 
 type Choice = (other: MemberId) => FailureDetector;
 
-/** A resting leader only has to notice the loss of its quorum, so it watches as many voters as form a majority with it. */
+/**
+ * A leader watches all voters, so that it can replace one before the next one fails. If it rests and has no replacement, it only has to
+ * notice the loss of its quorum, and watches as many voters as form a majority with it.
+ */
 function forLeader({ peers }: MemberContext, voters: readonly MemberId[], isResting: boolean): Choice {
   const connected = voters.filter((id) => peers.of(id) !== undefined);
-  const watched = isResting ? connected.slice(0, Math.floor(voters.length / 2)) : connected;
+  const hasReplacement = peers
+    .all()
+    .some(({ status }) => status.preference !== 'observer' && !voters.includes(status.member));
+  const watched =
+    isResting && !hasReplacement ? connected.slice(0, Math.floor(voters.length / 2)) : connected;
   return (other) => (watched.includes(other) ? 'heartbeats' : 'transport');
 }
 

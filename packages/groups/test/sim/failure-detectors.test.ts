@@ -97,6 +97,17 @@ describe('an idle group with learners', () => {
       await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
     }));
 
+  it.each([0, 1])('replaces voter %d in time to survive the next failure', (first) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { leader, voters } = await startIdleGroup(world, 4);
+      voters[first]?.host.crash({ mode: 'powerLoss' });
+      await world.sleep(4_000);
+      voters[1 - first]?.host.crash({ mode: 'powerLoss' });
+      await world.sleep(10_000);
+      expect(leader.group.stats.role).toBe('leader');
+    }),
+  );
+
   it('does not promote a learner that has failed unnoticed', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { leader, learners } = await startIdleGroup(world, 4);
@@ -108,7 +119,9 @@ describe('an idle group with learners', () => {
       await world.sleep(30_000);
       expect(leader.group.stats.voters).not.toContain(member);
     }));
+});
 
+describe.each([5, 7])('an idle group of %d members', (count) => {
   it.each([
     [0, 1, 2],
     [1, 2, 3],
@@ -116,7 +129,7 @@ describe('an idle group with learners', () => {
     [0, 1, 3],
   ])('has a leader that steps down in time without the voters %d, %d and %d', (...lost) =>
     inWorld({ seed: 4 }, async (world) => {
-      const { leader, voters } = await startIdleGroup(world, 7);
+      const { leader, voters } = await startIdleGroup(world, count);
       for (const index of lost) voters[index]?.host.crash({ mode: 'powerLoss' });
       await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 2_000 });
     }),

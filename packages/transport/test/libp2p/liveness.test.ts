@@ -181,12 +181,15 @@ describe('the liveness of two ends', () => {
     [0, 600],
     [1, 1],
     [1, 600],
-  ])('sends one beat per side and interval with %d active links and a latency of %d ms', async (links, ms) => {
-    const { runtime, sentBeats } = watchedPair(side(SILENCE_MS, links), side(SILENCE_MS + 1, links), ms);
-    const intervals = 20;
-    await runtime.advance(intervals * (links === 0 ? 12 : 1) * PERIOD_MS);
-    expect(sentBeats()).toBeLessThanOrEqual(2 * intervals + 6);
-  });
+  ])(
+    'sends one beat per side and interval with %d active links and a latency of %d ms',
+    async (links, ms) => {
+      const { runtime, sentBeats } = watchedPair(side(SILENCE_MS, links), side(SILENCE_MS + 1, links), ms);
+      const intervals = 20;
+      await runtime.advance(intervals * (links === 0 ? 12 : 1) * PERIOD_MS);
+      expect(sentBeats()).toBeLessThanOrEqual(2 * intervals + 6);
+    },
+  );
 });
 
 describe('the address at which a dialler is seen', () => {

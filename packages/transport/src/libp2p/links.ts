@@ -59,14 +59,19 @@ export class Links {
     const { runtime, network, openTimeoutMs } = this.#options;
     const id = protocolId(network, protocol);
     const limits = { what: `opening ${protocol.name}`, timeoutMs: openTimeoutMs, signal };
-    return withTimeout(runtime, limits, (until) => this.#negotiate(raw, protocol, until)).catch(
-      (cause: Error) => {
+    const { traffic } = this.#options.members.contextOf(raw, protocol);
+    // The link counts as active while it opens. Otherwise a dead connection would keep its long timeout, and each attempt would use it.
+    if (!protocol.isBackground && ++traffic.linksActive === 1) traffic.onActive();
+    return withTimeout(runtime, limits, (until) => this.#negotiate(raw, protocol, until))
+      .finally(() => {
+        if (!protocol.isBackground) traffic.linksActive--;
+      })
+      .catch((cause: Error) => {
         if (cause instanceof AbortedError) throw cause;
         if (cause.name === 'UnsupportedProtocolError')
           throw new ProtocolUnsupportedError(peerOf(raw), id, { cause });
         throw new PeerUnreachableError(shortId(peerOf(raw)), [raw.remoteAddr.toString()], { cause });
-      },
-    );
+      });
   }
 
   /** Creates the link in the same turn in which libp2p returns the stream. Aborts it if the caller has stopped waiting. */

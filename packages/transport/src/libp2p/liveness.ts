@@ -103,7 +103,9 @@ export function watchLiveness(
   events: LivenessEvents,
 ): void {
   const { runtime } = scope;
-  const factor = (): number => (traffic.linksActive > 0 ? 1 : UNUSED_FACTOR);
+  /** Whether nothing was received since the connection was needed. Its timeout then stays short, even if no link is active any more. */
+  let isUnconfirmed = false;
+  const factor = (): number => (traffic.linksActive > 0 || isUnconfirmed ? 1 : UNUSED_FACTOR);
   const periodMs = (): number => (factor() * silenceMs) / BEATS_PER_SILENCE;
   let timer: Timer | undefined;
   let receivedAtMs = runtime.now();
@@ -118,7 +120,7 @@ export function watchLiveness(
     // A stalled process has not read its sockets. It reads them first, before it declares the peer silent.
     const wasStalled = nowMs - lastBeatMs > 2 * periodMs();
     lastBeatMs = nowMs;
-    if (traffic.received !== received) receivedAtMs = nowMs;
+    if (traffic.received !== received) [receivedAtMs, isUnconfirmed] = [nowMs, false];
     received = traffic.received;
     if (nowMs - receivedAtMs > factor() * silenceMs && !wasStalled) events.silent();
     else if (traffic.controlSent === controlSent || leftOut === LEFT_OUT_MAX) send(nowMs);
@@ -148,11 +150,15 @@ export function watchLiveness(
   };
 
   // Silence without an active link does not count, because the peer was not expected to send anything.
-  traffic.onActive = restart;
+  traffic.onActive = () => {
+    if (isUnconfirmed && traffic.received === received) return;
+    [received, isUnconfirmed] = [traffic.received, true];
+    restart();
+  };
 
   const receive = (message: LivenessMessage): void => {
     const nowMs = runtime.now();
-    receivedAtMs = nowMs;
+    [receivedAtMs, isUnconfirmed] = [nowMs, false];
     const isFirst = echo === undefined;
     echo = { ofMs: message.sentAtMs, atMs: nowMs };
     if (needsAnswer(message, sentAtMs)) {

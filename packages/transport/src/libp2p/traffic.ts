@@ -6,7 +6,7 @@ export interface Traffic {
   received: number;
   /** Number of open links that use the connection. */
   linksInUse: number;
-  /** Number of these links that are not idle. */
+  /** Number of these links that are not idle, and of links that this side is opening. */
   linksActive: number;
   /** Called when the connection gets its first active link. */
   onActive: () => void;

@@ -90,6 +90,25 @@ describe('liveness', () => {
     expect(silentAtMs).toEqual([31_000]);
   });
 
+  it('reports a dead connection in time that is needed again and again for a moment', async () => {
+    const { runtime, traffic, silentAtMs } = watched();
+    traffic.linksActive = 0;
+    for (let period = 0; period < 5; period++) {
+      traffic.onActive();
+      await runtime.advance(PERIOD_MS);
+    }
+    expect(silentAtMs).toEqual([5_000]);
+  });
+
+  it('returns to the long interval when a connection that was needed has received data', async () => {
+    const { runtime, traffic, beatsAtMs } = watched();
+    traffic.linksActive = 0;
+    traffic.onActive();
+    traffic.received++;
+    await runtime.advance(14 * PERIOD_MS);
+    expect(beatsAtMs).toEqual([0, 1_000, 13_000]);
+  });
+
   it('answers the beats of a peer that still has active links', async () => {
     const { runtime, traffic, other, beatsAtMs } = watched();
     await runtime.advance(PERIOD_MS);

@@ -96,7 +96,7 @@ export interface LivenessOptions {
 
 /**
  * Checks that the peer at the other end of a link is alive, until the scope closes. All received data counts. A beat is therefore skipped
- * when another control link has just sent a frame, such as a probe of a neighbour.
+ * when another control link has just sent a frame, such as a probe of a neighbour, and data has arrived.
  */
 export function watchLiveness(
   { scope, link, silenceMs, traffic, diallerAddress }: LivenessOptions,
@@ -119,12 +119,15 @@ export function watchLiveness(
     const nowMs = runtime.now();
     // A stalled process has not read its sockets. It reads them first, before it declares the peer silent.
     const wasStalled = nowMs - lastBeatMs > 2 * periodMs();
-    lastBeatMs = nowMs;
     if (traffic.received !== received) [receivedAtMs, isUnconfirmed] = [nowMs, false];
     received = traffic.received;
+    // An idle peer only answers beats, so its answer must not be requested at the last moment.
+    const maySkip =
+      traffic.controlSent !== controlSent && receivedAtMs >= lastBeatMs && leftOut < LEFT_OUT_MAX;
+    lastBeatMs = nowMs;
     if (nowMs - receivedAtMs > factor() * silenceMs && !wasStalled) events.silent();
-    else if (traffic.controlSent === controlSent || leftOut === LEFT_OUT_MAX) send(nowMs);
-    else leftOut++;
+    else if (maySkip) leftOut++;
+    else send(nowMs);
     controlSent = traffic.controlSent;
   };
 

@@ -179,6 +179,17 @@ describe('the liveness of two ends', () => {
     expect(silentAtMs).toEqual([]);
   });
 
+  it('keeps a connection to an idle side that is slow to answer while other frames are sent', async () => {
+    const active = side(SILENCE_MS, 1);
+    const { runtime, silentAtMs } = watchedPair(active, side(SILENCE_MS, 0), 1.1 * PERIOD_MS);
+    await runtime.advance(10 * PERIOD_MS);
+    for (let period = 0; period < 20; period++) {
+      active.traffic.controlSent++;
+      await runtime.advance(PERIOD_MS);
+    }
+    expect(silentAtMs).toEqual([]);
+  });
+
   it('keeps a connection whose idle side becomes active while the other one skips beats', async () => {
     // Jitter can make the intervals of one side this much longer.
     const [active, idle] = [side(SILENCE_MS, 1), side(1.1 * SILENCE_MS, 0)];

@@ -65,8 +65,6 @@ export class Fanout {
   #next: Sequence;
   /** End of the data that was passed to the consumers. If there is a journal, all of this data is persisted. */
   #dispatchedTo: Sequence;
-  /** Encoded size of the datum that was added last. */
-  #datumBytes = 0;
   /** Whether the consumers are on more than one node. Undefined after they have changed. */
   #hasSeveralPeers: boolean | undefined;
   #isHeld = false;
@@ -94,7 +92,7 @@ export class Fanout {
       runtime: scope.runtime,
       onMatch: (sequence, channels) => {
         this.#matches.add(sequence, channels);
-        this.#limit.copiedBytes += channels.size * this.#datumBytes;
+        this.#limit.addMatch(channels);
       },
       onSpent: (channels, ms, excessMs) => {
         this.#limit.criteriaMs += ms;
@@ -151,7 +149,7 @@ export class Fanout {
   /** Adds an encoded datum with its trace context, if it has one. Call {@link Fanout.taken} afterwards. */
   append(encoded: Uint8Array, trace: Uint8Array | undefined): void {
     this.#writer.append(this.#next, encoded);
-    this.#datumBytes = encoded.length;
+    this.#limit.setDatum(encoded.length, trace !== undefined);
     if (trace !== undefined) this.#writer.trace(trace);
   }
 
@@ -163,10 +161,11 @@ export class Fanout {
   encode<In>(datum: In, codec: Codec<In>): number {
     this.#isReadingDatum = true;
     try {
-      this.#datumBytes = this.#writer.encode(this.#next, datum, codec);
+      const bytes = this.#writer.encode(this.#next, datum, codec);
       const trace = activeTrace();
       if (trace !== undefined) this.#writer.trace(trace);
-      return this.#datumBytes;
+      this.#limit.setDatum(bytes, trace !== undefined);
+      return bytes;
     } finally {
       this.#isReadingDatum = false;
     }

@@ -8,7 +8,7 @@ import { DecodeError, readVarint, TRACE_BYTES, VARINT_BYTES_MAX, writeVarint } f
 const LENGTH_BYTES = 4;
 
 /** Maximum encoded size of a context with its numbers. */
-const RUN_BYTES_MAX = 2 * VARINT_BYTES_MAX + TRACE_BYTES;
+export const RUN_BYTES_MAX: number = 2 * VARINT_BYTES_MAX + TRACE_BYTES;
 
 /** Consecutive datums of a block with the same trace context. */
 interface TraceRun {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { stream } from '../../src/index.ts';
+import { DATUM_BYTES_MAX } from '../../src/wire/protocol.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
 const Blobs = stream<Uint8Array>('blobs');
@@ -37,3 +38,20 @@ it.each([1_000, 50_000, 1_000_000])(
     });
   },
 );
+
+it('a consumer with criteria receives a datum of the maximum size that follows smaller ones in the same turn', async () => {
+  const Files = stream<{ folder: number; content: Uint8Array }>('files');
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producer = producerNode.streams.producer(Files, { bufferBytes: 64_000_000 });
+    const consumers = [0, 1, 2, 3].map((folder) =>
+      consumerNode.streams.consumer(Files, { criteria: { folder } }),
+    );
+    for (const consumer of consumers) void Array.fromAsync(consumer.records());
+    await producer.when().subscribed().minimumOf(4);
+    for (const size of [50_000, 50_000, 50_000, 50_000, DATUM_BYTES_MAX - 100])
+      producer.trySend({ folder: 0, content: new Uint8Array(size) });
+    await world.sleep(10_000);
+    expect(consumers[0]?.stats).toMatchObject({ datums: 5, gaps: 0 });
+  });
+});

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import type { EncodedEntry } from '../src/state/change.ts';
 import type { Limits, StoreOperation } from '../src/state/command.ts';
 import { ListStore } from '../src/state/list-store.ts';
 import { QueueStore } from '../src/state/queue-store.ts';
 import type { EntryStore, OperationContext } from '../src/state/store.ts';
+import { Table } from '../src/state/table.ts';
 
 const LIMITS: Limits = { version: 1, maxEntries: 10, maxBytes: 10_000, whenFull: 'reject' };
 
@@ -18,6 +20,16 @@ function listOf(...sizes: readonly number[]): ListStore {
 }
 
 const sizesIn = (list: ListStore): number[] => Array.from(list.elements(), ({ value }) => value.length);
+
+/** Returns the size of the pages of a list. Unlike an iteration, it does not clone the list. */
+function memoryOf(list: ListStore): number {
+  return memoryOfEntries(Array.from({ length: list.size }, (_, index) => list.at(index)));
+}
+
+function memoryOfEntries(entries: readonly (EncodedEntry | undefined)[]): number {
+  const buffers = new Set(entries.map((entry) => entry?.value.buffer));
+  return [...buffers].reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
+}
 
 describe.each([{ maxEntries: 2 }, { maxBytes: 50 }])('after its limit was lowered to %o', (lowered) => {
   const value = new Uint8Array(100);
@@ -68,6 +80,35 @@ it('a list that its clone replaces after each write keeps little memory', () => 
     list = list.clone();
     apply(list, { type: 'push', values: [Uint8Array.of(1)] }, { maxEntries: 2_000, maxBytes: 100_000 });
   }
-  const buffers = new Set(Array.from({ length: list.size }, (_, index) => list.at(index)?.value.buffer));
-  expect([...buffers].reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0)).toBeLessThan(256 * 1024);
+  expect(memoryOf(list)).toBeLessThan(256 * 1024);
 });
+
+it('a list frees the memory of large values that were replaced', () => {
+  const list = new ListStore();
+  const limits = { maxEntries: 10_000, maxBytes: 10_000_000 };
+  apply(list, { type: 'push', values: Array.from({ length: 10_000 }, () => new Uint8Array(100)) }, limits);
+  const before = memoryOf(list);
+  for (let count = 0; count < 100; count++)
+    for (const size of [1_000_000, 100])
+      apply(
+        list,
+        { type: 'replace', element: (count * 3_571) % 10_000, value: new Uint8Array(size) },
+        limits,
+      );
+  expect(memoryOf(list)).toBeLessThan(2 * before);
+});
+
+it.each([100_000, 1_000_000])(
+  'a table frees the memory of values of %i bytes that were overwritten',
+  (large) => {
+    const table = Table.create();
+    const put = (key: number, size: number) =>
+      table.put(key, { value: new Uint8Array(size), at: 1, by: 'me' });
+    const memory = (): number => memoryOfEntries(Array.from(table.entries(), ([, entry]) => entry));
+    for (let key = 0; key < 10_000; key++) put(key, 100);
+    const before = memory();
+    for (let count = 0; count < 100; count++)
+      for (const size of [large, 100]) put((count * 3_571) % 10_000, size);
+    expect(memory()).toBeLessThan(2 * before);
+  },
+);

@@ -207,14 +207,20 @@ export class Page {
       return [[before, next], next.#addToRoom(0, key, entry)];
     }
     const middle = this.#middle();
-    const spare = room + spareFor(this.#bytes / 2);
-    const lower = this.#part(0, middle, spare);
-    const halves = [lower, this.#part(middle, size, spare, this.dataBytes - lower.dataBytes)] as const;
-    const added =
-      index <= middle
-        ? halves[0].#addToRoom(index, key, entry)
-        : halves[1].#addToRoom(index - middle, key, entry);
-    return [halves, added];
+    const spare = spareFor(this.#bytes / 2);
+    // Only one half gets room for the entry. The other one would keep that of a large value after its deletion.
+    const isInLower = index <= middle;
+    const lower = this.#part(0, middle, isInLower ? spare + room : spare);
+    const upper = this.#part(
+      middle,
+      size,
+      isInLower ? spare : spare + room,
+      this.dataBytes - lower.dataBytes,
+    );
+    const added = isInLower
+      ? lower.#addToRoom(index, key, entry)
+      : upper.#addToRoom(index - middle, key, entry);
+    return [[lower, upper], added];
   }
 
   /** Returns a page with the same entries, and with room for more bytes. */

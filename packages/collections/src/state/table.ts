@@ -21,6 +21,9 @@ export interface Range {
 /** Maximum size of replaced pages that recent entries may keep in memory. */
 const REPLACED_BYTES_MAX = 16 * 1024 ** 2;
 
+/** If a value shrinks by more bytes, its page frees unused memory. After smaller changes, it does so when it is full. */
+const FREED_BYTES_MIN = 4_096;
+
 /** A page, and the key under which the tree has it. */
 type LocatedPage = [first: SortKey, page: Page];
 
@@ -228,7 +231,10 @@ export class Table {
 
   #overwrite([first, page]: LocatedPage, index: number, written: WrittenRow): StoredEntry {
     if (this.#places !== undefined && isSimpleKey(written.key)) this.#places.delete(hashOf(written.key));
+    const { dataBytes } = page;
     const replaced = page.replace(index, written.key, written.entry);
+    // Small pages that are overwritten often have spare memory on purpose.
+    if (dataBytes - page.dataBytes > FREED_BYTES_MIN && page.isSparse) this.#shrink([first, page]);
     if (replaced !== undefined) return replaced;
     page.remove(index);
     return this.#add([first, page], index, written);

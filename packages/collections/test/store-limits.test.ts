@@ -112,3 +112,18 @@ it.each([100_000, 1_000_000])(
     expect(memory()).toBeLessThan(2 * before);
   },
 );
+
+it('a list allocates little memory for an element that is pushed and popped after a full page', () => {
+  const list = new ListStore();
+  const limits = { maxEntries: 10_000, maxBytes: 10_000_000 };
+  const push = (): void => apply(list, { type: 'push', values: [new Uint8Array(100)] }, limits);
+  do push();
+  while (list.size < 500 || list.at(list.size - 1)?.value.buffer === list.at(0)?.value.buffer);
+  // Changes that wait for a subscriber refer to these elements.
+  const pushed = Array.from({ length: 100 }, () => {
+    apply(list, { type: 'pop' }, limits);
+    push();
+    return list.at(list.size - 1);
+  });
+  expect(memoryOfEntries(pushed)).toBeLessThan(256 * 1024);
+});

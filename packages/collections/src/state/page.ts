@@ -199,11 +199,17 @@ export class Page {
       const page = this.#withRoom(room + spare);
       return [[page], page.#addToRoom(index, key, entry)];
     }
-    if (index === size || (index > this.#last && index <= this.#last + NEXT_MAX)) {
+    const fullRoom = Math.max(PAGE_BYTES + spareOfFull(PAGE_BYTES, entry.at), room);
+    if (index === size) {
+      // Only the first page after this one gets much room. A program may add and delete the following entry again and again.
+      const next = this.#part(size, size, this.#last === NONE ? room : fullRoom, 0);
+      this.#last = NONE;
+      return [[this, next], next.#addToRoom(0, key, entry)];
+    }
+    if (index > this.#last && index <= this.#last + NEXT_MAX) {
       // The program adds keys in their order. The page before them stays full, and that of the next keys gets room.
-      const before = index === size ? this : this.#part(0, index, spareOfFull(this.#bytes, entry.at));
-      const nextRoom = Math.max(PAGE_BYTES + spareOfFull(PAGE_BYTES, entry.at), room);
-      const next = this.#part(index, size, nextRoom, this.dataBytes - before.dataBytes);
+      const before = this.#part(0, index, spareOfFull(this.#bytes, entry.at));
+      const next = this.#part(index, size, fullRoom, this.dataBytes - before.dataBytes);
       return [[before, next], next.#addToRoom(0, key, entry)];
     }
     const middle = this.#middle();

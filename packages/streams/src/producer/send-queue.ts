@@ -93,6 +93,9 @@ export class SendQueue<In> {
       batch.failure ??= toError(thrown);
     });
     await batch.end();
+    // The last datum may have used up the turn.
+    const nextTurn = this.#target.nextTurn();
+    if (nextTurn !== undefined) await nextTurn;
   }
 
   trySend(datum: In): void {
@@ -220,7 +223,10 @@ export class SendQueue<In> {
   #persisted(taken: Promise<void> | undefined, options: WaitOptions | undefined): Promise<void> {
     if (taken === undefined) return TAKEN;
     if (!this.#target.hasJournal()) return taken;
-    return abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
+    const stored = abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
+    // A journal in memory stores data within the same turn. A loop of sends would then never let other events run.
+    const nextTurn = this.#target.nextTurn();
+    return nextTurn === undefined ? stored : stored.then(() => nextTurn);
   }
 
   /** Validates, encodes and adds a datum. Only call it while data can be accepted. */

@@ -1,6 +1,6 @@
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
-import { ProducerClosedError, stream } from '../../src/index.ts';
+import { type Epoch, ProducerClosedError, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { gapsOf, type Item, numbersOf, range, readAll } from '../support/traffic.ts';
 
@@ -72,6 +72,45 @@ it('many producers that send without pause let other events run after 4,096 datu
     );
     // Each producer may exceed the limit by the datum with which it learns of it.
     expect(Math.max(...counts)).toBeLessThanOrEqual(4_096 + producers.length);
+  }));
+
+it.each(['send', 'sendMany'])(
+  '%s lets other events run after a full block, even if the journal stores it at once',
+  (method) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { streams, host } = (await startNodes(world, 'node')).node;
+      const Items = stream<Item>('items');
+      streams.journal(Items, { epoch: '00000000000000aa' as Epoch, next: 0, append: () => undefined });
+      const producer = streams.producer(Items);
+      const { counts, count } = turnCounter(host.runtime);
+      const datum = { n: 0, weight: new Uint8Array(100_000) };
+      for (const _ of range(0, 20)) {
+        count();
+        await (method === 'send' ? producer.send(datum) : producer.sendMany([datum]));
+      }
+      expect(Math.max(...counts)).toBe(1);
+    }).then(() => {}),
+);
+
+it('many busy producers whose journals store at once let other events run after 4,096 datums', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { streams, host, transport } = (await startNodes(world, 'node')).node;
+    const now = transport.runtime.now.bind(transport.runtime);
+    let spentMs = 0;
+    Object.assign(transport.runtime, { now: () => now() + spentMs });
+    const { counts, count } = turnCounter(host.runtime);
+    await Promise.all(
+      definitions.map(async (definition) => {
+        streams.journal(definition, { epoch: '00000000000000aa' as Epoch, next: 0, append: () => undefined });
+        const producer = streams.producer(definition);
+        for (const n of range(0, 200)) {
+          count();
+          spentMs += 0.1;
+          await producer.send({ n });
+        }
+      }),
+    );
+    expect(Math.max(...counts)).toBeLessThanOrEqual(4_096 + definitions.length);
   }));
 
 it.each(['send', 'sendMany'])(

@@ -64,32 +64,35 @@ export class Backpressure {
     const all = [...channels];
     const full = all.filter((channel) => channel.isFull);
     this.#hasFull = full.length > 0;
-    if (disconnectLagging && this.#dropLagging(full)) return;
     const nowMs = this.#runtime.now();
     const busy = busyPeers(full, nowMs);
     const delaysOthers =
       disconnectLagging &&
       this.#hasFull &&
       all.some((channel) => channel.isStarving && !busy.has(channel.account.waiting));
+    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.#hasFull;
+    if (disconnectLagging && this.#dropLagging(full, isHeld)) return;
     const slow = delaysOthers && this.#isWanted ? full.filter((channel) => !channel.isHeldBack) : [];
     // The subscriptions of one peer share an account, which is charged once.
     const charged = new Set(slow.map(({ account }) => account.waiting));
     for (const { account } of all) account.waiting.setWaiting(charged.has(account.waiting), nowMs);
-    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.#hasFull;
     this.#watch(full, { isHeld, delaysOthers, nowMs });
     if (isHeld === this.#isHeld) return;
     this.#isHeld = isHeld;
     this.#onChange();
   }
 
-  /** Disconnects consumers whose queue has reached its hard limit or that have stalled. Each removal triggers a new assessment. */
-  #dropLagging(full: readonly Subscriber[]): boolean {
+  /**
+   * Disconnects consumers that have stalled, or whose queue has reached its hard limit. Each removal triggers a new assessment.
+   *
+   * The hard limit does not apply while senders wait. The queues then grow only by data that was accepted earlier, such as that in a journal,
+   * and even the fastest consumer cannot take this data at once.
+   */
+  #dropLagging(full: readonly Subscriber[], isHeld: boolean): boolean {
     const { channels, drop } = this.#options;
     const nowMs = this.#runtime.now();
-    const areOthersReady = full.length < channels.size;
     const isTooSlow = (channel: Subscriber): boolean =>
-      (areOthersReady && channel.isOverfull && !channel.isHeldBack) ||
-      (this.#isWanted && channel.stalledMs(nowMs) >= STALL_MS);
+      (!isHeld && channel.isOverfull) || (this.#isWanted && channel.stalledMs(nowMs) >= STALL_MS);
     let hasDropped = false;
     for (const channel of full) {
       // Evaluated one after the other: the subscriptions of one peer share a limit, so dropping one may be enough.

@@ -36,6 +36,10 @@ export class BlockLimit {
     this.#options = options;
   }
 
+  get copiedBytes(): number {
+    return this.#copiedBytes;
+  }
+
   /** Sets the number of consumers, and of those that have criteria. */
   setConsumers({ all, withCriteria }: { readonly all: number; readonly withCriteria: number }): void {
     const { copiedBytes, hasJournal } = this.#options;

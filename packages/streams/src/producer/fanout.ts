@@ -257,10 +257,11 @@ export class Fanout {
   seal(): void {
     if (this.#writer.isEmpty) return;
     const block: Block = this.#writer.seal();
+    const { copiedBytes } = this.#limit;
     this.#limit.reset();
     this.#sealedAtMs = this.#runtime.now();
     if (this.#journalWriter === undefined) this.#dispatch(block);
-    else this.#journalWriter.write(block);
+    else this.#journalWriter.write(block, copiedBytes);
   }
 
   /** Resolves when all data accepted so far was handed to the connections of the consumers. */

@@ -59,8 +59,8 @@ export class JournalWriter {
     return this.#last;
   }
 
-  /** Writes a block to the journal. */
-  write(block: Block): void {
+  /** Writes a block to the journal. `copiedBytes` is the size of its future copies for consumers with criteria, which count as pending. */
+  write(block: Block, copiedBytes: number): void {
     const open = this.#current;
     this.#open = undefined;
     const pending = this.#options.journal.append(block);
@@ -69,7 +69,7 @@ export class JournalWriter {
       return;
     }
     this.#writing.add(open);
-    const bytes = block.bytes.length + BLOCK_OVERHEAD_BYTES;
+    const bytes = block.bytes.length + copiedBytes + BLOCK_OVERHEAD_BYTES;
     this.#add(bytes);
     this.#last = pending.then(
       () => {

@@ -1,5 +1,5 @@
 import type { Runtime, UniqueId } from '@mosaik/primitives';
-import { type Selector, visitValues } from './filter.ts';
+import { type Equality, type Selector, visitValues } from './filter.ts';
 import { MeasuredFilter } from './measured-filter.ts';
 
 interface CriteriaIndexOptions<Subscriber> {
@@ -13,6 +13,8 @@ interface CriteriaIndexOptions<Subscriber> {
 /** Subscribers with equal criteria. */
 interface CriteriaGroup<Subscriber> {
   readonly filter: MeasuredFilter;
+  /** The equality by which the group is indexed. */
+  readonly key: Equality | undefined;
   readonly subscribers: Set<Subscriber>;
   /** Sequence number of the last datum for which the filter ran. Several items of a list may lead to the same group. */
   evaluatedAt: number;
@@ -54,7 +56,7 @@ export class CriteriaIndex<Subscriber> {
     this.#size++;
     const group = this.#groups.get(selector.id) ?? this.#addGroup(selector);
     group.subscribers.add(subscriber);
-    if (selector.key !== undefined) this.#fieldOf(selector.key.field).subscribers.add(subscriber);
+    if (group.key !== undefined) this.#fieldOf(group.key.field).subscribers.add(subscriber);
   }
 
   remove(subscriber: Subscriber, selector: Selector): void {
@@ -62,7 +64,7 @@ export class CriteriaIndex<Subscriber> {
     if (group?.subscribers.delete(subscriber) !== true) return;
     this.#size--;
     if (group.subscribers.size === 0) this.#removeGroup(group, selector);
-    const { key } = selector;
+    const { key } = group;
     if (key === undefined) return;
     const { subscribers } = this.#fieldOf(key.field);
     subscribers.delete(subscriber);
@@ -88,9 +90,10 @@ export class CriteriaIndex<Subscriber> {
     }
   }
 
-  #addGroup({ id, isWanted, cost, key }: Selector): CriteriaGroup<Subscriber> {
+  #addGroup({ id, isWanted, cost, keys }: Selector): CriteriaGroup<Subscriber> {
+    const key = this.#rarest(keys);
     const subscribers = new Set<Subscriber>();
-    const group = { filter: this.#measured(isWanted, cost, subscribers), subscribers, evaluatedAt: -1 };
+    const group = { filter: this.#measured(isWanted, cost, subscribers), key, subscribers, evaluatedAt: -1 };
     this.#groups.set(id, group);
     if (key === undefined) {
       this.#unindexed = [...this.#unindexed, group];
@@ -101,7 +104,17 @@ export class CriteriaIndex<Subscriber> {
     return group;
   }
 
-  #removeGroup(group: CriteriaGroup<Subscriber>, { id, key }: Selector): void {
+  /** Returns the equality whose values lead to the fewest groups. A field such as the kind of a datum may have the same value in all criteria. */
+  #rarest(keys: readonly Equality[]): Equality | undefined {
+    const counts = keys.map(({ field, values }) => {
+      const byValue = this.#fields.get(field)?.byValue;
+      return values.values().reduce((sum: number, value) => sum + (byValue?.get(value)?.length ?? 0), 0);
+    });
+    return keys[counts.indexOf(Math.min(...counts))];
+  }
+
+  #removeGroup(group: CriteriaGroup<Subscriber>, { id }: Selector): void {
+    const { key } = group;
     const isOther = (other: CriteriaGroup<Subscriber>): boolean => other !== group;
     this.#groups.delete(id);
     if (key === undefined) {

@@ -10,8 +10,8 @@ export interface Selector {
   readonly id: UniqueId;
   readonly cost: number;
   readonly isWanted: Filter;
-  /** A condition that all matching data fulfil. Undefined if the criteria contain no such equality. */
-  readonly key: Equality | undefined;
+  /** The equalities that all matching data fulfil. */
+  readonly keys: readonly Equality[];
 }
 
 /** The condition that a field has one of some values. */
@@ -32,18 +32,15 @@ export function selectorOf(stream: StreamId, criteria: unknown): Selector {
     id: deriveId(stream, encodeCbor(criteria)),
     cost: costOf(criteria),
     isWanted,
-    key: keyOf(criteria as object),
+    keys: keysOf(criteria as object),
   };
 }
 
-/** Returns the first equality that valid criteria require. */
-function keyOf(query: object): Equality | undefined {
-  for (const [field, operand] of Object.entries(query)) {
-    const key =
-      field === '$and' ? (operand as object[]).map(keyOf).find(Boolean) : equalityOf(field, operand);
-    if (key !== undefined) return key;
-  }
-  return undefined;
+/** Returns the equalities that valid criteria require. */
+function keysOf(query: object): Equality[] {
+  return Object.entries(query).flatMap(([field, operand]) =>
+    field === '$and' ? (operand as object[]).flatMap(keysOf) : (equalityOf(field, operand) ?? []),
+  );
 }
 
 function equalityOf(field: string, operand: unknown): Equality | undefined {

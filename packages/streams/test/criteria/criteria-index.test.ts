@@ -66,6 +66,19 @@ describe('an index of criteria', () => {
     expect(reads).toBe(2);
   });
 
+  it('evaluates few of 500 criteria whose first field has the same value in all of them', () => {
+    const { index, select } = createIndex();
+    for (let each = 0; each < 500; each++)
+      index.add(each, selectorOf(STREAM, { kind: 'trade', symbol: `S${each}` }));
+    let reads = 0;
+    const get = (): string => {
+      reads++;
+      return 'trade';
+    };
+    expect(select(Object.defineProperty({ symbol: 'S77' }, 'kind', { get }))).toEqual([77]);
+    expect(reads).toBeLessThan(5);
+  });
+
   it('charges only slow criteria, even if ordinary ones take all the time of a producer', () => {
     const { index, clock, excessMs, select } = createIndex();
     const taking = (ms: number) => ({ get: () => (clock.nowMs += ms) });

@@ -2,13 +2,20 @@ import { invariant, type Scope, type Timer } from '@mosaik/primitives';
 import { compareVersions, type EntryVersion, type PeerEntry, type SignedEntry } from '../entry/peer-entry.ts';
 import { type Sign, signEntry } from '../entry/signed-entry.ts';
 
-/** Maximum size of an entry whose changes are announced at once. */
+/** Maximum size of an entry whose size does not delay its announcements. */
 const SMALL_BYTES = 4_096;
 /**
  * Maximum average rate for announcing a larger entry. Each announcement goes to all nodes, so a program that starts a thousand producers
  * one after the other would otherwise send as many large entries.
  */
 const LARGE_BYTES_PER_MS = 64;
+/**
+ * Minimum average time between announcements, in ms. A node verifies 200 entries of a neighbour per second, and refuses the others, including those
+ * that the neighbour forwards. A program that changes a tag or opens a group for each request would exceed that.
+ */
+const INTERVAL_MS = 25;
+/** Number of announcements that may follow each other without a delay. */
+const BURST = 400;
 
 interface AnnouncerOptions {
   readonly scope: Scope;
@@ -29,8 +36,10 @@ export class Announcer {
   #isDirty = false;
   #isDeparting = false;
   #running: Promise<void> | undefined;
-  #announcedAtMs = 0;
-  /** Timer that runs until a large entry may be announced again. */
+  #announcedAtMs = Number.NEGATIVE_INFINITY;
+  /** Time at which the announcements so far would have ended at the average rate. */
+  #pacedToMs = Number.NEGATIVE_INFINITY;
+  /** Timer that runs until an entry may be announced again. */
   #later: Timer | undefined;
 
   constructor(options: AnnouncerOptions) {
@@ -116,11 +125,12 @@ export class Announcer {
     if (this.#isDirty) this.announce();
   }
 
-  /** Time until another entry may be announced, which depends on the size of the last one. */
+  /** Time until another entry may be announced, which depends on the recent rate and on the size of the last one. */
   #restMs(): number {
     const bytes = this.#current?.bytes.length ?? 0;
-    if (bytes <= SMALL_BYTES) return 0;
-    return this.#announcedAtMs + bytes / LARGE_BYTES_PER_MS - this.#options.scope.runtime.now();
+    const bySizeMs = bytes <= SMALL_BYTES ? 0 : bytes / LARGE_BYTES_PER_MS;
+    const atMs = Math.max(this.#announcedAtMs + bySizeMs, this.#pacedToMs - BURST * INTERVAL_MS);
+    return atMs - this.#options.scope.runtime.now();
   }
 
   async #announce(isDeparted: boolean): Promise<void> {
@@ -128,6 +138,7 @@ export class Announcer {
     const version = { start: this.#start, update: this.nextMs() };
     this.#current = await signEntry(build(version, isDeparted), sign);
     this.#announcedAtMs = this.#options.scope.runtime.now();
+    this.#pacedToMs = Math.max(this.#pacedToMs, this.#announcedAtMs) + INTERVAL_MS;
     await publish(this.#current);
   }
 }

@@ -1,4 +1,4 @@
-import { createScope, type Runtime, type Scope, systemRuntime } from '@mosaik/primitives';
+import { createScope, type Runtime, type Scope, systemRuntime, yieldNow } from '@mosaik/primitives';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Announcer } from '../../src/announce/announcer.ts';
 import { compareVersions, type SignedEntry } from '../../src/entry/peer-entry.ts';
@@ -81,6 +81,22 @@ describe('an announcement', () => {
     await turn();
     await turn();
     expect(stage.published).toHaveLength(2);
+  });
+
+  it('is made less often than neighbours verify entries, and the last change is not lost', async () => {
+    await stage.announcer.begin();
+    for (let change = 1; change <= 1_000; change++) {
+      stage.nowMs += 1;
+      stage.tags = [`load ${change}`];
+      stage.announcer.announce();
+      await yieldNow(systemRuntime);
+    }
+    expect(stage.published.length).toBeGreaterThan(400);
+    expect(stage.published.length).toBeLessThan(450);
+    stage.nowMs += 25;
+    for (const { fire } of stage.timers.splice(0)) fire();
+    await turn();
+    expect(stage.names.at(-1)).toEqual(['load 1000']);
   });
 
   it('is made at the start, with the start time', async () => {

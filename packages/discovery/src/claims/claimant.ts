@@ -145,7 +145,8 @@ export class Claimant {
       returned,
     };
     const reply = await this.#follow(request, signal);
-    if (reply.kind === 'unreachable') for (const key of returned) this.#returned.add(key);
+    if (reply.kind === 'unreachable')
+      for (const key of returned) if (this.#claims.get(key)?.mode !== 'kept') this.#returned.add(key);
     // If this node is the arbiter, it has just decided all claims in this turn.
     if (seeking.length > ANSWERS_PER_TURN) await yieldNow(this.#runtime);
     // Each granted claim founds a group. For a claim, a later turn is the same as a slower answer.
@@ -239,6 +240,8 @@ function designatedOf(path: ReadonlyMap<Address, PeerId>, address: Address): Pee
 class OwnClaim implements Claim {
   readonly options: ClaimOptions;
   readonly #claimant: Claimant;
+  /** Whether this node has created what it keeps. */
+  #wasGranted = false;
   mode: Mode = 'idle';
   isReady = false;
   isNew = false;
@@ -261,6 +264,7 @@ class OwnClaim implements Claim {
 
   keep(): void {
     if (this.mode === 'kept') return;
+    this.#wasGranted = this.mode === 'granted';
     this.mode = 'kept';
     this.#claimant.keep(this.options);
   }
@@ -270,6 +274,9 @@ class OwnClaim implements Claim {
     this.mode = 'idle';
     this.state = { kind: 'asking' };
     this.#claimant.leave(this.options, mode);
+    // The arbiter may have received no entry that lists the key. The right would then stay valid until this process ends.
+    if (mode === 'kept' && this.#wasGranted && !this.options.isDurable)
+      this.#claimant.leave(this.options, 'granted');
   }
 
   /** Applies the answer of the arbiter, or the fact that it cannot be reached. */

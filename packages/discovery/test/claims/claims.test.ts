@@ -1,7 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import { setLogSink, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ANSWERS_PER_TURN } from '../../src/claims/claimant.ts';
 import type { Claim, ClaimOptions, ClaimRecord, ClaimState, DiscoveryOptions } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../sim/cluster.ts';
@@ -177,6 +177,29 @@ describe('a claim', () => {
       await world.sleep(2_000);
       expect(b.claim.state.kind).toBe('granted');
     }).then(() => {}));
+
+  it('is granted again if its holder has given it up before any entry listed it', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      const a = await start(world, 'a', []);
+      const b = await start(world, 'b', ['a']);
+      expect(await race(world, [b])).toEqual(['b']);
+      b.claim.keep();
+      b.claim.giveUp();
+      expect(await race(world, [a])).toEqual(['a']);
+    }));
+
+  it('is not returned late by a node that has received the thing again meanwhile', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      const a = await start(world, 'a', []);
+      const b = await start(world, 'b', ['a']);
+      expect(await race(world, [b])).toEqual(['b']);
+      b.claim.keep();
+      vi.spyOn(b.transport, 'open').mockRejectedValueOnce(new Error('the connection is lost'));
+      b.claim.giveUp();
+      b.claim.keep();
+      await world.sleep(2_000);
+      expect(await race(world, [a])).toEqual([]);
+    }));
 
   it.each([
     ['away', 'a record'],

@@ -7,6 +7,7 @@ import {
   type Metrics,
   type PeerId,
   type Scope,
+  setNewest,
   type Timer,
   TurnBudget,
 } from '@mosaik/primitives';
@@ -16,7 +17,7 @@ import type { Bond, BondAdmission, BondedGroup, BondRefusal, GroupBonds } from '
 import { BulkLinks } from './bulk-links.ts';
 import { INSTANCE_BYTES } from './codec.ts';
 import { BondConnection } from './connection.ts';
-import type { ConnectionHost } from './connection-host.ts';
+import { type ConnectionHost, LEFT_MAX } from './connection-host.ts';
 import { BondConnections } from './connections.ts';
 import { Dialer } from './dialer.ts';
 import { type BondOptions, type BondSettings, bondSettings } from './options.ts';
@@ -76,6 +77,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
   readonly tickMs: number;
   readonly self: PeerId;
   readonly instance: Uint8Array;
+  readonly left: Map<GroupId, true> = new Map();
   readonly #transport: Transport;
   readonly #discovery: Discovery;
   readonly #dials: Dialer;
@@ -276,6 +278,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     for (const connection of this.#connections.inForce) connection.leave(id, reason);
     member.group.reportEnds();
     this.#members.delete(id);
+    setNewest(this.left, id, true, LEFT_MAX);
     this.#reviewWithin(REVIEW_AFTER_MS);
   }
 

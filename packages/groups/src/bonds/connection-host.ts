@@ -2,6 +2,9 @@ import type { GroupId, PeerId, Scope } from '@mosaik/primitives';
 import type { BondAdmission, BondedGroup, BondRefusal } from './bond.ts';
 import type { BondSettings } from './options.ts';
 
+/** Maximum size of {@link ConnectionHost.left}. */
+export const LEFT_MAX = 16_384;
+
 /** The services that a connection uses from its node. */
 export interface ConnectionHost<Connection> {
   readonly scope: Scope;
@@ -10,6 +13,11 @@ export interface ConnectionHost<Connection> {
   readonly tickMs: number;
   readonly self: PeerId;
   readonly instance: Uint8Array;
+  /**
+   * The groups that this node has left last. Peers join them until their catalogs show the change, which does not count as misbehaviour. Otherwise
+   * the connection would close while other groups need it.
+   */
+  readonly left: ReadonlyMap<GroupId, true>;
   group(id: GroupId): BondedGroup | undefined;
   channelOf(group: BondedGroup): number;
   admission(group: BondedGroup, connection: Connection): BondAdmission;

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { DecodeError, type GroupId, type PeerId, setNewest, TurnBudget, toError } from '@mosaik/primitives';
+import { DecodeError, type GroupId, type PeerId, TurnBudget, toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { BondEnd, BondedGroup } from './bond.ts';
@@ -16,8 +16,6 @@ import { RateLimit } from './rate-limit.ts';
 /** Maximum number of attempts per {@link REFUSALS_WITHIN_MS} to join groups of which this node is not a member. */
 const REFUSALS_MAX = 64;
 const REFUSALS_WITHIN_MS = 60_000;
-/** Maximum number of groups that a connection remembers after this node has left them. */
-const LEFT_MAX = 16_384;
 
 const BEAT = encodeBondMessage({ kind: 'beat' });
 
@@ -50,11 +48,6 @@ export class BondConnection {
   /** Monotonic time at which the last bond ended, or at which the connection was opened. */
   #idleSinceMs: number;
   readonly #refusals: RateLimit;
-  /**
-   * Groups that this node has left on this connection. The peer tries to join them again until its catalog is updated. These attempts do
-   * not count as misbehaviour. Otherwise the connection would close while other groups still need it to leave gracefully.
-   */
-  readonly #left = new Map<GroupId, true>();
 
   constructor(host: ConnectionHost<BondConnection>, link: Link<Uint8Array>) {
     const { runtime } = host.scope;
@@ -159,7 +152,6 @@ export class BondConnection {
   /** Ends the session of a group that this node leaves. */
   leave(group: GroupId, reason: string): void {
     if (this.sessions.get(group) === undefined) return;
-    setNewest(this.#left, group, true, LEFT_MAX);
     this.#report({ kind: 'leave', group });
     this.sessions.end(group, { kind: 'closed', code: 0, reason });
   }
@@ -374,7 +366,7 @@ export class BondConnection {
   }
 
   #refuseUnknown(group: GroupId): void {
-    if (this.#left.has(group) || this.#refusals.take(this.#host.scope.runtime.now()))
+    if (this.#host.left.has(group) || this.#refusals.take(this.#host.scope.runtime.now()))
       this.refuse(group, GroupCode.GroupNotFound, 'this node is not in the group');
     else this.fail(GroupCode.TooMany, 'too many requests for unknown groups');
   }
@@ -385,7 +377,7 @@ export class BondConnection {
   }
 
   #report(message: BondMessage): void {
-    if (!this.#sendControl(encodeBondMessage(message)) && !this.#isEnded)
+    if (!this.#sendControl(encodeBondMessage(message)) && this.link.end === undefined)
       this.fail(GroupCode.TooMany, 'the peer does not read');
   }
 

@@ -4,17 +4,21 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Bond, BondedGroup } from '../../src/bonds/bond.ts';
 import { BondConnection } from '../../src/bonds/connection.ts';
 import { safeCallbacks } from '../../src/bonds/safe-callbacks.ts';
+import { GroupCode } from '../../src/codes.ts';
 import { inWorld } from '../support/world.ts';
 import { idOf, type Member, type Node, startNodes } from './members.ts';
+import { counted } from './scene.ts';
 
 const COUNT = 5 * ITEMS_PER_TURN;
 
 /** Joins many groups on two nodes. Returns the members of the first one. */
-async function joinMany(world: World): Promise<{ node: Node; other: Node; members: Member[] }> {
+async function joinMany(
+  world: World,
+): Promise<{ node: Node; other: Node; members: Member[]; others: Member[] }> {
   const [node, other] = (await startNodes(world, 2)) as [Node, Node];
   const names = Array.from({ length: COUNT }, (_, index) => `group ${index}`);
-  for (const name of names) other.join(name);
-  return { node, other, members: names.map((name) => node.join(name)) };
+  const others = names.map((name) => other.join(name));
+  return { node, other, others, members: names.map((name) => node.join(name)) };
 }
 
 const areBonded = (members: readonly Member[]): boolean =>
@@ -60,6 +64,33 @@ describe('the many groups of one connection', () => {
       const counts = callsPerTurn(node.host.runtime, members, 'onBonded');
       await world.until(() => areBonded(members));
       expect(Math.max(...counts)).toBeLessThan(COUNT);
+    }));
+
+  it('do not end it when they are joined just after the peer has left them', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [node, other] = (await startNodes(world, 2)) as [Node, Node];
+      const lasting = [node.join('lasting'), other.join('lasting')];
+      const names = Array.from({ length: COUNT }, (_, index) => `group ${index}`);
+      const leaving = names.map((name) => other.join(name));
+      await world.until(() => areBonded(lasting));
+      await world.sleep(1_000);
+      // The catalog still lists the groups.
+      for (const { handle } of leaving) handle.leave('leaving');
+      const members = names.map((name) => node.join(name));
+      await world.sleep(500);
+      expect(lasting.flatMap(({ ends }) => ends)).toEqual([]);
+      expect(members.filter(({ refusals }) => refusals.length === 0)).toHaveLength(0);
+    }));
+
+  it('do not count a peer that has closed it as one that does not read', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { node, other, members, others } = await joinMany(world);
+      await world.until(() => areBonded(members));
+      for (const member of members) member.onEnded = () => members.at(-1)?.setStatus('changed');
+      for (const member of others) member.leave();
+      other.hub.close('closing');
+      await world.sleep(100);
+      expect(counted({ nodes: [node] }, GroupCode.TooMany)).toBe(0);
     }));
 
   it('learn of a lost bond before they have left', () =>

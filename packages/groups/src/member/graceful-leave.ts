@@ -1,4 +1,3 @@
-import type { Catalog } from '@mosaik/discovery';
 import type { Timer } from '@mosaik/primitives';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import type { MemberStatus } from '../wire/status.ts';
@@ -81,17 +80,22 @@ export async function untilOut(
 
 /**
  * Waits until the remaining members have announced that they have the group. If the last announced member left earlier, the arbiter could
- * grant the right to found the group again.
+ * grant the right to found the group again. A member that has left meanwhile will not announce it any more.
  */
 async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promise<void> {
-  const { peers, options, id } = member;
+  const { peers, options, id, changes } = member;
   const stay = peers.all().filter(({ status }) => member.isOurs(status.member) && !status.isLeaving);
-  const haveAnnounced = (catalog: Catalog): boolean =>
-    stay.every(({ status }) => {
-      const peer = catalog.get(peers.peerOf(status.member));
-      return peer === undefined || peer.holds(id);
+  const haveAnnounced = (): boolean =>
+    stay.every(({ status: { member: other } }) => {
+      const peer = options.discovery.catalog.get(peers.peerOf(other));
+      const hasLeft = peers.of(other) === undefined && peers.lastStatusOf(other)?.isLeaving === true;
+      return peer === undefined || peer.holds(id) || hasLeft;
     });
-  await options.discovery.watch().until(haveAnnounced, { signal });
+  const unwatch = options.discovery.watch().subscribe(() => changes.notify());
+  await changes
+    .condition('the other members have announced the group', haveAnnounced)
+    .wait({ signal })
+    .finally(unwatch);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { firstPeerOf } from '../../src/wire/member.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
@@ -223,5 +223,27 @@ describe('a member that leaves', () => {
       await leaving.group.close({ signal: AbortSignal.abort() });
       await world.until(() => leader.group.stats.bonds === 1);
       expect(leader.group.stats.log.lastIndex).toBe(lastIndex);
+    }));
+});
+
+describe('a leaving member that waits until another one has announced the group', () => {
+  it('stops waiting when that member has left, too', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const first = await startNode(world, 'n0');
+      const guest = await startNode(world, 'guest', { bootstrap: ['sim://n0'] });
+      await world.until(() => isFormed([first, guest], 2));
+      // As if the announcement of the guest were delayed, and then combined with its leaving.
+      const [info] = first.discovery.catalog;
+      using _holds = vi.spyOn(Object.getPrototypeOf(info), 'holds').mockReturnValue(false);
+      let isClosed = false;
+      const closing = first.group.close().then(() => {
+        isClosed = true;
+      });
+      await world.sleep(1_000);
+      expect(isClosed).toBe(false);
+      await guest.group.close();
+      await world.sleep(100);
+      expect(isClosed).toBe(true);
+      await closing;
     }));
 });

@@ -217,7 +217,7 @@ export class Fanout {
     });
   }
 
-  /** Adds a consumer. It receives all data from {@link Fanout.next} on. Call {@link Fanout.seal} before reading `next`. */
+  /** Adds a consumer. It receives all data from {@link Fanout.next} on. Call {@link Fanout.sealAll} before reading `next`. */
   add(channel: Subscriber): void {
     this.#channels.add(channel);
     channel.begin(this.#dispatchedTo);
@@ -262,6 +262,11 @@ export class Fanout {
     this.#sealedAtMs = this.#runtime.now();
     if (this.#journalWriter === undefined) this.#dispatch(block);
     else this.#journalWriter.write(block, copiedBytes);
+  }
+
+  /** Like {@link Fanout.seal}, but leaves no open block. Passing on a block may resume waiting senders, which begin another one. */
+  sealAll(): void {
+    while (!this.#writer.isEmpty) this.seal();
   }
 
   /** Resolves when all data accepted so far was handed to the connections of the consumers. */

@@ -353,7 +353,7 @@ export class ProducerNode<In> {
 
   #open({ link, info, selector, share }: SubscriptionRequest): void {
     const fanout = this.#fanout;
-    fanout.seal();
+    fanout.sealAll();
     const channel: Subscriber = new Subscriber({
       runtime: this.#scope.runtime,
       link,

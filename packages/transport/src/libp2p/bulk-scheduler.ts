@@ -85,7 +85,6 @@ export class BulkScheduler {
       this.#waiting.delete(waiting);
       this.#spend(waiting.go());
     }
-    if (this.#spentBytes === 0) return;
-    this.#awaitTurn();
+    if (this.#spentBytes > 0 || this.#waiting.size > 0) this.#awaitTurn();
   }
 }

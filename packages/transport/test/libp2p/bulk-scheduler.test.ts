@@ -30,6 +30,21 @@ describe('turns of bulk data', () => {
     expect(sent.join('')).toBe('abcaca');
   });
 
+  it('continue after a turn in which only small frames were sent, and began to slow bulk data down', async () => {
+    const runtime = manualRuntime();
+    const turns = new BulkScheduler(runtime);
+    const sent: string[] = [];
+    const sendSmallFrames = (): number => {
+      for (let frame = 0; frame < 4; frame++) turns.small();
+      return 0;
+    };
+    turns.spend(2 * FRAME_BYTES);
+    turns.join({ go: sendSmallFrames });
+    turns.join(link(turns, 'bulk', 1, sent));
+    await runtime.advance(100);
+    expect(sent).toEqual(['bulk']);
+  });
+
   it('let other events run after 256 KiB', () => {
     const pending: (() => void)[] = [];
     const turns = new BulkScheduler({

@@ -55,6 +55,16 @@ describe('a peer in another process', () => {
     expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
   });
 
+  it('that is suspended counts as silent when an idle link sends data', async () => {
+    await using stage = await setUp();
+    const { here, there, link } = stage;
+    link.setIdle(true);
+    const disconnected = nextEvent(here, 'disconnected', 5 * SILENCE_MS);
+    there.signal('SIGSTOP');
+    roundTrip(link, 2).catch(() => {});
+    expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
+  });
+
   it('that is suspended for less time is not noticed', async () => {
     await using stage = await setUp();
     const { here, there, link } = stage;

@@ -29,6 +29,10 @@ interface ChannelSide {
   readonly channels: Set<SimChannel>;
   readonly windows: FlowControl;
   transmit(lane: Lane, bytes: number, deliver: () => void): void;
+  /** Called for each write of any link. */
+  onSent(): void;
+  /** Called whenever an idle bulk link sends or receives data. */
+  onData(): void;
 }
 
 /** One end of an ordered, reliable pair of byte streams over a simulated connection. */
@@ -63,7 +67,7 @@ export class SimChannel implements Channel {
   #hasEndArrived = false;
   #isEndReported = false;
 
-  readonly #isBackground: boolean;
+  readonly isBackground: boolean;
   #isIdle = false;
 
   constructor(
@@ -73,7 +77,7 @@ export class SimChannel implements Channel {
   ) {
     this.#side = side;
     this.#lane = priority;
-    this.#isBackground = isBackground;
+    this.isBackground = isBackground;
     this.#events = events;
     side.channels.add(this);
     side.windows.tune(this.#window);
@@ -81,7 +85,7 @@ export class SimChannel implements Channel {
 
   /** Whether a dead connection has to be detected within `silenceMs`. */
   get isActive(): boolean {
-    return !this.#isBackground && !this.#isIdle;
+    return !this.isBackground && !this.#isIdle;
   }
 
   setIdle(isIdle: boolean): void {
@@ -96,6 +100,8 @@ export class SimChannel implements Channel {
 
   write(chunks: readonly Uint8Array[]): boolean {
     if (!this.#canSend || this.#isEnding) return true;
+    this.#side.onSent();
+    this.#reportData();
     const packet = concat(chunks);
     // Released as early as possible, so that code which wrongly uses the memory afterwards fails.
     for (const chunk of chunks) releaseBuffer(chunk);
@@ -136,6 +142,10 @@ export class SimChannel implements Channel {
     this.#close(end);
   }
 
+  #reportData(): void {
+    if (this.#lane === 'bulk' && !this.isBackground && this.#isIdle) this.#side.onData();
+  }
+
   get #canSend(): boolean {
     return !this.#isClosed && this.#side.isOpen && this.#side.process.isAlive;
   }
@@ -169,6 +179,7 @@ export class SimChannel implements Channel {
   #onPacket(packet: Uint8Array): void {
     if (this.#isClosed) return;
     this.#side.process.scheduler.trace.bytes('data', packet);
+    this.#reportData();
     if (this.#isPaused || this.#held.length > 0) this.#held.push(packet);
     else this.#take(packet);
   }

@@ -99,6 +99,8 @@ export class SimConnection {
 
 /** Number of silent periods after which a connection ends that no link uses. Otherwise one is enough. */
 const UNUSED_PERIODS = 12;
+/** Number of such periods after data on an idle link during which a silence is detected at once. */
+const PERIODS_AFTER_DATA = 2;
 
 /** One end of a connection. Invariant: after `isOpen` has become false, this side never sends or receives anything again. */
 export class ConnectionSide {
@@ -117,6 +119,9 @@ export class ConnectionSide {
   /** Event that declares the peer silent, unless it is cancelled before. */
   #silence: SimEvent | undefined;
   #silentPeriods = 0;
+  /** Whether the current silence ends the connection after one period, even without an active link. */
+  #isNeeded = false;
+  #dataAtMs = Number.NEGATIVE_INFINITY;
   #loss: SimEvent | undefined;
 
   constructor(connection: SimConnection, endpoint: Endpoint, direction: Direction, route: Line) {
@@ -162,6 +167,21 @@ export class ConnectionSide {
     });
   }
 
+  /** A frame that stays unanswered ends a connection with idle links after one period, as in the real transport. */
+  onSent(): void {
+    if (this.#silence === undefined || this.#isNeeded) return;
+    const used = [...this.channels].filter(({ isBackground }) => !isBackground);
+    if (used.length === 0 || used.some(({ isActive }) => isActive)) return;
+    this.#isNeeded = true;
+    this.#silence.cancel();
+    this.#silence = undefined;
+    this.review();
+  }
+
+  onData(): void {
+    this.#dataAtMs = this.process.scheduler.nowMs;
+  }
+
   /** Sends the end of the connection to the other side, after all previous data. */
   sendEnd(reason: DisconnectReason): void {
     const { other } = this;
@@ -197,14 +217,15 @@ export class ConnectionSide {
       this.#silence?.cancel();
       this.#silence = undefined;
       this.#silentPeriods = 0;
+      this.#isNeeded = false;
       return;
     }
-    this.#silence ??= this.process.scheduler.at(
-      this.process.scheduler.nowMs + this.endpoint.silenceTimeoutMs,
-      this.process,
-      EventKind.silence,
-      () => this.#onSilentPeriod(),
-    );
+    if (this.#silence !== undefined) return;
+    const { scheduler } = this.process;
+    const periodMs = this.endpoint.silenceTimeoutMs;
+    this.#isNeeded ||= scheduler.nowMs - this.#dataAtMs < PERIODS_AFTER_DATA * periodMs;
+    const onPeriod = (): void => this.#onSilentPeriod();
+    this.#silence = scheduler.at(scheduler.nowMs + periodMs, this.process, EventKind.silence, onPeriod);
   }
 
   /** Schedules the loss of the connection, and replaces an earlier schedule. */
@@ -225,7 +246,7 @@ export class ConnectionSide {
   #onSilentPeriod(): void {
     this.#silence = undefined;
     const isActive = [...this.channels].some((channel) => channel.isActive);
-    if (++this.#silentPeriods < UNUSED_PERIODS && !isActive) {
+    if (++this.#silentPeriods < UNUSED_PERIODS && !isActive && !this.#isNeeded) {
       this.review();
       return;
     }

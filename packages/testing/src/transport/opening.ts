@@ -39,6 +39,7 @@ export function openLink<M>(
     };
     const unsupported = (): void => reject(new ProtocolUnsupportedError(side.peer, protocolId));
     openings.add(opening);
+    side.onSent();
     side.transmit(lane, NEGOTIATION_BYTES, () =>
       side.other.endpoint.asked(side.other, { protocolId, lane, accepted, unsupported }),
     );

@@ -82,6 +82,8 @@ class StreamChannel implements Channel, WaitingSender {
     if (this.#stream.writeStatus !== 'writable') return true;
     const frame = new Uint8ArrayList(...chunks);
     const { scheduler, priority, traffic } = this.#context;
+    if (this.#isIdleBulk) traffic.onData();
+    else if (traffic.linksInUse > 0 && traffic.linksActive === 0) traffic.onSent();
     // Control frames do not count: with many connections heartbeats are frequent, but no caller waits for them.
     if (priority === 'control') {
       traffic.controlSent++;
@@ -160,7 +162,12 @@ class StreamChannel implements Channel, WaitingSender {
     else if (++traffic.linksActive === 1) traffic.onActive();
   }
 
+  get #isIdleBulk(): boolean {
+    return this.#context.priority === 'bulk' && !this.#context.isBackground && !this.#isActive;
+  }
+
   #onMessage(event: StreamMessageEvent): void {
+    if (this.#isIdleBulk) this.#context.traffic.onData();
     this.#context.traffic.received++;
     const chunks = event.data instanceof Uint8Array ? [event.data] : event.data;
     for (const chunk of chunks) if (this.#events.data(plain(chunk))) releaseBuffer(chunk);

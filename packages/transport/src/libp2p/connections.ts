@@ -148,6 +148,9 @@ export class Connections {
       shortestRttMs: undefined,
       reason: undefined,
     };
+    // The peer may have dialled again because it has lost the other connection, which this side has not noticed.
+    for (const other of this.#members.values())
+      if (other.connection.peer === peer) this.#sharedOf(other.raw).traffic.onActive();
     this.#members.set(raw.id, member);
     const { traffic } = this.#sharedOf(raw);
     const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;

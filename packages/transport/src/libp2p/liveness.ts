@@ -65,10 +65,13 @@ export const livenessProtocol: Protocol<LivenessMessage> = protocol({
 const BEATS_PER_SILENCE = 4;
 
 /**
- * Factor by which both times are longer while the connection has no active link. Discovery probes some of its neighbours much more often, and
+ * Factor by which both times are longer while the connection is not needed. Discovery probes some of its neighbours much more often, and
  * closes the connections to those that have failed.
  */
 const UNUSED_FACTOR = 12;
+
+/** Multiple of `silenceMs` for which the short times continue to apply after an idle link has carried data. */
+const SILENCES_AFTER_DATA = 2;
 
 /** Maximum number of beats in a row that are skipped because of other traffic. The next beat measures the round-trip time again. */
 const LEFT_OUT_MAX = 2;
@@ -78,7 +81,7 @@ export interface LivenessEvents {
   rtt(rttMs: number): void;
   /** The peer has reported the address at which it sees this node. Called at most once. */
   seen(address: Multiaddr): void;
-  /** Nothing was received for `silenceMs`, or for much longer if the connection had no active link. */
+  /** Nothing was received for `silenceMs`, or for much longer if the connection was not needed. */
   silent(): void;
   /** The liveness link has ended. */
   ended(end: LinkEnd): void;
@@ -94,93 +97,153 @@ export interface LivenessOptions {
   readonly diallerAddress?: Multiaddr | undefined;
 }
 
-/**
- * Checks that the peer at the other end of a link is alive, until the scope closes. All received data counts. A beat is therefore skipped
- * when another control link has just sent a frame, such as a probe of a neighbour, and data has arrived.
- */
-export function watchLiveness(
-  { scope, link, silenceMs, traffic, diallerAddress }: LivenessOptions,
-  events: LivenessEvents,
-): void {
-  const { runtime } = scope;
-  /** Whether nothing was received since the connection was needed. Its timeout then stays short, even if no link is active any more. */
-  let isUnconfirmed = false;
-  const factor = (): number => (traffic.linksActive > 0 || isUnconfirmed ? 1 : UNUSED_FACTOR);
-  const periodMs = (): number => (factor() * silenceMs) / BEATS_PER_SILENCE;
-  let timer: Timer | undefined;
-  let receivedAtMs = runtime.now();
-  let lastBeatMs = runtime.now();
-  let echo: { readonly ofMs: number; readonly atMs: number } | undefined;
-  let { controlSent, received } = traffic;
-  let leftOut = 0;
-  let sentAtMs = Number.NEGATIVE_INFINITY;
-
-  const beat = (): void => {
-    const nowMs = runtime.now();
-    // A stalled process has not read its sockets. It reads them first, before it declares the peer silent.
-    const wasStalled = nowMs - lastBeatMs > 2 * periodMs();
-    if (traffic.received !== received) [receivedAtMs, isUnconfirmed] = [nowMs, false];
-    received = traffic.received;
-    // An idle peer only answers beats, so its answer must not be requested at the last moment.
-    const maySkip =
-      traffic.controlSent !== controlSent && receivedAtMs >= lastBeatMs && leftOut < LEFT_OUT_MAX;
-    lastBeatMs = nowMs;
-    if (nowMs - receivedAtMs > factor() * silenceMs && !wasStalled) events.silent();
-    else if (maySkip) leftOut++;
-    else send(nowMs);
-    controlSent = traffic.controlSent;
-  };
-
-  const send = (nowMs: number): void => {
-    leftOut = 0;
-    if (link.end !== undefined) return;
-    const seenAt = sentAtMs === Number.NEGATIVE_INFINITY ? diallerAddress : undefined;
-    const echoMs = echo?.ofMs ?? Number.NaN;
-    const heldMs = echo ? nowMs - echo.atMs : 0;
-    if (link.trySend({ sentAtMs: nowMs, echoMs, heldMs, seenAt })) sentAtMs = nowMs;
-  };
-
-  const sendHeartbeats = (): void => {
-    beat();
-    timer = scope.after(jitter(runtime, periodMs()), sendHeartbeats);
-  };
-
-  const restart = (): void => {
-    receivedAtMs = runtime.now();
-    lastBeatMs = receivedAtMs;
-    timer?.cancel();
-    timer = scope.after(jitter(runtime, periodMs()), sendHeartbeats);
-  };
-
-  // Silence without an active link does not count, because the peer was not expected to send anything.
-  traffic.onActive = () => {
-    if (isUnconfirmed && traffic.received === received) return;
-    [received, isUnconfirmed] = [traffic.received, true];
-    restart();
-  };
-
-  const receive = (message: LivenessMessage): void => {
-    const nowMs = runtime.now();
-    [receivedAtMs, isUnconfirmed] = [nowMs, false];
-    const isFirst = echo === undefined;
-    echo = { ofMs: message.sentAtMs, atMs: nowMs };
-    if (needsAnswer(message, sentAtMs)) {
-      // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.
-      send(nowMs);
-      restart();
-    }
-    if (isFirst && message.seenAt !== undefined) events.seen(message.seenAt);
-    const rttMs = nowMs - message.echoMs - message.heldMs;
-    if (rttMs >= 0) events.rtt(rttMs);
-  };
-
-  sendHeartbeats();
+/** Checks that the peer at the other end of a link is alive, until the scope closes. */
+export function watchLiveness(options: LivenessOptions, events: LivenessEvents): void {
+  const { scope, link } = options;
+  const liveness = new Liveness(options, events);
   scope.spawn('listen', async (signal) => {
     for (let message = await next(link, signal); message; message = await next(link, signal))
-      receive(message);
+      liveness.receive(message);
     if (!signal.aborted) events.ended(await link.ended);
   });
   scope.onClose(() => link.close());
+}
+
+/**
+ * Sends beats and detects silence. All received data counts. A beat is therefore skipped when another control link has just sent a frame,
+ * such as a probe of a neighbour, and data has arrived.
+ *
+ * The short times apply only while the connection is needed: a link is active, an idle link has recently carried data, or a frame has
+ * remained unanswered.
+ */
+class Liveness {
+  readonly #options: LivenessOptions;
+  readonly #events: LivenessEvents;
+  /** Whether nothing was received since the connection was needed. Its timeout then stays short, even if no link is active any more. */
+  #isUnconfirmed = false;
+  /** Whether the next beat was scheduled with the long interval. */
+  #isRelaxed = false;
+  #timer: Timer | undefined;
+  /** The first frame after which nothing was received, while only idle links use the connection. */
+  #unanswered: { readonly received: number; readonly timer: Timer } | undefined;
+  #dataAtMs = Number.NEGATIVE_INFINITY;
+  #sentAtMs = Number.NEGATIVE_INFINITY;
+  #receivedAtMs: number;
+  #lastBeatMs: number;
+  #echo: { readonly ofMs: number; readonly atMs: number } | undefined;
+  #controlSent: number;
+  #received: number;
+  #leftOut = 0;
+
+  constructor(options: LivenessOptions, events: LivenessEvents) {
+    const { scope, traffic } = options;
+    this.#options = options;
+    this.#events = events;
+    this.#receivedAtMs = scope.runtime.now();
+    this.#lastBeatMs = this.#receivedAtMs;
+    this.#controlSent = traffic.controlSent;
+    this.#received = traffic.received;
+    traffic.onActive = () => this.#onNeeded();
+    traffic.onSent = () => this.#onSent();
+    traffic.onData = () => {
+      this.#dataAtMs = scope.runtime.now();
+      if (this.#isRelaxed) this.#onNeeded();
+    };
+    this.#beat();
+  }
+
+  receive(message: LivenessMessage): void {
+    const nowMs = this.#options.scope.runtime.now();
+    const isFirst = this.#echo === undefined;
+    this.#receivedAtMs = nowMs;
+    this.#isUnconfirmed = false;
+    this.#echo = { ofMs: message.sentAtMs, atMs: nowMs };
+    this.#unanswered?.timer.cancel();
+    this.#unanswered = undefined;
+    if (needsAnswer(message, this.#sentAtMs)) {
+      // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.
+      this.#send(nowMs);
+      this.#restart(nowMs);
+    }
+    if (isFirst && message.seenAt !== undefined) this.#events.seen(message.seenAt);
+    const rttMs = nowMs - message.echoMs - message.heldMs;
+    if (rttMs >= 0) this.#events.rtt(rttMs);
+  }
+
+  get #isNeeded(): boolean {
+    const { traffic, silenceMs } = this.#options;
+    const hasRecentData = this.#receivedAtMs - this.#dataAtMs < SILENCES_AFTER_DATA * silenceMs;
+    return traffic.linksActive > 0 || this.#isUnconfirmed || hasRecentData;
+  }
+
+  get #limitMs(): number {
+    return this.#options.silenceMs * (this.#isNeeded ? 1 : UNUSED_FACTOR);
+  }
+
+  #beat(): void {
+    const { scope, traffic } = this.#options;
+    const nowMs = scope.runtime.now();
+    // A stalled process has not read its sockets. It reads them first, before it declares the peer silent.
+    const wasStalled = nowMs - this.#lastBeatMs > (2 * this.#limitMs) / BEATS_PER_SILENCE;
+    if (traffic.received !== this.#received) [this.#receivedAtMs, this.#isUnconfirmed] = [nowMs, false];
+    this.#received = traffic.received;
+    // An idle peer only answers beats, so its answer must not be requested at the last moment.
+    const hasExchanged = traffic.controlSent !== this.#controlSent && this.#receivedAtMs >= this.#lastBeatMs;
+    this.#lastBeatMs = nowMs;
+    if (nowMs - this.#receivedAtMs > this.#limitMs && !wasStalled) this.#events.silent();
+    else if (hasExchanged && this.#leftOut < LEFT_OUT_MAX) this.#leftOut++;
+    else this.#send(nowMs);
+    this.#controlSent = traffic.controlSent;
+    this.#schedule();
+  }
+
+  #send(nowMs: number): void {
+    const { link, diallerAddress } = this.#options;
+    this.#leftOut = 0;
+    if (link.end !== undefined) return;
+    const seenAt = this.#sentAtMs === Number.NEGATIVE_INFINITY ? diallerAddress : undefined;
+    const echoMs = this.#echo?.ofMs ?? Number.NaN;
+    const heldMs = this.#echo ? nowMs - this.#echo.atMs : 0;
+    if (link.trySend({ sentAtMs: nowMs, echoMs, heldMs, seenAt })) this.#sentAtMs = nowMs;
+  }
+
+  #schedule(): void {
+    const { scope } = this.#options;
+    this.#isRelaxed = !this.#isNeeded;
+    this.#timer?.cancel();
+    this.#timer = scope.after(jitter(scope.runtime, this.#limitMs / BEATS_PER_SILENCE), () => this.#beat());
+  }
+
+  #restart(silentSinceMs: number): void {
+    this.#receivedAtMs = silentSinceMs;
+    this.#lastBeatMs = this.#options.scope.runtime.now();
+    this.#schedule();
+  }
+
+  /** Begins to use the short times. Earlier silence does not count, because the peer was not expected to send anything. */
+  #onNeeded(sinceMs = this.#options.scope.runtime.now()): void {
+    const { traffic } = this.#options;
+    if (this.#isUnconfirmed && traffic.received === this.#received) return;
+    this.#received = traffic.received;
+    this.#isUnconfirmed = true;
+    this.#restart(sinceMs);
+  }
+
+  /** Requests a beat if nothing follows a sent frame within half of `silenceMs`. Regular probes therefore cause no beats. */
+  #onSent(): void {
+    const { scope, traffic, silenceMs } = this.#options;
+    const { received } = traffic;
+    if (this.#unanswered?.received === received) return;
+    this.#unanswered?.timer.cancel();
+    const timer = scope.after(silenceMs / 2, () => {
+      if (traffic.received !== received) return;
+      const nowMs = scope.runtime.now();
+      // The time for which this process was stalled does not count.
+      this.#onNeeded(nowMs - silenceMs / 2);
+      this.#send(nowMs);
+    });
+    this.#unanswered = { received, timer };
+  }
 }
 
 /**

@@ -77,8 +77,8 @@ export interface Libp2pTransportOptions {
   readonly certificate?: CertificateFiles | undefined;
   /**
    * Time without any received data after which a peer counts as lost, in ms. Nodes send about four heartbeats in this time. A shorter time
-   * detects failures earlier, and is more likely to disconnect a busy peer. It is 12 times as long while no link uses the connection.
-   * Default 5000.
+   * detects failures earlier, and is more likely to disconnect a busy peer. It is 12 times as long while the connection is not used, or
+   * only by idle links that carry nothing. Default 5000.
    */
   readonly silenceMs?: number;
   /** Maximum time for one attempt to connect, in ms. Default 10000. */

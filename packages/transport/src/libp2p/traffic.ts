@@ -10,8 +10,14 @@ export interface Traffic {
   linksActive: number;
   /** Called when the connection gets its first active link. */
   onActive: () => void;
+  /** Called whenever an idle bulk link sends or receives data. */
+  onData: () => void;
+  /** Called for any other frame that is sent while the connection is used only by idle links. */
+  onSent: () => void;
 }
 
 export function createTraffic(): Traffic {
-  return { controlSent: 0, received: 0, linksInUse: 0, linksActive: 0, onActive: () => {} };
+  const ignore = (): void => {};
+  const counters = { controlSent: 0, received: 0, linksInUse: 0, linksActive: 0 };
+  return { ...counters, onActive: ignore, onSent: ignore, onData: ignore };
 }

@@ -72,8 +72,9 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   /** Ends the link at once and drops unsent messages. The other side sees a reset. */
   abort(reason?: string): void;
   /**
-   * Declares whether this side can do without learning of a dead connection within `silenceMs`. While all links of a connection are idle,
-   * its heartbeats and its timeout take twelve times as long. An idle link carries messages as usual. Links are not idle at first.
+   * Declares that this side needs no heartbeats while the link is quiet. While all links of a connection are idle, its heartbeats and its
+   * timeout take twelve times as long. A dead connection is still detected within `silenceMs` after this side has sent anything on it, and
+   * for twice that time after a bulk link has carried data in either direction. Links are not idle at first.
    */
   setIdle(isIdle: boolean): void;
   /** How the link ended; undefined while it is open. */

@@ -109,6 +109,46 @@ describe('liveness', () => {
     expect(beatsAtMs).toEqual([0, 1_000, 13_000]);
   });
 
+  it('reports a dead connection of idle links in time after a frame was sent', async () => {
+    const { runtime, traffic, silentAtMs } = watched();
+    traffic.linksActive = 0;
+    await runtime.advance(5.5 * PERIOD_MS);
+    traffic.onSent();
+    await runtime.advance(5 * PERIOD_MS);
+    expect(silentAtMs).toEqual([10_500]);
+  });
+
+  it('sends no beat for frames that are answered', async () => {
+    const { runtime, traffic, beatsAtMs } = watched();
+    traffic.linksActive = 0;
+    for (let period = 0; period < 8; period++) {
+      await runtime.advance(1.5 * PERIOD_MS);
+      traffic.received++;
+      traffic.onSent();
+    }
+    expect(beatsAtMs).toEqual([0, 1_000]);
+  });
+
+  it.each([
+    { answeredPeriods: 0, expected: [10_000] },
+    { answeredPeriods: 7, expected: [17_000] },
+    { answeredPeriods: 9, expected: [] },
+  ])(
+    'uses the short times for a while after data on an idle link ($answeredPeriods answered beats)',
+    async ({ answeredPeriods, expected }) => {
+      const { runtime, traffic, silentAtMs } = watched();
+      traffic.linksActive = 0;
+      await runtime.advance(5 * PERIOD_MS);
+      traffic.onData();
+      for (let period = 0; period < answeredPeriods; period++) {
+        traffic.received++;
+        await runtime.advance(PERIOD_MS);
+      }
+      await runtime.advance(5 * PERIOD_MS);
+      expect(silentAtMs).toEqual(expected);
+    },
+  );
+
   it('answers the beats of a peer that still has active links', async () => {
     const { runtime, traffic, other, beatsAtMs } = watched();
     await runtime.advance(PERIOD_MS);

@@ -18,7 +18,8 @@ import { type Protocol, protocol } from '@mosaik/transport';
 export type ProbeMessage =
   /**
    * `[sequence, target or null, clock]`: asks whether the target runs. Without a target, asks the receiver itself. A fourth field `watched`
-   * announces that the sender probes the receiver in each interval. It is the number of neighbours for which the sender does so.
+   * announces that the sender probes the receiver in each interval. It is the number of neighbours for which the sender does so. A fifth
+   * field `requester` names the node on whose behalf the sender asks.
    */
   | {
       readonly kind: 'ask';
@@ -26,6 +27,7 @@ export type ProbeMessage =
       readonly target: PeerId | undefined;
       readonly wallMs: number;
       readonly watched: number;
+      readonly requester?: PeerId | undefined;
     }
   /** `[sequence, true or false, clock]`: states whether the target has answered. A fourth field has the same meaning as in a question. */
   | {
@@ -49,7 +51,9 @@ export const probeCodec: Codec<ProbeMessage> = {
           message.sequence,
           message.target === undefined ? null : idToBytes(message.target),
           message.wallMs,
-          ...watchedField(message.watched),
+          ...(message.requester === undefined
+            ? watchedField(message.watched)
+            : [message.watched, idToBytes(message.requester)]),
         ]);
       case 'answer':
         return encodeCbor([
@@ -64,9 +68,10 @@ export const probeCodec: Codec<ProbeMessage> = {
   },
   decode(bytes) {
     const fields = decodeCbor(bytes, DECODE_OPTIONS);
-    const [sequence, second, third, fourth] = Array.isArray(fields) ? fields : [];
+    const [sequence, second, third, fourth, fifth] = Array.isArray(fields) ? fields : [];
     if (sequence === 0 && second === null) return { kind: 'prune' };
-    return readProbe(readInteger(sequence), second, readInteger(third), readInteger(fourth ?? 0));
+    const probe = readProbe(readInteger(sequence), second, readInteger(third), readInteger(fourth ?? 0));
+    return probe.kind === 'ask' && fifth !== undefined ? { ...probe, requester: readPeer(fifth) } : probe;
   },
 };
 
@@ -78,10 +83,12 @@ function watchedField(watched: number): number[] {
 function readProbe(sequence: number, second: unknown, wallMs: number, watched: number): ProbeMessage {
   if (second === null) return { kind: 'ask', sequence, target: undefined, wallMs, watched };
   if (typeof second === 'boolean') return { kind: 'answer', sequence, isAlive: second, wallMs, watched };
-  if (second instanceof Uint8Array && second.length === ID_BYTES) {
-    return { kind: 'ask', sequence, target: idFromBytes<PeerId>(second), wallMs, watched };
-  }
-  throw new DecodeError('schema', 'the subject of a probe must be a peer id or null');
+  return { kind: 'ask', sequence, target: readPeer(second), wallMs, watched };
+}
+
+function readPeer(field: unknown): PeerId {
+  if (field instanceof Uint8Array && field.length === ID_BYTES) return idFromBytes<PeerId>(field);
+  throw new DecodeError('schema', `a peer in a probe must be an id of ${ID_BYTES} bytes`);
 }
 
 export const probeProtocol: Protocol<ProbeMessage> = protocol({

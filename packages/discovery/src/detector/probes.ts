@@ -19,6 +19,9 @@ interface Prober {
   readonly waiting: Map<number, Waiting>;
 }
 
+/** The optional fields of a question. */
+type Subject = Partial<Pick<Extract<ProbeMessage, { kind: 'ask' }>, 'target' | 'requester'>>;
+
 interface ProbesOptions {
   readonly transport: Transport;
   readonly scope: Scope;
@@ -64,12 +67,12 @@ export class Probes {
 
   /** Probes a peer, and connects to it if necessary. Resolves when it has answered. */
   async ping(peer: PeerId, signal: AbortSignal): Promise<void> {
-    await this.#ask(await this.#proberTo(peer, signal), undefined, signal);
+    await this.#ask(await this.#proberTo(peer, signal), {}, signal);
   }
 
   /** Asks `helper` to probe `target`. Resolves with whether the target has answered. */
   async pingThrough(helper: PeerId, target: PeerId, signal: AbortSignal): Promise<boolean> {
-    return this.#ask(await this.#proberTo(helper, signal), target, signal);
+    return this.#ask(await this.#proberTo(helper, signal), { target }, signal);
   }
 
   /** Closes a connection that is not needed, and informs the peer that this is no failure. */
@@ -109,13 +112,13 @@ export class Probes {
       reject(new ClosedError('the link of the probe has ended'));
   }
 
-  #ask({ link, waiting }: Prober, target: PeerId | undefined, signal: AbortSignal): Promise<boolean> {
+  #ask({ link, waiting }: Prober, { target, requester }: Subject, signal: AbortSignal): Promise<boolean> {
     const sequence = ++this.#sequence;
     const watched = target === undefined ? this.#options.watching().watchedWith(link.peer) : 0;
     return waitFor<boolean>('probing', signal, (resolve, reject) => {
       waiting.set(sequence, { watched, resolve, reject });
       const { wallMs } = this.#options.clocks;
-      link.send({ kind: 'ask', sequence, target, wallMs, watched }).catch(reject);
+      link.send({ kind: 'ask', sequence, target, wallMs, watched, requester }).catch(reject);
       return () => void waiting.delete(sequence);
     });
   }
@@ -130,10 +133,11 @@ export class Probes {
 
   async #answer(
     link: Link<ProbeMessage>,
-    { sequence, target, wallMs, watched }: Extract<ProbeMessage, { kind: 'ask' }>,
+    { sequence, target, wallMs, watched, requester }: Extract<ProbeMessage, { kind: 'ask' }>,
   ): Promise<void> {
     const { clocks, watching } = this.#options;
     clocks.read(link.peer, wallMs);
+    if (requester !== undefined) this.#checkConnection(requester);
     const ownWatched = watching().onPing(link.peer, watched);
     if (target === undefined)
       await link.send({
@@ -151,19 +155,32 @@ export class Probes {
       if (link.end === undefined)
         link.trySend({ kind: 'answer', sequence, isAlive, wallMs: this.#options.clocks.wallMs, watched: 0 });
     };
+    const wasConnected = this.#transport.connections.value.has(target);
+    this.#askForOther(target, { requester: link.peer }, (isAlive) => {
+      answer(isAlive);
+      if (isAlive && !wasConnected) this.#options.onUnneeded(target);
+    });
+  }
+
+  /**
+   * Probes a neighbour that could not reach this node directly. If their connection is dead, the probe stays unanswered and the transport
+   * ends the connection. A consumer that only waits for data would otherwise notice this much later.
+   */
+  #checkConnection(peer: PeerId): void {
+    if (this.#transport.connections.value.has(peer)) this.#askForOther(peer, {}, () => {});
+  }
+
+  #askForOther(peer: PeerId, subject: Subject, onResult: (isAlive: boolean) => void): void {
     // No reply leaves the requester without information. A negative reply would count against the target.
     if (this.#forOthers >= MAX_PROBES_FOR_OTHERS || this.#scope.isClosing) return;
     this.#forOthers++;
-    const wasConnected = this.#transport.connections.value.has(target);
     this.#scope.spawn('probe for another', async (signal) => {
       const options = { what: 'probing for another', timeoutMs: this.#options.timeoutMs, signal };
-      const alive = await withTimeout(this.#scope.runtime, options, (until) => this.ping(target, until)).then(
-        () => true,
-        () => false,
-      );
+      const isAlive = await withTimeout(this.#scope.runtime, options, async (until) =>
+        this.#ask(await this.#proberTo(peer, until), subject, until),
+      ).catch(() => false);
       this.#forOthers--;
-      answer(alive);
-      if (alive && !wasConnected) this.#options.onUnneeded(target);
+      onResult(isAlive);
     });
   }
 }

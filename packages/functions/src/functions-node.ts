@@ -174,6 +174,7 @@ export class FunctionsNode extends Closable implements Functions {
 
   #serve(link: Link<Uint8Array>): Promise<void> {
     const { transport, discovery } = this.#options;
+    link.setIdle(true);
     return serveCalls(link, {
       runtime: transport.runtime,
       // The handlers of a closing node end over several turns.
@@ -191,7 +192,12 @@ export class FunctionsNode extends Closable implements Functions {
   async #open(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {
     const { transport } = this.#options;
     const { peerId, network } = transport.local;
-    if (peer !== peerId) return transport.open(peer, callProtocol, options);
+    if (peer !== peerId) {
+      const link = await transport.open(peer, callProtocol, options);
+      // Between calls and during long ones, discovery notices a failed peer.
+      link.setIdle(true);
+      return link;
+    }
     const { runtime } = transport;
     const { outbound, inbound } = createLoopback({ peer, network, runtime, protocol: callProtocol });
     this.#scope.spawn('own calls', () => this.#serve(inbound));

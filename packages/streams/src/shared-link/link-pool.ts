@@ -69,10 +69,10 @@ export class LinkPool {
       sentBytes: new TurnBudget(transport.runtime, SENT_BYTES_PER_TURN),
     };
     const onOpen = (part: Link<Uint8Array>): void => this.#serve(part);
-    const own = transport.accept(protocol, serve, OWN_LIMITS);
+    const own = transport.accept(protocol, (link) => serve(asIdle(link)), OWN_LIMITS);
     const shared = transport.accept(
       this.#sharedProtocol,
-      (link) => this.#share(link, { onOpen }).run(),
+      (link) => this.#share(asIdle(link), { onOpen }).run(),
       SHARED_LIMITS,
     );
     // Not with `onClose`, which waits for the tasks that serve these links.
@@ -122,7 +122,7 @@ export class LinkPool {
     const { transport, protocol, scope } = this.#options;
     this.#ownLinks.set(peer, (this.#ownLinks.get(peer) ?? 0) + 1);
     try {
-      const link = await transport.open(peer, protocol, options);
+      const link = asIdle(await transport.open(peer, protocol, options));
       // A short link keeps its place for a while, so that further ones use the shared link instead of exceeding the peer's limit.
       const freeAtMs = transport.runtime.now() + (1_000 * this.#ownLinksMax) / OWN_OPENS_PER_SECOND;
       void link.ended.then(() => {
@@ -155,7 +155,7 @@ export class LinkPool {
   /** Opens the shared link. It ignores the signals of single callers, because others wait for the same link. */
   async #openShared(peer: PeerId): Promise<SharedLink> {
     const { transport, scope } = this.#options;
-    const link = await transport.open(peer, this.#sharedProtocol, { signal: scope.signal });
+    const link = asIdle(await transport.open(peer, this.#sharedProtocol, { signal: scope.signal }));
     const opening = this.#shared.get(peer);
     let idle: Timer | undefined;
     const onIdle = (): void => {
@@ -192,4 +192,10 @@ export class LinkPool {
   #forget(peer: PeerId, opening: Promise<SharedLink> | undefined): void {
     if (this.#shared.get(peer) === opening) this.#shared.delete(peer);
   }
+}
+
+/** A quiet link needs no heartbeats, because discovery notices a failed peer. An idle node would otherwise pay for each of its peers. */
+function asIdle(link: Link<Uint8Array>): Link<Uint8Array> {
+  link.setIdle(true);
+  return link;
 }

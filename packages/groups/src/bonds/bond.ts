@@ -4,11 +4,10 @@ import type { Direction } from '@mosaik/transport';
 import type { Writers } from './writer-keys.ts';
 
 /**
- * The component that has to notice the failure of a peer, from the fastest and most expensive to the cheapest. `heartbeats` of the bond
- * report silence within an election timeout. The `transport` ends a dead connection after `silenceMs`. `discovery` notices within seconds
- * that the node has failed, but not that only this connection has.
+ * The component that has to notice the failure of a peer. `heartbeats` of the bond report silence within an election timeout. `discovery`
+ * notices within seconds that the node has failed, and costs no messages. A dead connection is then noticed when either side sends on it.
  */
-export type FailureDetector = 'heartbeats' | 'transport' | 'discovery';
+export type FailureDetector = 'heartbeats' | 'discovery';
 
 /** An authenticated connection to another member of a group. Both sides have proven that they have the group's key. */
 export interface Bond {

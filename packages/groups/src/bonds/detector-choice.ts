@@ -15,7 +15,7 @@ interface DetectorChoiceOptions {
 export class DetectorChoice {
   readonly #options: DetectorChoiceOptions;
   /** Number of bonds that need each detector. */
-  readonly #bonds: Record<FailureDetector, number> = { heartbeats: 0, transport: 0, discovery: 0 };
+  readonly #bonds: Record<FailureDetector, number> = { heartbeats: 0, discovery: 0 };
 
   constructor(options: DetectorChoiceOptions) {
     this.#options = options;
@@ -23,9 +23,8 @@ export class DetectorChoice {
 
   /** The fastest detector that a bond needs. Undefined if the connection has no bond. */
   get needed(): FailureDetector | undefined {
-    const { heartbeats, transport, discovery } = this.#bonds;
+    const { heartbeats, discovery } = this.#bonds;
     if (heartbeats > 0) return 'heartbeats';
-    if (transport > 0) return 'transport';
     return discovery > 0 ? 'discovery' : undefined;
   }
 

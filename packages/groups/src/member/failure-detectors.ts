@@ -26,19 +26,17 @@ function forLeader({ peers }: MemberContext, voters: readonly MemberId[], isRest
     .some(({ status }) => status.preference !== 'observer' && !voters.includes(status.member));
   const watched =
     isResting && !hasReplacement ? connected.slice(0, Math.floor(voters.length / 2)) : connected;
-  return (other) => (watched.includes(other) ? 'heartbeats' : 'transport');
+  return (other) => (watched.includes(other) ? 'heartbeats' : 'discovery');
 }
 
-/** A resting learner does not watch its leader, because it takes no part in elections. Voters keep their connections ready for one. */
+/** A resting learner does not watch its leader, because it takes no part in elections. */
 function forFollower(member: MemberContext, voters: readonly MemberId[], isResting: boolean): Choice {
   const { leader, peers, incarnation } = member;
   const isVoter = voters.some((id) => id === incarnation?.member);
   const hasLeader = leader !== undefined && peers.isReachable(leader) && !peers.of(leader)?.status.isCutOff;
   return (other) => {
-    if (other === leader) return isVoter || !isResting ? 'heartbeats' : 'transport';
-    if (!member.isOurs(other)) return 'transport';
-    if (!voters.includes(other)) return 'discovery';
-    if (!hasLeader) return 'heartbeats';
-    return isVoter ? 'transport' : 'discovery';
+    const isWatched =
+      other === leader ? isVoter || !isResting : !hasLeader && voters.includes(other) && member.isOurs(other);
+    return isWatched ? 'heartbeats' : 'discovery';
   };
 }

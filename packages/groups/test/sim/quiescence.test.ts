@@ -255,7 +255,8 @@ describe('an idle group without heartbeats', () => {
       const [a, b] = followers as readonly [Node, Node];
       // The new leader cannot reach the other follower, and only the old leader can notify it.
       world.faults.partition([leader.host, a.host], [leader.host, b.host]);
-      await world.until(() => b.group.stats.bonds === 1, { withinMs: 5_000 });
+      // Idle followers do not watch each other, so their connection ends with its long timeout.
+      await world.until(() => b.group.stats.bonds === 1, { withinMs: 60_000 });
       await untilTrue(world, nodes, () => isResting([leader, b]));
       await leader.group.transferLeadership(a.peer);
       await world.sleep(5_000);

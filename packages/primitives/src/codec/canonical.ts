@@ -5,6 +5,7 @@ import { EncodeError } from './errors.ts';
 import { ARRAY, BYTES, MAP, NEGATIVE, SIMPLE, TAG, UNSIGNED } from './head.ts';
 import { DEFAULT_MAX_DEPTH } from './limits.ts';
 import { BIGNUM_BYTES_MAX, bytesOfBigint, Tag } from './tags.ts';
+import { encodeWtf8 } from './wtf8.ts';
 
 const FALSE = 20;
 const TRUE = 21;
@@ -24,6 +25,8 @@ export interface CanonicalOptions {
   readonly maps?: 'all' | 'outermost' | 'none' | undefined;
   /** How bigints are encoded. With `tagged`, all of them are bignums, so that `decodeCbor` can tell them from numbers. Default `shortest`. */
   readonly bigints?: 'shortest' | 'tagged' | undefined;
+  /** Whether lone surrogates and the key `__proto__` are accepted. Decoders need the option with the same name. Default false. */
+  readonly allowsAnyString?: boolean | undefined;
 }
 
 /**
@@ -77,10 +80,12 @@ class CanonicalEncoder {
   #values = 0;
   readonly #maps: CanonicalOptions['maps'];
   readonly #tagsBigints: boolean;
+  readonly #allowsAnyString: boolean;
 
   constructor(options: CanonicalOptions | undefined) {
     this.#maps = options?.maps ?? 'all';
     this.#tagsBigints = options?.bigints === 'tagged';
+    this.#allowsAnyString = options?.allowsAnyString === true;
   }
 
   writeScalar(value: unknown): void {
@@ -114,7 +119,10 @@ class CanonicalEncoder {
 
   #writeText(text: string): void {
     this.#values += text.length >>> 6;
-    if (!this.writer.text(text)) throw this.#error('text with a lone surrogate has no UTF-8');
+    if (this.writer.text(text)) return;
+    if (!this.#allowsAnyString) throw this.#error('text with a lone surrogate has no UTF-8');
+    this.writer.head(TAG, Tag.Wtf8);
+    this.#writeBytes(encodeWtf8(text));
   }
 
   #writeNumber(value: number): void {
@@ -199,7 +207,7 @@ class CanonicalEncoder {
   }
 
   #writeKey(key: unknown): void {
-    const isRefused = key === '__proto__' && !this.#isOutermostMap;
+    const isRefused = key === '__proto__' && !this.#isOutermostMap && !this.#allowsAnyString;
     this.#path.push(String(key));
     if (isRefused) throw this.#error('the key __proto__ is refused by decoders');
     if (isContainer(key)) runAtOnce(this.writeContainer(key));

@@ -147,7 +147,7 @@ function* readInSlices(slice: { endsAt: number }): Sliced<unknown> {
   const count = open(head & 31, isArray ? 1 : 2);
   for (let index = 0; index !== count; index++) {
     if (count < 0 && isAtBreak()) break;
-    const key = isArray ? index : readKey();
+    const key = isArray ? index : readKey(container);
     container[key] = isContainerAt(bytes, at) ? yield* readInSlices(slice) : readItem();
     if (at < slice.endsAt) continue;
     slice.endsAt = at + SLICE_BYTES;
@@ -280,8 +280,7 @@ function readObject(low: number): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   for (let left = count; left !== 0; left--) {
     if (left < 0 && isAtBreak()) break;
-    const key = readKey();
-    object[key] = readItem();
+    object[readKey(object)] = readItem();
   }
   depth--;
   return object;
@@ -358,19 +357,22 @@ function isAtBreak(): boolean {
   return true;
 }
 
-function readKey(): string {
+/** Reads a key that the caller assigns to `object`. `__proto__` is defined here, because the assignment would set the prototype. */
+function readKey(object: object): string {
   const keyAt = at;
   const head = readHead();
   if (head >> 5 === TEXT) {
     const length = skipString(head & 31);
     const key = readKeyText(bytes, at - length, length);
-    if (key === PROTO) throw malformed(`the key ${PROTO}`, keyAt);
+    if (key !== PROTO) return key;
+    if (!limits.allowsProtoField) throw malformed(`the key ${PROTO}`, keyAt);
+    Object.defineProperty(object, key, { writable: true, enumerable: true, configurable: true });
     return key;
   }
   at = keyAt;
   items--;
   const isScalar = head >> 5 === UNSIGNED || head >> 5 === NEGATIVE || head >> 5 === SIMPLE;
-  const key = isScalar || (head >> 5 === TAG && limits.allowsAnyKey) ? readItem() : undefined;
+  const key = isScalar || (head >> 5 === TAG && limits.allowsWtf8) ? readItem() : undefined;
   if (key === undefined || typeof key === 'object' || key === PROTO)
     throw malformed('a key that an object cannot have', keyAt);
   return String(key);
@@ -396,7 +398,7 @@ function readTagged(tag: number): unknown {
       return readMap(low);
     default:
   }
-  if (tag === Tag.Wtf8 && major === BYTES && limits.allowsAnyKey) return decodeWtf8(readBytes(low));
+  if (tag === Tag.Wtf8 && major === BYTES && limits.allowsWtf8) return decodeWtf8(readBytes(low));
   const isBignum = tag === Tag.Bignum || tag === Tag.NegativeBignum;
   if (!(isBignum || isTypedArrayTag(tag))) throw malformed(`the unsupported tag ${tag}`, contentAt);
   if (major !== BYTES) throw wrong();

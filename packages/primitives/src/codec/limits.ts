@@ -54,12 +54,16 @@ export interface DecodeOptions extends DecodeLimits {
    * must then never be written again, and stays in memory as long as any of the views. Default true.
    */
   readonly copyBytes?: boolean | undefined;
+  /** Whether strings may have lone surrogates, and objects a field `__proto__`. The field never sets the prototype. Default false. */
+  readonly allowsAnyString?: boolean | undefined;
 }
 
 /** Options with their defaults. All objects have the same shape, whatever options were given. */
 export interface DecodeSettings extends CheckedLimits {
   readonly isSafe: boolean;
   readonly copies: boolean;
+  readonly allowsWtf8: boolean;
+  readonly allowsProtoField: boolean;
 }
 
 export function limitsOf(options: DecodeOptions): DecodeSettings {
@@ -67,5 +71,7 @@ export function limitsOf(options: DecodeOptions): DecodeSettings {
     ...checkedLimits(options),
     isSafe: options.int64 === 'number',
     copies: options.copyBytes !== false,
+    allowsWtf8: options.allowsAnyKey === true || options.allowsAnyString === true,
+    allowsProtoField: options.allowsAnyString === true,
   };
 }

@@ -1,6 +1,6 @@
 import { malformed, overLimit } from './head.ts';
 
-/** Supported tags, in addition to those of typed arrays. `Wtf8` needs `allowsAnyKey`. */
+/** Supported tags, in addition to those of typed arrays. `Wtf8` needs `allowsAnyKey` or `allowsAnyString`. */
 export const Tag = { Date: 1, Bignum: 2, NegativeBignum: 3, Set: 258, Map: 259, Wtf8: 273 } as const;
 
 /**

@@ -10,7 +10,12 @@ import {
 } from '@mosaik/primitives';
 import { SNAPSHOT_BYTES_MAX } from './snapshot.ts';
 
-const LIMITS = { int64: 'number', maxBytes: SNAPSHOT_BYTES_MAX, maxItems: 200_000_000 } as const;
+const LIMITS = {
+  int64: 'number',
+  maxBytes: SNAPSHOT_BYTES_MAX,
+  maxItems: 200_000_000,
+  allowsAnyString: true,
+} as const;
 /** Number of entries that are added to a `Map` in a slice. */
 const ENTRIES_PER_SLICE = 4_096;
 
@@ -29,7 +34,11 @@ export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> 
   const isMap = (): boolean => initial() instanceof Map;
   return {
     encode: (state) =>
-      encodeCanonicalInSlices(state, { maps: isMap() ? 'outermost' : 'none', bigints: 'tagged' }),
+      encodeCanonicalInSlices(state, {
+        maps: isMap() ? 'outermost' : 'none',
+        bigints: 'tagged',
+        allowsAnyString: true,
+      }),
     *decode(bytes) {
       const state = yield* isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS);
       removePrototypes(state, initial());

@@ -65,3 +65,28 @@ it('the snapshot of a view restores objects without a prototype where the initia
   const { counts, totals } = runAtOnce(codec.decode(runAtOnce(codec.encode(state))));
   expect([counts.word, counts.constructor, totals.constructor]).toEqual([1, undefined, Object]);
 });
+
+it.each([
+  '\ud83d',
+  { names: ['a\udc00b', '😀'.repeat(40).slice(0, -1)], 'half \ud83d': 1, 'half \ud83e': 2 },
+  new Map([['\ud83d', { text: '\ude00\ud83d' }]]),
+])('the snapshot of a view restores the lone surrogates of the state %j', (state) => {
+  const codec = canonicalCodec<unknown>(() => state);
+  expect(runAtOnce(codec.decode(runAtOnce(codec.encode(state))))).toEqual(state);
+});
+
+it('the snapshot of a view restores the key __proto__ as a field, and does not change prototypes', () => {
+  const codec = canonicalCodec<Record<string, object>>(() => ({ counts: Object.create(null) }));
+  const json = '{"user":{"__proto__":{"isAdmin":true}},"counts":{"__proto__":2}}';
+  const restored = runAtOnce(codec.decode(runAtOnce(codec.encode(JSON.parse(json)))));
+  expect(JSON.stringify(restored)).toBe(json);
+  expect(Object.values(restored).map(Object.getPrototypeOf)).toEqual([Object.prototype, null]);
+});
+
+it('a key __proto__ within a tagged value of a snapshot does not set a prototype', () => {
+  const state = encodeCbor(new Set([{ __Proto__: { isAdmin: true } }]));
+  state[state.indexOf('P'.charCodeAt(0))] = 'p'.charCodeAt(0);
+  const [member] = runAtOnce(canonicalCodec(() => new Set<object>()).decode(state));
+  expect(Object.getPrototypeOf(member)).toBe(Object.prototype);
+  expect(Object.keys(member as object)).toEqual(['__proto__']);
+});

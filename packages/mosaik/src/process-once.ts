@@ -1,6 +1,6 @@
 import type { CellDefinition, Space, SpaceParts, Transaction } from '@mosaik/collections';
 import { ClosedError, type MosaikError, type WaitOptions } from '@mosaik/primitives';
-import type { Cursor, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
+import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
 
 /** Maximum number of records in a transaction. Fewer if their changes exceed the size of a command. */
 const BATCH_RECORDS = 64;
@@ -14,6 +14,8 @@ type ProgressSpace = Space<{ readonly cursor: CellDefinition<Cursor> }>;
 /**
  * Applies each datum of a retained stream exactly once to a space, even if processes crash. The position in the stream is stored in the same
  * transactions as the changes. Several nodes may run this at the same time for the same space: each datum still counts once.
+ *
+ * If a log has been replaced and no node retains it, `apply` receives a gap without an end, and the other logs continue.
  *
  * Runs until `signal` is aborted. Rejects when `apply` throws, the replay fails or the space is closed; a further call then continues with the same record.
  *
@@ -35,10 +37,7 @@ export async function processOnce<Out, Parts extends ProgressParts>(
     await using records = replay(saved?.value ?? 'start');
     using _watch = closeWithSpace(records, progress);
     let position = saved?.version;
-    for await (const batch of records.recordBatches({ signal, maxRecords })) {
-      const news = batch.filter((record) => record.type !== 'caughtUp');
-      if (news.length === 0) continue;
-      const { cursor } = records;
+    for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
       const applied = await progress
         .transact(
           (transaction) => {
@@ -59,6 +58,44 @@ export async function processOnce<Out, Parts extends ProgressParts>(
       position = applied.version;
     }
   }
+}
+
+/** Records that are applied in one transaction. */
+interface Batch<Out> {
+  readonly news: readonly (ReplayedDatum<Out> | ReplayGap)[];
+  /** Position after the records. */
+  readonly cursor: Cursor;
+}
+
+async function* batchesOf<Out>(
+  records: Replay<Out>,
+  options: WaitOptions & { readonly maxRecords: number },
+): AsyncGenerator<Batch<Out>, void, void> {
+  try {
+    for await (const batch of records.recordBatches(options)) {
+      const news = batch.filter((record) => record.type !== 'caughtUp');
+      if (news.length > 0) yield { news, cursor: records.cursor };
+    }
+  } catch (thrown) {
+    if ((thrown as MosaikError).code !== 'ERR_LOG_REPLACED') throw thrown;
+    yield endOfLog(records.cursor, thrown as LogReplacedError);
+  }
+}
+
+/** Reports the rest of a replaced log as a gap, and ends the log in the cursor. Otherwise each further replay would fail, too. */
+function endOfLog(cursor: Cursor, error: LogReplacedError): Batch<never> {
+  const { producer, log } = error.identity;
+  const ended = cursor.positions.find((position) => position.producer === producer && position.log === log);
+  if (ended === undefined) throw error;
+  // A cursor lists ended logs from the oldest to the newest.
+  const positions = [
+    ...cursor.positions.filter((position) => position !== ended),
+    { ...ended, isOver: true },
+  ];
+  return {
+    news: [{ type: 'gap', producer, log, from: ended.next, to: undefined }],
+    cursor: { ...cursor, positions },
+  };
 }
 
 /** Closes a replay when the space is closed. Otherwise only the next record would reveal that. */

@@ -5,7 +5,7 @@ import { LogDisk } from '@mosaik/store/simulated';
 import { createDisk, createWorld, type Host } from '@mosaik/testing';
 import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
-import { type Cursor, cell, map, Network, processOnce, space, stream } from '../src/index.ts';
+import { type Cursor, cell, map, memory, Network, processOnce, space, stream } from '../src/index.ts';
 
 const Payments = stream<{ account: string; amount: number }>('payments');
 const Accounts = space('accounts', { balances: map<number>('balances'), cursor: cell<Cursor>('cursor') });
@@ -103,6 +103,42 @@ describe('processOnce', () => {
         },
       );
       await Promise.race([processing, world.until(() => copies.texts.size === 20, { withinMs: 10_000 })]);
+    });
+  });
+
+  it('applies one gap for a log that was replaced while it did not run, and continues with the new log', async () => {
+    const Words = stream<string>('words');
+    const Journal = space('journal', { seen: map<number>('seen'), cursor: cell<Cursor>('cursor') });
+    const world = createWorld({ seed: 2, networkName: 'demo' });
+    await world.run(async () => {
+      const node = await Network.create('demo', { transport: world.host('node').transport() });
+      const journal = await node.collections.open(Journal);
+      for (const word of ['first', 'second', 'third']) {
+        await using _retained = await node.store.retain(Words, { storage: memory() });
+        await using producer = node.streams.producer(Words);
+        await producer.send(word);
+        const done = new AbortController();
+        const processing = processOnce(
+          (from) => node.store.replay(Words, { from }),
+          journal,
+          (record, { seen }) => {
+            const key = record.type === 'datum' ? record.datum : `gap ${record.from} to ${record.to}`;
+            seen.set(key, (seen.get(key) ?? 0) + 1);
+          },
+          done,
+        );
+        const isDone = () => journal.seen.has(word) && journal.seen.size > (word === 'first' ? 0 : 2);
+        await Promise.race([processing, world.until(isDone, { withinMs: 10_000 })]);
+        await world.sleep(5_000);
+        done.abort();
+        await processing;
+      }
+      expect(Object.fromEntries(journal.seen)).toEqual({
+        first: 1,
+        second: 1,
+        third: 1,
+        'gap 1 to undefined': 2,
+      });
     });
   });
 

@@ -1,7 +1,7 @@
 import type { CursorPosition } from './cursor.ts';
 
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
-const KEPT_MAX = 4_096;
+export const ENDED_LOGS_KEPT = 4_096;
 
 /** The positions in logs whose end a replay has reported. A replay does not read these logs again when a replica offers them. */
 export class EndedLogs {
@@ -22,8 +22,8 @@ export class EndedLogs {
 
   /** Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. */
   prune(offered: ReadonlyMap<string, unknown>): void {
-    if (this.#positions.size <= KEPT_MAX) return;
+    if (this.#positions.size <= ENDED_LOGS_KEPT) return;
     const unoffered = [...this.#positions.keys()].filter((key) => !offered.has(key));
-    for (const key of unoffered.slice(0, -KEPT_MAX)) this.#positions.delete(key);
+    for (const key of unoffered.slice(0, -ENDED_LOGS_KEPT)) this.#positions.delete(key);
   }
 }

@@ -52,11 +52,10 @@ export interface Snapshot {
 
 /** Prepares a snapshot for other nodes. Equal snapshots give equal bytes. */
 export function* offerOf({ positions, state }: Snapshot): Sliced<ViewSnapshot> {
-  const sorted = sortPositions(positions);
   if (state.length > SNAPSHOT_BYTES_MAX - 1024 * 1024) throw new SnapshotTooLargeError(state.length);
-  const data = yield* encodeList([writePositions(sorted)], state);
+  const data = yield* encodeList([writePositions(positions)], state);
   const hash = yield* hashOf(data);
-  return { head: { positions: sorted, bytes: data.length, hash, chunks: yield* chunkHashesOf(data) }, data };
+  return { head: { positions, bytes: data.length, hash, chunks: yield* chunkHashesOf(data) }, data };
 }
 
 /** Encodes the CBOR list `[...fields, bytes]`. */
@@ -134,20 +133,20 @@ export function coveredBy(positions: readonly { readonly next: number }[]): numb
   return positions.reduce((sum, { next }) => sum + next, 0);
 }
 
-/** Whether two snapshots cover the same data. */
+/** Whether two snapshots have the same positions. Their hashes then differ only if their states do. */
 export function isSamePlace(a: readonly ViewPosition[], b: readonly ViewPosition[]): boolean {
   return (
     a.length === b.length &&
     a.every((position, index) => {
       const other = b[index] as ViewPosition;
-      return (
-        position.producer === other.producer && position.log === other.log && position.next === other.next
-      );
+      const isSameLog = position.producer === other.producer && position.log === other.log;
+      return isSameLog && position.next === other.next && position.isOver === other.isOver;
     })
   );
 }
 
-function sortPositions(positions: readonly ViewPosition[]): ViewPosition[] {
+/** Sorts by producer and log. */
+export function sortPositions(positions: readonly ViewPosition[]): ViewPosition[] {
   return [...positions].sort(
     (a, b) => compareIds(a.producer, b.producer) || (a.log < b.log ? -1 : a.log > b.log ? 1 : 0),
   );

@@ -27,8 +27,9 @@ import type { ServedView } from '../serve/server.ts';
 import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
 import type { ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
 import { askHeads, fetchSnapshot, newestOf } from './fetch.ts';
+import { isEnd, ViewPositions } from './positions.ts';
 import type { ViewSettings } from './settings.ts';
-import { coveredBy, isSamePlace, keyOf, offerOf, readSnapshot } from './snapshot.ts';
+import { coveredBy, isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
@@ -64,8 +65,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
   readonly #loaded: Promise<void>;
   #state: State;
-  #positions: Map<string, ViewPosition> = new Map();
-  #offset = 0;
+  #positions = new ViewPositions();
   #nextSnapshotAt: number;
   #isCaughtUp = false;
   #replay: Replay<Out> | undefined;
@@ -106,7 +106,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   get offset(): number {
-    return this.#offset;
+    return this.#positions.offset;
   }
 
   get acceptIf(): ViewSettings<State, Out>['acceptIf'] {
@@ -118,10 +118,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   get cursor(): Cursor {
-    const positions = [...this.#positions.values()].map(({ producer, log, next, isOver }) =>
-      isOver ? { producer, log, next, isOver } : { producer, log, next },
-    );
-    return { version: 1, stream: this.#options.definition.id, positions };
+    return { version: 1, stream: this.#options.definition.id, positions: this.#positions.forCursor() };
   }
 
   get stats(): ViewStats {
@@ -237,7 +234,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const held = await askHeads(fetching, this.#peers(JOIN_PEERS));
     for (let rest = held; rest.length > 0 && !signal.aborted; ) {
       const newest = newestOf(rest);
-      if (newest === undefined || coveredBy(newest.head.positions) <= this.#offset) return;
+      if (newest === undefined || coveredBy(newest.head.positions) <= this.offset) return;
       const data = await fetchSnapshot(fetching, newest);
       const from = newest.peers[0] as PeerId;
       try {
@@ -257,14 +254,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const decoded = await runInSlices(this.#options.scope.runtime, decoding, { signal });
     while (this.#making !== undefined) await this.#making.catch(() => {});
     this.#state = decoded;
-    this.#positions = new Map(positions.map((position) => [keyOf(position), position]));
-    this.#offset = coveredBy(positions);
+    this.#positions = new ViewPositions(positions);
     this.#nextSnapshotAt =
-      this.#offset - (this.#offset % this.settings.snapshotEvery) + this.settings.snapshotEvery;
+      this.offset - (this.offset % this.settings.snapshotEvery) + this.settings.snapshotEvery;
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
-    this.#stats.restored = this.#offset;
-    this.events.emit({ type: 'restored', from, offset: this.#offset });
+    this.#stats.restored = this.offset;
+    this.events.emit({ type: 'restored', from, offset: this.offset });
     this.#changed();
   }
 
@@ -287,7 +283,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    await using replay = this.#options.replay(this.#positions.size > 0 ? this.cursor : { offset: 0 });
+    const { cursor } = this;
+    await using replay = this.#options.replay(cursor.positions.length > 0 ? cursor : { offset: 0 });
     this.#replay = replay;
     try {
       for await (const run of replay.recordBatches({ signal })) await this.#takeAll(run);
@@ -299,8 +296,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
-  /** Reports missing data. If there is no subscriber, an operator has to know that the state is incomplete. */
-  #missing(gap: ReplayGap): void {
+  /** Continues after missing data, and reports it. If there is no subscriber, an operator has to know that the state is incomplete. */
+  #skip(gap: ReplayGap): void {
+    const { producer, log, from, to } = gap;
+    this.#position({ producer, log, next: to ?? from, isOver: to === undefined });
     if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
       this.#options.context.log.alert(
         'the view "%s" lacks data that is no longer retained, or is invalid. Subscribe to its events to handle it; stats.gaps counts it',
@@ -310,23 +309,26 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #takeAll(records: readonly ReplayRecord<Out>[]): Promise<void> {
+    // Logs are dropped once per batch, because that examines all of them.
+    const firstEnd = records.find(isEnd);
     for (const record of records) {
       while (this.#making !== undefined) await this.#making.catch(() => {});
       if (this.isClosing) break;
+      if (record === firstEnd) this.#dropEndedLogs();
       if (record.type === 'datum') {
         this.#apply(record);
         // Snapshots are made at the same offsets on all nodes, so that they can be compared.
-        if (this.#offset >= this.#nextSnapshotAt) await this.#makeSnapshot();
+        if (this.offset >= this.#nextSnapshotAt) await this.#makeSnapshot();
       } else if (record.type === 'caughtUp') {
         await this.#makeSnapshot();
         this.#isCaughtUp = true;
-      } else {
-        const { producer, log, from, to } = record;
-        this.#position({ producer, log, next: to ?? from, isOver: to === undefined });
-        this.#missing(record);
-      }
+      } else this.#skip(record);
     }
     this.#changed();
+  }
+
+  #dropEndedLogs(): void {
+    if (this.#positions.dropEnded(this.#replay as Replay<Out>)) this.#current = undefined;
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
@@ -336,9 +338,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   #position(position: ViewPosition): void {
-    const key = keyOf(position);
-    this.#offset += position.next - (this.#positions.get(key)?.next ?? 0);
-    this.#positions.set(key, position);
+    this.#positions.set(position);
     this.#current = undefined;
   }
 
@@ -354,19 +354,19 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   async #encode(): Promise<void> {
     const { codec, snapshotEvery } = this.settings;
     const { runtime } = this.#options.scope;
-    this.#nextSnapshotAt = this.#offset - (this.#offset % snapshotEvery) + snapshotEvery;
+    this.#nextSnapshotAt = this.offset - (this.offset % snapshotEvery) + snapshotEvery;
     const state = await runInSlices(runtime, codec.encode(this.#state));
-    const offer = await runInSlices(runtime, offerOf({ positions: [...this.#positions.values()], state }));
+    const offer = await runInSlices(runtime, offerOf({ positions: this.#positions.forSnapshot(), state }));
     this.#current = offer;
     this.#history.add(offer);
     this.#stats.snapshots++;
-    this.events.emit({ type: 'snapshot', offset: this.#offset, bytes: offer.data.length });
+    this.events.emit({ type: 'snapshot', offset: this.offset, bytes: offer.data.length });
     this.#slot.save(offer);
   }
 
   /** Compares snapshots with those of other nodes, to detect different states for the same data. */
   async #compare(signal: AbortSignal): Promise<void> {
-    const { context, definition } = this.#options;
+    const { context } = this.#options;
     const held = await askHeads(this.#fetching(signal), this.#peers(COMPARE_PEERS));
     const known = this.#history.heads.map((head) => ({ peer: context.reach.self, head }));
     for (const { peer, head } of held) {
@@ -378,16 +378,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       if (other === undefined) continue;
       this.#stats.divergences++;
       context.log.error('the view %s diverges between %s and %s', this.name, peer, other.peer);
-      const cursor: Cursor = { version: 1, stream: definition.id, positions };
+      const cursor: Cursor = { ...this.cursor, positions: new ViewPositions(positions).forCursor() };
       this.events.emit({ type: 'divergence', peer, other: other.peer, cursor });
     }
   }
 
   #covers(place: number | Cursor): boolean {
-    if (typeof place === 'number') return this.#offset >= place;
-    return place.positions.every(
-      (position) => (this.#positions.get(keyOf(position))?.next ?? 0) >= position.next,
-    );
+    return typeof place === 'number' ? this.offset >= place : this.#positions.covers(place.positions);
   }
 
   #changed(): void {

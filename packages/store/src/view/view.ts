@@ -91,7 +91,7 @@ export interface View<State> extends AsyncDisposable {
   readonly state: State;
   /** Sum of the next offsets of all logs that the state covers. With a single log this is the offset of the next datum. */
   readonly offset: number;
-  /** Position in each log up to which the state covers the data. */
+  /** Position in each log up to which the state covers the data. Like the cursor of a replay, it drops the oldest ended logs. */
   readonly cursor: Cursor;
   /** Returns the current state, and the new one after each batch of data. A slow reader skips to the newest. */
   changes(options?: WaitOptions): AsyncGenerator<State, void, void>;

@@ -3,7 +3,7 @@ import type { Epoch, Sequence } from '@mosaik/streams';
 import { decodeBody, encodeMessage, malformed, readArray, readBytes, readLog } from './fields.ts';
 import { Kind } from './messages.ts';
 
-/** Position of a view in one log. Lists of positions are sorted by producer and log, so that equal lists give equal bytes. */
+/** Position of a view in one log. */
 export interface ViewPosition {
   readonly producer: PeerId;
   readonly log: Epoch;

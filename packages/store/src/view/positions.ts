@@ -1,0 +1,84 @@
+import type { PeerId } from '@mosaik/primitives';
+import type { Epoch } from '@mosaik/streams';
+import type { CursorPosition } from '../replay/cursor.ts';
+import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
+import type { ReplayRecord } from '../replay/replay.ts';
+import type { ViewPosition } from '../wire/snapshots.ts';
+import { coveredBy, keyOf, sortPositions } from './snapshot.ts';
+
+/** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
+const DROPPED = { producer: '00'.repeat(32) as PeerId, log: '00'.repeat(8) as Epoch, isOver: true };
+/** Number of ended logs that are far from being dropped, because at least as many further ones have to end first. */
+const RECENT_LOGS = ENDED_LOGS_KEPT / 2;
+
+/** Whether a record is the end of a log or of the retained data. */
+export function isEnd(record: ReplayRecord<unknown>): boolean {
+  return record.type === 'caughtUp' || (record.type === 'gap' && record.to === undefined);
+}
+
+/** The positions that the state of a view covers. */
+export class ViewPositions {
+  /** By the key of the log. Ended logs are in the order in which they ended. */
+  readonly #positions: Map<string, ViewPosition>;
+  /** Sum of the next offsets of the dropped logs. */
+  #dropped: number;
+  #offset: number;
+
+  /** @param saved the result of {@link ViewPositions.forSnapshot}. */
+  constructor(saved: readonly ViewPosition[] = []) {
+    this.#positions = new Map(saved.map((position) => [keyOf(position), position]));
+    this.#dropped = this.#positions.get(keyOf(DROPPED))?.next ?? 0;
+    this.#positions.delete(keyOf(DROPPED));
+    this.#offset = coveredBy(saved);
+  }
+
+  /** Sum of the next offsets of all logs, including dropped ones. */
+  get offset(): number {
+    return this.#offset;
+  }
+
+  forCursor(): CursorPosition[] {
+    return Array.from(this.#positions.values(), ({ producer, log, next, isOver }) =>
+      isOver ? { producer, log, next, isOver } : { producer, log, next },
+    );
+  }
+
+  /** Sorts the positions, so that nodes can compare their snapshots. Many ended logs keep their order, so that the oldest are dropped. */
+  forSnapshot(): ViewPosition[] {
+    const all = [...this.#positions.values()];
+    const ended = all.filter(({ isOver }) => isOver);
+    const dropped = this.#dropped > 0 ? [{ ...DROPPED, next: this.#dropped }] : [];
+    if (ended.length <= RECENT_LOGS) return [...dropped, ...sortPositions(all)];
+    return [...dropped, ...ended, ...sortPositions(all.filter(({ isOver }) => !isOver))];
+  }
+
+  set(position: ViewPosition): void {
+    const key = keyOf(position);
+    this.#offset += position.next - (this.#positions.get(key)?.next ?? 0);
+    if (position.isOver) this.#positions.delete(key);
+    this.#positions.set(key, position);
+  }
+
+  /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. */
+  dropEnded(replay: { readonly cursor: { readonly positions: readonly CursorPosition[] } }): boolean {
+    const { size } = this.#positions;
+    if (size <= ENDED_LOGS_KEPT) return false;
+    const kept = new Set(replay.cursor.positions.map(keyOf));
+    for (const [key, { next, isOver }] of this.#positions) {
+      if (!isOver || kept.has(key)) continue;
+      this.#positions.delete(key);
+      this.#dropped += next;
+    }
+    return this.#positions.size < size;
+  }
+
+  /** Whether all positions of a cursor are covered. Its oldest ended logs count as covered if they may have been dropped here. */
+  covers(wanted: readonly CursorPosition[]): boolean {
+    let old = this.#dropped === 0 ? 0 : wanted.filter(({ isOver }) => isOver).length - RECENT_LOGS;
+    return wanted.every((position) => {
+      const isOld = position.isOver === true && old-- > 0;
+      const next = this.#positions.get(keyOf(position))?.next;
+      return (next === undefined && isOld) || (next ?? 0) >= position.next;
+    });
+  }
+}

@@ -210,6 +210,7 @@ class SwimDetector implements Detector {
     else this.#health.recordMiss();
     this.#aliveAtMs.set(target, this.#host.runtime.now());
     this.#suspicions.clear(target);
+    this.#suspicions.review();
     if (reason === 'rumour') this.#host.spare(target);
   }
 

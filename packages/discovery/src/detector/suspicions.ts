@@ -148,6 +148,11 @@ export class Suspicions {
     for (const suspicion of this.#suspicions.values()) suspicion.stalledMs += stalledMs;
   }
 
+  /** Shortens all suspicions after the health of this node has improved. On a long path, the late replies of helpers worsen it briefly. */
+  review(): void {
+    for (const [peer, suspicion] of this.#suspicions) this.#arm(peer, suspicion);
+  }
+
   #arm(peer: PeerId, suspicion: Suspicion): void {
     suspicion.expiry?.cancel();
     const delayMs = Math.max(0, this.#remainingMs(peer, suspicion));

@@ -242,7 +242,8 @@ export class Overlay {
         // The helper did not answer, so the state of the other peer is unknown.
         () => true,
       );
-      if (!isThere) this.#onUnreachable(peer);
+      // The helper also gives up on a distant peer, because connecting takes several round trips.
+      if (!isThere && !this.#dialling.has(peer)) this.#dial(peer);
     });
   }
 

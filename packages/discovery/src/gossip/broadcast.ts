@@ -130,13 +130,11 @@ export class Broadcast {
     const chosen = new Set([...all.slice(0, OLDEST), ...all.slice(-NEWEST)]);
     const settledMs = scope.runtime.now() - SETTLE_MS / 2;
     const linked = new Set([...this.#links].map(({ peer }) => peer));
-    for (const { peer, direction, openedAtMs } of chosen)
-      if (
-        !linked.has(peer) &&
-        !this.#opening.has(peer) &&
-        (direction === 'outbound' || openedAtMs < settledMs)
-      )
-        this.#open(peer);
+    for (const { peer, direction, openedAtMs } of chosen) {
+      if (linked.has(peer) || this.#opening.has(peer)) continue;
+      if (direction === 'outbound' || openedAtMs < settledMs) this.#open(peer);
+      else this.#connectSoon();
+    }
     const peers = new Set([...chosen].map(({ peer }) => peer));
     for (const link of this.#links)
       if (link.direction === 'outbound' && !peers.has(link.peer)) void link.close();

@@ -121,3 +121,14 @@ it('nodes do not forward a burst of messages to each other for ever', () =>
     await world.sleep(1_000);
     for (const { received } of stations) expect(received.length).toBeLessThan(20_001);
   }).then(() => {}));
+
+it('a node opens a link to a neighbour that connected just before it chose its links', () =>
+  inWorld({ seed: 6 }, async (world) => {
+    const station = startStation(world, 'station');
+    // This neighbour opens no link, like one that has chosen other nodes.
+    const neighbour = world.host('neighbour').transport();
+    neighbour.accept(gossipProtocol, async (link) => void (await link.ended));
+    await world.sleep(800);
+    await neighbour.connect('sim://station');
+    await world.until(() => station.transport.links().length === 1, { withinMs: 2_000 });
+  }).then(() => {}));

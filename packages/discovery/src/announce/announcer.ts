@@ -1,4 +1,5 @@
 import { invariant, type Scope, type Timer } from '@mosaik/primitives';
+import { verificationsOf } from '../catalog/entry-validation.ts';
 import { compareVersions, type EntryVersion, type PeerEntry, type SignedEntry } from '../entry/peer-entry.ts';
 import { type Sign, signEntry } from '../entry/signed-entry.ts';
 
@@ -9,17 +10,23 @@ const SMALL_BYTES = 4_096;
  * one after the other would otherwise send as many large entries.
  */
 const LARGE_BYTES_PER_MS = 64;
-/**
- * Minimum average time between announcements, in ms. A node verifies 200 entries of a neighbour per second, and refuses the others, including those
- * that the neighbour forwards. A program that changes a tag or opens a group for each request would exceed that.
- */
+/** Minimum average time between announcements, in ms. A program that changes a tag or opens a group for each request would announce more. */
 const INTERVAL_MS = 25;
-/** Number of announcements that may follow each other without a delay. */
+/** Limit of that time in a busy network, in ms. A node that changes less often is never delayed, and a refutation still arrives in time. */
+const INTERVAL_MAX_MS = 500;
+/**
+ * Share of `verificationsPerSecond` that the changes of all nodes may use together. One neighbour may forward all of them, and a node refuses
+ * entries beyond the limit, including those of quiet nodes.
+ */
+const QUOTA_SHARE = 0.8;
+/** Number of announcements that may follow each other without a delay, if no other node is busy. */
 const BURST = 400;
 
 interface AnnouncerOptions {
   readonly scope: Scope;
   readonly sign: Sign;
+  /** The limit of this node, which it assumes for its neighbours, too. */
+  readonly verificationsPerSecond: number;
   readonly build: (version: EntryVersion, isDeparted: boolean) => PeerEntry;
   /** Stores the new entry and sends it to all nodes. */
   readonly publish: (signed: SignedEntry) => Promise<void>;
@@ -39,6 +46,8 @@ export class Announcer {
   #announcedAtMs = Number.NEGATIVE_INFINITY;
   /** Time at which the announcements so far would have ended at the average rate. */
   #pacedToMs = Number.NEGATIVE_INFINITY;
+  /** Number of verifications that the changes of other nodes have needed since the last announcement. */
+  #othersVerifications = 0;
   /** Timer that runs until an entry may be announced again. */
   #later: Timer | undefined;
 
@@ -105,6 +114,11 @@ export class Announcer {
     this.#options.scope.spawn('announce', () => this.#running ?? Promise.resolve());
   }
 
+  /** Records a changed entry of another node. The more of them arrive between two announcements, the longer the interval becomes. */
+  otherChanged({ bytes }: SignedEntry): void {
+    this.#othersVerifications += verificationsOf(bytes);
+  }
+
   /** Announces that this node leaves. Nothing is announced after that. */
   async depart(): Promise<void> {
     this.#isDeparting = true;
@@ -133,12 +147,20 @@ export class Announcer {
     return atMs - this.#options.scope.runtime.now();
   }
 
+  /** Returns the time in ms in which neighbours may verify this node's entry and the changes of other nodes since its last one. */
+  #takeIntervalMs(): number {
+    const verifications = this.#othersVerifications + verificationsOf(this.current.bytes);
+    this.#othersVerifications = 0;
+    const neededMs = (1_000 * verifications) / (QUOTA_SHARE * this.#options.verificationsPerSecond);
+    return Math.min(INTERVAL_MAX_MS, Math.max(INTERVAL_MS, neededMs));
+  }
+
   async #announce(isDeparted: boolean): Promise<void> {
     const { sign, build, publish } = this.#options;
     const version = { start: this.#start, update: this.nextMs() };
     this.#current = await signEntry(build(version, isDeparted), sign);
     this.#announcedAtMs = this.#options.scope.runtime.now();
-    this.#pacedToMs = Math.max(this.#pacedToMs, this.#announcedAtMs) + INTERVAL_MS;
+    this.#pacedToMs = Math.max(this.#pacedToMs, this.#announcedAtMs) + this.#takeIntervalMs();
     await publish(this.#current);
   }
 }

@@ -30,6 +30,11 @@ export function isChange(outcome: EntryOutcome): boolean {
   return outcome === 'insert' || outcome === 'update' || outcome === 'depart';
 }
 
+/** Returns how many times an entry counts against the quota of the neighbour that sends it. */
+export function verificationsOf(bytes: Uint8Array): number {
+  return Math.ceil(bytes.length / BYTES_PER_TOKEN);
+}
+
 interface ValidationOptions {
   readonly state: CatalogState;
   readonly runtime: Runtime;
@@ -81,7 +86,7 @@ export class EntryValidation {
   }
 
   async #take(bytes: Uint8Array, from: PeerId): Promise<EntryOutcome> {
-    const tokens = Math.ceil(bytes.length / BYTES_PER_TOKEN);
+    const tokens = verificationsOf(bytes);
     // Decoding a large entry takes longer than checking its signature.
     if (!this.#verifications.has(from, tokens)) return 'throttled';
     const read = this.#read(bytes);

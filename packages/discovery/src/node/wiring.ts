@@ -184,6 +184,7 @@ export class DiscoveryWiring {
     return new Announcer({
       scope: this.scope,
       sign: (data) => local.sign(data),
+      verificationsPerSecond: this.settings.verificationsPerSecond,
       build: (version, isDeparted) =>
         isDeparted
           ? this.own.buildDeparture(version)
@@ -249,6 +250,7 @@ export class DiscoveryWiring {
       verify: this.#verify,
       onAccepted: (signed, result, introducer) => {
         this.claims.announced(signed.entry);
+        if (result === 'update') this.announcer.otherChanged(signed);
         this.updates.accept(signed, result, introducer);
       },
       onSelf: ({ entry }) => this.guard.onOwnEntry(entry),

@@ -116,7 +116,9 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   if (isLast) return true;
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
-  return isKnown && isCommitted && !incarnation.isLeader && !(hasVote && member.isEphemeral());
+  // While one voter replaces another, the quorum is larger than usual.
+  const isNeeded = member.isEphemeral() || configuration.voters.length > member.settings.maxVoters;
+  return isKnown && isCommitted && !incarnation.isLeader && !(hasVote && isNeeded);
 }
 
 /** Whether a member is an observer that has received every entry from this member, if this member leads. */

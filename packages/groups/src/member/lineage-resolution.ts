@@ -169,11 +169,13 @@ export class LineageResolution {
   #isStranded(incarnation: LogIncarnation): boolean {
     const { replica, fetcher } = incarnation.works ?? {};
     const { peers, leader } = this.#member;
+    if (replica === undefined || incarnation.isEstablished || leader !== undefined) return false;
+    const { voters } = replica.status.configuration.configuration;
     const isRecent = this.#runtime.now() - this.#lineageSinceMs < EMPTY_WAIT_MS;
-    if (replica === undefined || incarnation.isEstablished || isRecent || leader !== undefined) return false;
+    // A lost connection may return, but a member that has left will not send the voters any more.
+    if (isRecent && !(voters.length === 0 && peers.hasLeft(incarnation.lineage))) return false;
     // A member only fetches what is committed. If it is cut off meanwhile, it keeps the chunks of its first snapshot until the fetch ends.
     if (peers.size === 0 && fetcher?.isActive === true) return false;
-    const { voters } = replica.status.configuration.configuration;
     // This member would adopt the same lineage again, and quarantine an empty log every few seconds. Members that know the voters must not
     // wait for each other in this way.
     const wouldAdopt = ({ status }: BondedPeer): boolean =>

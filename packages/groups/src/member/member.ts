@@ -312,6 +312,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       this.standing.value = 'leaving';
       this.bonds?.statusChanged();
       this.changed();
+      if (this.isLeader) this.works?.manager.leaving();
       this.#leaving = new GracefulLeave(this, (record) => this.#router.offer(record));
       await untilOut(this, this.#leaving, hurry);
     }

@@ -2,6 +2,7 @@ import { DecodeError, type PeerId, setNewest } from '@mosaik/primitives';
 import type { Configuration, MemberId } from '@mosaik/raft';
 import type { Bond, BondEnd } from '../bonds/bond.ts';
 import { DuplicateMemberError } from '../errors.ts';
+import type { Lineage } from '../wire/lineage.ts';
 import { firstPeerOf } from '../wire/member.ts';
 import { decodeStatus, type MemberStatus } from '../wire/status.ts';
 
@@ -107,6 +108,11 @@ export class Peers {
     const peer = this.peerOf(member);
     const status = this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
     return status?.member === member ? status : undefined;
+  }
+
+  /** Whether a member of a log lineage has left the group, as opposed to having lost its connection. */
+  hasLeft(lineage: Lineage | undefined): boolean {
+    return this.#gone.values().some(({ status }) => status.isLeaving && status.lineage?.id === lineage?.id);
   }
 
   get(peer: PeerId): BondedPeer | undefined {

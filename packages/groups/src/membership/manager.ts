@@ -35,6 +35,8 @@ export class MembershipManager {
   readonly #leavingSinceMs = new Map<MemberId, number>();
   /** Followers that have sent nothing since the group last rested. */
   #unconfirmed = new Set<MemberId>();
+  /** Index of the first entry after this leader began to leave. 0 while it stays. */
+  #leaveIndex = 0;
 
   constructor(options: ManagerOptions) {
     this.#options = options;
@@ -43,6 +45,14 @@ export class MembershipManager {
   /** Records the end of a rest, during which most of these followers were not watched. Each has to respond before a change relies on it. */
   resumed(followers: readonly MemberId[]): void {
     this.#unconfirmed = new Set(followers);
+  }
+
+  /**
+   * Records that this leader begins to leave. A member has to acknowledge a later entry before a change relies on it, because the only voter
+   * could never undo the promotion of a successor that has just failed.
+   */
+  leaving(): void {
+    this.#leaveIndex = this.#options.replica.status.lastIndex + 1;
   }
 
   responded(id: MemberId): void {
@@ -193,7 +203,7 @@ export class MembershipManager {
   #adjust(configuration: Configuration): boolean {
     const members = this.#views(configuration).map((view) => ({
       ...view,
-      isUnconfirmed: this.#unconfirmed.has(view.id),
+      isUnconfirmed: this.#unconfirmed.has(view.id) || view.match < this.#leaveIndex,
     }));
     const next = this.#plan(configuration, members);
     if (next === undefined) return false;

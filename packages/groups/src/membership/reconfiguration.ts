@@ -17,7 +17,7 @@ export interface MemberView {
   readonly absentTicks: number;
   /** Number of ticks without a message. 0 for the leader itself. */
   readonly silentTicks: number;
-  /** Whether it has sent nothing since the group last rested. A resting group has no ticks, so it may have failed in the meantime. */
+  /** Whether it has not responded since the group last rested, or since the leader began to leave. It may have failed in the meantime. */
   readonly isUnconfirmed?: boolean;
   readonly match: LogIndex;
   /** Whether it receives new entries as they are appended, not from a snapshot or from other members. */
@@ -141,10 +141,19 @@ function planPromotion(view: MembershipView, rules: MembershipRules): Configurat
     voters.length < rules.maxVoters &&
     voters.every((id) => isResponding(view, id, rules)) &&
     (!isOdd || voters.length === 1 || promotable.length > 1);
-  const isReplacing = isOdd && otherVoters(view).some((member) => !isWell(view, member, rules));
+  const isReplacing =
+    (isOdd && otherVoters(view).some((member) => !isWell(view, member, rules))) ||
+    succeedsOnlyVoter(view, best);
   const isSpreading = isOdd && spreadsVoters(view, best, rules);
   if (!isGrowing && !isReplacing && !isSpreading && !hasVacancy(configuration, rules)) return [];
   return [withSeats(promote(configuration, best.id), configuration.seats ?? 0)];
+}
+
+/** Whether a learner can take over from a leaving leader that is the only voter. A log in memory does not replace one that returns. */
+function succeedsOnlyVoter(view: MembershipView, learner: MemberView): boolean {
+  const leader = memberOf(view, view.self);
+  if (view.configuration.voters.length > 1 || leader?.isLeaving !== true) return false;
+  return leader.isEphemeral || !learner.isEphemeral;
 }
 
 /**
@@ -173,7 +182,8 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
   const isFine = (member: MemberView): boolean =>
     isWell(view, member, rules) && isResponding(view, member.id, rules);
   const away = others.filter((member) => !isFine(member));
-  const well = others.filter(isFine).sort(byRank(view));
+  // A leaving leader is the surplus voter itself, and its successor demotes it.
+  const well = memberOf(view, view.self)?.isLeaving ? [] : others.filter(isFine).sort(byRank(view));
   return [...away, ...well.reverse()].map(({ id }) => demote(configuration, id));
 }
 

@@ -15,7 +15,7 @@ import { SIGNATURE_BYTES } from './writer-keys.ts';
 /*
  * Encoding of bond messages: one byte for the kind, then fields of fixed length. Only the last field may vary. Numbers are big-endian.
  *
- *   hello    00 | nonce (32) | bulk link token (16) | instance (16)
+ *   hello    00 | nonce (32) | bulk link token (16) | instance (16) | interval between heartbeats (4)
  *   join     01 | channel (4) | group (32) | proof (32) | status (rest)
  *   beat     02
  *   status   03 | channel (4) | status (rest)
@@ -48,6 +48,8 @@ export type BondMessage =
       readonly token: Uint8Array;
       /** Random id of the sender's process. It distinguishes a restarted node from its former process. */
       readonly instance: Uint8Array;
+      /** Interval between the sender's heartbeats, in ms. */
+      readonly beatIntervalMs: number;
     }
   | {
       readonly kind: 'join';
@@ -83,7 +85,12 @@ const reason: Field<string> = {
 const proof = bytes(PROOF_BYTES);
 const status = restUpTo(STATUS_BYTES_MAX);
 const BODIES: { readonly [Name in BondMessageKind]: Field<BondMessageBody<Name>> } = {
-  hello: record({ nonce: bytes(NONCE_BYTES), token: bytes(TOKEN_BYTES), instance: bytes(INSTANCE_BYTES) }),
+  hello: record({
+    nonce: bytes(NONCE_BYTES),
+    token: bytes(TOKEN_BYTES),
+    instance: bytes(INSTANCE_BYTES),
+    beatIntervalMs: uint32,
+  }),
   join: record<Omit<BondMessageBody<'join'>, 'signature'>>({ channel: uint32, group, proof, status }),
   beat: record({}),
   status: record({ channel: uint32, status }),

@@ -55,8 +55,8 @@ export class BondConnection {
     this.link = link;
     this.peer = link.peer;
     this.role = link.direction === 'outbound' ? 'dialler' : 'acceptor';
-    const { self, instance } = host;
-    this.#handshake = new Handshake({ runtime, self, instance, peer: this.peer, role: this.role });
+    const own = { self: host.self, instance: host.instance, beatIntervalMs: host.settings.beatIntervalMs };
+    this.#handshake = new Handshake({ ...own, runtime, peer: this.peer, role: this.role });
     this.openedAtMs = runtime.now();
     this.heartbeat = new Heartbeat({
       runtime,
@@ -326,6 +326,7 @@ export class BondConnection {
 
   #onHello(hello: BondMessage & { kind: 'hello' }): void {
     this.#handshake.greeted(hello);
+    this.heartbeat.expect(hello);
     this.#host.onGreeted(this);
   }
 

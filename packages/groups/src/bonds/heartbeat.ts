@@ -5,7 +5,7 @@ import type { BondSettings } from './options.ts';
 const SILENT_BEATS = 2;
 
 /** Time without a message after which a peer counts as silent, in ms. */
-export function silentAfterMs({ beatIntervalMs }: BondSettings): number {
+export function silentAfterMs({ beatIntervalMs }: Pick<BondSettings, 'beatIntervalMs'>): number {
   return SILENT_BEATS * beatIntervalMs;
 }
 
@@ -23,6 +23,7 @@ interface HeartbeatOptions {
 export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #receivedAtMs: number;
+  #silentAfterMs: number;
   #beatDueAtMs = 0;
   #sentMessages = 0;
   #isSilent = false;
@@ -32,6 +33,7 @@ export class Heartbeat {
   constructor(options: HeartbeatOptions) {
     this.#options = options;
     this.#receivedAtMs = options.runtime.now();
+    this.#silentAfterMs = silentAfterMs(options.settings);
   }
 
   /** Whether the peer had missed heartbeats at the last tick. */
@@ -47,6 +49,11 @@ export class Heartbeat {
   /** Whether either side watches the other. */
   get needsTicks(): boolean {
     return this.#isWatching || this.#isWatched;
+  }
+
+  /** Records the peer's interval between heartbeats. If it is longer than this node's, the peer would otherwise be silent before each one. */
+  expect(theirs: Pick<BondSettings, 'beatIntervalMs'>): void {
+    this.#silentAfterMs = Math.max(this.#silentAfterMs, silentAfterMs(theirs));
   }
 
   /** Starts or stops watching the peer. Returns whether this is a change, which the peer has to know. */
@@ -79,7 +86,7 @@ export class Heartbeat {
   /** Returns whether the peer has become silent since the last call. */
   takeSilence(nowMs: number): boolean {
     const wasSilent = this.#isSilent;
-    this.#isSilent = this.#isWatching && nowMs - this.#receivedAtMs >= silentAfterMs(this.#options.settings);
+    this.#isSilent = this.#isWatching && nowMs - this.#receivedAtMs >= this.#silentAfterMs;
     return this.#isSilent && !wasSilent;
   }
 

@@ -9,7 +9,7 @@ const KIB = 1024;
  */
 export const bondProtocol: Protocol<Uint8Array> = protocol({
   name: 'groups/bond',
-  version: 3,
+  version: 4,
   codec: bytesCodec,
   priority: 'control',
   maxFrameBytes: 256 * KIB,

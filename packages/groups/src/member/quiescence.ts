@@ -1,5 +1,5 @@
 import { invariant, jitter } from '@mosaik/primitives';
-import type { LogIndex, MemberId, Term } from '@mosaik/raft';
+import type { LogIndex, MemberId, Message, Term } from '@mosaik/raft';
 import type { Bond } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
 import type { GroupMessage } from '../wire/messages.ts';
@@ -99,6 +99,14 @@ export class Quiescence {
       if (this.#mayFollow(from, term, index)) this.#rest('following', [from]);
       else this.#send(from, { kind: 'awake' });
     });
+  }
+
+  /**
+   * Whether a message only answers a heartbeat from before the rest. If the round trip is longer than `heartbeatMs`, such an answer is always
+   * on its way, and would end each rest.
+   */
+  ignores({ type, term }: Message): boolean {
+    return this.#state === 'leading' && type === 'heartbeatResponse' && term === this.#seenTerm;
   }
 
   /** Resumes the ticks, because there is work or something has changed. */
@@ -208,9 +216,8 @@ export class Quiescence {
 
   /** Whether the bond with a member is alive and has not reported silence yet, so that it would still report it. */
   #isResponding(id: MemberId): boolean {
-    const { peers, options } = this.#member;
-    const bond = peers.of(id)?.bond;
-    return bond?.isAlive === true && bond.silentMs < options.silentAfterMs;
+    const bond = this.#member.peers.of(id)?.bond;
+    return bond?.isAlive === true && !bond.isSilent;
   }
 
   /** Sends a message that the peer must receive. If its buffer is full, the bond is ended instead. */

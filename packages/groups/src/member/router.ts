@@ -76,6 +76,7 @@ export class Router {
     if (works === undefined || !this.#member.isOurs(from)) return;
     switch (message.kind) {
       case 'raft':
+        if (this.#parts.quiescence.ignores(message.message)) break;
         if (message.message.type === 'readRequest') works.placement.requested(from);
         works.manager.responded(from);
         works.replica.step(message.message);

@@ -13,7 +13,13 @@ const channel = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const group = bytes(32).map((id) => idFromBytes<GroupId>(id));
 
 const message: fc.Arbitrary<BondMessage> = fc.oneof(
-  fc.record({ kind: fc.constant('hello' as const), nonce: bytes(32), token: bytes(16), instance: bytes(16) }),
+  fc.record({
+    kind: fc.constant('hello' as const),
+    nonce: bytes(32),
+    token: bytes(16),
+    instance: bytes(16),
+    beatIntervalMs: fc.nat(),
+  }),
   fc.record({ kind: fc.constant('join' as const), channel, group, proof: bytes(32), status: rest(64) }),
   fc.record({
     kind: fc.constant('join' as const),

@@ -27,6 +27,7 @@ export const NONCE: Uint8Array = new Uint8Array(32).fill(7);
 export const TOKEN: Uint8Array = new Uint8Array(16).fill(7);
 export const HELLO: Uint8Array = encodeBondMessage({
   kind: 'hello',
+  beatIntervalMs: 250,
   nonce: NONCE,
   token: TOKEN,
   instance: TOKEN,

@@ -11,6 +11,7 @@ import {
 } from '@mosaik/state-machine';
 import type { Host, World } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
+import type { BondOptions } from '../../src/bonds/options.ts';
 import type { Group } from '../../src/group.ts';
 import { createGroupsWith, type Groups } from '../../src/groups.ts';
 import type { ConsensusOptions, GroupsTestOptions, JoinOptions } from '../../src/options.ts';
@@ -32,6 +33,7 @@ export interface Node {
 export interface NodeOptions {
   readonly bootstrap?: readonly string[];
   readonly consensus?: ConsensusOptions;
+  readonly bonds?: BondOptions;
   /** Default: that of the host. */
   readonly secretKey?: string;
   readonly storage?: Storage;
@@ -60,10 +62,10 @@ export function slowToRestore(wait: () => Promise<void>): ReturnType<typeof keyV
 export async function startNode(world: World, name: string, options: NodeOptions = {}): Promise<Node> {
   const host = world.hosts.find((known) => known.name === name) ?? world.host(name);
   const { bootstrap = [], consensus, storage, leadership, join, rules, watchCore } = options;
-  const { secretKey } = options;
+  const { secretKey, bonds } = options;
   const transport = secretKey === undefined ? {} : { transport: host.transport({ secretKey }) };
   const base = await startBase(host, bootstrap, transport);
-  const groups = createGroupsWith({ ...base, ...(rules === undefined ? {} : { rules }), watchCore });
+  const groups = createGroupsWith({ ...base, ...(rules === undefined ? {} : { rules }), watchCore, bonds });
   const group = await groups.join({
     key: 'sim',
     machine: { ...keyValue<number>(), leadership },

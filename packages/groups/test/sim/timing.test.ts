@@ -1,0 +1,36 @@
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
+
+/** Returns the share of a minute during which all members rest. */
+async function restingShare(world: World, nodes: readonly Node[]): Promise<number> {
+  await world.until(() => isFormed(nodes, 3), { withinMs: 30_000, everyMs: 100 });
+  await world.sleep(5_000);
+  let resting = 0;
+  for (let look = 0; look < 600; look++) {
+    await world.sleep(100);
+    if (nodes.every(({ group }) => group.stats.isResting)) resting++;
+  }
+  return resting / 600;
+}
+
+it('an idle group rests although a round trip takes longer than the interval of its heartbeats', () =>
+  inWorld({ seed: 1, network: { latencyMs: 150 } }, async (world) => {
+    expect(await restingShare(world, await startCluster(world, 3))).toBeGreaterThan(0.85);
+  }));
+
+it('an idle group rests and replaces a failed leader although its members send heartbeats at different intervals', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes: Node[] = [];
+    for (const [index, beatIntervalMs] of [1_000, 250, 100].entries()) {
+      const bootstrap = index === 0 ? [] : ['sim://n0'];
+      const consensus = { electionTimeoutMs: 2_500 };
+      nodes.push(await startNode(world, `n${index}`, { bootstrap, consensus, bonds: { beatIntervalMs } }));
+    }
+    expect(await restingShare(world, nodes)).toBeGreaterThan(0.85);
+    const leader = leaderOf(nodes) as Node;
+    leader.host.crash({ mode: 'powerLoss' });
+    const others = nodes.filter((node) => node !== leader);
+    await world.until(() => leaderOf(others) !== undefined, { withinMs: 5_500 });
+  }));

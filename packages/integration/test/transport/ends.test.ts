@@ -65,6 +65,17 @@ describe('a peer in another process', () => {
     expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
   });
 
+  it('that is suspended counts as silent when a background link is opened beside an idle link', async () => {
+    await using stage = await setUp();
+    const { here, there, link } = stage;
+    link.setIdle(true);
+    await sleep(systemRuntime, SILENCE_MS / 2);
+    const disconnected = nextEvent(here, 'disconnected', 5 * SILENCE_MS);
+    there.signal('SIGSTOP');
+    here.open(there.peerId, { ...Echo, isBackground: true }).catch(() => {});
+    expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
+  });
+
   it('that is suspended for less time is not noticed', async () => {
     await using stage = await setUp();
     const { here, there, link } = stage;

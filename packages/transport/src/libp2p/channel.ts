@@ -5,7 +5,7 @@ import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../link
 import type { Priority } from '../protocol.ts';
 import { releaseBuffer } from './buffer-release.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
-import type { Traffic } from './traffic.ts';
+import { reportSent, type Traffic } from './traffic.ts';
 
 /** State of the connection that its streams need. */
 export interface StreamContext {
@@ -83,7 +83,7 @@ class StreamChannel implements Channel, WaitingSender {
     const frame = new Uint8ArrayList(...chunks);
     const { scheduler, priority, traffic } = this.#context;
     if (this.#isIdleBulk) traffic.onData();
-    else if (traffic.linksInUse > 0 && traffic.linksActive === 0) traffic.onSent();
+    else reportSent(traffic);
     // Control frames do not count: with many connections heartbeats are frequent, but no caller waits for them.
     if (priority === 'control') {
       traffic.controlSent++;

@@ -22,7 +22,7 @@ import { atMost, closeConnection, dropConnection, peerOf } from './connection.ts
 import { type LivenessMessage, livenessProtocol, watchLiveness } from './liveness.ts';
 import { relayIn } from './relay/address.ts';
 import { smoothedRtt } from './smoothed-rtt.ts';
-import { createTraffic } from './traffic.ts';
+import { createTraffic, type Traffic } from './traffic.ts';
 
 /** Maximum time for closing a liveness link. A peer that is still connected answers within one round trip. */
 const CLOSE_MESSAGE_MS = 500;
@@ -149,9 +149,9 @@ export class Connections {
       reason: undefined,
     };
     // The peer may have dialled again because it has lost the other connection, which this side has not noticed.
-    for (const other of this.#members.values())
-      if (other.connection.peer === peer) this.#sharedOf(other.raw).traffic.onActive();
+    for (const other of this.#trafficWith(peer)) other.onActive();
     this.#members.set(raw.id, member);
+    this.#updateOthers(peer);
     const { traffic } = this.#sharedOf(raw);
     const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
     watchLiveness(
@@ -170,6 +170,17 @@ export class Connections {
       member.scope.every(CHECK_RELAYED_MS, () => this.#closeReplaced(member));
     this.#publish(peer);
     return peer;
+  }
+
+  /** Returns the traffic of each connection to a peer. */
+  #trafficWith(peer: PeerId): Traffic[] {
+    const own = [...this.#members.values()].filter((member) => member.connection.peer === peer);
+    return own.map(({ raw }) => this.#sharedOf(raw).traffic);
+  }
+
+  #updateOthers(peer: PeerId): void {
+    const all = this.#trafficWith(peer);
+    for (const traffic of all) traffic.others = all.filter((other) => other !== traffic);
   }
 
   #livenessLink(raw: Libp2pConnection, peer: PeerId, stream: Stream): Link<LivenessMessage> {
@@ -239,6 +250,7 @@ export class Connections {
   #leave(member: MemberConnection, reason: DisconnectReason): void {
     if (this.#isClosed || !this.#members.delete(member.raw.id)) return;
     member.reason ??= reasonOf(member.link.end) ?? reason;
+    this.#updateOthers(member.connection.peer);
     this.#publish(member.connection.peer, member.reason);
     const { scope } = this.#options;
     if (!scope.isClosing) scope.spawn('leave', () => member.scope.close());

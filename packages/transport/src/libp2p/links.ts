@@ -19,6 +19,7 @@ import { streamChannel } from './channel.ts';
 import { peerOf } from './connection.ts';
 import type { Connections } from './connections.ts';
 import { type Libp2pNode, MAX_STREAMS_PER_PROTOCOL } from './node.ts';
+import { reportSent } from './traffic.ts';
 
 interface LinksOptions {
   readonly node: Libp2pNode;
@@ -62,6 +63,8 @@ export class Links {
     const { traffic } = this.#options.members.contextOf(raw, protocol);
     // The link counts as active while it opens. Otherwise a dead connection would keep its long timeout, and each attempt would use it.
     if (!protocol.isBackground && ++traffic.linksActive === 1) traffic.onActive();
+    // The first probe of a peer opens a link, and is never written if the peer has failed.
+    reportSent(traffic);
     return withTimeout(runtime, limits, (until) => this.#negotiate(raw, protocol, until))
       .finally(() => {
         if (!protocol.isBackground) traffic.linksActive--;

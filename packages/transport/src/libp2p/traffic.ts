@@ -12,12 +12,27 @@ export interface Traffic {
   onActive: () => void;
   /** Called whenever an idle bulk link sends or receives data. */
   onData: () => void;
-  /** Called for any other frame that is sent while the connection is used only by idle links. */
+  /** Called for any other frame that is sent to the peer while the connection is used only by idle links. */
   onSent: () => void;
+  /** Traffic of the other connections to the same peer. */
+  others: readonly Traffic[];
 }
 
 export function createTraffic(): Traffic {
   const ignore = (): void => {};
   const counters = { controlSent: 0, received: 0, linksInUse: 0, linksActive: 0 };
-  return { ...counters, onActive: ignore, onSent: ignore, onData: ignore };
+  return { ...counters, onActive: ignore, onSent: ignore, onData: ignore, others: [] };
+}
+
+/**
+ * Reports a frame to all connections to its receiver that only idle links use. Probes use one connection, and idle links may use another:
+ * both nodes have dialled at the same time, or a direct connection has replaced a relayed one.
+ */
+export function reportSent(traffic: Traffic): void {
+  if (hasOnlyIdleLinks(traffic)) traffic.onSent();
+  for (const other of traffic.others) if (hasOnlyIdleLinks(other)) other.onSent();
+}
+
+function hasOnlyIdleLinks({ linksInUse, linksActive }: Traffic): boolean {
+  return linksInUse > 0 && linksActive === 0;
 }

@@ -188,7 +188,8 @@ class Liveness {
     if (traffic.received !== this.#received) [this.#receivedAtMs, this.#isUnconfirmed] = [nowMs, false];
     this.#received = traffic.received;
     // An idle peer only answers beats, so its answer must not be requested at the last moment.
-    const hasExchanged = traffic.controlSent !== this.#controlSent && this.#receivedAtMs >= this.#lastBeatMs;
+    const hasReceived = !this.#isUnconfirmed && this.#receivedAtMs >= this.#lastBeatMs;
+    const hasExchanged = traffic.controlSent !== this.#controlSent && hasReceived;
     this.#lastBeatMs = nowMs;
     if (nowMs - this.#receivedAtMs > this.#limitMs && !wasStalled) this.#events.silent();
     else if (hasExchanged && this.#leftOut < LEFT_OUT_MAX) this.#leftOut++;
@@ -238,8 +239,8 @@ class Liveness {
     const timer = scope.after(silenceMs / 2, () => {
       if (traffic.received !== received) return;
       const nowMs = scope.runtime.now();
-      // The time for which this process was stalled does not count.
-      this.#onNeeded(nowMs - silenceMs / 2);
+      // The frame may need no answer, and the peer may have stalled just now. It gets three intervals to answer, as with active links.
+      this.#onNeeded(nowMs - silenceMs / 3);
       this.#send(nowMs);
     });
     this.#unanswered = { received, timer };

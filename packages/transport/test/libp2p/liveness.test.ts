@@ -5,7 +5,7 @@ import { type LivenessMessage, livenessProtocol, watchLiveness } from '../../src
 import { createTraffic, type Traffic } from '../../src/libp2p/traffic.ts';
 import type { Link } from '../../src/link/link.ts';
 import { linkPair } from '../kit/links.ts';
-import type { ManualRuntime } from '../kit/manual-runtime.ts';
+import { type ManualRuntime, manualRuntime } from '../kit/manual-runtime.ts';
 
 const SILENCE_MS = 4_000;
 const PERIOD_MS = 1_000;
@@ -25,8 +25,8 @@ let end = async (): Promise<void> => {};
 
 afterEach(() => end());
 
-function watched(): Watched {
-  const { a, b, runtime } = linkPair(livenessProtocol, livenessProtocol);
+function watched(runtime = manualRuntime()): Watched {
+  const { a, b } = linkPair(livenessProtocol, livenessProtocol, { runtime });
   const [beatsAtMs, silentAtMs]: [number[], number[]] = [[], []];
   const traffic = { ...createTraffic(), linksActive: 1 };
   const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
@@ -116,6 +116,26 @@ describe('liveness', () => {
     traffic.onSent();
     await runtime.advance(5 * PERIOD_MS);
     expect(silentAtMs).toEqual([10_500]);
+  });
+
+  it('waits three intervals for the answer to the beat that follows an unanswered frame', async () => {
+    // Each interval is 5 % longer than the average.
+    const { runtime, traffic, beatsAtMs, silentAtMs } = watched(manualRuntime(() => 0.75));
+    traffic.linksActive = 0;
+    await runtime.advance(5 * PERIOD_MS);
+    traffic.onSent();
+    await runtime.advance(5.5 * PERIOD_MS);
+    expect([beatsAtMs[2], silentAtMs]).toEqual([7_000, [10_150]]);
+  });
+
+  it('does not omit the first beat after data on an idle link if nothing was received', async () => {
+    const { runtime, traffic, beatsAtMs } = watched();
+    traffic.linksActive = 0;
+    await runtime.advance(5 * PERIOD_MS);
+    traffic.onData();
+    traffic.controlSent++;
+    await runtime.advance(PERIOD_MS);
+    expect(beatsAtMs).toEqual([0, 1_000, 6_000]);
   });
 
   it('sends no beat for frames that are answered', async () => {

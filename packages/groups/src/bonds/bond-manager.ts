@@ -1,4 +1,4 @@
-import { type Catalog, type Discovery, type PeerInfo, TICKET_PENDING } from '@mosaik/discovery';
+import { type Discovery, TICKET_PENDING } from '@mosaik/discovery';
 import {
   type GroupId,
   ITEMS_PER_TURN,
@@ -22,30 +22,17 @@ import { BondConnections } from './connections.ts';
 import { Dialer } from './dialer.ts';
 import { type BondOptions, type BondSettings, bondSettings } from './options.ts';
 import { PeerRecords } from './peer-records.ts';
-import { ProtectedPeers } from './protected-peers.ts';
+import { type BondedMember, PeerReview, REVIEW_MS, type RefusedJoin } from './peer-review.ts';
 import { bondProtocol } from './protocol.ts';
-import { type SafeGroup, safeCallbacks } from './safe-callbacks.ts';
+import { safeCallbacks } from './safe-callbacks.ts';
 
 /** Ticks per heartbeat interval. It limits how late a heartbeat is sent or silence is detected. */
 const TICKS_PER_BEAT = 2;
-/**
- * Shortest interval between periodic reviews of all peers, in ms. They retry refused joins, and end the access of peers within a second
- * after a ticket has expired. All other changes trigger a review themselves.
- */
-const REVIEW_MS = 900;
-/** Interval between reviews while no join is due and no group checks its peers, in ms. They are a fallback in case a change was missed. */
-const RARE_REVIEW_MS = 15_000;
-/** Changes of the catalog within this time are handled in one review, in ms. */
-const REVIEW_AFTER_MS = 10;
-/** Maximum number of groups that one review joins with a peer. Each needs a proof, and the next review joins further ones. */
-const JOINS_PER_REVIEW = 64;
 /**
  * Time after which a join that the peer did not allow is tried again, in ms. The peer joins by itself when it allows it. The time has no
  * jitter, so that all groups try on one connection.
  */
 const NOT_ALLOWED_RETRY_MS = 60_000;
-/** Number of peers per group from which it is faster to look up each group in the catalog than to examine each peer. */
-const PEERS_PER_LOOKUP = 16;
 /** Maximum number of links from one peer: an active one, one that replaces it, and some that are being refused. */
 const LINKS_PER_PEER_MAX = 8;
 
@@ -54,20 +41,6 @@ interface BondManagerOptions {
   readonly transport: Transport;
   readonly discovery: Discovery;
   readonly options?: BondOptions | undefined;
-}
-
-/** A refused join. It is tried again after a while, or when either node has a new catalog entry, which may contain a valid ticket. */
-interface RefusedJoin {
-  readonly untilMs: number;
-  /** Versions of the entries of both nodes at the time of the refusal. */
-  readonly versions: string;
-}
-
-interface BondedMember {
-  readonly group: SafeGroup;
-  readonly channel: number;
-  readonly bonds: Map<PeerId, Bond>;
-  readonly refusals: Map<PeerId, RefusedJoin>;
 }
 
 /** Maintains the bonds of a node: one connection to each peer in the catalog that shares a group with it. */
@@ -85,16 +58,13 @@ export class BondManager implements ConnectionHost<BondConnection> {
   readonly #bulkLinks: BulkLinks;
   readonly #members = new Map<GroupId, BondedMember>();
   readonly #connections: BondConnections;
-  readonly #protected: ProtectedPeers;
+  readonly #review: PeerReview;
   readonly #refused: ReturnType<Metrics['counter']>;
   readonly #budget: TurnBudget;
   #lastChannel = 0;
-  /** Whether at least one wanted peer has no connection. */
-  #isIncomplete = false;
   #tickedAtMs: number;
   /** Runs only while a connection needs ticks or this node dials a peer. */
   #ticking: Timer | undefined;
-  #nextReview: { readonly atMs: number; readonly timer: Timer } | undefined;
 
   constructor({ scope, transport, discovery, options }: BondManagerOptions) {
     this.scope = scope;
@@ -109,9 +79,17 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#budget = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     const { settings } = this;
     this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers });
-    this.#protected = new ProtectedPeers(discovery);
     this.#entries = new PeerRecords(scope, discovery);
     this.#dials = new Dialer({ scope, transport, settings, onLink: (link) => this.#onDialled(link) });
+    this.#review = new PeerReview({
+      scope,
+      discovery,
+      members: this.#members,
+      connections: this.#connections,
+      dials: this.#dials,
+      entries: this.#entries,
+      keepTicking: () => this.keepTicking(),
+    });
     this.#bulkLinks = new BulkLinks({
       scope,
       transport,
@@ -128,7 +106,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     });
     this.#bulkLinks.start();
     const onChange = (): void => {
-      if (!this.#isIdle) this.#reviewWithin(REVIEW_AFTER_MS);
+      if (!this.#review.isIdle) this.#review.schedule();
     };
     const unwatch = this.#discovery.watch().subscribe(onChange);
     const unwatchMe = this.#discovery.watchMe().subscribe(onChange);
@@ -136,12 +114,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
       accepted[Symbol.dispose]();
       unwatch();
       unwatchMe();
-      this.#protected.clear();
     });
-  }
-
-  get #isIdle(): boolean {
-    return this.#members.size === 0 && this.#connections.areNone;
   }
 
   /** Joins a group: from now on, this node connects to the group's other members. */
@@ -160,7 +133,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     });
     const member: BondedMember = { group: seen, channel, bonds, refusals };
     this.#members.set(group.id, member);
-    this.#reviewWithin(REVIEW_AFTER_MS);
+    this.#review.schedule();
     return {
       group: group.id,
       channel,
@@ -174,7 +147,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
 
   /** Call this when the tickets of any peer may have become valid or invalid. */
   ticketsChanged(): void {
-    this.#reviewWithin(REVIEW_AFTER_MS);
+    this.#review.schedule();
   }
 
   /** Closes all connections. */
@@ -207,7 +180,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
   onGreeted(connection: BondConnection): void {
     if (!this.#connections.greeted(connection)) return;
     if (connection.role === 'dialler') this.#bulkLinks.open(connection);
-    this.#reviewPeer(connection);
+    this.#review.joinGroups(connection);
   }
 
   onRefused(connection: BondConnection, group: GroupId, refusal: BondRefusal): void {
@@ -221,14 +194,17 @@ export class BondManager implements ConnectionHost<BondConnection> {
     const isUpToPeer =
       refusal.by === 'peer' && refusal.code === GroupCode.NotAllowed && !member.refusals.has(peer);
     const retryMs = isUpToPeer ? NOT_ALLOWED_RETRY_MS : jitter(runtime, this.settings.retryMaxMs / 2, 0.5);
-    member.refusals.set(peer, { untilMs: runtime.now() + retryMs, versions: this.#versionsWith(peer) });
+    member.refusals.set(peer, {
+      untilMs: runtime.now() + retryMs,
+      versions: this.#review.versionsWith(peer),
+    });
     member.group.onRefused(peer, refusal);
-    this.#reviewWithin(REVIEW_MS);
+    this.#review.schedule(REVIEW_MS);
   }
 
   onEnded(connection: BondConnection): void {
     this.#connections.ended(connection);
-    this.#reviewWithin(REVIEW_AFTER_MS);
+    this.#review.schedule();
   }
 
   isListed(peer: PeerId): boolean {
@@ -270,8 +246,6 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#connections.begin(connection);
   }
 
-  // Choosing peers.
-
   #leave(member: BondedMember, reason: string): void {
     const { id } = member.group;
     if (this.#members.get(id) !== member) return;
@@ -279,99 +253,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
     member.group.reportEnds();
     this.#members.delete(id);
     setNewest(this.left, id, true, LEFT_MAX);
-    this.#reviewWithin(REVIEW_AFTER_MS);
-  }
-
-  /** Schedules a review, unless one is due by then. */
-  #reviewWithin(delayMs: number): void {
-    const atMs = this.scope.runtime.now() + delayMs;
-    if (this.scope.isClosing || (this.#nextReview !== undefined && this.#nextReview.atMs <= atMs)) return;
-    this.#nextReview?.timer.cancel();
-    this.#nextReview = { atMs, timer: this.scope.after(delayMs, () => this.#review()) };
-  }
-
-  /** Reviews all peers: dials the ones without a connection, joins missing groups and ends bonds that are no longer allowed. */
-  #review(): void {
-    this.#nextReview?.timer.cancel();
-    this.#nextReview = undefined;
-    const nowMs = this.scope.runtime.now();
-    const wanted = this.#wantedPeers(this.#discovery.catalog);
-    const missing = [...wanted].filter((peer) => !this.#connections.has(peer) && this.#hasDueJoin(peer));
-    for (const peer of missing) this.#dials.want(peer, nowMs);
-    this.#isIncomplete = missing.length > 0;
-    this.#dials.forget((peer) => wanted.has(peer));
-    for (const connection of this.#connections.inForce) this.#reviewPeer(connection);
-    this.#protected.update(wanted, (peer) => this.#connections.has(peer));
-    this.#entries.reportIfChanged(this.#connections.inForce);
-    if (this.#isIncomplete) this.keepTicking();
-    else if (!this.#isIdle) this.#reviewWithin(this.#reviewDelayMs(nowMs));
-  }
-
-  #reviewDelayMs(nowMs: number): number {
-    let delayMs = RARE_REVIEW_MS;
-    for (const { group, refusals } of this.#members.values()) {
-      if (group.isSelective) return REVIEW_MS;
-      for (const { untilMs } of refusals.values())
-        if (untilMs > nowMs) delayMs = Math.min(delayMs, untilMs - nowMs);
-    }
-    return Math.max(delayMs, REVIEW_MS);
-  }
-
-  #wantedPeers(catalog: Catalog): Set<PeerId> {
-    const wanted = new Set<PeerId>();
-    const isLarge = catalog.size >= PEERS_PER_LOOKUP * this.#members.size;
-    const candidates = isLarge ? this.#members.keys().flatMap((id) => catalog.offering(id)) : catalog;
-    for (const peer of candidates)
-      if (!wanted.has(peer.peer) && this.#groupsWith(peer).next().done === false) wanted.add(peer.peer);
-    return wanted;
-  }
-
-  /** Returns the groups that a peer advertises and of which it may be a member, except those that were already offered on `connection`. */
-  *#groupsWith(peer: PeerInfo, connection?: BondConnection): Generator<BondedMember> {
-    // The catalog entry of a peer with many groups does not list all of them.
-    const ids = peer.listsAllOffers ? peer.groups : this.#members.keys();
-    for (const id of ids) {
-      if (connection?.sessions.get(id)?.isOffered === true) continue;
-      const member = this.#members.get(id);
-      if (member !== undefined && peer.offers(id) && member.group.refusalOf(peer) === undefined) yield member;
-    }
-  }
-
-  #versionsWith(peer: PeerId): string {
-    const { catalog, me } = this.#discovery;
-    return `${me.version.update} ${catalog.get(peer)?.version.update}`;
-  }
-
-  #isJoinDue({ refusals }: BondedMember, peer: PeerId): boolean {
-    const refused = refusals.get(peer);
-    if (refused === undefined) return true;
-    return this.scope.runtime.now() >= refused.untilMs || refused.versions !== this.#versionsWith(peer);
-  }
-
-  /** Whether a peer is worth dialling. A connection without bonds costs heartbeats until it is closed. */
-  #hasDueJoin(peer: PeerId): boolean {
-    const info = this.#discovery.catalog.get(peer);
-    return info !== undefined && this.#groupsWith(info).some((member) => this.#isJoinDue(member, peer));
-  }
-
-  #reviewPeer(connection: BondConnection): void {
-    for (const session of connection.sessions.all) {
-      connection.review(session);
-    }
-    connection.reviewDetector();
-    const info = this.#discovery.catalog.get(connection.peer);
-    if (info === undefined) return;
-    // All bonds that wait for the bulk link are established in the turn in which it opens.
-    let joins = connection.bulkLink === undefined ? connection.sessions.all.length : 0;
-    for (const member of this.#groupsWith(info, connection)) {
-      if (!this.#isJoinDue(member, connection.peer)) continue;
-      member.refusals.delete(connection.peer);
-      if (joins++ >= JOINS_PER_REVIEW) {
-        this.#reviewWithin(REVIEW_AFTER_MS);
-        return;
-      }
-      connection.join(member.group);
-    }
+    this.#review.schedule();
   }
 
   keepTicking(): void {
@@ -391,8 +273,8 @@ export class BondManager implements ConnectionHost<BondConnection> {
     if (lateMs > this.settings.beatIntervalMs)
       for (const { heartbeat } of connections) heartbeat.suspended(lateMs);
     for (const connection of connections) connection.tick(nowMs);
-    if (this.#isIncomplete) this.#review();
-    if (this.#isIncomplete || this.#connections.all.some(({ needsTicks }) => needsTicks)) return;
+    if (this.#review.isIncomplete) this.#review.run();
+    if (this.#review.isIncomplete || this.#connections.all.some(({ needsTicks }) => needsTicks)) return;
     this.#ticking?.cancel();
     this.#ticking = undefined;
   }

@@ -18,6 +18,10 @@ export class GroupSessions {
     return [...this.#byGroup.values()];
   }
 
+  get size(): number {
+    return this.#byGroup.size;
+  }
+
   /** Whether this side has sent its proof for at least one group. */
   get areOffered(): boolean {
     return this.#some(({ isOffered }) => isOffered);

@@ -11,6 +11,7 @@ import {
   createScope,
   type GroupId,
   InvalidArgumentError,
+  ITEMS_PER_TURN,
   inTurns,
   requireKnownOptions,
   requirePositive,
@@ -159,6 +160,7 @@ class GroupsNode implements Groups {
   readonly #manager: BondManager;
   readonly #ticker: Ticker;
   readonly #joins: TurnBudget;
+  readonly #leaves: TurnBudget;
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
   #closing: Promise<void> | undefined;
@@ -176,6 +178,7 @@ class GroupsNode implements Groups {
     this.#manager.start();
     this.#ticker = new Ticker(this.#scope, tickMs);
     this.#joins = new TurnBudget(transport.runtime, JOINS_PER_TURN);
+    this.#leaves = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
   }
 
   async join<Command, Result, Query, Answer>(
@@ -249,6 +252,7 @@ class GroupsNode implements Groups {
       bond: (group) => this.#manager.join(group),
       silentAfterMs: silentAfterMs(this.#manager.settings),
       ticking: () => ticking,
+      leaves: this.#leaves,
       identityConflictSinceMs: () => discovery.stats.identityConflict?.sinceMs,
       discovery,
       connect: (address, until) => transport.connect(address, until),

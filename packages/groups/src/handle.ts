@@ -286,6 +286,8 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   }
 
   async #close(forGood?: boolean): Promise<void> {
+    const { leaves } = this.#member.options;
+    if (leaves.spendItems() !== undefined) await leaves.admit();
     this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
     await this.#member.leave(this.#hurry.signal, forGood);
     this.#options.onClosed();

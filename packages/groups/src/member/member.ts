@@ -315,6 +315,9 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       if (this.isLeader) this.works?.manager.leaving();
       this.#leaving = new GracefulLeave(this, (record) => this.#router.offer(record));
       await untilOut(this, this.#leaving, hurry);
+      // One message of a peer may end the wait of many groups.
+      const { leaves } = this.options;
+      if (leaves.spendItems() !== undefined) await leaves.admit();
     }
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');

@@ -1,5 +1,5 @@
 import type { Claim, Discovery } from '@mosaik/discovery';
-import type { GroupId, Metrics, PeerId, Scope } from '@mosaik/primitives';
+import type { GroupId, Metrics, PeerId, Scope, TurnBudget } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
 import type { ConnectOptions } from '@mosaik/transport';
@@ -36,6 +36,8 @@ export interface MemberOptions {
   readonly silentAfterMs: number;
   /** Pauses and resumes the ticks. Undefined until the member has started. */
   readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
+  /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */
+  readonly leaves: TurnBudget;
   /** Time since which another process runs with this node's key, by the monotonic clock. Undefined if there is none. */
   readonly identityConflictSinceMs: () => number | undefined;
   readonly discovery: Pick<Discovery, 'catalog' | 'stats' | 'wallNow' | 'watch'>;

@@ -1,8 +1,9 @@
 import { ITEMS_PER_TURN, yieldNow } from '@mosaik/primitives';
 import { keyValue } from '@mosaik/state-machine';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { GroupClosedError } from '../../src/errors.ts';
 import { createGroups, type Groups } from '../../src/groups.ts';
+import { Member } from '../../src/member/member.ts';
 import { inWorld, startBase } from '../support/world.ts';
 
 /** More than a catalog entry lists in full. */
@@ -38,6 +39,28 @@ it('a node leaves many groups over several turns, and rejects calls of all group
     await expect(last?.execute({ put: 'late', value: 1 })).rejects.toThrow(GroupClosedError);
     await closed;
     expect(groups.joined.size).toBe(0);
+  }));
+
+it('many groups that are closed one by one leave over several turns, and reject calls at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('n0');
+    const leaver = createGroups(await startBase(host, []));
+    const stayer = createGroups(await startBase(world.host('n1'), ['sim://n0']));
+    const keys = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) => `tenant ${index}`);
+    const options = { machine: keyValue<number>(), consensus: { founders: 2 }, waitUntilCaughtUp: true };
+    const joinAll = (groups: Groups) => Promise.all(keys.map((key) => groups.join({ key, ...options })));
+    const [leaving, staying] = await Promise.all([joinAll(leaver), joinAll(stayer)]);
+    using leaves = vi.spyOn(Member.prototype, 'leave');
+    const closed = Promise.all(leaving.map((group) => group.close()));
+    const late = expect(leaving.at(-1)?.execute({ put: 'late', value: 1 })).rejects.toThrow(GroupClosedError);
+    const begun = await new Promise<number>((resolve) =>
+      host.runtime.yieldTo(() => resolve(leaves.mock.calls.length)),
+    );
+    expect(begun).toBeGreaterThan(0);
+    expect(begun).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+    await Promise.all([closed, late]);
+    expect(leaver.joined.size).toBe(0);
+    await Promise.all(staying.map((group) => group.execute({ put: 'after', value: 1 })));
   }));
 
 it('a node joins many groups over several turns, and joins no more once it closes', () =>

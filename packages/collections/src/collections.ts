@@ -12,6 +12,7 @@ import {
   type AllOptions,
   ClosedError,
   InvalidArgumentError,
+  ITEMS_PER_TURN,
   inTurns,
   MosaikError,
   onAbort,
@@ -145,6 +146,7 @@ class CollectionsNode implements Collections {
   /** The groups that this node is leaving, by id. */
   readonly #leaving = new Map<string, OpenGroup>();
   readonly #opens: TurnBudget;
+  readonly #releases: TurnBudget;
   #handles = 0;
   /** Number of calls of `close`. */
   #closes = 0;
@@ -152,6 +154,7 @@ class CollectionsNode implements Collections {
   constructor(options: CollectionsOptions) {
     this.#options = options;
     this.#opens = new TurnBudget(options.transport.runtime, OPENS_PER_TURN);
+    this.#releases = new TurnBudget(options.transport.runtime, ITEMS_PER_TURN);
   }
 
   async open(
@@ -229,6 +232,7 @@ class CollectionsNode implements Collections {
       closing.abort(cause);
       group.replica.notify();
       await group.replica.endLeases(process);
+      if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
       await release();
     };
     const report = reportIfSlow(transport.runtime, `opening "${terms.name}" waits`, () => group.why());

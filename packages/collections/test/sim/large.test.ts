@@ -171,6 +171,20 @@ it('a node closes many collections over several turns of the event loop', () =>
     expect([await closedInFirstTurn, closes.mock.calls.length]).toEqual([ITEMS_PER_TURN, names.length]);
   }));
 
+it('many collections that are closed one by one leave their groups over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, host } = await startNode(world, 'node');
+    const names = Array.from({ length: 3 * ITEMS_PER_TURN }, (_, index) => `map ${index}`);
+    const handles = await Promise.all(names.map((name) => collections.open(map(name))));
+    using closes = vi.spyOn(OpenGroup.prototype, 'close');
+    const closedInFirstTurn = new Promise((resolve) =>
+      host.runtime.yieldTo(() => resolve(closes.mock.calls.length)),
+    );
+    await Promise.all(handles.map((handle) => handle.close()));
+    expect(await closedInFirstTurn).toBeLessThanOrEqual(ITEMS_PER_TURN);
+    expect(closes).toHaveBeenCalledTimes(names.length);
+  }));
+
 it('the leases of a large deleted range end later, and do not remove new entries with the same keys', () =>
   inWorld({ seed: 1 }, async (world) => {
     const tasks = await (await startNode(world, 'node')).collections.open(priorityQueue<number>('tasks'));

@@ -1,8 +1,9 @@
-import { idToBytes, type UniqueId } from '@mosaik/primitives';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import type { UniqueId } from '@mosaik/primitives';
+import { bytesToHex } from '@noble/hashes/utils.js';
 
 /** Length of a prefix. In a set of 10,000 ids, one in 100 million other ids is found by mistake. */
 export const PREFIX_BYTES = 5;
+const NINE = '9'.charCodeAt(0);
 
 /**
  * A set of ids, shortened to their first bytes, concatenated in ascending order. It can be searched for an id, but does not list full ids.
@@ -15,8 +16,25 @@ export const NO_PREFIXES: IdPrefixes = new Uint8Array(0);
 
 /** Creates a set of ids. */
 export function prefixesOf(ids: Iterable<UniqueId>): IdPrefixes {
-  // Ids are hexadecimal, so strings and bytes have the same order.
-  return hexToBytes(Array.from(ids, prefixOf).sort().join(''));
+  const numbers = new Float64Array(Array.from(ids, numberOf)).sort();
+  const prefixes = new Uint8Array(numbers.length * PREFIX_BYTES);
+  const view = new DataView(prefixes.buffer);
+  numbers.forEach((number, index) => {
+    view.setUint32(index * PREFIX_BYTES, number / 256);
+    view.setUint8(index * PREFIX_BYTES + 4, number % 256);
+  });
+  return prefixes;
+}
+
+/** Returns the prefix of an id as a number. Thousands of numbers are sorted and compared several times faster than strings. */
+function numberOf(id: UniqueId): number {
+  let number = 0;
+  for (let at = 0; at < 2 * PREFIX_BYTES; at++) {
+    // The codes of the digits end with their values, and those of the letters from `a` on with 9 less.
+    const code = id.charCodeAt(at);
+    number = 16 * number + (code & 15) + (code > NINE ? 9 : 0);
+  }
+  return number;
 }
 
 /** Returns the prefix of an id, in hexadecimal digits. */
@@ -37,12 +55,12 @@ export function listPrefixes(prefixes: IdPrefixes): string[] {
 /** Whether a set contains an id. One in 100 million other ids is found by mistake in a set of 10,000. */
 export function hasPrefix(prefixes: IdPrefixes, id: UniqueId): boolean {
   if (prefixes.length === 0) return false;
-  const wanted = idToBytes(id);
+  const wanted = numberOf(id);
   let low = 0;
   let high = prefixes.length / PREFIX_BYTES;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const order = compareAt(prefixes, middle, wanted);
+    const order = numberAt(prefixes, middle) - wanted;
     if (order === 0) return true;
     if (order < 0) low = middle + 1;
     else high = middle;
@@ -50,10 +68,9 @@ export function hasPrefix(prefixes: IdPrefixes, id: UniqueId): boolean {
   return false;
 }
 
-function compareAt(prefixes: IdPrefixes, index: number, wanted: Uint8Array): number {
-  for (let at = 0; at < PREFIX_BYTES; at++) {
-    const difference = (prefixes[index * PREFIX_BYTES + at] as number) - (wanted[at] as number);
-    if (difference !== 0) return difference;
-  }
-  return 0;
+function numberAt(prefixes: IdPrefixes, index: number): number {
+  let number = 0;
+  for (let at = 0; at < PREFIX_BYTES; at++)
+    number = 256 * number + (prefixes[index * PREFIX_BYTES + at] as number);
+  return number;
 }

@@ -31,7 +31,7 @@ export class TimeoutError extends MosaikError {
   readonly timeoutMs: number;
 
   constructor(what: string, timeoutMs: number, options?: ErrorOptions) {
-    super('ERR_TIMEOUT', `${what}: no answer within ${timeoutMs} ms`, options);
+    super('ERR_TIMEOUT', `${what}: no answer within ${Math.ceil(timeoutMs)} ms`, options);
     this.timeoutMs = timeoutMs;
   }
 }

@@ -69,7 +69,8 @@ describe('a peer in another process', () => {
     await using stage = await setUp();
     const { here, there, link } = stage;
     link.setIdle(true);
-    await sleep(systemRuntime, SILENCE_MS / 2);
+    const rttMs = here.rtt(there.peerId);
+    await until('a beat confirms the connection', 5_000, () => here.rtt(there.peerId) !== rttMs);
     const disconnected = nextEvent(here, 'disconnected', 5 * SILENCE_MS);
     there.signal('SIGSTOP');
     here.open(there.peerId, { ...Echo, isBackground: true }).catch(() => {});

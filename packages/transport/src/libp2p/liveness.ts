@@ -124,7 +124,7 @@ class Liveness {
   /** Whether the next beat was scheduled with the long interval. */
   #isRelaxed = false;
   #timer: Timer | undefined;
-  /** The first frame after which nothing was received, while only idle links use the connection. */
+  /** The first frame after which no other link has received anything, while only idle links use the connection. */
   #unanswered: { readonly received: number; readonly timer: Timer } | undefined;
   #dataAtMs = Number.NEGATIVE_INFINITY;
   #sentAtMs = Number.NEGATIVE_INFINITY;
@@ -158,8 +158,6 @@ class Liveness {
     this.#receivedAtMs = nowMs;
     this.#isUnconfirmed = false;
     this.#echo = { ofMs: message.sentAtMs, atMs: nowMs };
-    this.#unanswered?.timer.cancel();
-    this.#unanswered = undefined;
     if (needsAnswer(message, this.#sentAtMs)) {
       // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.
       this.#send(nowMs);
@@ -237,6 +235,8 @@ class Liveness {
     if (this.#unanswered?.received === received) return;
     this.#unanswered?.timer.cancel();
     const timer = scope.after(silenceMs / 2, () => {
+      this.#unanswered = undefined;
+      // A received beat does not count, because it may have been on its way when the frame was sent.
       if (traffic.received !== received) return;
       const nowMs = scope.runtime.now();
       // The frame may need no answer, and the peer may have stalled just now. It gets three intervals to answer, as with active links.

@@ -138,6 +138,16 @@ describe('liveness', () => {
     expect(beatsAtMs).toEqual([0, 1_000, 6_000]);
   });
 
+  it('does not take a beat that crosses a frame for its answer', async () => {
+    const { runtime, traffic, other, silentAtMs } = watched();
+    traffic.linksActive = 0;
+    await runtime.advance(5 * PERIOD_MS);
+    traffic.onSent();
+    other.trySend({ sentAtMs: runtime.now(), echoMs: 1_000, heldMs: 0 });
+    await runtime.advance(5 * PERIOD_MS);
+    expect(silentAtMs).toEqual([10_000]);
+  });
+
   it('sends no beat for frames that are answered', async () => {
     const { runtime, traffic, beatsAtMs } = watched();
     traffic.linksActive = 0;

@@ -87,15 +87,17 @@ describe('an idle group with learners', () => {
       await world.until(() => leaderOf([...voters, ...learners]) !== undefined, { withinMs: 50 });
     }));
 
-  it('takes a learner offline that cannot reach any member', () =>
-    inWorld({ seed: 3 }, async (world) => {
+  it.each([1, 2, 3, 4, 5])('takes a learner offline that cannot reach any member (seed %d)', (seed) =>
+    inWorld({ seed }, async (world) => {
       const { nodes, learners } = await startIdleGroup(world, 9);
       const [learner] = learners as [Node];
       const cut = world.faults.isolate(learner.host);
-      await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 6_000 });
+      // Discovery drops the first peer after 5 to 6.5 s. The learner then misses the heartbeats of the voters for 0.5 s.
+      await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 7_200 });
       cut.heal();
       await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
-    }));
+    }),
+  );
 
   it.each([0, 1])('replaces voter %d in time to survive the next failure', (first) =>
     inWorld({ seed: 1 }, async (world) => {

@@ -1,6 +1,7 @@
-import { type Scope, TurnBudget } from '@mosaik/primitives';
+import { type Scope, type Timer, TurnBudget } from '@mosaik/primitives';
+import { Alarm } from './alarm.ts';
 
-/** Interval at which the end of pauses is checked, in ms. */
+/** Pauses end at multiples of this time, so that many groups wake up together, in ms. */
 const PAUSES_MS = 1_000;
 
 /** A group of this node that receives ticks. */
@@ -19,7 +20,7 @@ export interface Ticking extends Disposable {
 
 /**
  * One timer for all groups of a node, so that the messages they send at a tick leave together. It runs only while a group needs ticks. All
- * paused groups share a second, slower timer.
+ * paused groups share a second timer.
  */
 export class Ticker {
   readonly #scope: Scope;
@@ -27,21 +28,23 @@ export class Ticker {
   readonly #ticking = new Set<Ticked>();
   readonly #paused = new Map<Ticked, number>();
   readonly #budget: TurnBudget;
+  readonly #pauseEnds: Alarm;
   #isInRound = false;
-  #timer: Cancellable | undefined;
-  #pauseTimer: Cancellable | undefined;
+  #timer: Timer | undefined;
 
   constructor(scope: Scope, tickMs: number) {
     this.#scope = scope;
     this.#tickMs = tickMs;
     this.#budget = new TurnBudget(scope.runtime);
+    this.#pauseEnds = new Alarm(scope, (nowMs) => this.#endPauses(nowMs));
   }
 
   /** Sends ticks to a group until the returned object is disposed. */
   add(ticked: Ticked): Ticking {
     this.#move(ticked, 'ticking');
     return {
-      pause: (durationMs) => this.#move(ticked, this.#scope.runtime.now() + durationMs),
+      pause: (durationMs) =>
+        this.#move(ticked, Math.ceil((this.#scope.runtime.now() + durationMs) / PAUSES_MS) * PAUSES_MS),
       resume: () => {
         if (this.#paused.has(ticked)) this.#move(ticked, 'ticking');
       },
@@ -54,12 +57,13 @@ export class Ticker {
     this.#paused.delete(ticked);
     if (to === 'ticking') this.#ticking.add(ticked);
     else if (to !== 'nowhere') this.#paused.set(ticked, to);
-    this.#timer = keep(this.#timer, this.#ticking.size > 0, () =>
-      this.#scope.every(this.#tickMs, () => this.#tick()),
-    );
-    this.#pauseTimer = keep(this.#pauseTimer, this.#paused.size > 0, () =>
-      this.#scope.every(PAUSES_MS, () => this.#endPauses()),
-    );
+    if (typeof to === 'number') this.#pauseEnds.runBy(to);
+    if (this.#ticking.size > 0) {
+      this.#timer ??= this.#scope.every(this.#tickMs, () => this.#tick());
+    } else {
+      this.#timer?.cancel();
+      this.#timer = undefined;
+    }
   }
 
   /** Skips the tick if some groups still wait for the previous one, so that ticks do not accumulate. */
@@ -78,27 +82,17 @@ export class Ticker {
     }
   }
 
-  #endPauses(): void {
-    const nowMs = this.#scope.runtime.now();
+  /** Returns the end of the next pause. */
+  #endPauses(nowMs: number): number {
+    let nextAtMs = Number.POSITIVE_INFINITY;
     for (const [ticked, untilMs] of [...this.#paused]) {
-      if (untilMs > nowMs) continue;
-      this.#move(ticked, 'ticking');
-      ticked.onPauseOver();
+      if (untilMs > nowMs) {
+        nextAtMs = Math.min(nextAtMs, untilMs);
+      } else {
+        this.#move(ticked, 'ticking');
+        ticked.onPauseOver();
+      }
     }
+    return nextAtMs;
   }
-}
-
-interface Cancellable {
-  cancel(): void;
-}
-
-/** Starts a timer when it is needed and cancels it when it no longer is. */
-function keep(
-  running: Cancellable | undefined,
-  isNeeded: boolean,
-  start: () => Cancellable,
-): Cancellable | undefined {
-  if (isNeeded) return running ?? start();
-  running?.cancel();
-  return undefined;
 }

@@ -8,10 +8,10 @@ import {
   type PeerId,
   type Scope,
   setNewest,
-  type Timer,
   TurnBudget,
 } from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
+import { Alarm } from '../alarm.ts';
 import { GroupCode } from '../codes.ts';
 import type { Bond, BondAdmission, BondedGroup, BondRefusal, GroupBonds } from './bond.ts';
 import { BulkLinks } from './bulk-links.ts';
@@ -26,7 +26,7 @@ import { type BondedMember, PeerReview, REVIEW_MS, type RefusedJoin } from './pe
 import { bondProtocol } from './protocol.ts';
 import { safeCallbacks } from './safe-callbacks.ts';
 
-/** Ticks per heartbeat interval. It limits how late a heartbeat is sent or silence is detected. */
+/** Regular ticks per heartbeat interval, during handshakes and dials, and while a peer is silent. */
 const TICKS_PER_BEAT = 2;
 /**
  * Time after which a join that the peer did not allow is tried again, in ms. The peer joins by itself when it allows it. The time has no
@@ -47,7 +47,7 @@ interface BondManagerOptions {
 export class BondManager implements ConnectionHost<BondConnection> {
   readonly scope: Scope;
   readonly settings: BondSettings;
-  readonly tickMs: number;
+  readonly ticks: Alarm;
   readonly self: PeerId;
   readonly instance: Uint8Array;
   readonly left: Map<GroupId, true> = new Map();
@@ -62,20 +62,16 @@ export class BondManager implements ConnectionHost<BondConnection> {
   readonly #refused: ReturnType<Metrics['counter']>;
   readonly #budget: TurnBudget;
   #lastChannel = 0;
-  #tickedAtMs: number;
-  /** Runs only while a connection needs ticks or this node dials a peer. */
-  #ticking: Timer | undefined;
 
   constructor({ scope, transport, discovery, options }: BondManagerOptions) {
     this.scope = scope;
     this.settings = bondSettings(options);
-    this.tickMs = this.settings.beatIntervalMs / TICKS_PER_BEAT;
+    this.ticks = new Alarm(scope, (nowMs, lateMs) => this.#tick(nowMs, lateMs));
     this.self = transport.local.peerId;
     this.instance = transport.runtime.randomBytes(INSTANCE_BYTES);
     this.#transport = transport;
     this.#discovery = discovery;
     this.#refused = transport.metrics.counter('mosaik.groups.bonds.refused');
-    this.#tickedAtMs = transport.runtime.now();
     this.#budget = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     const { settings } = this;
     this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers });
@@ -88,7 +84,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
       connections: this.#connections,
       dials: this.#dials,
       entries: this.#entries,
-      keepTicking: () => this.keepTicking(),
+      keepTicking: () => this.ticks.runBy(this.regularTickAtMs),
     });
     this.#bulkLinks = new BulkLinks({
       scope,
@@ -211,6 +207,10 @@ export class BondManager implements ConnectionHost<BondConnection> {
     return this.#discovery.catalog.get(peer) !== undefined;
   }
 
+  get regularTickAtMs(): number {
+    return this.scope.runtime.now() + this.settings.beatIntervalMs / TICKS_PER_BEAT;
+  }
+
   get entry(): Uint8Array {
     return this.#entries.own;
   }
@@ -242,7 +242,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
   }
 
   #begin(connection: BondConnection): void {
-    this.keepTicking();
+    this.ticks.runBy(this.regularTickAtMs);
     this.#connections.begin(connection);
   }
 
@@ -256,26 +256,14 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#review.schedule();
   }
 
-  keepTicking(): void {
-    if (this.#ticking !== undefined || this.scope.isClosing) return;
-    this.#tickedAtMs = this.scope.runtime.now();
-    this.#ticking = this.scope.every(
-      () => jitter(this.scope.runtime, this.tickMs),
-      () => this.#tick(),
-    );
-  }
-
-  #tick(): void {
-    const nowMs = this.scope.runtime.now();
-    const lateMs = nowMs - this.#tickedAtMs - this.tickMs;
-    this.#tickedAtMs = nowMs;
-    const connections = this.#connections.all;
-    if (lateMs > this.settings.beatIntervalMs)
-      for (const { heartbeat } of connections) heartbeat.suspended(lateMs);
-    for (const connection of connections) connection.tick(nowMs);
+  /** Returns the monotonic time of the next tick. */
+  #tick(nowMs: number, lateMs: number): number {
+    for (const connection of this.#connections.all) {
+      connection.heartbeat.suspended(lateMs);
+      connection.tick(nowMs);
+    }
     if (this.#review.isIncomplete) this.#review.run();
-    if (this.#review.isIncomplete || this.#connections.all.some(({ needsTicks }) => needsTicks)) return;
-    this.#ticking?.cancel();
-    this.#ticking = undefined;
+    const reviewAtMs = this.#review.isIncomplete ? this.regularTickAtMs : Number.POSITIVE_INFINITY;
+    return this.#connections.all.reduce((atMs, { tickDueAtMs }) => Math.min(atMs, tickDueAtMs), reviewAtMs);
   }
 }

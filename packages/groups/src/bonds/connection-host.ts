@@ -1,4 +1,5 @@
 import type { GroupId, PeerId, Scope } from '@mosaik/primitives';
+import type { Alarm } from '../alarm.ts';
 import type { BondAdmission, BondedGroup, BondRefusal } from './bond.ts';
 import type { BondSettings } from './options.ts';
 
@@ -9,8 +10,10 @@ export const LEFT_MAX = 16_384;
 export interface ConnectionHost<Connection> {
   readonly scope: Scope;
   readonly settings: BondSettings;
-  /** Interval between ticks of a connection, in ms. */
-  readonly tickMs: number;
+  /** Ticks all connections. */
+  readonly ticks: Alarm;
+  /** Monotonic time of the next tick for a connection that has no deadline of its own. */
+  readonly regularTickAtMs: number;
   readonly self: PeerId;
   readonly instance: Uint8Array;
   /**
@@ -28,8 +31,6 @@ export interface ConnectionHost<Connection> {
   onEnded(connection: Connection): void;
   /** Whether a peer is in the catalog, so that discovery watches it. */
   isListed(peer: PeerId): boolean;
-  /** Starts the ticks, unless they are running. */
-  keepTicking(): void;
   /** This node's signed catalog entry. */
   readonly entry: Uint8Array;
   /** Called when the peer has sent its signed catalog entry. The peer has proven that it shares a group with this node. */

@@ -58,13 +58,8 @@ export class BondConnection {
     const own = { self: host.self, instance: host.instance, beatIntervalMs: host.settings.beatIntervalMs };
     this.#handshake = new Handshake({ ...own, runtime, peer: this.peer, role: this.role });
     this.openedAtMs = runtime.now();
-    this.heartbeat = new Heartbeat({
-      runtime,
-      settings: host.settings,
-      lookEveryMs: host.tickMs,
-      sentMessages: () => link.stats.sentMessages,
-      beat: () => void this.#sendControl(BEAT),
-    });
+    const beat = (): void => void this.#sendOn(link, BEAT);
+    this.heartbeat = new Heartbeat({ runtime, settings: host.settings, beat });
     this.#detector = new DetectorChoice({
       heartbeat: this.heartbeat,
       isListed: () => host.isListed(this.peer),
@@ -190,20 +185,24 @@ export class BondConnection {
     } else if (this.#detector.hasPeerFailed) {
       this.#abort('discovery has dropped the peer, and it does not respond');
     } else {
-      this.reviewDetector();
-      this.heartbeat.tick(nowMs);
+      this.#detector.apply();
+      this.heartbeat.tick();
     }
   }
 
-  get needsTicks(): boolean {
-    return this.heartbeat.needsTicks || this.#bulkLink === undefined;
+  /** Monotonic time at which the next tick is needed. Only a connection with bonds and a responding peer can do without regular ticks. */
+  get tickDueAtMs(): number {
+    const { heartbeat } = this;
+    const isSteady =
+      this.#bulkLink !== undefined && this.#detector.needed !== undefined && !heartbeat.isSilent;
+    return isSteady ? heartbeat.tickDueAtMs : Math.min(heartbeat.tickDueAtMs, this.#host.regularTickAtMs);
   }
 
   /** Call this when the catalog may have added or dropped the peer. */
   reviewDetector(): void {
     if (this.#isEnded) return;
     this.#detector.apply();
-    if (this.needsTicks) this.#host.keepTicking();
+    this.#host.ticks.runBy(this.tickDueAtMs);
   }
 
   /** Closes the connection because the peer misbehaved or did not respond in time. The code is counted. */
@@ -265,7 +264,7 @@ export class BondConnection {
       // A peer that closes the connection closes both links. The control link may still deliver its last messages, such as that the member
       // leaves. If that link stays open, `tick` closes the connection, because it has no bulk link.
       this.#bulkLink = undefined;
-      this.#host.keepTicking();
+      this.reviewDetector();
       return;
     }
     const other = link === this.link ? this.#bulkLink : this.link;
@@ -300,10 +299,11 @@ export class BondConnection {
         this.sessions.onChannel(message.channel)?.receive(message.payload);
         break;
       case 'beat':
+        if (this.heartbeat.mayBeat) this.#host.ticks.runNow();
         break;
       case 'watch':
         this.heartbeat.watched(message.isWatching);
-        this.heartbeat.tick(this.#host.scope.runtime.now());
+        this.heartbeat.tick();
         this.reviewDetector();
         break;
       case 'join':
@@ -383,6 +383,7 @@ export class BondConnection {
   }
 
   #sendControl(frame: Uint8Array): boolean {
+    this.heartbeat.sent();
     return this.#sendOn(this.link, frame);
   }
 

@@ -1,6 +1,6 @@
 /** The database of a log, as the worker uses it: synchronous, with one transaction for all pending operations. */
 import { systemRuntime } from '@mosaik/primitives';
-import type { LogPosition } from '@mosaik/raft';
+import type { LogIndex, LogPosition } from '@mosaik/raft';
 import { killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
 import type { LogFailpoint, ReachFailpoint, WriteOperation } from './failpoints.ts';
 import { damaged, failureOf, type LogFailure } from './failure.ts';
@@ -8,10 +8,12 @@ import { decodeEntries, encodeAddresses, encodeHead, type LogHead } from './layo
 import {
   type AppendWork,
   type CommitWork,
+  isRead,
   type LogWork,
   type OpenedState,
   type OpenWork,
   operationOf,
+  type ReadEntriesWork,
   type ReadWork,
   type Value,
   type WriteWork,
@@ -22,10 +24,14 @@ import { chunkKey, chunkRange, type RunRow } from './schema.ts';
 /** Result of an operation. */
 export type Result = { readonly value: Value } | { readonly failure: LogFailure };
 
+type ReadStep = Result | { readonly rest: ReadWork };
+
 /** Maximum size of a row of entries. Entries that are written together share a row, and rows are read as a whole. */
 const ROW_BYTES_MAX = 1024 * 1024;
 /** Maximum number of rows that are pruned at once. */
 const PRUNED_ROWS_MAX = 32;
+/** Maximum number of rows that are read at once. Each may need its own access to the disk. */
+const READ_ROWS_MAX = 16;
 /** Maximum size of an entry in a row, without its data. */
 const ENTRY_HEAD_BYTES_MAX = 32;
 
@@ -131,7 +137,9 @@ export class LogDatabase {
   #do(work: LogWork): Result {
     if (isRead(work)) {
       this.#writePending();
-      return this.#read(work);
+      let step = this.readSome(work);
+      while ('rest' in step) step = this.readSome(step.rest);
+      return step;
     }
     if (work.kind === 'close') this.#head = { ...this.#head, commit: work.commit };
     else return this.#write(work);
@@ -227,25 +235,29 @@ export class LogDatabase {
     return undefined;
   }
 
-  #read(work: ReadWork): Result {
+  /** Runs one step of a read. Returns its result, or the rest of it, so that other operations can run in between. */
+  readSome(work: ReadWork): ReadStep {
+    if (this.#failure !== undefined) return { failure: this.#failure };
     try {
-      return { value: work.kind === 'read' ? this.#readRuns(work) : this.#readChunk(work) };
+      return work.kind === 'read' ? this.#readRuns(work) : { value: this.#readChunk(work) };
     } catch (thrown) {
       return { failure: failureOf(thrown) };
     }
   }
 
-  #readRuns({ from, to, maxBytes }: Extract<ReadWork, { kind: 'read' }>): readonly Uint8Array[] {
-    const rows: Uint8Array[] = [];
-    let bytes = 0;
+  #readRuns({ from, to, maxBytes, rows = [] }: ReadEntriesWork): ReadStep {
+    let leftBytes = maxBytes;
     for (const row of this.#open.statements.runsFrom.iterate(from, to)) {
-      const { first, last, bytes: data } = row as unknown as RunRow;
-      rows.push(data);
+      const { first, last, bytes } = row as unknown as RunRow;
+      if (last < from) continue;
+      rows.push(bytes);
       // The first row may begin long before `from`, so it does not count.
-      if (rows.length > 1) bytes += data.length - (last - first + 1) * ENTRY_HEAD_BYTES_MAX;
-      if (bytes > maxBytes) break;
+      if (rows.length > 1) leftBytes -= bytes.length - (last - first + 1) * ENTRY_HEAD_BYTES_MAX;
+      if (leftBytes < 0 || last >= to) break;
+      if (rows.length % READ_ROWS_MAX === 0)
+        return { rest: { kind: 'read', from: (last + 1) as LogIndex, to, maxBytes: leftBytes, rows } };
     }
-    return rows;
+    return { value: rows };
   }
 
   #readChunk({ snapshot, position }: Extract<ReadWork, { kind: 'readChunk' }>): readonly Uint8Array[] {
@@ -260,10 +272,6 @@ export class LogDatabase {
     this.#open.mark.close();
     this.#open.database.close();
   }
-}
-
-function isRead(work: LogWork): work is ReadWork {
-  return work.kind === 'read' || work.kind === 'readChunk';
 }
 
 function isWrite(work: LogWork): boolean {

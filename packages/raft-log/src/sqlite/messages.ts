@@ -70,8 +70,21 @@ export type WriteWork =
   | { readonly kind: 'prune'; readonly base: LogPosition };
 
 export type ReadWork =
-  | { readonly kind: 'read'; readonly from: LogIndex; readonly to: LogIndex; readonly maxBytes: number }
+  | ReadEntriesWork
   | { readonly kind: 'readChunk'; readonly snapshot: number; readonly position: number };
+
+export interface ReadEntriesWork {
+  readonly kind: 'read';
+  readonly from: LogIndex;
+  readonly to: LogIndex;
+  readonly maxBytes: number;
+  /** The rows before `from`, if the worker has already done a part of this read. */
+  readonly rows?: Uint8Array[];
+}
+
+export function isRead(work: Work): work is ReadWork {
+  return work.kind === 'read' || work.kind === 'readChunk';
+}
 
 /** The state of a log when it was opened. */
 export interface OpenedState {

@@ -1,6 +1,7 @@
 /**
  * The worker thread that writes logs. SQLite is synchronous, and an fsync takes milliseconds, which would delay
  * heartbeats on the main thread. All operations that arrived while the disk was busy are written in one transaction.
+ * Reads run in small steps between the transactions.
  */
 import { createLog, invariant, systemRuntime } from '@mosaik/primitives';
 import { killAtFailpoint, type Reply, serve, type WorkerRequest } from '@mosaik/sqlite';
@@ -8,6 +9,7 @@ import { failureOf, type LogFailure } from './failure.ts';
 import { LogDatabase } from './log-database.ts';
 import type { LogWork, OpenWork, QuarantineWork, Value, WorkerWork } from './messages.ts';
 import { quarantine } from './quarantine.ts';
+import { WaitingReads } from './waiting-reads.ts';
 
 type LogReply = Reply<Value, LogFailure>;
 /** An operation on an open log, with the number of the log. */
@@ -19,26 +21,68 @@ const RETRY_MS = 1_000;
 const logs = new Map<number, LogDatabase>();
 /** Requests that wait because the disk of their log is full. To the group, this is the same as a slow disk. */
 const stalled = new Map<number, WorkerRequest<WorkerWork>[]>();
+/** The reads of each log that has some. Invariant: none of these logs is stalled. */
+const reading = new Map<number, WaitingReads>();
+let isReadScheduled = false;
 const messages = createLog('groups');
 
+type Send = (replies: readonly LogReply[]) => void;
+
 serve<WorkerWork, Value, LogFailure>((requests, reply) => {
-  const run = (log: number, own: readonly WorkerRequest<WorkerWork>[]): void => {
-    const replies = answer(log, own);
-    reply(replies, replies.flatMap(buffersOf));
-    if (!stalled.has(log)) return;
-    systemRuntime.setTimer(RETRY_MS, () => {
-      const waiting = stalled.get(log);
-      stalled.delete(log);
-      if (waiting !== undefined) run(log, waiting);
-    });
+  const send: Send = (replies) => {
+    if (replies.length > 0) reply(replies, replies.flatMap(buffersOf));
   };
   // Logs are processed in the order of their first request. The requests of one log keep their order.
   for (const [log, own] of Map.groupBy(requests, ({ work }) => work.log)) {
     const waiting = stalled.get(log);
-    if (waiting === undefined) run(log, own);
+    if (waiting === undefined) run(log, own, send);
     else waiting.push(...own);
   }
+  readSome(send);
 });
+
+function run(log: number, requests: readonly WorkerRequest<WorkerWork>[], send: Send): void {
+  const reads = reading.get(log) ?? new WaitingReads();
+  send(answer(log, reads.admit(requests)));
+  // A read may need entries that the full disk has not taken yet.
+  stalled.get(log)?.push(...reads.takeAll());
+  if (reads.isEmpty) reading.delete(log);
+  else reading.set(log, reads);
+  if (!stalled.has(log)) return;
+  systemRuntime.setTimer(RETRY_MS, () => {
+    const waiting = stalled.get(log);
+    stalled.delete(log);
+    if (waiting !== undefined) run(log, waiting, send);
+    readSome(send);
+  });
+}
+
+/** Runs one step of a read of each log, and continues after the requests that have arrived meanwhile. */
+function readSome(send: Send): void {
+  const replies: LogReply[] = [];
+  for (const [log, reads] of reading) {
+    reads.advance(({ id, work }) => {
+      const step = databaseOf(log).readSome(work);
+      if ('rest' in step) return { id, work: { log, ...step.rest } };
+      replies.push({ id, ...step });
+      return undefined;
+    });
+    if (reads.isEmpty) reading.delete(log);
+  }
+  send(replies);
+  if (reading.size === 0 || isReadScheduled) return;
+  isReadScheduled = true;
+  systemRuntime.yieldTo(() => {
+    isReadScheduled = false;
+    readSome(send);
+  });
+}
+
+function databaseOf(log: number): LogDatabase {
+  const database = logs.get(log);
+  invariant(database !== undefined, 'the log is not open');
+  return database;
+}
 
 function answer(log: number, requests: readonly WorkerRequest<WorkerWork>[]): readonly LogReply[] {
   const replies: LogReply[] = [];
@@ -71,8 +115,7 @@ function doAlone(log: number, { id, work }: WorkerRequest<OpenWork | QuarantineW
 }
 
 function doAll(log: number, requests: readonly WorkerRequest<OwnWork>[]): readonly LogReply[] {
-  const database = logs.get(log);
-  invariant(database !== undefined, 'the log is not open');
+  const database = databaseOf(log);
   const results = database.run(requests.map(({ work }) => work));
   if (results === undefined) {
     stalled.set(log, [...requests]);

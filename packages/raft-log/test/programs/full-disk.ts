@@ -16,11 +16,12 @@ let isFull = false;
 while (!isFull) {
   index++;
   const appended = log.append({ entries: [entry(index, 1, ENTRY_BYTES)] });
+  const reading = readAll(log, index);
   while (log.pendingBytes > 0 && log.fullForMs === undefined) await sleep(1);
   isFull = log.fullForMs !== undefined;
-  if (!isFull) continue;
-  rmSync(ballast);
+  if (isFull) rmSync(ballast);
   await appended;
+  if ((await reading).length !== 1) writeSync(1, `entry ${index} was not read\n`);
 }
 if (log.fullForMs !== undefined) writeSync(1, 'still full\n');
 await log.append({ entries: [entry(index + 1, 1, ENTRY_BYTES)] });

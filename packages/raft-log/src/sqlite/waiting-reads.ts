@@ -1,0 +1,46 @@
+import type { WorkerRequest } from '@mosaik/sqlite';
+import { isRead, type ReadWork, type WorkerWork } from './messages.ts';
+
+type Request = WorkerRequest<WorkerWork>;
+export type ReadRequest = WorkerRequest<{ readonly log: number } & ReadWork>;
+
+/**
+ * The reads of one log that let writes go first. A member that catches up requests megabytes at once, often from a cold disk. Each command
+ * of the group would otherwise wait for all of them.
+ *
+ * Invariant: a read is only overtaken by operations that cannot change its result.
+ */
+export class WaitingReads {
+  readonly #reads: ReadRequest[] = [];
+
+  get isEmpty(): boolean {
+    return this.#reads.length === 0;
+  }
+
+  /** Keeps the reads among new requests if they can wait. Returns the requests that have to run now, in order. */
+  admit(requests: readonly Request[]): readonly Request[] {
+    const others = requests.filter((request) => !isReadRequest(request));
+    if (!others.every(onlyAdds)) return [...this.takeAll(), ...requests];
+    this.#reads.push(...requests.filter(isReadRequest));
+    return others;
+  }
+
+  /** Runs a step of the oldest read. `step` returns the rest of the read, or undefined if it has ended. */
+  advance(step: (read: ReadRequest) => ReadRequest | undefined): void {
+    const read = this.#reads.shift();
+    const rest = read && step(read);
+    if (rest !== undefined) this.#reads.unshift(rest);
+  }
+
+  takeAll(): readonly ReadRequest[] {
+    return this.#reads.splice(0);
+  }
+}
+
+function isReadRequest(request: Request): request is ReadRequest {
+  return isRead(request.work);
+}
+
+function onlyAdds({ work }: Request): boolean {
+  return work.kind === 'chunk' || (work.kind === 'append' && work.truncateFrom === undefined);
+}

@@ -1,0 +1,54 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { groupId, systemRuntime } from '@mosaik/primitives';
+import type { LogIndex } from '@mosaik/raft';
+import { describe, expect, it } from 'vitest';
+import { sqlite } from '../src/sqlite/index.ts';
+import type { LogStorage } from '../src/storage.ts';
+import { entry } from './compliance/kit.ts';
+
+const ROWS = 100;
+const ENTRIES = Array.from({ length: ROWS }, (_, at) => entry(at + 1, 1, 1_000));
+const ALL = { from: 1 as LogIndex, to: ROWS as LogIndex };
+
+/** Runs a test with a log in which each entry has its own row. */
+async function withRows(test: (log: LogStorage) => Promise<void>): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-reads-'));
+  try {
+    const storage = sqlite(join(folder, 'log.db'));
+    await using log = await storage.open({ group: groupId('reads'), runtime: systemRuntime });
+    for (const one of ENTRIES) await log.append({ entries: [one] });
+    await test(log);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+describe('a read of many rows from sqlite(path)', { timeout: 30_000 }, () => {
+  it('lets a later append go first', () =>
+    withRows(async (log) => {
+      const reading = log.read(ALL);
+      const appending = log.append({ entries: [entry(ROWS + 1)] });
+      expect(await Promise.race([reading.then(() => 'read'), appending.then(() => 'append')])).toBe('append');
+      expect(await reading).toEqual(ENTRIES);
+    }));
+
+  it.each([15, 16, 17, 32, 33, 99])('ends at maxBytes, after %d entries', (count) =>
+    withRows(async (log) => {
+      expect(await log.read({ ...ALL, maxBytes: count * 1_000 })).toEqual(ENTRIES.slice(0, count));
+    }),
+  );
+
+  it.each<[string, (log: LogStorage) => Promise<void>]>([
+    ['a truncation', (log) => log.append({ truncateFrom: 20 as LogIndex, entries: [entry(20, 2)] })],
+    ['closing the log', (log) => log.close()],
+  ])('is not affected by %s while it waits', (_, change) =>
+    withRows(async (log) => {
+      const reads = Array.from({ length: 200 }, () => log.read(ALL));
+      await log.append({ entries: [entry(ROWS + 1)] });
+      await change(log);
+      expect((await Promise.all(reads)).at(-1)).toEqual(ENTRIES);
+    }),
+  );
+});

@@ -1,5 +1,6 @@
 import type { Runtime, UniqueId } from '@mosaik/primitives';
-import { type Equality, type Selector, visitValues } from './filter.ts';
+import { type IndexKey, type Requirement, type Selector, visitValues } from './filter.ts';
+import { createLookup, type Lookup, lookupName } from './lookups.ts';
 import { MeasuredFilter } from './measured-filter.ts';
 
 interface CriteriaIndexOptions<Subscriber> {
@@ -13,23 +14,32 @@ interface CriteriaIndexOptions<Subscriber> {
 /** Subscribers with equal criteria. */
 interface CriteriaGroup<Subscriber> {
   readonly filter: MeasuredFilter;
-  /** The equality by which the group is indexed. */
-  readonly key: Equality | undefined;
+  /** The keys by which the group is indexed. A matching datum fulfils at least one. Undefined if the group is not indexed. */
+  readonly keys: readonly IndexKey[] | undefined;
   readonly subscribers: Set<Subscriber>;
   /** Sequence number of the last datum for which the filter ran. Several items of a list may lead to the same group. */
   evaluatedAt: number;
 }
 
-/** The groups whose criteria require certain values of one field. */
+/** Keys for a group, and the number of groups that compete for the same data. */
+interface KeyChoice {
+  readonly keys: readonly IndexKey[] | undefined;
+  readonly count: number;
+}
+
+const UNINDEXED: KeyChoice = { keys: undefined, count: Number.POSITIVE_INFINITY };
+
+/** The groups whose criteria require certain values or ranges of one field. */
 interface FieldIndex<Subscriber> {
-  readonly lookup: MeasuredFilter;
+  /** Passes the values of a datum to the lookup. */
+  readonly visitor: MeasuredFilter;
+  readonly lookup: Lookup<CriteriaGroup<Subscriber>>;
   readonly subscribers: Set<Subscriber>;
-  readonly byValue: Map<unknown, readonly CriteriaGroup<Subscriber>[]>;
 }
 
 /**
- * Finds the subscribers whose criteria match a datum. Equal criteria are evaluated once. Criteria that require certain values of a field are
- * evaluated only for data with such a value, so a datum for one of 500 symbols costs as much as one for a single symbol.
+ * Finds the subscribers whose criteria match a datum. Equal criteria are evaluated once. Criteria that require certain values or a range of a
+ * field are evaluated only for data with such a value, so a datum for one of 500 symbols costs as much as one for a single symbol.
  */
 export class CriteriaIndex<Subscriber> {
   readonly #options: CriteriaIndexOptions<Subscriber>;
@@ -39,8 +49,9 @@ export class CriteriaIndex<Subscriber> {
   #indexed: readonly FieldIndex<Subscriber>[] = [];
   /** Groups whose criteria are evaluated for each datum. */
   #unindexed: readonly CriteriaGroup<Subscriber>[] = [];
-  /** Results of the lookups for the current datum. They are evaluated afterwards, so that their time is not charged to all users of a field. */
-  readonly #candidates: (readonly CriteriaGroup<Subscriber>[])[] = [];
+  /** The datum that `select` is handling. */
+  #datum: unknown;
+  #sequence = 0;
   #size = 0;
 
   constructor(options: CriteriaIndexOptions<Subscriber>) {
@@ -56,7 +67,7 @@ export class CriteriaIndex<Subscriber> {
     this.#size++;
     const group = this.#groups.get(selector.id) ?? this.#addGroup(selector);
     group.subscribers.add(subscriber);
-    if (group.key !== undefined) this.#fieldOf(group.key.field).subscribers.add(subscriber);
+    for (const key of group.keys ?? []) this.#fieldOf(key).subscribers.add(subscriber);
   }
 
   remove(subscriber: Subscriber, selector: Selector): void {
@@ -64,83 +75,78 @@ export class CriteriaIndex<Subscriber> {
     if (group?.subscribers.delete(subscriber) !== true) return;
     this.#size--;
     if (group.subscribers.size === 0) this.#removeGroup(group, selector);
-    const { key } = group;
-    if (key === undefined) return;
-    const { subscribers } = this.#fieldOf(key.field);
-    subscribers.delete(subscriber);
-    if (subscribers.size > 0) return;
-    this.#fields.delete(key.field);
+    for (const key of group.keys ?? []) {
+      const { subscribers } = this.#fieldOf(key);
+      subscribers.delete(subscriber);
+      if (subscribers.size === 0) this.#fields.delete(lookupName(key));
+    }
     this.#indexed = [...this.#fields.values()];
   }
 
   /** Calls `onMatch` for a datum. Sequence numbers must ascend. */
   select(sequence: number, datum: unknown): void {
-    for (const { lookup } of this.#indexed) lookup.isWanted(datum);
-    const candidates = this.#candidates;
-    for (let groups = candidates.pop(); groups !== undefined; groups = candidates.pop())
-      this.#evaluate(groups, sequence, datum);
-    this.#evaluate(this.#unindexed, sequence, datum);
-  }
-
-  #evaluate(groups: readonly CriteriaGroup<Subscriber>[], sequence: number, datum: unknown): void {
-    for (const group of groups) {
-      if (group.evaluatedAt === sequence) continue;
-      group.evaluatedAt = sequence;
-      if (group.filter.isWanted(datum)) this.#options.onMatch(sequence, group.subscribers);
+    this.#sequence = sequence;
+    this.#datum = datum;
+    for (const { visitor, lookup } of this.#indexed) {
+      visitor.isWanted(datum);
+      // The candidates are evaluated afterwards, so that their time is not charged to all users of the field.
+      lookup.take(this.#evaluate);
     }
+    for (const group of this.#unindexed) this.#evaluate(group);
+    this.#datum = undefined;
   }
 
-  #addGroup({ id, isWanted, cost, keys }: Selector): CriteriaGroup<Subscriber> {
-    const key = this.#rarest(keys);
+  readonly #evaluate = (group: CriteriaGroup<Subscriber>): void => {
+    if (group.evaluatedAt === this.#sequence) return;
+    group.evaluatedAt = this.#sequence;
+    if (group.filter.isWanted(this.#datum)) this.#options.onMatch(this.#sequence, group.subscribers);
+  };
+
+  #addGroup({ id, isWanted, cost, requirements }: Selector): CriteriaGroup<Subscriber> {
+    const { keys } = this.#rarest(requirements);
     const subscribers = new Set<Subscriber>();
-    const group = { filter: this.#measured(isWanted, cost, subscribers), key, subscribers, evaluatedAt: -1 };
+    const group = { filter: this.#measured(isWanted, cost, subscribers), keys, subscribers, evaluatedAt: -1 };
     this.#groups.set(id, group);
-    if (key === undefined) {
-      this.#unindexed = [...this.#unindexed, group];
-    } else {
-      const { byValue } = this.#fieldOf(key.field);
-      for (const value of key.values) byValue.set(value, [...(byValue.get(value) ?? []), group]);
-    }
+    if (keys === undefined) this.#unindexed = [...this.#unindexed, group];
+    for (const key of keys ?? []) this.#fieldOf(key).lookup.add(key, group);
     return group;
   }
 
-  /** Returns the equality whose values lead to the fewest groups. A field such as the kind of a datum may have the same value in all criteria. */
-  #rarest(keys: readonly Equality[]): Equality | undefined {
-    const counts = keys.map(({ field, values }) => {
-      const byValue = this.#fields.get(field)?.byValue;
-      return values.values().reduce((sum: number, value) => sum + (byValue?.get(value)?.length ?? 0), 0);
-    });
-    return keys[counts.indexOf(Math.min(...counts))];
+  /** Chooses the requirement that leads to the fewest groups. A field such as the kind of a datum may have the same value in all criteria. */
+  #rarest(requirements: readonly Requirement[]): KeyChoice {
+    return requirements
+      .map((requirement) => this.#choiceFor(requirement))
+      .reduce((best, choice) => (choice.count < best.count ? choice : best), UNINDEXED);
+  }
+
+  /** The count is infinite if an alternative has no key. */
+  #choiceFor(requirement: Requirement): KeyChoice {
+    if ('anyOf' in requirement) {
+      const choices = requirement.anyOf.map((alternative) => this.#rarest(alternative));
+      const count = choices.reduce((sum, choice) => sum + choice.count, 0);
+      return { keys: choices.flatMap(({ keys }) => keys ?? []), count };
+    }
+    const count = this.#fields.get(lookupName(requirement))?.lookup.count(requirement) ?? 0;
+    // A range usually matches more data than a value.
+    return { keys: [requirement], count: 'values' in requirement ? count : count + 1 };
   }
 
   #removeGroup(group: CriteriaGroup<Subscriber>, { id }: Selector): void {
-    const { key } = group;
-    const isOther = (other: CriteriaGroup<Subscriber>): boolean => other !== group;
+    const { keys } = group;
     this.#groups.delete(id);
-    if (key === undefined) {
-      this.#unindexed = this.#unindexed.filter(isOther);
-      return;
-    }
-    const { byValue } = this.#fieldOf(key.field);
-    for (const value of key.values) {
-      const others = byValue.get(value)?.filter(isOther) ?? [];
-      if (others.length > 0) byValue.set(value, others);
-      else byValue.delete(value);
-    }
+    if (keys === undefined) this.#unindexed = this.#unindexed.filter((other) => other !== group);
+    for (const key of keys ?? []) this.#fieldOf(key).lookup.remove(key, group);
   }
 
-  /** Returns the index of a field, and creates it if necessary. */
-  #fieldOf(field: string): FieldIndex<Subscriber> {
-    const known = this.#fields.get(field);
+  /** Returns the index for a key, and creates it if necessary. */
+  #fieldOf(key: IndexKey): FieldIndex<Subscriber> {
+    const known = this.#fields.get(lookupName(key));
     if (known !== undefined) return known;
     const subscribers = new Set<Subscriber>();
-    const byValue: FieldIndex<Subscriber>['byValue'] = new Map();
-    const lookup = visitValues(field, (value) => {
-      const groups = byValue.get(value);
-      if (groups !== undefined) this.#candidates.push(groups);
-    });
-    const index = { lookup: this.#measured(lookup, 1, subscribers), subscribers, byValue };
-    this.#fields.set(field, index);
+    const lookup = createLookup<CriteriaGroup<Subscriber>>(key);
+    const visit = visitValues(key.field, (value) => lookup.visit(value));
+    const index = { visitor: this.#measured(visit, 1, subscribers), lookup, subscribers };
+    this.#fields.set(lookupName(key), index);
     this.#indexed = [...this.#indexed, index];
     return index;
   }

@@ -1,5 +1,6 @@
 import { deriveId, encodeCbor, type StreamId, type UniqueId } from '@mosaik/primitives';
 import { checkCriteria, costOf, type FieldCriteria, isOperators } from './criteria.ts';
+import type { Interval, Ordered } from './intervals.ts';
 
 /** Returns whether a datum matches. Never throws: a datum for which the criteria cannot be evaluated does not match. */
 export type Filter = (datum: unknown) => boolean;
@@ -10,8 +11,21 @@ export interface Selector {
   readonly id: UniqueId;
   readonly cost: number;
   readonly isWanted: Filter;
-  /** The equalities that all matching data fulfil. */
-  readonly keys: readonly Equality[];
+  /** Conditions that all matching data fulfil. */
+  readonly requirements: readonly Requirement[];
+}
+
+/** A key, or alternatives. All requirements of at least one alternative hold. */
+export type Requirement = IndexKey | { readonly anyOf: readonly (readonly Requirement[])[] };
+
+/** A condition by which a producer can look up criteria. */
+export type IndexKey = Equality | Range;
+
+/** The condition that a field has a value that is at least `low`, and one that is at most `high`. */
+export interface Range extends Interval {
+  readonly field: string;
+  /** The type of both ends. */
+  readonly type: string;
 }
 
 /** The condition that a field has one of some values. */
@@ -32,22 +46,38 @@ export function selectorOf(stream: StreamId, criteria: unknown): Selector {
     id: deriveId(stream, encodeCbor(criteria)),
     cost: costOf(criteria),
     isWanted,
-    keys: keysOf(criteria as object),
+    requirements: requirementsOf(criteria as object),
   };
 }
 
-/** Returns the equalities that valid criteria require. */
-function keysOf(query: object): Equality[] {
-  return Object.entries(query).flatMap(([field, operand]) =>
-    field === '$and' ? (operand as object[]).flatMap(keysOf) : (equalityOf(field, operand) ?? []),
-  );
+/** Returns the equalities and ranges that valid criteria require. */
+function requirementsOf(query: object): Requirement[] {
+  return Object.entries(query).flatMap(([field, operand]): Requirement | Requirement[] => {
+    if (field === '$and') return (operand as object[]).flatMap(requirementsOf);
+    if (field === '$or') return { anyOf: (operand as object[]).map(requirementsOf) };
+    if (field === '$nor') return [];
+    const operators: FieldCriteria = isOperators(operand) ? operand : { $eq: operand };
+    return equalityOf(field, operators) ?? rangeOf(field, operators) ?? [];
+  });
 }
 
-function equalityOf(field: string, operand: unknown): Equality | undefined {
-  if (field.startsWith('$')) return undefined;
-  const operators: FieldCriteria = isOperators(operand) ? operand : { $eq: operand };
+function equalityOf(field: string, operators: FieldCriteria): Equality | undefined {
   const values = '$eq' in operators ? [operators.$eq] : operators.$in;
   return values && { field, values: new Set(values.map(comparable)) };
+}
+
+function rangeOf(field: string, { $gt, $gte, $lt, $lte }: FieldCriteria): Range | undefined {
+  const [low, high] = [ordered($gt ?? $gte), ordered($lt ?? $lte)];
+  const type = typeof (low ?? high);
+  return type === 'undefined'
+    ? undefined
+    : { field, type, low, high: typeof high === type ? high : undefined };
+}
+
+function ordered(limit: unknown): Ordered | undefined {
+  const value = comparable(limit);
+  const isOrdered = typeof value === 'number' || typeof value === 'string' || typeof value === 'bigint';
+  return isOrdered && !Number.isNaN(value) ? value : undefined;
 }
 
 /** Returns a function that calls `visit` with each value of a datum with which criteria compare a field. It never throws, and returns false. */

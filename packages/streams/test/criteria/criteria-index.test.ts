@@ -54,7 +54,9 @@ describe('an index of criteria', () => {
     ['a value', (symbol) => ({ symbol })],
     ['a list', (symbol) => ({ symbol: { $in: [symbol, `${symbol}!`] } })],
     ['$and', (symbol) => ({ $and: [{ price: { $gt: 0 } }, { symbol: { $eq: symbol } }] })],
-  ])('reads a datum twice for 500 criteria that select a symbol by %s', (_, criteriaOf) => {
+    ['$or', (symbol) => ({ $or: [{ other: symbol }, { symbol }] })],
+    ['a range', (symbol) => ({ symbol: { $gte: symbol, $lt: `${symbol}!` } })],
+  ])('evaluates one of 500 criteria that select a symbol by %s', (name, criteriaOf) => {
     const { index, select } = createIndex();
     for (let each = 0; each < 500; each++) index.add(each, selectorOf(STREAM, criteriaOf(`S${each}`)));
     let reads = 0;
@@ -63,7 +65,31 @@ describe('an index of criteria', () => {
       return 'S77';
     };
     expect(select(Object.defineProperty({ price: 1 }, 'symbol', { get }))).toEqual([77]);
-    expect(reads).toBe(2);
+    // The lookup reads the field once, and so does each operator of the matching criteria.
+    expect(reads).toBe(name === 'a range' ? 3 : 2);
+  });
+
+  it('finds the ranges that match a number or a list, among many that overlap', () => {
+    const end = fc.option(fc.oneof(fc.nat(30), fc.constantFrom(Number.NaN, -Infinity, Infinity)), {
+      nil: undefined,
+    });
+    const ranges = fc.array(fc.tuple(end, end), { minLength: 10, maxLength: 60 });
+    const price = fc.oneof(end, fc.array(end, { maxLength: 3 }));
+    const property = fc.property(ranges, fc.array(price, { minLength: 10 }), (all, prices) => {
+      const { index, select } = createIndex();
+      const selectors = all.map(([$gte = 0, $lt]) =>
+        selectorOf(STREAM, { price: $lt === undefined ? { $gte } : $gte === 0 ? { $lt } : { $gte, $lt } }),
+      );
+      for (const [each, selector] of selectors.entries()) index.add(each, selector);
+      for (const [gone, price] of prices.entries()) {
+        const wanted = selectors.flatMap(({ isWanted }, each) =>
+          each >= gone && isWanted({ price }) ? each : [],
+        );
+        expect(select({ price })).toEqual(wanted);
+        if (gone < selectors.length) index.remove(gone, selectors[gone] as Selector);
+      }
+    });
+    fc.assert(property, { numRuns: 300 });
   });
 
   it('evaluates few of 500 criteria whose first field has the same value in all of them', () => {

@@ -194,7 +194,7 @@ describe('criteria', () => {
         codec: { name: 'none', encode: () => Uint8Array.of(1), decode: () => ({ n: 0 }) },
       });
       const producer = producerNode.streams.producer(Counted);
-      const criteria = { n: { $gte: 5 } };
+      const criteria = { n: { $ne: 5 } };
       for (const node of [firstConsumerNode, secondConsumerNode])
         for (let count = 0; count < 10; count++) node.streams.consumer(Counted, { criteria });
       await producer.when().subscribed().minimumOf(20);
@@ -207,7 +207,7 @@ describe('criteria', () => {
       };
       await producer.send(datum);
       const once = evaluated;
-      firstConsumerNode.streams.consumer(Counted, { criteria: { n: { $lt: 5 } } });
+      firstConsumerNode.streams.consumer(Counted, { criteria: { n: { $ne: 6 } } });
       await producer.when().subscribed().minimumOf(21);
       evaluated = 0;
       await producer.send(datum);

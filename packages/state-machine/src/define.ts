@@ -43,6 +43,7 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
   /**
    * Returns the state in chunks, see `MachineInstance.snapshot`. Default: the whole state as CBOR, which takes about 10 ms per MiB. A large
    * state is encoded in steps of a few milliseconds. Other events run in between, but commands wait until the last step.
+   * Collections of strings and numbers are only copied in these steps, and encoded later.
    */
   snapshot?(state: State): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Restores the state from the chunks of `snapshot`. Required if `snapshot` is defined. */

@@ -1,6 +1,6 @@
 import { EncodeError, requireRestorable } from '@mosaik/primitives';
 import { StateNotRestorableError } from './errors.ts';
-import { encodeInPieces, encodeWhole, isLarge, LiveChunks } from './state-pieces.ts';
+import { type CapturedPiece, capturePieces, encodeWhole, isLarge, LiveChunks } from './state-pieces.ts';
 
 /** Number of values that can be checked after the start, when most mistakes appear: about 20 ms in total. */
 const FIRST_CREDIT = 100_000;
@@ -42,14 +42,14 @@ export class StateCheck {
    * @throws {StateNotRestorableError} here or when the chunks are read.
    */
   encode(state: object): Iterable<Uint8Array> {
-    if (isLarge(state)) return new LiveChunks(this.#encodeInPieces(state));
+    if (isLarge(state)) return new LiveChunks(this.#capturePieces(state));
     this.require(state);
     return encodeWhole(state);
   }
 
-  *#encodeInPieces(state: object): Generator<Uint8Array, void, void> {
+  *#capturePieces(state: object): Generator<CapturedPiece, void, void> {
     try {
-      yield* encodeInPieces(state);
+      yield* capturePieces(state);
     } catch (thrown) {
       // Throws an error with the path of the invalid value.
       this.require(state);

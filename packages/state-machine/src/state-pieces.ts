@@ -23,6 +23,8 @@ const { encode } = cborEncoder(STATE_LIMITS);
 const PIECE_VALUES = 20_000;
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
+/** The effort for a piece that opens or closes a container, see {@link CapturedPiece.effort}. */
+const SMALL_PIECE_EFFORT = 0.001;
 
 /*
  * A small state is one CBOR item. A large one is a sequence of pieces, each of which is a CBOR array:
@@ -48,16 +50,23 @@ type StatePiece =
 
 const CREATE: readonly (() => Container)[] = [() => ({}), () => [], () => new Map(), () => new Set()];
 
-/** The chunks of a large state. They are encoded when they are read, and the state must not change before the last one. */
-export class LiveChunks implements Iterable<Uint8Array> {
-  readonly #chunks: Iterable<Uint8Array>;
+/** The chunks of a piece. They do not depend on the state any more, but may be encoded only when they are read. */
+export interface CapturedPiece {
+  readonly chunks: Iterable<Uint8Array>;
+  /** Approximate time that reading the piece from the state has taken, as a share of the time for encoding a full piece. */
+  readonly effort: number;
+}
 
-  constructor(chunks: Iterable<Uint8Array>) {
-    this.#chunks = chunks;
+/** The chunks of a large state. The state is read together with `pieces`, and must not change before the last one. */
+export class LiveChunks implements Iterable<Uint8Array> {
+  readonly pieces: Iterable<CapturedPiece>;
+
+  constructor(pieces: Iterable<CapturedPiece>) {
+    this.pieces = pieces;
   }
 
-  [Symbol.iterator](): Iterator<Uint8Array> {
-    return this.#chunks[Symbol.iterator]();
+  *[Symbol.iterator](): Iterator<Uint8Array> {
+    for (const { chunks } of this.pieces) yield* chunks;
   }
 }
 
@@ -72,21 +81,61 @@ export function encodeWhole(state: object): readonly Uint8Array[] {
 }
 
 /**
- * Encodes a large state in pieces.
+ * Captures a large state in pieces.
  *
  * @throws when it contains something that would not be restored exactly. The error of `requireRestorable` contains the path.
  */
-export function* encodeInPieces(state: object): Generator<Uint8Array, void, void> {
-  const place = { key: null, depth: 0, check: new RestorableParts() };
-  for (const piece of piecesOf(state as Container, place)) {
-    const parts = [...split(encode(piece))];
-    for (const [index, part] of parts.entries()) {
-      const chunk = new Uint8Array(1 + part.length);
-      chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
-      chunk.set(part, 1);
-      yield chunk;
-    }
+export function capturePieces(state: object): Generator<CapturedPiece, void, void> {
+  return piecesOf(state as Container, { key: null, depth: 0, check: new RestorableParts() });
+}
+
+function encodedNow(piece: StatePiece, effort = SMALL_PIECE_EFFORT): CapturedPiece {
+  return { chunks: [...chunksOf(() => piece)], effort };
+}
+
+function* chunksOf(piece: () => StatePiece): Generator<Uint8Array, void, void> {
+  const parts = [...split(encode(piece()))];
+  for (const [index, part] of parts.entries()) {
+    const chunk = new Uint8Array(1 + part.length);
+    chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
+    chunk.set(part, 1);
+    yield chunk;
   }
+}
+
+/** The items of a container for the next piece. */
+class PieceContent {
+  /** Undefined for an array or a `Set`. */
+  readonly #keys: unknown[] | undefined;
+  readonly #items: unknown[] = [];
+  #isImmutable = true;
+
+  constructor(container: Container) {
+    this.#keys = Array.isArray(container) || container instanceof Set ? undefined : [];
+  }
+
+  add(key: unknown, item: unknown): void {
+    this.#keys?.push(key);
+    this.#items.push(item);
+    if (isMutable(key) || isMutable(item)) this.#isImmutable = false;
+  }
+
+  /** Strings and numbers cannot change, so commands need not wait until they are encoded. */
+  capture(): CapturedPiece {
+    if (!this.#isImmutable) return encodedNow(this.#piece(), 1);
+    return { chunks: chunksOf(() => this.#piece()), effort: this.#items.length / PIECE_VALUES };
+  }
+
+  #piece(): StatePiece {
+    if (this.#keys === undefined) return [ADD, this.#items];
+    const content = new Map<unknown, unknown>();
+    for (const [at, key] of this.#keys.entries()) content.set(key, this.#items[at]);
+    return [ADD, content];
+  }
+}
+
+function isMutable(value: unknown): boolean {
+  return typeof value === 'object' && value !== null;
 }
 
 function* split(bytes: Uint8Array): Generator<Uint8Array, void, void> {
@@ -102,30 +151,29 @@ interface ContainerPlace {
 function* piecesOf(
   container: Container,
   { key, depth, check }: ContainerPlace,
-): Generator<StatePiece, void, void> {
+): Generator<CapturedPiece, void, void> {
   assertRestorable(check.acceptsContainer(container, depth));
-  yield [OPEN, kindOf(container), key];
-  let content = contentFor(container);
+  yield encodedNow([OPEN, kindOf(container), key]);
+  let content = new PieceContent(container);
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container)) {
     assertRestorable(check.acceptsKey(container, at, depth + 1));
     const after = budgetAfter(item, left - 1);
     if (after <= 0 && isContainer(item) && isLarge(item)) {
-      if (left < PIECE_VALUES) yield [ADD, content];
+      if (left < PIECE_VALUES) yield content.capture();
       yield* piecesOf(item, { key: at, depth: depth + 1, check });
     } else {
       assertRestorable(check.accepts(item, depth + 1));
-      if (content instanceof Map) content.set(at, item);
-      else content.push(item);
+      content.add(at, item);
       left = after;
       if (left > 0) continue;
-      yield [ADD, content];
+      yield content.capture();
     }
-    content = contentFor(container);
+    content = new PieceContent(container);
     left = PIECE_VALUES;
   }
-  if (left < PIECE_VALUES) yield [ADD, content];
-  yield [CLOSE];
+  if (left < PIECE_VALUES) yield content.capture();
+  yield encodedNow([CLOSE]);
 }
 
 function assertRestorable(isRestorable: boolean): void {
@@ -138,15 +186,16 @@ function kindOf(container: Container): number {
   return Array.isArray(container) ? 1 : 0;
 }
 
-/** Creates the content of a piece for a container. */
-function contentFor(container: Container): StateContent {
-  return Array.isArray(container) || container instanceof Set ? [] : new Map();
+type KeyedItem = readonly [key: unknown, item: unknown];
+
+function itemsOf(container: Container): Iterable<KeyedItem> {
+  return container instanceof Map ? container : otherItemsOf(container);
 }
 
-function* itemsOf(container: Container): Generator<readonly [key: unknown, item: unknown], void, void> {
-  if (container instanceof Map) {
-    yield* container;
-  } else if (container instanceof Set) {
+function* otherItemsOf(
+  container: Exclude<Container, Map<unknown, unknown>>,
+): Generator<KeyedItem, void, void> {
+  if (container instanceof Set) {
     for (const item of container) yield [undefined, item];
   } else if (Array.isArray(container)) {
     for (let index = 0; index < container.length; index++) {
@@ -190,7 +239,7 @@ function budgetAfterAll(items: Iterable<unknown>, budget: number, depth: number)
 }
 
 /**
- * Decodes the chunks of {@link encodeWhole} or {@link encodeInPieces}.
+ * Decodes the chunks of {@link encodeWhole} or {@link capturePieces}.
  *
  * @throws {DecodeError} when they are malformed.
  */

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { machine } from '../src/index.ts';
-import { decodeState, encodeInPieces, encodeWhole, isLarge } from '../src/state-pieces.ts';
+import { capturePieces, decodeState, encodeWhole, isLarge, LiveChunks } from '../src/state-pieces.ts';
 import { commandEntry, open, run } from './support.ts';
 
 async function* streamOf(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
@@ -60,7 +60,7 @@ describe('a large state', () => {
         const state = largeStateOf(any);
         expect(isLarge(state)).toBe(true);
         try {
-          pieces = [...encodeInPieces(state)];
+          pieces = [...new LiveChunks(capturePieces(state))];
         } catch {
           fc.pre(false);
           return;
@@ -91,6 +91,46 @@ describe('a large state', () => {
     expect(copy.query(undefined as never)).toBe(50_000);
     copy.apply([commandEntry(2, [run(1, 2, [{ add: 1 }])])]);
     expect(await copy.hash()).toEqual(await applier.hash());
+  });
+
+  it('of long strings lets commands continue before it is encoded', async () => {
+    const Texts = machine({
+      signature: 'test.texts',
+      initial: () => new Map(Array.from({ length: 30_000 }, (_, key) => [key, 'x'.repeat(1_000)])),
+      apply: (texts, key: number) => void texts.set(key, 'changed'),
+      query: (texts, key: number) => texts.get(key)?.length,
+    });
+    const applier = new MachineApplier({ machine: Texts, runtime: systemRuntime });
+    applier.apply([commandEntry(1, [open(1)])]);
+    const { position, chunks } = applier.snapshot();
+    let turns = 0;
+    for (; applier.isCapturing; turns++) await new Promise((resolve) => setImmediate(resolve));
+    expect(turns).toBeLessThan(5);
+    applier.apply([commandEntry(2, [run(1, 1, [29_999])])]);
+    const copy = new MachineApplier({ machine: Texts, runtime: systemRuntime });
+    await copy.restore(position, chunks);
+    expect([copy.query(29_999), applier.query(29_999)]).toEqual([1_000, 7]);
+  });
+
+  it('is not affected by changes after its last piece was captured', async () => {
+    const numbers = Array.from({ length: 30_000 }, (_, index) => index);
+    const [key, value, bytes, date] = [{ n: 1 }, { n: 1 }, new Uint8Array(1), new Date(1)];
+    const mapWith = (entry: [unknown, unknown]) => new Map<unknown, unknown>([...numbers.entries(), entry]);
+    const state = {
+      list: [...numbers],
+      keys: mapWith([key, 1]),
+      values: mapWith(['last', value]),
+      bytes: [...numbers, bytes],
+      dates: new Set([...numbers, date]),
+    };
+    const before = Buffer.concat(encodeWhole(state));
+    const pieces = [...capturePieces(state)];
+    state.list.fill(0);
+    state.keys.clear();
+    [key.n, value.n, bytes[0]] = [2, 2, 2];
+    date.setTime(2);
+    const restored = await decodeState(streamOf(new LiveChunks(pieces)));
+    expect(Buffer.concat(encodeWhole(restored)).equals(before)).toBe(true);
   });
 
   it('is read in steps for a hash at an agreed index', async () => {

@@ -1,5 +1,5 @@
 import { type Runtime, yieldNow } from '@mosaik/primitives';
-import { LiveChunks } from '../state-pieces.ts';
+import { type CapturedPiece, LiveChunks } from '../state-pieces.ts';
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -25,26 +25,33 @@ export class Captures {
   }
 
   #inSteps(state: LiveChunks, runtime: Runtime): AsyncIterable<Uint8Array> {
-    const chunks: Uint8Array[] = [];
-    const reading = this.#read(state, async (chunk) => {
-      chunks.push(chunk);
-      await yieldNow(runtime);
-    });
+    const reading = this.#read(state, runtime);
     // The reader of the chunks gets the error.
     reading.catch(() => {});
     return (async function* () {
-      await reading;
-      for (let chunk = chunks.shift(); chunk !== undefined; chunk = chunks.shift()) {
-        yield chunk;
-        await yieldNow(runtime);
+      const pieces = await reading;
+      for (let piece = pieces.shift(); piece !== undefined; piece = pieces.shift()) {
+        for (const chunk of piece.chunks) {
+          yield chunk;
+          await yieldNow(runtime);
+        }
       }
     })();
   }
 
-  async #read(state: LiveChunks, take: (chunk: Uint8Array) => Promise<void>): Promise<void> {
+  async #read(state: LiveChunks, runtime: Runtime): Promise<CapturedPiece[]> {
+    const pieces: CapturedPiece[] = [];
+    let effort = 1;
     this.#running++;
     try {
-      for (const chunk of state) await take(chunk);
+      for (const piece of state.pieces) {
+        pieces.push(piece);
+        effort += piece.effort;
+        if (effort < 1) continue;
+        effort = 0;
+        await yieldNow(runtime);
+      }
+      return pieces;
     } finally {
       this.#running--;
     }

@@ -19,13 +19,17 @@ export class GracefulLeave {
   /** Sends a record to the current leader. */
   readonly #offer: (record: Uint8Array) => boolean;
   readonly #nonce: Uint8Array;
+  readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
   #isAnnounced = false;
+  #wasMember = false;
 
   constructor(member: MemberContext, offer: (record: Uint8Array) => boolean) {
     this.#member = member;
     this.#offer = offer;
     this.#nonce = member.runtime.randomBytes(NONCE_BYTES);
+    this.#unsubscribe = member.changes.subscribe(() => this.#checkRemoval());
+    this.#checkRemoval();
     // An observer never becomes a voter.
     if (member.options.mayWrite() && member.incarnation?.preference !== 'observer') this.#announce();
     else this.#isAnnounced = true;
@@ -39,14 +43,28 @@ export class GracefulLeave {
   opened(nonce: string, session: number): void {
     if (nonceText(this.#nonce) !== nonce) return;
     this.#offer(encodeRecord({ kind: 'close', session }));
-    if (this.#isAnnounced) return;
-    this.#isAnnounced = true;
-    this.stop();
-    this.#member.changed();
+    this.#confirm();
   }
 
   stop(): void {
     this.#timer?.cancel();
+    this.#unsubscribe();
+  }
+
+  /** A removed member receives no further entries, so its committed removal takes the place of the last entry. */
+  #checkRemoval(): void {
+    const status = this.#member.works?.replica.status;
+    if (status === undefined) return;
+    const { configuration, isCommitted } = status.configuration;
+    if ([...configuration.voters, ...configuration.learners].includes(status.id)) this.#wasMember = true;
+    else if (this.#wasMember && isCommitted) this.#confirm();
+  }
+
+  #confirm(): void {
+    if (this.#isAnnounced) return;
+    this.#isAnnounced = true;
+    this.stop();
+    this.#member.changed();
   }
 
   #announce(): void {

@@ -92,6 +92,16 @@ describe('members that leave at about the same time', () => {
   );
 });
 
+it('a learner that closes together with its leader does not wait for an entry that follows its removal', async () => {
+  for (let seed = 1; seed <= 20; seed++)
+    await inWorld({ seed }, async (world) => {
+      const nodes = await startCluster(world, 4);
+      await world.until(() => isFormed(nodes, 3), { withinMs: 20_000 });
+      const leaving = nodes.filter(({ group }) => group.stats.role !== 'voter');
+      expect(await leaveTogether(world, leaving, 10)).toBeLessThan(1_000);
+    });
+});
+
 it('the simulation notices when a leaving member does not receive the entry of its removal', async () => {
   let longestMs = 0;
   for (let seed = 1; seed <= 10 && longestMs < 1_000; seed++)

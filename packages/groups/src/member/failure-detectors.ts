@@ -9,7 +9,9 @@ import type { MemberContext } from './context.ts';
 export function chooseDetectors(member: MemberContext, { isResting }: { readonly isResting: boolean }): void {
   const { voters = [] } = member.works?.replica.status.configuration.configuration ?? {};
   const choose = member.isLeader ? forLeader : forFollower;
-  const detectorOf = voters.length === 0 ? () => 'heartbeats' as const : choose(member, voters, isResting);
+  // A leaving voter waits for a learner to replace it, and has to notice if that one has failed.
+  const watchesAll = voters.length === 0 || member.state === 'leaving';
+  const detectorOf = watchesAll ? () => 'heartbeats' as const : choose(member, voters, isResting);
   for (const { bond, status } of member.peers.all()) bond.detectBy(detectorOf(status.member));
 }
 

@@ -1,4 +1,5 @@
 import type { Timer } from '@mosaik/primitives';
+import type { Configuration } from '@mosaik/raft';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
@@ -117,10 +118,10 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 }
 
 /**
- * Whether the member can stop: it does not lead, and can no longer become a voter or leader. If it does not return, it has also lost its
- * vote. Also true if no other member can take over, because all of them are leaving, too, or are observers that have every entry. Otherwise
- * members that are stopped together would wait for each other. Voters that have disappeared only matter if they will need a vote that is lost
- * with this member.
+ * Whether the member can stop: it does not lead, and can no longer become a voter or leader. If it does not return or can be replaced,
+ * it has also lost its vote. Also true if no other member can take over, because all of them are leaving, too, or are observers that have
+ * every entry. Otherwise members that are stopped together would wait for each other. Voters that have disappeared only matter if they will
+ * need a vote that is lost with this member.
  */
 function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { state, incarnation, peers, leader } = member;
@@ -134,9 +135,28 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   if (isLast) return true;
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
+  const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, configuration));
+  return isKnown && isCommitted && !incarnation.isLeader && !isNeeded;
+}
+
+/**
+ * Whether the group is about to give the vote of a leaving member to a learner. The member waits for this even if all voters seem to run.
+ * Otherwise a failure that it has not noticed yet would leave the group without a quorum.
+ */
+function isBeingReplaced(
+  { peers, settings }: MemberContext,
+  { voters, learners, seats = 0 }: Configuration,
+): boolean {
+  if (peers.missingForQuorum(voters).length > 0) return false;
   // While one voter replaces another, the quorum is larger than usual.
-  const isNeeded = member.isEphemeral() || configuration.voters.length > member.settings.maxVoters;
-  return isKnown && isCommitted && !incarnation.isLeader && !(hasVote && isNeeded);
+  if (voters.length > settings.maxVoters) return true;
+  if (voters.length > Math.max(2, seats) && voters.length % 2 === 0) return true;
+  return learners.some((id) => peers.isReachable(id) && mayTakeVote(peers.of(id)?.status));
+}
+
+/** A member with a log in memory does not replace a voter that returns. */
+function mayTakeVote(status: MemberStatus | undefined): boolean {
+  return status?.isLeaving === false && !status.isEphemeral && status.preference !== 'observer';
 }
 
 /** Whether a member is an observer that has received every entry from this member, if this member leads. */

@@ -181,7 +181,10 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
   const others = otherVoters(view);
   const isFine = (member: MemberView): boolean =>
     isWell(view, member, rules) && isResponding(view, member.id, rules);
-  const away = others.filter((member) => !isFine(member));
+  // Leaving voters come first, because they wait for their demotion.
+  const away = others
+    .filter((member) => !isFine(member))
+    .sort((a, b) => Number(b.isLeaving) - Number(a.isLeaving));
   // A leaving leader is the surplus voter itself, and its successor demotes it.
   const well = memberOf(view, view.self)?.isLeaving ? [] : others.filter(isFine).sort(byRank(view));
   return [...away, ...well.reverse()].map(({ id }) => demote(configuration, id));

@@ -1,0 +1,59 @@
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
+import { describe, expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, type Node, startNode } from './cluster.ts';
+
+/** Starts three voters and a learner with logs on disk. Returns a function that takes out a member with a role. */
+async function startGroup(world: World, maxVoters = 5): Promise<(role: string) => Node> {
+  const nodes: Node[] = [];
+  for (const name of ['n0', 'n1', 'n2', 'n3']) {
+    const storage = simulated(createDisk(world.host(name), { runtime: world.runtime }));
+    nodes.push(await startNode(world, name, { bootstrap: ['sim://n0'], consensus: { maxVoters }, storage }));
+  }
+  await world.until(() => isFormed(nodes, 3), { withinMs: 20_000, everyMs: 50 });
+  await world.sleep(world.runtime.random() * 3_000);
+  return (role) => {
+    const index = nodes.findIndex(({ group }) => group.stats.role === role);
+    return nodes.splice(index, 1)[0] as Node;
+  };
+}
+
+describe.each(['leader', 'voter'])('a %s with a log on disk that closes', (role) => {
+  const cases = [3, 5].flatMap((maxVoters) =>
+    (['kill', 'powerLoss'] as const).map((mode) => ({ maxVoters, mode })),
+  );
+
+  it.each(cases)(
+    'leaves a quorum if another voter has just failed by $mode and a learner runs (maxVoters $maxVoters)',
+    ({ maxVoters, mode }) =>
+      eachSeed({ count: 3, long: 100 }, (seed) =>
+        inWorld({ seed }, async (world) => {
+          const take = await startGroup(world, maxVoters);
+          const [leaving, failed, learner] = [take(role), take('voter'), take('learner')];
+          failed.host.crash({ mode });
+          await world.sleep(world.runtime.random() * 1_000);
+          const sinceMs = world.now;
+          await leaving.close();
+          expect(world.now - sinceMs).toBeLessThan(2_000);
+          expect(learner.group.stats.voters).toContain(learner.group.stats.member);
+          await learner.group.execute({ put: 'x', value: 1 });
+          expect(world.now - sinceMs).toBeLessThan(2_500);
+        }),
+      ),
+  );
+
+  it('does not wait long for a learner that has just lost power', () =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const take = await startGroup(world);
+        const [leaving, staying] = [take(role), take('voter')];
+        take('learner').host.crash({ mode: 'powerLoss' });
+        const sinceMs = world.now;
+        await leaving.close();
+        expect(world.now - sinceMs).toBeLessThan(1_500);
+        await staying.group.execute({ put: 'x', value: 1 });
+      }),
+    ));
+});

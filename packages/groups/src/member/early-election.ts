@@ -9,9 +9,7 @@ const SHARE = 0.15;
 
 /** Starts an election before the election timeout, because the connection to the leader was lost. */
 export function campaignEarly(member: MemberContext, leader: MemberId): void {
-  const { options, settings, runtime } = member;
-  const delayMs = settings.electionTimeoutMs * (1 + 2 * runtime.random()) * SHARE;
-  options.scope.after(delayMs, () => {
+  member.options.scope.after(randomDelayMs(member, SHARE), () => {
     if (member.leader === leader && member.peers.of(leader) === undefined) member.incarnation?.stopWaiting();
   });
 }
@@ -41,12 +39,18 @@ export class EarlyElection {
     if (leader !== undefined) this.#left = TRIES_MAX;
     if (role !== 'candidate' || this.#left === 0) return;
     this.#left--;
-    const { options, settings, runtime } = this.#member;
-    const delayMs = settings.electionTimeoutMs * (1 + 2 * runtime.random()) * AGAIN_SHARE;
-    options.scope.after(delayMs, () => {
+    this.#member.options.scope.after(randomDelayMs(this.#member, AGAIN_SHARE), () => {
       const { incarnation } = this.#member;
       const now = incarnation?.works?.replica.status;
       if (now?.role === 'candidate' && now.term === term) incarnation?.stopWaiting();
     });
   }
+}
+
+/**
+ * Returns one to three times a share of the election timeout in effect. With the configured timeout, a candidate on a long path would give
+ * up before its votes arrive.
+ */
+function randomDelayMs({ incarnation, settings, runtime }: MemberContext, share: number): number {
+  return (incarnation ?? settings).electionTimeoutMs * (1 + 2 * runtime.random()) * share;
 }

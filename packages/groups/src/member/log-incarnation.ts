@@ -146,6 +146,11 @@ export class LogIncarnation {
     return this.#works?.replica.status.role === 'leader';
   }
 
+  /** The election timeout in effect, which long round trips raise above the configured one. */
+  get electionTimeoutMs(): number {
+    return Math.max(this.#host.settings.electionTimeoutMs, this.#minElectionMs());
+  }
+
   /** Restores the lineage and state in the log, if there are any. */
   async recover(stored: StoredState): Promise<void> {
     const { lineage } = this.opened;
@@ -180,9 +185,7 @@ export class LogIncarnation {
    * messages from a leader reject the pre-votes.
    */
   stopWaiting(): void {
-    const { settings } = this.#host;
-    const timeoutMs = Math.max(settings.electionTimeoutMs, this.#minElectionMs());
-    const ticksMax = 2 * ticksOf(settings, timeoutMs) + 2;
+    const ticksMax = 2 * ticksOf(this.#host.settings, this.electionTimeoutMs) + 2;
     const replica = this.#works?.replica;
     const before = replica?.status.role;
     if (before !== 'follower' && before !== 'candidate') return;

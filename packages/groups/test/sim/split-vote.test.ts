@@ -1,5 +1,5 @@
 import type { World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { describe as describeNodes, isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
 
@@ -25,6 +25,8 @@ async function splitVote(world: World): Promise<{ split: Split; rest: Node[] }> 
   const rest = nodes.filter((node) => node !== leader);
   const [a, b] = rest as [Node, Node];
   const { term: before } = leader.group.stats;
+  // The members have not measured the delay yet. Otherwise they would spread their elections further.
+  for (const { transport } of rest) vi.spyOn(transport, 'rtt').mockReturnValue(1);
   const slow = world.faults.slow(a.host, b.host, { latencyMs: ON_THE_WAY_MS });
   leader.host.crash({ mode: 'kill' });
   const term = before + 1;

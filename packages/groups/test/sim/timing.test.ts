@@ -34,3 +34,28 @@ it('an idle group rests and replaces a failed leader although its members send h
     const others = nodes.filter((node) => node !== leader);
     await world.until(() => leaderOf(others) !== undefined, { withinMs: 5_500 });
   }));
+
+it.each([150, 300])(
+  'candidates wait for their votes at %i ms of latency, so that few elections replace a killed leader',
+  async (latencyMs) => {
+    const seeds = 10;
+    let elections = 0;
+    let tookMs = 0;
+    for (let seed = 1; seed <= seeds; seed++)
+      await inWorld({ seed, network: { latencyMs } }, async (world) => {
+        const nodes = await startCluster(world, 3);
+        await world.until(() => isFormed(nodes, 3), { withinMs: 60_000, everyMs: 100 });
+        const leader = leaderOf(nodes) as Node;
+        const { group } = nodes.find((node) => node !== leader) as Node;
+        await group.execute({ put: 'x', value: 1 });
+        const { term } = group.stats;
+        const sinceMs = world.now;
+        leader.host.crash({ mode: 'kill' });
+        await group.execute({ put: 'x', value: 2 });
+        elections += group.stats.term - term;
+        tookMs += world.now - sinceMs;
+      });
+    expect(elections / seeds).toBeLessThan(2);
+    expect(tookMs / seeds).toBeLessThan(28 * latencyMs);
+  },
+);

@@ -283,9 +283,15 @@ function explainMigration({ works, standing }: Member): Cause | undefined {
   return { code: 'migration', text, remedy, sinceMs: standing.sinceMs };
 }
 
-function explainElection({ leading }: Member): Cause {
-  const { sinceMs } = leading;
-  return { code: 'electing', text: 'no leader is known', remedy: 'wait for the election', sinceMs };
+/** A member that is cut off from the leader alone cannot distinguish this from an election. */
+function explainElection({ leading, peers, works }: Member): Cause {
+  const missing = peers.unreachable(works?.replica.status.configuration.configuration.voters ?? []);
+  const names = missing.map((id) => shortId(peers.peerOf(id))).join(', ');
+  const remedy =
+    missing.length === 0
+      ? 'wait for the election'
+      : `wait for the election; if it does not end, an unreachable voter may lead: check the network between this node and ${names}`;
+  return { code: 'electing', text: 'no leader is known', remedy, sinceMs: leading.sinceMs };
 }
 
 /** Reports how far this member is behind. The numbers show whether it makes progress. */

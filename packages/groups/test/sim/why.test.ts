@@ -1,3 +1,4 @@
+import { shortId } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -38,6 +39,22 @@ describe('why() of a group', () => {
         remedy: '',
         sinceMs: undefined,
       });
+    }));
+
+  it('names the leader to a learner that is cut off from it alone, whose command waits for the end of the cut', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, 4);
+      await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+      const leader = leaderOf(nodes) as Node;
+      const learner = nodes.find(({ group }) => group.stats.role === 'learner') as Node;
+      await learner.group.execute({ put: 'x', value: 1 });
+      const without = (node: Node) => nodes.filter((other) => other !== node).map(({ host }) => host);
+      const cut = world.faults.partition(without(leader), without(learner));
+      const waiting = learner.group.execute({ put: 'x', value: 2 });
+      const { remedy } = await reasonOf(world, learner, 'electing');
+      expect(remedy).toContain(`check the network between this node and ${shortId(leader.peer)}`);
+      cut.heal();
+      expect((await waiting).result).toEqual({ done: true, before: 1 });
     }));
 
   it('reports a missing voter while the others are a majority', () =>

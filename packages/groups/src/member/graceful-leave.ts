@@ -119,7 +119,7 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 
 /**
  * Whether the member can stop: it does not lead, and can no longer become a voter or leader. If it does not return or can be replaced,
- * it has also lost its vote. Also true if no other member can take over, because all of them are leaving, too, or are observers that have
+ * it has also lost its vote. Also true if no other member can take over, because all of them are leaving, too, or cannot vote and have
  * every entry. Otherwise members that are stopped together would wait for each other. Voters that have disappeared only matter if they will
  * need a vote that is lost with this member.
  */
@@ -129,8 +129,13 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { configuration, isCommitted } = incarnation.works.replica.status.configuration;
   const others = configuration.voters.filter((id) => id !== incarnation.member);
   const losesVote = member.isEphemeral() && incarnation.preference !== 'observer';
+  // The only voter does not hand a vote that is on disk to a member with a log in memory.
+  const needsDisk =
+    incarnation.isLeader && member.settings.maxVoters === 1 && others.length === 0 && !losesVote;
+  const isBystander = (status: MemberStatus): boolean =>
+    (status.preference === 'observer' || (needsDisk && status.isEphemeral)) && isServed(status, incarnation);
   const isLast =
-    peers.all().every(({ status }) => status.isLeaving || isServedObserver(status, incarnation)) &&
+    peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
     (!losesVote || others.every((id) => peers.lastStatusOf(id)?.isLeaving));
   if (isLast) return true;
   const isKnown = leaving.isAnnounced || leader === undefined;
@@ -159,12 +164,9 @@ function mayTakeVote(status: MemberStatus | undefined): boolean {
   return status?.isLeaving === false && !status.isEphemeral && status.preference !== 'observer';
 }
 
-/** Whether a member is an observer that has received every entry from this member, if this member leads. */
-function isServedObserver(
-  { member, preference }: MemberStatus,
-  { isLeader, works }: LogIncarnation,
-): boolean {
-  if (preference !== 'observer' || works === undefined) return false;
+/** Whether a member has received every entry from this member, if this member leads. */
+function isServed({ member }: MemberStatus, { isLeader, works }: LogIncarnation): boolean {
+  if (works === undefined) return false;
   const { followers, lastIndex, commit } = works.replica.status;
   const follower = followers.find(({ id }) => id === member);
   return !isLeader || (follower?.match === lastIndex && follower.reportedCommit === commit);

@@ -46,6 +46,16 @@ it('the only voter with a disk does not hand its vote to a member in memory', ()
     expect(learner?.group.stats.voters).toEqual(voters);
   }));
 
+it('the only voter with a disk sends its entries to members in memory, and does not wait for them to take over', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [leader, ...learners] = await startGroup(world, ['disk', 'memory', 'memory']);
+    const { index } = await leader.group.execute({ put: 'y', value: 1 });
+    const sinceMs = world.now;
+    await leader.close();
+    expect(world.now - sinceMs).toBeLessThan(1_000);
+    for (const { group } of learners) await group.when().committed().reaches(index).wait();
+  }));
+
 it('a joiner founds the group at once if the only voter leaves before it has sent its log', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [leader] = await startGroup(world, ['memory']);

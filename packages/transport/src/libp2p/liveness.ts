@@ -186,7 +186,7 @@ class Liveness {
     if (traffic.received !== this.#received) [this.#receivedAtMs, this.#isUnconfirmed] = [nowMs, false];
     this.#received = traffic.received;
     // An idle peer only answers beats, so its answer must not be requested at the last moment.
-    const hasReceived = !this.#isUnconfirmed && this.#receivedAtMs >= this.#lastBeatMs;
+    const hasReceived = !this.#isUnconfirmed && !wasStalled && this.#receivedAtMs >= this.#lastBeatMs;
     const hasExchanged = traffic.controlSent !== this.#controlSent && hasReceived;
     this.#lastBeatMs = nowMs;
     if (nowMs - this.#receivedAtMs > this.#limitMs && !wasStalled) this.#events.silent();

@@ -4,6 +4,8 @@ import type { Runtime, Timer } from '@mosaik/primitives';
 export interface ManualRuntime extends Runtime {
   /** Advances the clock, and runs due timers in order. All promises settle in between. */
   advance(ms: number): Promise<void>;
+  /** Advances the clock without running timers, as in a blocked event loop. */
+  stall(ms: number): void;
   /** Resolves with `promise`. Runs turns of the event loop until then, without advancing the clock. */
   run<T>(promise: Promise<T>): Promise<T>;
   readonly pendingTimers: number;
@@ -39,11 +41,14 @@ export function manualRuntime(random: () => number = () => 0.5): ManualRuntime {
       await settle();
       for (let next = due[0]; next && next.atMs <= untilMs; next = due[0]) {
         due.shift();
-        nowMs = next.atMs;
+        nowMs = Math.max(nowMs, next.atMs);
         next.callback();
         await settle();
       }
       nowMs = untilMs;
+    },
+    stall(ms) {
+      nowMs += ms;
     },
     async run(promise) {
       let isSettled = false;

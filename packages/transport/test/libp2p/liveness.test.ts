@@ -276,6 +276,16 @@ describe('the liveness of two ends', () => {
     expect(silentAtMs).toEqual([]);
   });
 
+  it('keeps a connection to an idle side after a stall that ends with a frame that needs no answer', async () => {
+    const active = side(SILENCE_MS, 1);
+    const { runtime, silentAtMs } = watchedPair(active, side(SILENCE_MS, 0));
+    await runtime.advance(10.1 * PERIOD_MS);
+    runtime.stall(3 * PERIOD_MS);
+    active.traffic.controlSent++;
+    await runtime.advance(5 * PERIOD_MS);
+    expect(silentAtMs).toEqual([]);
+  });
+
   it.each([
     [0, 1],
     [0, 600],

@@ -41,7 +41,7 @@ const REQUESTS: Readonly<
     return (decodeCbor((answer as Uint8Array).subarray(5)) as unknown[])[0];
   },
   'read a stream': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('stream', 3));
+    await using link = await attacker.open(victim.local.peerId, raw('stream', 4));
     await link.send(Uint8Array.of(1, ...encodeCbor([idToBytes(Ticks.id), null, entry])));
     return await endOf(link);
   },

@@ -48,8 +48,8 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'mosaik/inspection/1': () => ID,
   'store/log/5': () => message(1, encodeCbor([idToBytes(Ticks.id), EMPTY, null])),
   'store/log/shared/5': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
-  'stream/3': () => message(1, encodeCbor([idToBytes(Ticks.id), null, EMPTY])),
-  'stream/shared/3': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
+  'stream/4': () => message(1, encodeCbor([idToBytes(Ticks.id), null, EMPTY])),
+  'stream/shared/4': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
   'transport/liveness/2': () => new Uint8Array(24),
   'transport/relay/3': () => message(1, Uint8Array.of(...ID, 0, 0)),
 };

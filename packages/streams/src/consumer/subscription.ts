@@ -229,6 +229,7 @@ export class Subscription {
     if (kind === Kind.Block) return this.#takeBlock(scanBlock(message), signal);
     if (kind === Kind.Lost && share !== undefined)
       return source.put({ gaps: [position.lostByShare(decodeLost(message))] }, { signal });
+    if (kind === Kind.Check && share !== undefined) this.#report(0);
     // Unknown messages of newer producers are ignored.
     if (kind === Kind.Finished) {
       const finished = decodeFinished(message);
@@ -264,8 +265,12 @@ export class Subscription {
   #sendProcessed(): void {
     const { processed } = this.#shared;
     this.#shared = { count: 0, processed: 0 };
+    if (processed > 0) this.#report(processed);
+  }
+
+  #report(processed: number): void {
     // If the link has ended, the producer gives the data to another consumer.
-    if (processed > 0) this.#link?.sendEncoded(encodeProcessed(processed)).catch(() => {});
+    this.#link?.sendEncoded(encodeProcessed(processed)).catch(() => {});
   }
 
   #taken({ next, count, dataBytes }: Block): void {

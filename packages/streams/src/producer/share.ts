@@ -8,6 +8,7 @@ import {
   decodeProcessed,
   type Epoch,
   encodeAccepted,
+  encodeCheck,
   encodeLost,
   Kind,
   kindOf,
@@ -47,6 +48,8 @@ export class Share {
   readonly #writer = new BlockWriter();
   /** The members without data. The one that has waited longest comes first. */
   readonly #idle = new Set<ShareMember>();
+  /** The members that have joined or reported since a member was last removed. The others may have failed with it. */
+  readonly #survivors = new Set<ShareMember>();
   /** Data that no member has, in ascending order. */
   #waiting: ShareEntry[] = [];
   /** Sequence number after the last datum that the share has received. */
@@ -76,6 +79,7 @@ export class Share {
     this.#lostFrom = undefined;
     this.members.add(member);
     this.#idle.add(member);
+    this.#survivors.add(member);
     void this.#follow(member);
     onChange();
     this.#reportAbandoned();
@@ -125,6 +129,11 @@ export class Share {
       if (this.#waiting.length === 0 || this.#isOver) break;
       const count = Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size));
       this.#idle.delete(member);
+      if (this.#waiting[0]?.isSuspect && !this.#survivors.has(member)) {
+        // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
+        member.link.sendEncoded(encodeCheck()).catch(() => {});
+        continue;
+      }
       const block = this.#write(count);
       member.send(this.#waiting.splice(0, block.count), block);
     }
@@ -160,12 +169,14 @@ export class Share {
     member.processed(count);
     if (member.unread.length > 0 || !this.members.has(member)) return;
     this.#idle.add(member);
+    this.#survivors.add(member);
     this.#distribute();
   }
 
   #remove(member: ShareMember): void {
     if (!this.members.delete(member)) return;
     this.#idle.delete(member);
+    this.#survivors.clear();
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.#end(0));

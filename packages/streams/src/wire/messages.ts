@@ -12,9 +12,17 @@ import {
 /**
  * Kinds of the messages on a subscription, as specified in docs/wire.md. The first byte of a message is its kind. The consumer sends
  * `Subscribe`. The producer answers with `Accepted` or closes the link with a code. Then it sends blocks, and `Finished` when it ends in
- * an orderly way. A consumer that shares the data with others answers each block with `Processed`, and may receive `Lost`.
+ * an orderly way. A consumer that shares the data with others answers each block with `Processed`, and may receive `Lost` and `Check`.
  */
-export const Kind = { Subscribe: 1, Accepted: 2, Block: 3, Finished: 4, Processed: 5, Lost: 6 } as const;
+export const Kind = {
+  Subscribe: 1,
+  Accepted: 2,
+  Block: 3,
+  Finished: 4,
+  Processed: 5,
+  Lost: 6,
+  Check: 7,
+} as const;
 
 /** Identifies one sequence of a producer. Each start of a producer without a journal begins another epoch. 16 hexadecimal digits. */
 export type Epoch = string & { readonly __brand: 'Epoch' };
@@ -78,6 +86,11 @@ export function encodeProcessed(count: number): Uint8Array {
 /** Encodes that no consumer of a share will process a datum. */
 export function encodeLost(lost: Sequence): Uint8Array {
   return withKind(Kind.Lost, [lost]);
+}
+
+/** Encodes the request that a consumer of a share reports at once that it has processed 0 datums. */
+export function encodeCheck(): Uint8Array {
+  return withKind(Kind.Check, []);
 }
 
 export function encodeFinished({ next }: Finished): Uint8Array {

@@ -1,8 +1,9 @@
+import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Gap, stream } from '../../src/index.ts';
 import { ShareMember } from '../../src/producer/share-member.ts';
-import { inWorld, startNodes } from '../support/cluster.ts';
+import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import { Items, range, type Seen, sendItems } from '../support/traffic.ts';
 import { runShareSwarm } from './share-swarm.ts';
 
@@ -111,6 +112,41 @@ describe('a datum that makes each consumer crash', () => {
     });
   });
 });
+
+describe.each([0, 4])(
+  'members of a share that fail together, with %d own links per peer',
+  (ownLinksPerPeer) => {
+    /** Three members on one node precede a healthy one. Resolves with the first record of the healthy one. */
+    async function firstRecord(world: World, fail: (producer: Node, failing: Node) => void): Promise<Seen> {
+      const { producer, healthy } = await startNodes(world, 'producer', 'healthy');
+      const bootstrap = [addressOf(producer.host)];
+      const failing = await startNode(world.host('failing'), { bootstrap, ownLinksPerPeer });
+      const items = producer.streams.producer(Items);
+      for (const _ of range(0, 3)) failing.streams.consumer(Items, { share: 'workers' });
+      await items.when().subscribed().minimumOf(3);
+      const consumer = healthy.streams.consumer(Items, { share: 'workers' });
+      await items.when().subscribed().minimumOf(4);
+      await world.sleep(30_000);
+      fail(producer, failing);
+      await items.send({ n: 0 });
+      return (await consumer.records().next()).value as Seen;
+    }
+
+    it.each(['kill', 'powerLoss'] as const)('lose no datum if their node fails by %s', async (mode) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const record = await firstRecord(world, (_, { host }) => host.crash({ mode }));
+        expect(record).toMatchObject({ datum: { n: 0 } });
+      });
+    });
+
+    it('lose no datum if their path to the producer is blocked', async () => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const block = (a: Node, b: Node) => world.faults.partition([a.host], [b.host]);
+        expect(await firstRecord(world, block)).toMatchObject({ datum: { n: 0 } });
+      });
+    });
+  },
+);
 
 describe('consumers that share a stream while they crash, leave and are cut off', () => {
   it('process every datum, or report it as a gap', async () => {

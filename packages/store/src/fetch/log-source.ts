@@ -2,6 +2,7 @@ import {
   type BackoffOptions,
   DecodeError,
   invariant,
+  onAbort,
   type PeerId,
   type Scope,
   shortId,
@@ -195,6 +196,7 @@ export class LogSource {
   }
 
   async #follow(plan: Plan & { readonly kind: 'follow' }, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
     const { reach, identity, replicas } = this.#options;
     const { peer } = plan;
     this.#from = peer;
@@ -203,8 +205,8 @@ export class LogSource {
     const unsubscribe = replicas.changes.subscribe(() => {
       if (!replicas.isAllowed(peer) || this.#isBetter(this.#plan(), plan)) better.abort();
     });
-    using linked = anySignal(signal, better.signal);
-    const either = linked.signal;
+    const unlink = onAbort(signal, () => better.abort(signal.reason));
+    const either = better.signal;
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
         const session = await ask(reach, link, { identity, from: this.#position }, either);
@@ -221,6 +223,7 @@ export class LogSource {
       if (signal.aborted) throw thrown;
       if (!better.signal.aborted) this.#failed(plan, toError(thrown));
     } finally {
+      unlink();
       unsubscribe();
       this.#from = undefined;
     }

@@ -5,16 +5,14 @@ import {
   type PeerId,
   type Scope,
   type StreamId,
-  sleep,
   TimeoutError,
   toError,
-  withTimeout,
+  waitFor,
 } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
-import { anySignal } from './any-signal.ts';
 import { codeOf, isTooMany, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has, while it reports that they change. */
@@ -59,7 +57,8 @@ export class LogReplica {
   #busyMs = 0;
   /** Number of attempts that must fail for other reasons until the replica no longer counts as busy. */
   #busyAttempts = 0;
-  #wake = new AbortController();
+  /** Ends the current pause. */
+  #wake: (() => void) | undefined;
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
   #done = 0;
@@ -107,7 +106,7 @@ export class LogReplica {
   /** Asks immediately. Returns the number of the request, to compare with {@link LogReplica.done}. */
   refreshOffer(): number {
     this.#wanted++;
-    this.#wake.abort();
+    this.#wake?.();
     return this.#wanted;
   }
 
@@ -132,8 +131,9 @@ export class LogReplica {
   }
 
   async #exchange(link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
-    const ended = new AbortController();
-    void link.ended.then(() => ended.abort());
+    let isResting = false;
+    void link.ended.then(() => isResting && this.#wake?.());
+    const isCurrent = (token: number): boolean => this.#wanted === token && link.end === undefined;
     while (!signal.aborted && link.end === undefined) {
       const token = this.#wanted;
       this.#offers = await this.#ask(link, signal);
@@ -144,22 +144,14 @@ export class LogReplica {
       this.#busyAttempts = 0;
       this.#backoff.reset();
       this.#answered(token);
-      using either = anySignal(signal, ended.signal);
-      await this.#pause(ASK_AGAIN_MS, either.signal, token);
-      if (this.#wanted === token) await this.#outdated(link, either.signal);
+      isResting = true;
+      if (isCurrent(token)) await this.#pause(ASK_AGAIN_MS, signal);
+      isResting = false;
+      if (isCurrent(token)) await this.#pause(UNCHANGED_MS, signal, link);
       await this.#options.reach.budget.admit();
     }
     // The replica has disconnected since its answer, so the answer is no longer valid.
     if (link.end !== undefined) throw new LinkEndedError(link.end);
-  }
-
-  /** Waits until the replica reports a change, the link ends, or an answer is wanted. */
-  async #outdated(link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return;
-    using either = anySignal(signal, this.#wake.signal);
-    const limits = { what: 'a change of the logs', timeoutMs: UNCHANGED_MS, signal: either.signal };
-    const { runtime } = this.#options.scope;
-    await withTimeout(runtime, limits, (limit) => link.receive({ signal: limit })).catch(() => {});
   }
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
@@ -201,12 +193,23 @@ export class LogReplica {
     this.#options.onChange();
   }
 
-  /** Waits, unless there has been another request since `token`. */
-  async #pause(durationMs: number, signal: AbortSignal, token: number = this.#wanted): Promise<void> {
-    this.#wake = new AbortController();
-    if (this.#wanted > token) return;
-    using either = anySignal(signal, this.#wake.signal);
-    await sleep(this.#options.scope.runtime, durationMs, either).catch(() => {});
+  /**
+   * Waits until an answer is wanted, or until the replica reports a change on `link` or ends it. Each replay waits here almost all the time,
+   * so this combines no signals: each would take 2 KiB with its listeners.
+   */
+  #pause(durationMs: number, signal: AbortSignal, link?: Link<Uint8Array>): Promise<void> {
+    return waitFor<void>('the next request', signal, (resolve) => {
+      const wake = (): void => resolve();
+      const timer = this.#options.scope.runtime.setTimer(durationMs, wake);
+      const over = new AbortController();
+      link?.receive({ signal: over.signal }).then(wake, wake);
+      this.#wake = wake;
+      return () => {
+        timer.cancel();
+        if (link !== undefined) over.abort();
+        this.#wake = undefined;
+      };
+    }).catch(() => {});
   }
 }
 

@@ -8,10 +8,8 @@ import {
   type StoreId,
   type StreamId,
   shortId,
-  TimeoutError,
   TurnBudget,
   toError,
-  withTimeout,
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
@@ -120,10 +118,8 @@ export class LogServer {
     { account, timeoutMs }: { readonly account: ReaderAccount; readonly timeoutMs: number },
     signal: AbortSignal,
   ): Promise<Start | 'ended' | undefined> {
-    const limits = { what: `a request of ${shortId(link.peer)}`, timeoutMs, signal };
-    const message = await withTimeout(this.#options.scope.runtime, limits, (limit) =>
-      link.receive({ signal: limit }),
-    );
+    const timer = this.#options.scope.runtime.setTimer(timeoutMs, () => this.#closeSilent(link, timeoutMs));
+    const message = await link.receive().finally(() => timer.cancel());
     if (message === undefined) return 'ended';
     this.admitted.setListing(link, undefined);
     if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);
@@ -135,6 +131,11 @@ export class LogServer {
     } finally {
       account.requests--;
     }
+  }
+
+  #closeSilent(link: Link<Uint8Array>, timeoutMs: number): void {
+    this.#options.onRefused(StoreCode.Timeout);
+    void link.close(StoreCode.Timeout, `no request has arrived within ${timeoutMs} ms`);
   }
 
   /** Answers a request. For a request to read a log, it only returns what to read. */
@@ -236,7 +237,7 @@ export class LogServer {
 async function receiveReports(log: ServedLog, link: Link<Uint8Array>, signal: AbortSignal): Promise<void> {
   await log.replication?.listen(link, log, signal);
   // A variable would keep the last message in memory.
-  while (await link.receive({ signal }).then((message) => message !== undefined));
+  while (await link.receive().then((message) => message !== undefined));
 }
 
 async function offerOf(log: ServedLog, sinceMs: number | undefined): Promise<LogOffer> {
@@ -281,7 +282,6 @@ function refusalFor(error: Error, signal: AbortSignal): { code: number; message:
   if (error instanceof RequestRefusal) return error;
   if (error instanceof LinkEndedError || (error instanceof AbortedError && signal.aborted)) return undefined;
   const { message } = error;
-  if (error instanceof TimeoutError) return { code: StoreCode.Timeout, message };
   if (error instanceof DecodeError) return { code: StoreCode.Malformed, message };
   if (error instanceof LogStorageError) return { code: StoreCode.Unreadable, message };
   throw error;

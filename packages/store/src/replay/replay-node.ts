@@ -191,6 +191,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     this.#options.onClosing();
     this.#merge.close();
     await this.#options.closes.admit();
+    // The code of thousands of readers must not all continue in the turn that closes their replays.
+    this.#merge.onArrival();
     await this.#options.scope.close();
     this.#marks.close();
   }

@@ -77,6 +77,15 @@ it('replays that are closed together end over several turns, also if the store c
     expect(most()).toBeLessThanOrEqual(ITEMS_PER_TURN);
   }));
 
+it('the waiting reads of replays that are closed together end over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node, replays } = await manyReplays(world);
+    const { count, most } = turnCounter(node.host.runtime);
+    const reads = replays.map((replay) => replay.records().next().then(count));
+    await Promise.all([...reads, ...replays.map((replay) => replay.close())]);
+    expect(most()).toBeLessThanOrEqual(ITEMS_PER_TURN);
+  }));
+
 it('a replay does not follow a log that was closed while the replica admitted it', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');

@@ -191,6 +191,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#inbox.acknowledge();
     this.#inbox.close();
     await this.#options.evaluations.admit();
+    this.#inbox.onArrival();
     await Promise.all(this.subscriptions.map((subscription) => subscription.close()));
     await this.#options.scope.close();
     this.#changes.close();

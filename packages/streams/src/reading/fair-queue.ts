@@ -57,10 +57,10 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
     this.onArrival();
   };
 
+  /** Closes the queue. Reads that already wait end at the next call of `onArrival`. */
   close(): void {
     this.#isClosed = true;
     this.#ready.drain();
-    this.onArrival();
   }
 
   protected next(): { readonly source: Source; readonly item: Item } | undefined {

@@ -39,6 +39,9 @@ import {
 import type { Conversions } from './state/conversion.ts';
 import { workersOf } from './workers.ts';
 
+/** Reason of the signals of closed handles. `abort()` would create an error with a stack trace for each of them. */
+const HANDLE_CLOSED = new DOMException('The handle was closed', 'AbortError');
+
 /** The parts of a node that collections need. */
 export interface CollectionsOptions {
   readonly transport: Transport;
@@ -227,12 +230,12 @@ class CollectionsNode implements Collections {
     group.replica.opened(process);
     const closing = new AbortController();
     let isClosed = false;
-    const close = async (cause?: unknown): Promise<void> => {
+    const close = async (cause: unknown = HANDLE_CLOSED): Promise<void> => {
       isClosed = true;
       closing.abort(cause);
       group.replica.notify();
-      await group.replica.endLeases(process);
       if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
+      await group.replica.endLeases(process);
       await release();
     };
     const report = reportIfSlow(transport.runtime, `opening "${terms.name}" waits`, () => group.why());

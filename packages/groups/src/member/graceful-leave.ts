@@ -22,7 +22,7 @@ export class GracefulLeave {
   readonly #nonce: Uint8Array;
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
-  #isAnnounced = false;
+  #announcedAtMs: number | undefined;
   #wasMember = false;
 
   constructor(member: MemberContext, offer: (record: Uint8Array) => boolean) {
@@ -33,11 +33,21 @@ export class GracefulLeave {
     this.#checkRemoval();
     // An observer never becomes a voter.
     if (member.options.mayWrite() && member.incarnation?.preference !== 'observer') this.#announce();
-    else this.#isAnnounced = true;
+    else this.#announcedAtMs = member.runtime.now();
   }
 
   get isAnnounced(): boolean {
-    return this.#isAnnounced;
+    return this.#announcedAtMs !== undefined;
+  }
+
+  /**
+   * Whether the leader has had enough time to promote a learner in place of this member. Only the leader knows whether a learner responds
+   * to it and has caught up. It first waits up to two heartbeats for responses of the other voters.
+   */
+  get isPromotionOverdue(): boolean {
+    const { runtime, leading, settings, incarnation } = this.#member;
+    const sinceMs = Math.max(leading.sinceMs, this.#announcedAtMs ?? leading.sinceMs);
+    return runtime.now() - sinceMs > 2 * settings.heartbeatMs + (incarnation ?? settings).electionTimeoutMs;
   }
 
   /** Called when any member has opened a session. */
@@ -62,8 +72,8 @@ export class GracefulLeave {
   }
 
   #confirm(): void {
-    if (this.#isAnnounced) return;
-    this.#isAnnounced = true;
+    if (this.isAnnounced) return;
+    this.#announcedAtMs = this.#member.runtime.now();
     this.stop();
     this.#member.changed();
   }
@@ -140,7 +150,7 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   if (isLast) return true;
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
-  const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, configuration));
+  const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, leaving, configuration));
   return isKnown && isCommitted && !incarnation.isLeader && !isNeeded;
 }
 
@@ -150,12 +160,14 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
  */
 function isBeingReplaced(
   { peers, settings }: MemberContext,
+  leaving: GracefulLeave,
   { voters, learners, seats = 0 }: Configuration,
 ): boolean {
   if (peers.missingForQuorum(voters).length > 0) return false;
   // While one voter replaces another, the quorum is larger than usual.
   if (voters.length > settings.maxVoters) return true;
   if (voters.length > Math.max(2, seats) && voters.length % 2 === 0) return true;
+  if (leaving.isPromotionOverdue) return false;
   return learners.some((id) => peers.isReachable(id) && mayTakeVote(peers.of(id)?.status));
 }
 

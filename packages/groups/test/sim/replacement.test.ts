@@ -1,22 +1,31 @@
 import { simulated } from '@mosaik/raft-log/simulated';
-import { createDisk, type World } from '@mosaik/testing';
+import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, type Node, startNode } from './cluster.ts';
 
+interface DiskNode extends Node {
+  readonly disk: Disk;
+}
+
+async function startOnDisk(world: World, name: string, maxVoters: number): Promise<DiskNode> {
+  const disk = createDisk(world.host(name), { runtime: world.runtime });
+  const options = { bootstrap: ['sim://n0'], consensus: { maxVoters }, storage: simulated(disk) };
+  return { ...(await startNode(world, name, options)), disk };
+}
+
 /** Starts three voters and a learner with logs on disk. Returns a function that takes out a member with a role. */
-async function startGroup(world: World, maxVoters = 5): Promise<(role: string) => Node> {
-  const nodes: Node[] = [];
+async function startGroup(world: World, maxVoters = 5): Promise<(role: string) => DiskNode> {
+  const nodes: DiskNode[] = [];
   for (const name of ['n0', 'n1', 'n2', 'n3']) {
-    const storage = simulated(createDisk(world.host(name), { runtime: world.runtime }));
-    nodes.push(await startNode(world, name, { bootstrap: ['sim://n0'], consensus: { maxVoters }, storage }));
+    nodes.push(await startOnDisk(world, name, maxVoters));
   }
   await world.until(() => isFormed(nodes, 3), { withinMs: 20_000, everyMs: 50 });
   await world.sleep(world.runtime.random() * 3_000);
   return (role) => {
     const index = nodes.findIndex(({ group }) => group.stats.role === role);
-    return nodes.splice(index, 1)[0] as Node;
+    return nodes.splice(index, 1)[0] as DiskNode;
   };
 }
 
@@ -56,4 +65,31 @@ describe.each(['leader', 'voter'])('a %s with a log on disk that closes', (role)
         await staying.group.execute({ put: 'x', value: 1 });
       }),
     ));
+
+  it('does not wait long for a learner that cannot catch up because its disk is blocked', () =>
+    eachSeed({ count: 2, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const take = await startGroup(world);
+        const [leaving, staying] = [take(role), take('voter')];
+        take('learner').disk.stall(60_000);
+        for (let value = 0; value < 300; value++) await staying.group.execute({ put: 'x', value });
+        const sinceMs = world.now;
+        await leaving.close();
+        expect(world.now - sinceMs).toBeLessThan(1_500);
+        await staying.group.execute({ put: 'x', value: 1 });
+      }),
+    ));
 });
+
+it('a voter that closes does not wait long for a learner that is cut off from the leader', () =>
+  eachSeed({ count: 2, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const take = await startGroup(world);
+      const [leader, leaving] = [take('leader'), take('voter')];
+      world.faults.partition([leader.host], [take('learner').host]);
+      const sinceMs = world.now;
+      await leaving.close();
+      expect(world.now - sinceMs).toBeLessThan(1_500);
+      await leader.group.execute({ put: 'x', value: 1 });
+    }),
+  ));

@@ -48,9 +48,10 @@ export class EarlyElection {
 }
 
 /**
- * Returns one to three times a share of the election timeout in effect. With the configured timeout, a candidate on a long path would give
- * up before its votes arrive.
+ * Returns one to three times a share of the election timeout for the shortest round trips. With the configured timeout, a candidate on a long
+ * path would give up before its votes arrive.
  */
 function randomDelayMs({ incarnation, settings, runtime }: MemberContext, share: number): number {
-  return (incarnation ?? settings).electionTimeoutMs * (1 + 2 * runtime.random()) * share;
+  const timeoutMs = incarnation?.electionTimeoutMs('shortest') ?? settings.electionTimeoutMs;
+  return timeoutMs * (1 + 2 * runtime.random()) * share;
 }

@@ -47,7 +47,8 @@ export class GracefulLeave {
   get isPromotionOverdue(): boolean {
     const { runtime, leading, settings, incarnation } = this.#member;
     const sinceMs = Math.max(leading.sinceMs, this.#announcedAtMs ?? leading.sinceMs);
-    return runtime.now() - sinceMs > 2 * settings.heartbeatMs + (incarnation ?? settings).electionTimeoutMs;
+    const electionTimeoutMs = incarnation?.electionTimeoutMs() ?? settings.electionTimeoutMs;
+    return runtime.now() - sinceMs > 2 * settings.heartbeatMs + electionTimeoutMs;
   }
 
   /** Called when any member has opened a session. */

@@ -27,13 +27,11 @@ import type { GroupMessage } from '../wire/messages.ts';
 import { beginLineage, type OpenedLog, restoreFrom } from './log-recovery.ts';
 import type { MemberOptions, MemberState } from './options.ts';
 import type { Peers } from './peers.ts';
+import { type RoundTripKind, RoundTrips } from './round-trips.ts';
 import { Snapshots } from './snapshots.ts';
 import { Upgrades } from './upgrades.ts';
 
 const log = createLog('groups:member');
-
-/** Ratio of the election timeout to the round trip. Messages must arrive in a fraction of an election timeout (Raft §5.6). */
-const ELECTION_ROUND_TRIPS = 10;
 
 /** A damaged log that stays in place for now. */
 export interface DamagedLog {
@@ -100,6 +98,7 @@ export class LogIncarnation {
   readonly damaged: DamagedLog | undefined;
   readonly #host: IncarnationHost;
   readonly #reluctantFactor: number;
+  readonly #roundTrips: RoundTrips;
   #works: Components | undefined;
   #isBeginning = false;
   #isClosed = false;
@@ -111,6 +110,7 @@ export class LogIncarnation {
 
   constructor(host: IncarnationHost, opened: OpenedLog, { preference, damaged }: IncarnationOptions = {}) {
     this.#host = host;
+    this.#roundTrips = new RoundTrips(host.peers, host.options.rttMs);
     this.damaged = damaged;
     this.opened = opened;
     this.#isEstablished = opened.isEstablished;
@@ -146,9 +146,10 @@ export class LogIncarnation {
     return this.#works?.replica.status.role === 'leader';
   }
 
-  /** The election timeout in effect, which long round trips raise above the configured one. */
-  get electionTimeoutMs(): number {
-    return Math.max(this.#host.settings.electionTimeoutMs, this.#minElectionMs());
+  /** Returns the election timeout, which long round trips raise above the configured one. The one for the current round trips is in effect. */
+  electionTimeoutMs(kind: RoundTripKind = 'current'): number {
+    const { voters = [] } = this.#works?.replica.status.configuration.configuration ?? {};
+    return Math.max(this.#host.settings.electionTimeoutMs, this.#roundTrips.minElectionMs(voters, kind));
   }
 
   /** Restores the lineage and state in the log, if there are any. */
@@ -185,7 +186,7 @@ export class LogIncarnation {
    * messages from a leader reject the pre-votes.
    */
   stopWaiting(): void {
-    const ticksMax = 2 * ticksOf(this.#host.settings, this.electionTimeoutMs) + 2;
+    const ticksMax = 2 * ticksOf(this.#host.settings, this.electionTimeoutMs()) + 2;
     const replica = this.#works?.replica;
     const before = replica?.status.role;
     if (before !== 'follower' && before !== 'candidate') return;
@@ -307,14 +308,6 @@ export class LogIncarnation {
     });
   }
 
-  /** Returns the minimum election timeout: a multiple of the time in which a majority of the voters responds. */
-  #minElectionMs(): number {
-    const { peers, options } = this.#host;
-    const { voters = [] } = this.#works?.replica.status.configuration.configuration ?? {};
-    const all = voters.flatMap((id) => peers.of(id) ?? []).map(({ bond }) => options.rttMs(bond.peer) ?? 0);
-    return ELECTION_ROUND_TRIPS * (all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0);
-  }
-
   #createReplica(lineage: Lineage, stored: StoredState, applier: Components['applier']): Replica {
     const { settings, runtime } = this.#host;
     const heartbeatTicks = ticksOf(settings, settings.heartbeatMs);
@@ -329,7 +322,7 @@ export class LogIncarnation {
       heartbeatTicks,
       retainedBytesMax: settings.retainBytes,
       electionTicks: Math.max(heartbeatTicks + 1, ticksOf(settings, settings.electionTimeoutMs)),
-      minElectionTicks: () => ticksOf(settings, this.#minElectionMs()),
+      minElectionTicks: () => ticksOf(settings, this.electionTimeoutMs()),
     });
     const host = this.#host;
     return new Replica({

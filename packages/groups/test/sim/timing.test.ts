@@ -1,5 +1,6 @@
 import type { World } from '@mosaik/testing';
-import { expect, it } from 'vitest';
+import { eachSeed } from '@mosaik/testing/seeds';
+import { expect, it, vi } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
 
@@ -59,3 +60,22 @@ it.each([150, 300])(
     expect(tookMs / seeds).toBeLessThan(28 * latencyMs);
   },
 );
+
+it('a stall that has inflated the measured round trips does not delay the failover after a kill', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const nodes = await startCluster(world, 3);
+      await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+      await world.sleep(1_000);
+      const leader = leaderOf(nodes) as Node;
+      const { group, transport } = nodes.find((node) => node !== leader) as Node;
+      // A real transport reports this after a stall of four seconds, until its next measurement.
+      vi.spyOn(transport, 'rtt').mockReturnValue(500);
+      await group.execute({ put: 'x', value: 1 });
+      await world.sleep(100);
+      const sinceMs = world.now;
+      leader.host.crash({ mode: 'kill' });
+      await group.execute({ put: 'x', value: 2 });
+      expect(world.now - sinceMs).toBeLessThan(750);
+    }),
+  ));

@@ -166,8 +166,8 @@ function isBeingReplaced(
 ): boolean {
   if (peers.missingForQuorum(voters).length > 0) return false;
   // While one voter replaces another, the quorum is larger than usual.
-  if (voters.length > settings.maxVoters) return true;
-  if (voters.length > Math.max(2, seats) && voters.length % 2 === 0) return true;
+  const hasSurplus = voters.length > Math.min(settings.maxVoters, Math.max(2, seats));
+  if (hasSurplus && voters.length % 2 === 0) return true;
   if (leaving.isPromotionOverdue) return false;
   return learners.some((id) => peers.isReachable(id) && mayTakeVote(peers.of(id)?.status));
 }

@@ -93,3 +93,21 @@ it('a voter that closes does not wait long for a learner that is cut off from th
       await leader.group.execute({ put: 'x', value: 1 });
     }),
   ));
+
+it.each([
+  { maxVoters: 1, count: 3 },
+  { maxVoters: 3, count: 5 },
+])(
+  'a voter with maxVoters $maxVoters closes at once if its leader keeps $count voters',
+  ({ maxVoters, count }) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes: Node[] = [];
+      for (let index = 0; index < count - 1; index++)
+        nodes.push(await startOnDisk(world, `n${index}`, count));
+      const leaving = await startOnDisk(world, 'leaving', maxVoters);
+      await world.until(() => isFormed([...nodes, leaving], count), { withinMs: 20_000, everyMs: 50 });
+      const sinceMs = world.now;
+      await leaving.close();
+      expect(world.now - sinceMs).toBeLessThan(100);
+    }),
+);

@@ -94,3 +94,19 @@ it('a stored log in which one command assigns thousands of jobs completes them a
   const { table } = (state.collections.get('q') as StoredCollection).store as JobStore;
   expect([table.count('ready'), table.count('active')]).toEqual([0, 0]);
 });
+
+it('a log entry with many commands starts only a part of a backlog of due jobs, and keeps the retention', () => {
+  const state = new GroupState();
+  const apply = (operation: CommandOperation, now: number) =>
+    state.apply({ by: 'node', if: [], do: [operation] }, 1, () => {}, now);
+  const large = { ...limits, maxEntries: 10_000, maxBytes: 1_000_000 };
+  const ids = Array.from({ length: 5_000 }, (_, index) => `job ${index}`);
+  apply({ in: 'q', type: 'create', kind: 'queue', limits: large, lineage: 'a', epoch: 0 }, 1_000);
+  apply({ in: 'q', type: 'addJobs', jobs: ids.map((id) => ({ ...job, id, key: null, delayMs: 5 })) }, 1_000);
+  const { table } = (state.collections.get('q') as StoredCollection).store as JobStore;
+  for (const id of ids.slice(0, 100)) apply({ in: 'q', type: 'cancelJob', id }, 2_000);
+  expect(table.count('delayed')).toBeGreaterThan(4_500);
+  expect(table.count('failed')).toBe(rules.keepFailed);
+  for (let count = 0; count < 20; count++) apply({ in: 'q', type: 'advanceJobs' }, 2_000);
+  expect(table.count('ready')).toBe(4_900);
+});

@@ -5,8 +5,8 @@ import { type Job, type JobRules, type Schedule, type Worker, workerKey } from '
 import { type JobTable, sizeOfNew } from './job-table.ts';
 import type { NewJob } from './operations.ts';
 
-/** Maximum number of items whose time has come that one command processes. The next command continues. */
-const ADVANCE_MAX = 1_000;
+/** Maximum number of due items that one log entry processes. Each takes up to 30 µs in a large queue. The next entry continues. */
+const ADVANCE_MAX = 250;
 
 /** Context of an operation on a job queue, which always has rules. */
 export type JobOperationContext = OperationContext & { readonly rules: JobRules };
@@ -15,6 +15,8 @@ export type JobOperationContext = OperationContext & { readonly rules: JobRules 
 export class JobChanges {
   readonly table: JobTable;
   readonly context: JobOperationContext;
+  /** Number of jobs that this command has finished. */
+  #finished = 0;
 
   constructor(table: JobTable, context: JobOperationContext) {
     this.table = table;
@@ -103,6 +105,7 @@ export class JobChanges {
     // A second spread would take three times as long.
     this.#put(job, { ...job, state, result, error, failures, stalls, worker: null, sinceMs: now, at, by });
     this.unblock(job.key);
+    this.#finished++;
   }
 
   /** Removes a worker. Its jobs become ready again, or fail if workers have lost them too often. */
@@ -134,11 +137,15 @@ export class JobChanges {
     }
   }
 
-  /** Starts due jobs and schedules, and then deletes expired jobs. */
-  advance(): void {
+  /**
+   * Starts due jobs and schedules, and then deletes expired jobs. A log entry may have hundreds of commands and is applied in one step. Only
+   * one of them works on a backlog, and the others process what they have caused themselves.
+   */
+  advance({ takesBacklog }: { readonly takesBacklog: boolean }): void {
+    const max = takesBacklog ? ADVANCE_MAX : 1;
     let count = 0;
-    while (count < ADVANCE_MAX && this.#startDue()) count++;
-    while (count < ADVANCE_MAX && this.#forgetOne()) count++;
+    while (count < max && this.#startDue()) count++;
+    while (count < max + this.#finished && this.#forgetOne()) count++;
   }
 
   /** Processes one item whose time has come. Returns whether there was one. */

@@ -52,10 +52,12 @@ export class JobStore implements EntryStore {
     // The private state of a transaction gets no time.
     const now = context.now === 0 ? this.table.nowMs : context.now;
     const changes = new JobChanges(this.table, { ...context, now, rules });
+    // The commands of a log entry have the same time.
+    const takesBacklog = now !== this.table.nowMs || operation.type === 'advanceJobs';
     changes.followClock();
     const result = this.#run(operation as JobOperation | { type: 'delete'; key: SortKey }, changes);
     // Nothing below may throw, because the operation has changed the state.
-    changes.advance();
+    changes.advance({ takesBacklog });
     if (!this.isPaused) changes.dispatch();
     return result;
   }

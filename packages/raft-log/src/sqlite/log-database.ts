@@ -245,7 +245,9 @@ export class LogDatabase {
     }
   }
 
-  #readRuns({ from, to, maxBytes, rows = [] }: ReadEntriesWork): ReadStep {
+  #readRuns({ from, to, maxBytes, rows: earlier = [] }: ReadEntriesWork): ReadStep {
+    // The same step runs again if its transaction finds the disk full.
+    const rows = [...earlier];
     let leftBytes = maxBytes;
     for (const row of this.#open.statements.runsFrom.iterate(from, to)) {
       const { first, last, bytes } = row as unknown as RunRow;

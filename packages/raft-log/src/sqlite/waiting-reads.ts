@@ -20,8 +20,10 @@ export class WaitingReads {
   /** Keeps the reads among new requests if they can wait. Returns the requests that have to run now, in order. */
   admit(requests: readonly Request[]): readonly Request[] {
     const others = requests.filter((request) => !isReadRequest(request));
-    if (!others.every(onlyAdds)) return [...this.takeAll(), ...requests];
-    this.#reads.push(...requests.filter(isReadRequest));
+    const added = requests.filter(isReadRequest);
+    const reads = [...this.#reads, ...added];
+    if (!others.every((other) => mayOvertake(other, reads))) return [...this.takeAll(), ...requests];
+    this.#reads.push(...added);
     return others;
   }
 
@@ -41,6 +43,10 @@ function isReadRequest(request: Request): request is ReadRequest {
   return isRead(request.work);
 }
 
-function onlyAdds({ work }: Request): boolean {
+function mayOvertake({ work }: Request, reads: readonly ReadRequest[]): boolean {
+  if (work.kind === 'prune')
+    return reads.every(({ work: read }) => read.kind !== 'read' || read.from > work.base.index);
+  if (work.kind === 'drop')
+    return reads.every(({ work: read }) => read.kind !== 'readChunk' || read.snapshot !== work.snapshot);
   return work.kind === 'chunk' || (work.kind === 'append' && work.truncateFrom === undefined);
 }

@@ -80,14 +80,9 @@ function ordered(limit: unknown): Ordered | undefined {
   return isOrdered && !Number.isNaN(value) ? value : undefined;
 }
 
-/** Returns a function that calls `visit` with each value of a datum with which criteria compare a field. It never throws, and returns false. */
-export function visitValues(field: string, visit: (value: unknown) => void): Filter {
-  return withoutErrors(
-    hasItem(field.split('.'), (value) => {
-      visit(value);
-      return false;
-    }),
-  );
+/** Returns a function that calls `visit` with each value of a datum with which criteria compare a field, until it returns true. It never throws. */
+export function visitValues(field: string, visit: (value: unknown) => boolean): Filter {
+  return withoutErrors(hasItem(field.split('.'), visit));
 }
 
 /**

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CriteriaIndex } from '../../src/criteria/criteria-index.ts';
 import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
+import { createLookup } from '../../src/criteria/lookups.ts';
 import { data, queries } from './arbitraries.ts';
 
 const STREAM = streamId('prices');
@@ -74,7 +75,7 @@ describe('an index of criteria', () => {
       nil: undefined,
     });
     const ranges = fc.array(fc.tuple(end, end), { minLength: 10, maxLength: 60 });
-    const price = fc.oneof(end, fc.array(end, { maxLength: 3 }));
+    const price = fc.oneof(end, fc.array(end, { maxLength: 3 }), fc.array(end, { minLength: 7 }));
     const property = fc.property(ranges, fc.array(price, { minLength: 10 }), (all, prices) => {
       const { index, select } = createIndex();
       const selectors = all.map(([$gte = 0, $lt]) =>
@@ -115,5 +116,30 @@ describe('an index of criteria', () => {
     for (let count = 0; count < 10_000; count++) select(datum);
     expect([excessMs.get(1), excessMs.get(2)]).toEqual([0, 0]);
     expect(excessMs.get(3)).toBeGreaterThan(80);
+  });
+
+  it.each([{ readings: { $gt: 0 } }, { readings: 1 }])(
+    'does not charge %j for the rest of a long list whose first item matches',
+    (criteria) => {
+      const { index, clock, excessMs, select } = createIndex();
+      const get = (list: number[], key: string | symbol): unknown => {
+        clock.nowMs += 0.000_01;
+        return Reflect.get(list, key);
+      };
+      const readings = new Proxy(Array<number>(1_000).fill(1), { get });
+      index.add(1, selectorOf(STREAM, criteria));
+      for (let count = 0; count < 100; count++) expect(select({ readings })).toEqual([1]);
+      expect(excessMs.get(1)).toBe(0);
+    },
+  );
+
+  it('finds the criteria for a value once, however often a list repeats the value', () => {
+    const key = { field: 'side', values: new Set(['buy', 'sell']) };
+    const lookup = createLookup<string>(key);
+    lookup.add(key, 'criteria');
+    for (let count = 0; count < 1_000; count++) lookup.visit('buy');
+    const found: string[] = [];
+    lookup.take((item) => found.push(item));
+    expect(found).toEqual(['criteria']);
   });
 });

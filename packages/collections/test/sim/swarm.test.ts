@@ -1,6 +1,8 @@
 import { LinearizabilityError } from '@mosaik/testing/linearizability';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
+import { inWorld } from '../support/cluster.ts';
+import { Members } from './swarm/members.ts';
 import { subjects } from './swarm/subject.ts';
 import { runSwarm } from './swarm/swarm.ts';
 
@@ -20,8 +22,28 @@ describe('a collection on nodes that crash and are cut off', () => {
   );
 
   it('becomes equal everywhere if an aborted write is applied after the last operation', async () => {
-    const { operations, answered } = await runSwarm(subjects['map']!, { seed: 57 });
-    expect(answered).toBeLessThan(operations);
+    await eachSeed({ count: 5, long: 50 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const members = new Members(world, subjects['map']!);
+        await members.start();
+        const [late, { host, handle }] = members.followers();
+        const cut = world.faults.isolate(host);
+        const limit = new AbortController();
+        const written = handle.set('key', 1, { signal: limit.signal });
+        await world.sleep(100);
+        limit.abort();
+        await expect(written).rejects.toMatchObject({ effect: 'unknown' });
+        // The other follower is read before the write is committed, and applies it last.
+        const compared = members.checkEqual();
+        await world.sleep(100);
+        const others = world.hosts.filter((other) => other !== late.host);
+        world.faults.slow(late.host, others, { latencyMs: 100 });
+        cut.heal();
+        await compared;
+        expect(handle.get('key')).toBe(1);
+        await members.close();
+      }),
+    );
   });
 
   it('returns stale values if reads do not request the newest state, which the simulation detects', async () => {

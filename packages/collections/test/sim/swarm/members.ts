@@ -56,6 +56,11 @@ export class Members {
     return open[randomInt(this.#world.runtime, Math.max(1, open.length))]?.handle;
   }
 
+  /** The two followers, in the order in which {@link Members.checkEqual} reads them. */
+  followers(): readonly [Member, Member] {
+    return this.#members.filter(({ handle }) => handle.stats.group.role !== 'leader') as [Member, Member];
+  }
+
   /** Kills a node, and restarts it some time later. With its log in memory, only while all others have it. */
   async crash({ isLeader }: { readonly isLeader: boolean }): Promise<void> {
     const { runtime } = this.#world;

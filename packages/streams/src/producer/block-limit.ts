@@ -3,6 +3,8 @@ import { RUN_BYTES_MAX } from '../wire/trace-contexts.ts';
 
 /** Time for criteria after which a block is full, so that other events run. Hundreds of different criteria take 0.1 ms for each datum. */
 const CRITERIA_MS_MAX = 10;
+/** Number of copied datums after which a block is full. The copies are made in one step, which takes up to 0.5 µs for each. */
+const COPIES_MAX = 32_768;
 /** Size of a block that is not sent itself, but only divided among consumers with criteria. Each of hundreds then receives more than a few datums. */
 const DIVIDED_BYTES = 4 * BLOCK_BYTES;
 /** Number of blocks whose copies fit into the limit of one peer. Senders wait from half of that limit on, but only between blocks. */
@@ -23,6 +25,7 @@ export class BlockLimit {
   readonly #options: BlockLimitOptions;
   /** Size of the copies of the current block, for all consumers together. */
   #copiedBytes = 0;
+  #copiedDatums = 0;
   /** Size of the copy of the current block, for each set of consumers with equal criteria. */
   readonly #copies = new Map<ReadonlySet<unknown>, number>();
   /** A copy must end like any other block. Otherwise a large datum at its end would exceed the maximum size of a message. */
@@ -58,6 +61,7 @@ export class BlockLimit {
     this.#copies.set(consumers, bytes);
     this.#hasFullCopy ||= bytes >= BLOCK_BYTES;
     this.#copiedBytes += consumers.size * this.#datumBytes;
+    this.#copiedDatums += consumers.size;
   }
 
   /** Whether the current block is full if it has this size. */
@@ -66,6 +70,7 @@ export class BlockLimit {
       bytes >= this.#bytesMax ||
       this.#hasFullCopy ||
       this.#copiedBytes >= this.#copiedBytesMax ||
+      this.#copiedDatums >= COPIES_MAX ||
       this.criteriaMs >= CRITERIA_MS_MAX
     );
   }
@@ -73,6 +78,7 @@ export class BlockLimit {
   /** Begins the next block. */
   reset(): void {
     this.#copiedBytes = 0;
+    this.#copiedDatums = 0;
     // Clearing a map allocates memory, even if it is empty.
     if (this.#copies.size > 0) this.#copies.clear();
     this.#hasFullCopy = false;

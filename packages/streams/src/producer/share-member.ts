@@ -3,7 +3,7 @@ import type { Runtime } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { describeStreamCode, type StreamCode } from '../codes.ts';
 import { type ChannelView, channelStats } from '../stats.ts';
-import type { Block, BlockDatum } from '../wire/block.ts';
+import type { Block, CopiedDatum } from '../wire/block.ts';
 import { encodeFinished, type Sequence } from '../wire/messages.ts';
 
 /** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
@@ -12,7 +12,7 @@ const BATCH_MAX = 64;
 const QUICK_MS = 20;
 
 /** An encoded datum in the block in which the share received it. */
-export interface ShareEntry extends Omit<BlockDatum, 'records'> {
+export interface ShareEntry extends CopiedDatum {
   readonly sequence: Sequence;
   /** Whether a consumer was lost while it had the datum, which may be the cause. */
   readonly isSuspect: boolean;

@@ -114,8 +114,8 @@ export class Share {
     const cursor = new BlockCursor(block);
     while (!cursor.isDone) {
       cursor.advance();
-      const { sequence, bytes, start, end, definitions, trace } = cursor;
-      this.#waiting.push({ sequence, bytes, start, end, definitions, trace, isSuspect: false });
+      const { sequence, encoded, definitions, trace } = cursor;
+      this.#waiting.push({ sequence, encoded, definitions, trace, isSuspect: false });
     }
     this.#next = block.next;
     this.#distribute();

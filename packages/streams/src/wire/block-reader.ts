@@ -64,6 +64,7 @@ export class BlockCursor implements BlockDatum {
   readonly #count: number;
   #left: number;
   #traces: TraceReader | undefined;
+  #encoded: Uint8Array | undefined;
   #definitions: Uint8Array | undefined;
   #records: KeyRecords | undefined;
 
@@ -86,6 +87,12 @@ export class BlockCursor implements BlockDatum {
 
   start = 0;
   end = 0;
+
+  /** A view of the current datum. Creating it takes longer than copying a small datum, so all copies share it. */
+  get encoded(): Uint8Array {
+    this.#encoded ??= this.bytes.subarray(this.start, this.end);
+    return this.#encoded;
+  }
 
   get definitions(): Uint8Array {
     if (this.#definitions === undefined) {
@@ -115,6 +122,7 @@ export class BlockCursor implements BlockDatum {
   advance(): void {
     const reader = this.#reader;
     this.#left--;
+    this.#encoded = undefined;
     this.#next += readVarint(reader) + 1;
     const length = readVarint(reader);
     this.start = reader.offset;
@@ -125,6 +133,6 @@ export class BlockCursor implements BlockDatum {
   /** Moves to the next datum and returns its encoded form, as a view. Only call this if one exists. */
   take(): Uint8Array {
     this.advance();
-    return this.#reader.bytes.subarray(this.start, this.end);
+    return this.encoded;
   }
 }

@@ -63,6 +63,12 @@ export interface BlockDatum {
   readonly records: KeyRecords;
 }
 
+/** A datum that is copied into another block. */
+export interface CopiedDatum extends Pick<BlockDatum, 'definitions' | 'trace'> {
+  /** A view of the datum. */
+  readonly encoded: Uint8Array;
+}
+
 /** A block is sealed when it reaches this size. It then fills one encrypted frame, whose cost hardly depends on its size. */
 export const BLOCK_BYTES: number = 60 * 1024;
 
@@ -173,8 +179,8 @@ export class BlockWriter {
   }
 
   /** Adds a datum of another block. See {@link BlockWriter.canCopy}. */
-  copy(sequence: Sequence, { bytes, start, end, definitions, trace }: Omit<BlockDatum, 'records'>): void {
-    this.append(sequence, bytes.subarray(start, end));
+  copy(sequence: Sequence, { encoded, definitions, trace }: CopiedDatum): void {
+    this.append(sequence, encoded);
     this.#copied = definitions;
     if (trace !== undefined) this.trace(trace);
   }

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { BlockLimit } from '../../src/producer/block-limit.ts';
+
+/** Counts the datums of 2 bytes that fill a block if each matches the different criteria of all consumers. */
+function datumsPerBlock(limit: BlockLimit, consumers: number): number {
+  const sets = Array.from({ length: consumers }, (_, index) => new Set([index]));
+  limit.setConsumers({ all: consumers, withCriteria: consumers });
+  limit.reset();
+  let count = 0;
+  for (; !limit.isReached(2 * count); count++) {
+    limit.setDatum(2, false);
+    for (const set of sets) limit.addMatch(set);
+  }
+  return count;
+}
+
+it('a block of small datums ends after a constant number of copies, however many consumers they match', () => {
+  const limit = new BlockLimit({ copiedBytes: 1024 ** 3, hasJournal: false });
+  expect([16, 512, 16].map((consumers) => datumsPerBlock(limit, consumers))).toEqual([2_048, 64, 2_048]);
+});

@@ -64,7 +64,7 @@ export interface StoreLog extends AsyncDisposable {
    */
   append(block: RetainedBlock): Promise<void> | undefined;
   /**
-   * Reads durable blocks in order, beginning with the one that contains `from`, or the next one. Returns about `maxBytes`, but at least
+   * Reads durable blocks in order, beginning with the one that contains `from`, or the next one. Returns up to about `maxBytes`, but at least
    * one block if one exists, and none if `from` is `extent.next` or more. The first block may contain data below `from` or
    * `extent.first`, which the caller must skip. The data is verified: bytes that differ from what was appended are never returned.
    *

@@ -4,6 +4,8 @@ import type { RetainedBlock } from '../log/log-storage.ts';
 
 /** Maximum size of the newest blocks that are held in memory for readers near the end of a log. */
 const TAIL_BYTES_MAX = 2 * 1024 * 1024;
+/** Maximum number of these blocks. Each takes about 200 bytes of the heap, even if it has a single small datum. */
+const TAIL_BLOCKS_MAX = 8_192;
 
 /** The newest blocks of a log, without gaps, so that readers near its end do not need the storage. */
 export class Tail {
@@ -16,7 +18,7 @@ export class Tail {
     if (last !== undefined && block.first > last.next) this.#clear();
     this.#blocks.push(block);
     this.#bytes += block.bytes.length;
-    while (this.#bytes > TAIL_BYTES_MAX && this.#blocks.length > 1)
+    while (this.#blocks.length > (this.#bytes > TAIL_BYTES_MAX ? 1 : TAIL_BLOCKS_MAX))
       this.#bytes -= this.#blocks.shift()?.bytes.length ?? 0;
   }
 

@@ -17,6 +17,8 @@ import type { LogRecord, StoredPlace } from '../records.ts';
 
 /** Maximum number of bytes to read at once, so that other requests do not wait too long. */
 const READ_BYTES_MAX = 4 * 1024 * 1024;
+/** Maximum number of blocks to read at once. The main thread receives them in one step, which took 46 ms for 21,000 single datums. */
+const READ_BLOCKS_MAX = 1_024;
 
 /** The readable part of a log. */
 export interface LogBounds {
@@ -56,7 +58,8 @@ export class LogReader {
     const blocks: RetainedBlock[] = [];
     if (begin >= bounds.end.offset) return blocks;
     try {
-      for (const block of this.#blocks(bounds, begin, Math.min(maxBytes, READ_BYTES_MAX))) blocks.push(block);
+      for (const block of this.#blocks(bounds, begin, Math.min(maxBytes, READ_BYTES_MAX)))
+        if (blocks.push(block) === READ_BLOCKS_MAX) break;
     } catch (thrown) {
       if (blocks.length > 0) return blocks;
       const failure = failureOf(thrown);

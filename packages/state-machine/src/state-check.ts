@@ -1,6 +1,7 @@
 import { EncodeError, requireRestorable } from '@mosaik/primitives';
 import { StateNotRestorableError } from './errors.ts';
-import { type CapturedPiece, capturePieces, encodeWhole, isLarge, LiveChunks } from './state-pieces.ts';
+import { type CapturedPiece, capturePieces, encodeWhole, LiveChunks } from './state-pieces.ts';
+import { ValueCounter } from './value-counter.ts';
 
 /** Number of values that can be checked after the start, when most mistakes appear: about 20 ms in total. */
 const FIRST_CREDIT = 100_000;
@@ -28,7 +29,7 @@ export class StateCheck {
   applied(state: object): void {
     this.#credit += CREDIT_PER_COMMAND;
     if (this.#credit < this.#size) return;
-    if (isLarge(state)) {
+    if (new ValueCounter().isLarge(state)) {
       this.#size = Number.POSITIVE_INFINITY;
       return;
     }
@@ -42,18 +43,19 @@ export class StateCheck {
    * @throws {StateNotRestorableError} here or when the chunks are read.
    */
   encode(state: object): Iterable<Uint8Array> {
-    if (isLarge(state)) return new LiveChunks(this.#capturePieces(state));
+    const counter = new ValueCounter();
+    if (counter.isLarge(state)) return new LiveChunks(this.#capturePieces(state, counter));
     this.require(state);
     return encodeWhole(state);
   }
 
-  *#capturePieces(state: object): Generator<CapturedPiece, void, void> {
+  *#capturePieces(state: object, counter: ValueCounter): Generator<CapturedPiece, void, void> {
     try {
-      yield* capturePieces(state);
+      yield* capturePieces(state, counter);
     } catch (thrown) {
       // Throws an error with the path of the invalid value.
       this.require(state);
-      throw thrown;
+      throw this.#errorFor(thrown);
     }
   }
 
@@ -62,7 +64,11 @@ export class StateCheck {
     try {
       this.#size = requireRestorable(state);
     } catch (thrown) {
-      throw thrown instanceof EncodeError ? new StateNotRestorableError(this.#signature, thrown) : thrown;
+      throw this.#errorFor(thrown);
     }
+  }
+
+  #errorFor(thrown: unknown): unknown {
+    return thrown instanceof EncodeError ? new StateNotRestorableError(this.#signature, thrown) : thrown;
   }
 }

@@ -3,28 +3,23 @@ import {
   DecodeError,
   type DecodeOptions,
   decodeCbor,
+  EncodeError,
   RestorableParts,
 } from '@mosaik/primitives';
+import { type Container, DEPTH_MAX, isContainer, PIECE_VALUES, ValueCounter } from './value-counter.ts';
 
 /** The decoder accepts everything that the encoder wrote, because the sizes of commands, results and snapshots are limited elsewhere. */
 export const NO_LIMITS: DecodeOptions = {
   maxBytes: Number.MAX_SAFE_INTEGER,
   maxItems: Number.MAX_SAFE_INTEGER,
-  maxDepth: 512,
+  maxDepth: DEPTH_MAX,
 };
 /** The keys of a state come from commands, so one that had no snapshot would let any client stop all members. */
 const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
 const { encode } = cborEncoder(STATE_LIMITS);
 
-/**
- * Approximate number of values in a piece, which takes about 10 ms to check and encode. A string counts as one more value for each
- * 64 characters, and a byte array for each KiB.
- */
-const PIECE_VALUES = 20_000;
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
-/** The effort for a piece that opens or closes a container, see {@link CapturedPiece.effort}. */
-const SMALL_PIECE_EFFORT = 0.001;
 
 /*
  * A small state is one CBOR item. A large one is a sequence of pieces, each of which is a CBOR array:
@@ -41,7 +36,6 @@ const CLOSE = 2;
 const PIECE_ENDS = 0;
 const PIECE_CONTINUES = 1;
 
-type Container = Record<string, unknown> | unknown[] | Map<unknown, unknown> | Set<unknown>;
 type StateContent = Map<unknown, unknown> | unknown[];
 type StatePiece =
   | readonly [typeof OPEN, kind: number, key: unknown]
@@ -70,11 +64,6 @@ export class LiveChunks implements Iterable<Uint8Array> {
   }
 }
 
-/** Whether a value is so large that it is encoded in pieces. Takes little time for any value. */
-export function isLarge(value: unknown): boolean {
-  return budgetAfter(value, PIECE_VALUES) <= 0;
-}
-
 /** Encodes a small state. */
 export function encodeWhole(state: object): readonly Uint8Array[] {
   return [...split(encode(state))];
@@ -83,13 +72,17 @@ export function encodeWhole(state: object): readonly Uint8Array[] {
 /**
  * Captures a large state in pieces.
  *
- * @throws when it contains something that would not be restored exactly. The error of `requireRestorable` contains the path.
+ * @param counter the counter that has found the state to be large.
+ * @throws {EncodeError} when it contains something that would not be restored exactly. The error of `requireRestorable` contains the path.
  */
-export function capturePieces(state: object): Generator<CapturedPiece, void, void> {
-  return piecesOf(state as Container, { key: null, depth: 0, check: new RestorableParts() });
+export function capturePieces(
+  state: object,
+  counter: ValueCounter = new ValueCounter(),
+): Generator<CapturedPiece, void, void> {
+  return piecesOf(state as Container, { key: null, depth: 0, check: new RestorableParts(), counter });
 }
 
-function encodedNow(piece: StatePiece, effort = SMALL_PIECE_EFFORT): CapturedPiece {
+function encodedNow(piece: StatePiece, effort: number): CapturedPiece {
   return { chunks: [...chunksOf(() => piece)], effort };
 }
 
@@ -146,22 +139,22 @@ interface ContainerPlace {
   readonly key: unknown;
   readonly depth: number;
   readonly check: RestorableParts;
+  readonly counter: ValueCounter;
 }
 
-function* piecesOf(
-  container: Container,
-  { key, depth, check }: ContainerPlace,
-): Generator<CapturedPiece, void, void> {
+function* piecesOf(container: Container, place: ContainerPlace): Generator<CapturedPiece, void, void> {
+  const { key, depth, check, counter } = place;
   assertRestorable(check.acceptsContainer(container, depth));
-  yield encodedNow([OPEN, kindOf(container), key]);
+  // Finding that an object is large has listed its keys, which may take as long as a full piece.
+  yield encodedNow([OPEN, kindOf(container), key], kindOf(container) === 0 ? 1 : 0);
   let content = new PieceContent(container);
   let left = PIECE_VALUES;
-  for (const [at, item] of itemsOf(container)) {
-    assertRestorable(check.acceptsKey(container, at, depth + 1));
-    const after = budgetAfter(item, left - 1);
-    if (after <= 0 && isContainer(item) && isLarge(item)) {
+  for (const [at, item] of itemsOf(container, place)) {
+    assertRestorable(check.accepts(at, depth + 1));
+    const after = counter.budgetAfter(item, left - 1);
+    if (after <= 0 && isContainer(item) && counter.isLarge(item)) {
       if (left < PIECE_VALUES) yield content.capture();
-      yield* piecesOf(item, { key: at, depth: depth + 1, check });
+      yield* piecesOf(item, { ...place, key: at, depth: depth + 1 });
     } else {
       assertRestorable(check.accepts(item, depth + 1));
       content.add(at, item);
@@ -173,11 +166,12 @@ function* piecesOf(
     left = PIECE_VALUES;
   }
   if (left < PIECE_VALUES) yield content.capture();
-  yield encodedNow([CLOSE]);
+  yield encodedNow([CLOSE], 0);
 }
 
 function assertRestorable(isRestorable: boolean): void {
-  if (!isRestorable) throw new Error('the state contains a value that a snapshot cannot restore');
+  if (!isRestorable)
+    throw new EncodeError('a part of a large container does not survive encoding; use plain data');
 }
 
 function kindOf(container: Container): number {
@@ -188,12 +182,13 @@ function kindOf(container: Container): number {
 
 type KeyedItem = readonly [key: unknown, item: unknown];
 
-function itemsOf(container: Container): Iterable<KeyedItem> {
-  return container instanceof Map ? container : otherItemsOf(container);
+function itemsOf(container: Container, place: ContainerPlace): Iterable<KeyedItem> {
+  return container instanceof Map ? container : otherItemsOf(container, place);
 }
 
 function* otherItemsOf(
   container: Exclude<Container, Map<unknown, unknown>>,
+  { check, counter }: ContainerPlace,
 ): Generator<KeyedItem, void, void> {
   if (container instanceof Set) {
     for (const item of container) yield [undefined, item];
@@ -203,39 +198,11 @@ function* otherItemsOf(
       yield [undefined, container[index]];
     }
   } else {
-    for (const key of Object.keys(container)) yield [key, container[key]];
+    for (const name of counter.keysOf(container)) {
+      assertRestorable(check.acceptsProperty(container, name));
+      yield [name, container[name]];
+    }
   }
-}
-
-function isContainer(value: unknown): value is Container {
-  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
-}
-
-/** Subtracts the number of values in `value` from a budget. Stops early with 0 or less when nothing is left of it. */
-function budgetAfter(value: unknown, budget: number, depth = 0): number {
-  if (typeof value === 'string') return budget - 1 - value.length / 64;
-  if (ArrayBuffer.isView(value)) return budget - 1 - value.byteLength / 1024;
-  // The check of the content rejects deeper values, such as a state that contains itself.
-  if (!isContainer(value) || depth > (NO_LIMITS.maxDepth as number)) return budget - 1;
-  if (value instanceof Map)
-    return budgetAfterAll(value.values(), budgetAfterAll(value.keys(), budget - 1, depth), depth);
-  if (Array.isArray(value) || value instanceof Set) return budgetAfterAll(value, budget - 1, depth);
-  let left = budget - 1;
-  for (const key in value) {
-    left = budgetAfter(value[key], left, depth + 1);
-    if (left <= 0) break;
-  }
-  return left;
-}
-
-function budgetAfterAll(items: Iterable<unknown>, budget: number, depth: number): number {
-  let left = budget;
-  if (left <= 0) return left;
-  for (const item of items) {
-    left = budgetAfter(item, left, depth + 1);
-    if (left <= 0) break;
-  }
-  return left;
 }
 
 /**

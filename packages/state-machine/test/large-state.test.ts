@@ -3,7 +3,9 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { machine } from '../src/index.ts';
-import { capturePieces, decodeState, encodeWhole, isLarge, LiveChunks } from '../src/state-pieces.ts';
+import { StateCheck } from '../src/state-check.ts';
+import { capturePieces, decodeState, encodeWhole, LiveChunks } from '../src/state-pieces.ts';
+import { ValueCounter } from '../src/value-counter.ts';
 import { commandEntry, open, run } from './support.ts';
 
 async function* streamOf(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
@@ -58,7 +60,7 @@ describe('a large state', () => {
       fc.asyncProperty(restorable, async (any) => {
         let pieces: Uint8Array[];
         const state = largeStateOf(any);
-        expect(isLarge(state)).toBe(true);
+        expect(new ValueCounter().isLarge(state)).toBe(true);
         try {
           pieces = [...new LiveChunks(capturePieces(state))];
         } catch {
@@ -153,5 +155,42 @@ describe('a large state', () => {
       path: ['values', '-1'],
       message: expect.stringContaining('an instance of URL'),
     });
+  });
+});
+
+describe('a state with a large plain object', () => {
+  const numbers = () => Object.fromEntries(Array.from({ length: 50_000 }, (_, at) => [`key ${at}`, at]));
+
+  it('lists the keys of the object once, and examines its properties in slices', () => {
+    const counts = { listed: 0, examined: 0 };
+    const entries = new Proxy(numbers(), {
+      ownKeys: (target) => {
+        counts.listed++;
+        return Reflect.ownKeys(target);
+      },
+      getOwnPropertyDescriptor: (target, key) => {
+        counts.examined++;
+        return Reflect.getOwnPropertyDescriptor(target, key);
+      },
+    });
+    const { pieces } = new StateCheck('test').encode({ deep: { entries } }) as LiveChunks;
+    const examined = Array.from(pieces, () => counts.examined);
+    // The search for symbols also lists the keys of a proxy. It takes little time for other objects.
+    expect(counts.listed).toBe(2);
+    expect([...new Set(examined)]).toEqual([0, 10_000, 20_000, 30_000, 40_000, 50_000]);
+  });
+
+  it.each<[string, PropertyKey, PropertyDescriptor]>([
+    ['a getter', 'odd', { get: () => 1, enumerable: true }],
+    ['a property that is not enumerable', 'odd', { value: 1 }],
+    ['a symbol as a key', Symbol('odd'), { value: 1, enumerable: true }],
+    ['the key __proto__', '__proto__', { value: 1, enumerable: true }],
+  ])('is refused if the object has %s', (_, key, property) => {
+    const entries = Object.defineProperty(numbers(), key, property);
+    const encode = (state: object) => () => [...new StateCheck('test').encode(state)];
+    const code = 'ERR_STATE_NOT_RESTORABLE';
+    expect(encode({ entries })).toThrow(expect.objectContaining({ code, path: ['entries', String(key)] }));
+    const before = Array.from({ length: 20_000 }, () => ({}));
+    expect(encode({ before, entries })).toThrow(expect.objectContaining({ code }));
   });
 });

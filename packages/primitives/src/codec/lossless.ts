@@ -49,14 +49,14 @@ export function requireRestorable(state: unknown): number {
 export class RestorableParts {
   readonly #check = new LosslessCheck(new Set());
 
-  /** Whether a container can be restored, apart from its content. */
+  /** Whether a container can be restored, apart from its keys and its content. */
   acceptsContainer(container: object, depth: number): boolean {
     return this.#check.flawInContainer(container, depth) === undefined;
   }
 
-  /** Whether the key of an object or a `Map` can be restored. */
-  acceptsKey(container: object, key: unknown, depth: number): boolean {
-    return (container instanceof Map || key !== '__proto__') && this.accepts(key, depth);
+  /** Whether a property of an accepted object can be restored, apart from its value. Call it for all names, including those that are not enumerable. */
+  acceptsProperty(object: object, name: string): boolean {
+    return name !== '__proto__' && propertyFlaw(object, name) === undefined;
   }
 
   /** Whether a value can be restored with its content. */
@@ -121,7 +121,7 @@ class LosslessCheck {
     if (prototype === Array.prototype || prototype === Map.prototype || prototype === Set.prototype)
       return undefined;
     const isPlain = prototype !== null && isPlainPrototype(prototype);
-    return isPlain ? this.#hiddenIn(value) : flaw('an instance of a class');
+    return isPlain ? symbolFlaw(value) : flaw('an instance of a class');
   }
 
   /** Whether an object occurs a second time. Frozen objects may, because sharing them has no visible effect. */
@@ -151,14 +151,12 @@ class LosslessCheck {
 
   /** Finds a property that the encoder would ignore. */
   #hiddenIn(value: object): Flaw | undefined {
-    const [symbol] = Object.getOwnPropertySymbols(value);
-    if (symbol !== undefined) return at(String(symbol), flaw('a property with a symbol as its key'));
-    if (this.#seen === undefined || this.#seen.size > EXAMINED_OBJECTS_MAX) return undefined;
-    for (const key of Object.getOwnPropertyNames(value)) {
-      const property = Object.getOwnPropertyDescriptor(value, key);
-      if (property?.get !== undefined || property?.set !== undefined)
-        return at(key, flaw('a getter or setter'));
-      if (property?.enumerable === false) return at(key, flaw('a property that is not enumerable'));
+    const symbol = symbolFlaw(value);
+    if (symbol !== undefined || this.#seen === undefined || this.#seen.size > EXAMINED_OBJECTS_MAX)
+      return symbol;
+    for (const name of Object.getOwnPropertyNames(value)) {
+      const found = propertyFlaw(value, name);
+      if (found !== undefined) return found;
     }
     return undefined;
   }
@@ -192,6 +190,17 @@ class LosslessCheck {
 /** Also accepts the prototype of plain objects from another realm, such as a `vm` context. */
 function isPlainPrototype(prototype: unknown): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+function symbolFlaw(object: object): Flaw | undefined {
+  const [symbol] = Object.getOwnPropertySymbols(object);
+  return symbol === undefined ? undefined : at(String(symbol), flaw('a property with a symbol as its key'));
+}
+
+function propertyFlaw(object: object, name: string): Flaw | undefined {
+  const property = Object.getOwnPropertyDescriptor(object, name);
+  if (property?.get !== undefined || property?.set !== undefined) return at(name, flaw('a getter or setter'));
+  return property?.enumerable === false ? at(name, flaw('a property that is not enumerable')) : undefined;
 }
 
 function keyFlaw(key: unknown): Flaw | undefined {

@@ -35,6 +35,18 @@ it('a transaction retries and drains any number of jobs', () =>
     expect(shop.tasks.size).toBe(0);
   }));
 
+it('an idle queue deletes its surplus jobs when a new version lowers the retention', () =>
+  onNode(async ({ queues }, world) => {
+    const before = await queues.open(queue('tasks'));
+    await Promise.all((await before.addAll(JOBS)).map(({ id }) => before.cancel(id)));
+    const other = await startNode(world, 'other');
+    const tasks = await other.queues.open(
+      queue('tasks', { version: 2, retention: { failed: { maxItems: 10 } } }),
+    );
+    await before.close();
+    await world.until(() => tasks.counts.failed === 10, { withinMs: 10_000 });
+  }));
+
 it('schedules add their jobs although their next times do not fit into one command', () =>
   onNode(async ({ queues }, world) => {
     const tasks = await queues.open(queue('tasks'), { consensus: { maxCommandBytes: 4_096 } });

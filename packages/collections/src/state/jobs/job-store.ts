@@ -91,8 +91,10 @@ export class JobStore implements EntryStore {
   }
 
   /** Earliest time at which a command has to advance the queue. */
-  nextDueMs({ keepCompletedMs, keepFailedMs }: JobRules, nowMs: number): number {
+  nextDueMs({ keepCompleted, keepCompletedMs, keepFailed, keepFailedMs }: JobRules, nowMs: number): number {
     if (nowMs < this.table.nowMs - CLOCK_SKEW_MS) return nowMs;
+    if (this.table.count('completed') > keepCompleted || this.table.count('failed') > keepFailed)
+      return nowMs;
     const due = (state: StoredJobState, afterMs = 0): number =>
       (this.table.firstJob(state)?.sinceMs ?? Number.POSITIVE_INFINITY) + afterMs;
     return Math.min(

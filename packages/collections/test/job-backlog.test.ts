@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import type { CommandOperation } from '../src/state/command.ts';
+import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
+import type { JobRules } from '../src/state/jobs/job.ts';
+import type { JobStore } from '../src/state/jobs/job-store.ts';
+
+const RULES: JobRules = {
+  ...{ keepCompleted: 10_000, keepCompletedMs: 1_000, keepFailed: 10, keepFailedMs: 3_600_000 },
+  ...{ maxStalls: 1, keyConcurrency: 10, keyStarts: 3, keyPeriodMs: 1_000 },
+};
+const JOB = { value: new Uint8Array([1]), priority: 0, attempts: 1, delayMs: 0, key: null };
+
+const idsOf = (name: string, length: number): string[] =>
+  Array.from({ length }, (_, index) => `${name} ${index}`);
+
+/** Creates a queue. `apply` returns the log position of its command. */
+function createQueue() {
+  const state = new GroupState();
+  const apply = (operation: CommandOperation, nowMs: number): number =>
+    state.apply({ by: 'node', if: [], do: [operation] }, state.at + 1, () => {}, nowMs).at;
+  const limits = { version: 1, maxEntries: 1e4, maxBytes: 1e6, whenFull: 'reject', jobs: RULES } as const;
+  apply({ in: 'q', type: 'create', kind: 'queue', limits, lineage: 'a', epoch: 0 }, 1_000);
+  const store = (state.collections.get('q') as StoredCollection).store as JobStore;
+  const join = (capacity: number, nowMs: number): number =>
+    apply(
+      { in: 'q', type: 'joinWorker', isNew: true, worker: 'w', capacity, leaseMs: 1e4, lease: {} },
+      nowMs,
+    );
+  /** Sends the commands that the `JobKeeper` would send. */
+  const advance = (nowMs: number): void => {
+    while (store.nextDueMs(RULES, nowMs) <= nowMs) apply({ in: 'q', type: 'advanceJobs' }, nowMs);
+  };
+  return { table: store.table, apply, join, advance };
+}
+
+it('a queue deletes surplus failed jobs that a backlog of expired jobs has delayed', () => {
+  const { table, apply, join, advance } = createQueue();
+  const [completed, failed] = [idsOf('completed', 1_000), idsOf('failed', 600)];
+  apply({ in: 'q', type: 'addJobs', jobs: [...completed, ...failed].map((id) => ({ ...JOB, id })) }, 1_000);
+  join(1_000, 1_000);
+  const jobs = completed.map((id) => [id, table.job(id)?.token as number, null] as const);
+  apply({ in: 'q', type: 'completeJobs', worker: 'w', jobs }, 1_000);
+  for (const id of failed.slice(0, 300)) apply({ in: 'q', type: 'cancelJob', id }, 2_000);
+  advance(2_000);
+  expect([table.count('completed'), table.count('failed')]).toEqual([0, RULES.keepFailed]);
+});

@@ -44,3 +44,17 @@ it('a queue deletes surplus failed jobs that a backlog of expired jobs has delay
   advance(2_000);
   expect([table.count('completed'), table.count('failed')]).toEqual([0, RULES.keepFailed]);
 });
+
+it('jobs of a key keep their order if its period ends together with those of hundreds of other keys', () => {
+  const { table, apply, join, advance } = createQueue();
+  const add = (ids: readonly string[], nowMs: number): number =>
+    apply({ in: 'q', type: 'addJobs', jobs: ids.map((id) => ({ ...JOB, id, key: 'z' })) }, nowMs);
+  const others = idsOf('key', 600).map((key) => ({ ...JOB, id: key, key }));
+  join(others.length + 2, 1_000);
+  apply({ in: 'q', type: 'addJobs', jobs: others }, 1_000);
+  add(['first', 'second', 'ready', 'blocked'], 1_000);
+  join(1_000, 2_000);
+  add(['later'], 2_000);
+  advance(2_000);
+  expect(['blocked', 'later'].map((id) => table.job(id)?.state)).toEqual(['active', 'active']);
+});

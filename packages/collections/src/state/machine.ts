@@ -82,7 +82,7 @@ export function collectionsMachine(options: MachineOptions): CollectionsMachine 
     version,
     upgrade: conversions && version > 1 ? upgradeTo({ ...options, version }, conversions) : undefined,
     // Stored commands must keep their effect, including tokens. A new signature is a new group, and `version` belongs to the definition.
-    signature: `mosaik.collections.${kind}/${kind === 'queue' || kind === 'space' ? 6 : 4}`,
+    signature: `mosaik.collections.${kind}/${kind === 'queue' || kind === 'space' ? 7 : 4}`,
     leadership: isObserver ? 'observer' : 'normal',
     codecs: CODECS,
     create(use) {

@@ -234,6 +234,8 @@ export class JobChanges {
       },
       { ...worker, turn: this.table.next(), leasedAt },
     );
+    // During a backlog, this start may have replaced a period whose end `advance` had not processed yet.
+    if (rules.keyStarts > 0) this.unblock(job.key);
   }
 
   /** Continues with a job that was delayed. */

@@ -152,15 +152,16 @@ export class Replica {
   tick(): void {
     const { raft } = this.#options;
     if (this.#isOver) return;
-    const wasFollowing = raft.status.role === 'follower';
+    const { role, leader } = raft.status;
     try {
       raft.tick();
     } catch (thrown) {
       this.fail(toError(thrown));
     }
-    // The output of a follower that remains one is empty. With many idle groups, skipping it saves most of the cost of
-    // ticks.
-    if (!(wasFollowing && raft.status.role === 'follower')) this.poke();
+    // The output of a follower that keeps its leader is empty. With many idle groups, skipping it saves most of the cost of
+    // ticks. A learner remains a follower when it loses its leader.
+    const after = raft.status;
+    if (role !== 'follower' || after.role !== role || after.leader !== leader) this.poke();
   }
 
   /** Proposes commands. They are sent with the next output. */

@@ -257,3 +257,13 @@ describe('a leaving member that waits until another one has announced the group'
       await closing;
     }));
 });
+
+it('a learner forgets a leader that has failed, and does not wait for it when it closes', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startCluster(world, 3, { consensus: { maxVoters: 1 } });
+    await world.until(() => isFormed(nodes, 1), { withinMs: 20_000 });
+    const [leaving, staying] = nodes.filter(({ group }) => group.stats.role === 'learner') as [Node, Node];
+    nodes.find(({ group }) => group.stats.role === 'leader')?.host.crash();
+    expect(await leaveTogether(world, [leaving], 0)).toBeLessThan(1_000);
+    await world.until(() => staying.group.stats.leader === undefined, { withinMs: 1_000 });
+  }));

@@ -16,6 +16,8 @@ const REPEAT_MS = 100;
  * entry opens a session, which is closed at once, so it needs no entry kind of its own.
  */
 export class GracefulLeave {
+  /** Last index of the log when the member began to leave. */
+  readonly lastIndex: number;
   readonly #member: MemberContext;
   /** Sends a record to the current leader. */
   readonly #offer: (record: Uint8Array) => boolean;
@@ -28,6 +30,7 @@ export class GracefulLeave {
   constructor(member: MemberContext, offer: (record: Uint8Array) => boolean) {
     this.#member = member;
     this.#offer = offer;
+    this.lastIndex = member.works?.replica.status.lastIndex ?? 0;
     this.#nonce = member.runtime.randomBytes(NONCE_BYTES);
     this.#unsubscribe = member.changes.subscribe(() => this.#checkRemoval());
     this.#checkRemoval();
@@ -137,14 +140,18 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { state, incarnation, peers, leader } = member;
   if (state !== 'leaving' || incarnation?.works === undefined || peers.size === 0) return true;
-  const { configuration, isCommitted } = incarnation.works.replica.status.configuration;
+  const { status: own } = incarnation.works.replica;
+  const { configuration, isCommitted } = own.configuration;
   const others = configuration.voters.filter((id) => id !== incarnation.member);
   const losesVote = member.isEphemeral() && incarnation.preference !== 'observer';
   // The only voter does not hand a vote that is on disk to a member with a log in memory.
   const needsDisk =
     incarnation.isLeader && member.settings.maxVoters === 1 && others.length === 0 && !losesVote;
+  // Under load, some entries are always in transit. A log on disk keeps those that follow the beginning of the leave.
+  const upTo = member.isEphemeral() ? own.lastIndex : leaving.lastIndex;
   const isBystander = (status: MemberStatus): boolean =>
-    (status.preference === 'observer' || (needsDisk && status.isEphemeral)) && isServed(status, incarnation);
+    (status.preference === 'observer' || (needsDisk && status.isEphemeral)) &&
+    isServed(status, incarnation, upTo);
   const isLast =
     peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
     (!losesVote || others.every((id) => peers.lastStatusOf(id)?.isLeaving));
@@ -177,10 +184,13 @@ function mayTakeVote(status: MemberStatus | undefined): boolean {
   return status?.isLeaving === false && !status.isEphemeral && status.preference !== 'observer';
 }
 
-/** Whether a member has received every entry from this member, if this member leads. */
-function isServed({ member }: MemberStatus, { isLeader, works }: LogIncarnation): boolean {
+/** Whether a member has received the entries up to an index from this member, if this member leads. */
+function isServed({ member }: MemberStatus, { isLeader, works }: LogIncarnation, upTo: number): boolean {
   if (works === undefined) return false;
-  const { followers, lastIndex, commit } = works.replica.status;
+  if (!isLeader) return true;
+  const { followers, commit } = works.replica.status;
   const follower = followers.find(({ id }) => id === member);
-  return !isLeader || (follower?.match === lastIndex && follower.reportedCommit === commit);
+  return (
+    follower !== undefined && follower.match >= upTo && follower.reportedCommit >= Math.min(commit, upTo)
+  );
 }

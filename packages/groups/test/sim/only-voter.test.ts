@@ -67,3 +67,20 @@ it('a joiner founds the group at once if the only voter leaves before it has sen
     await joiner.group.execute({ put: 'y', value: 1 });
     expect(world.now - sinceMs).toBeLessThan(1_000);
   }));
+
+it('the only voter with a disk closes although members in memory keep sending commands', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [leader, learner] = (await startGroup(world, ['disk', 'memory'])) as [Node, Node];
+    world.faults.slow(leader.host, learner.host, { latencyMs: 30 });
+    const send = (): void => {
+      learner.group.execute({ put: 'z', value: 1 }).catch(() => {});
+      learner.host.runtime.setTimer(10, send);
+    };
+    send();
+    await learner.group.execute({ put: 'y', value: 1 });
+    const { index } = await leader.group.execute({ put: 'y', value: 2 });
+    const sinceMs = world.now;
+    await leader.close();
+    expect(world.now - sinceMs).toBeLessThan(1_000);
+    await learner.group.when().committed().reaches(index).wait();
+  }));

@@ -1,4 +1,5 @@
 /** The database of a log, as the worker uses it: synchronous, with one transaction for all pending operations. */
+import type { StatementSync } from 'node:sqlite';
 import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition } from '@mosaik/raft';
 import { killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
@@ -19,7 +20,7 @@ import {
   type WriteWork,
 } from './messages.ts';
 import { openDatabase, type RecoveredDatabase } from './recovery.ts';
-import { chunkKey, chunkRange, type RunRow } from './schema.ts';
+import { chunkKey, chunkRange, type RunRow, type SizeRow } from './schema.ts';
 
 /** Result of an operation. */
 export type Result = { readonly value: Value } | { readonly failure: LogFailure };
@@ -28,8 +29,10 @@ type ReadStep = Result | { readonly rest: ReadWork };
 
 /** Maximum size of a row of entries. Entries that are written together share a row, and rows are read as a whole. */
 const ROW_BYTES_MAX = 1024 * 1024;
-/** Maximum number of rows that are pruned at once. */
-const PRUNED_ROWS_MAX = 32;
+/** Maximum number of rows that are removed at once. */
+const REMOVED_ROWS_MAX = 32;
+/** Size of the removed rows at which a step ends. SQLite reads each page of a row to free it, which took up to 220 ms for 16 MB. */
+const REMOVED_BYTES_MAX = 1024 * 1024;
 /** Maximum number of rows that are read at once. Each may need its own access to the disk. */
 const READ_ROWS_MAX = 16;
 /** Maximum size of an entry in a row, without its data. */
@@ -223,16 +226,16 @@ export class LogDatabase {
    */
   #pruneSome(base: LogPosition): Value {
     if (base.index > this.#head.base.index) this.#head = { ...this.#head, base };
-    const { changes } = this.#open.statements.dropSomeRunsUpTo.run(base.index, PRUNED_ROWS_MAX);
-    return Number(changes) === PRUNED_ROWS_MAX ? 'more' : undefined;
+    const { sizesOfRuns, dropRun } = this.#open.statements;
+    return removeFirst(sizesOfRuns.all(base.index, REMOVED_ROWS_MAX), dropRun);
   }
 
   /** Removes some chunks of a snapshot. Returns `more` if others are left, so that other operations can run in between. */
   #dropSome(snapshot: number): Value {
-    const { statements } = this.#open;
-    if (Number(statements.dropSomeChunks.run(...chunkRange(snapshot)).changes) > 0) return 'more';
-    statements.dropSnapshot.run(snapshot);
-    return undefined;
+    const { sizesOfChunks, dropChunk, dropSnapshot } = this.#open.statements;
+    const more = removeFirst(sizesOfChunks.all(...chunkRange(snapshot), REMOVED_ROWS_MAX), dropChunk);
+    if (more === undefined) dropSnapshot.run(snapshot);
+    return more;
   }
 
   /** Runs one step of a read. Returns its result, or the rest of it, so that other operations can run in between. */
@@ -274,6 +277,18 @@ export class LogDatabase {
     this.#open.mark.close();
     this.#open.database.close();
   }
+}
+
+/** Removes the first of some rows, as many as fit into one step. Returns `more` if the step is full. */
+function removeFirst(sizes: readonly object[], dropRow: StatementSync): 'more' | undefined {
+  const rows = sizes as readonly SizeRow[];
+  let bytes = 0;
+  for (const { key, size } of rows) {
+    dropRow.run(key);
+    bytes += size;
+    if (bytes >= REMOVED_BYTES_MAX) return 'more';
+  }
+  return rows.length === REMOVED_ROWS_MAX ? 'more' : undefined;
 }
 
 function isWrite(work: LogWork): boolean {

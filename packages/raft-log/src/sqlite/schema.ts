@@ -47,6 +47,12 @@ export interface RunRow {
   readonly bytes: Uint8Array;
 }
 
+/** The key and size of a run or a chunk. SQLite knows the size without reading the bytes. */
+export interface SizeRow {
+  readonly key: number;
+  readonly size: number;
+}
+
 /** The prepared statements of a connection. */
 export type Statements = ReturnType<typeof prepareAll>;
 
@@ -71,8 +77,9 @@ const STATEMENTS = {
   runAt: 'SELECT first, last, bytes FROM runs WHERE first < ? ORDER BY first DESC LIMIT 1',
   cutRun: 'UPDATE runs SET last = ?, bytes = ? WHERE first = ?',
   dropRunsFrom: 'DELETE FROM runs WHERE first >= ?',
-  dropSomeRunsUpTo: `DELETE FROM runs WHERE first IN
-    (SELECT first FROM runs WHERE first <= ?1 AND last <= ?1 ORDER BY first LIMIT ?2)`,
+  sizesOfRuns: `SELECT first AS key, length(bytes) AS size FROM runs
+    WHERE first <= ?1 AND last <= ?1 ORDER BY first LIMIT ?2`,
+  dropRun: 'DELETE FROM runs WHERE first = ?',
   dropAllRuns: 'DELETE FROM runs',
   getSnapshot: 'SELECT bytes FROM snapshots WHERE id = ?',
   addSnapshot: 'INSERT INTO snapshots (id, bytes) VALUES (?, ?)',
@@ -82,7 +89,8 @@ const STATEMENTS = {
   addChunk: 'INSERT INTO chunks (key, bytes) VALUES (?, ?)',
   countChunks: 'SELECT count(*) AS count FROM chunks WHERE key >= ? AND key < ?',
   lastChunk: 'SELECT max(key) AS key FROM chunks',
-  dropSomeChunks: `DELETE FROM chunks WHERE key IN
-    (SELECT key FROM chunks WHERE key >= ? AND key < ? ORDER BY key LIMIT 16)`,
+  sizesOfChunks:
+    'SELECT key, length(bytes) AS size FROM chunks WHERE key >= ? AND key < ? ORDER BY key LIMIT ?',
+  dropChunk: 'DELETE FROM chunks WHERE key = ?',
   dropChunksBut: 'DELETE FROM chunks WHERE key < ? OR key >= ?',
 } as const;

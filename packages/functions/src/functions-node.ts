@@ -32,7 +32,7 @@ import { FAILURES_PER_TURN } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
 import { functionMetrics } from './metrics.ts';
 
-/** A peer needs one link. Further ones may open while the previous one ends. */
+/** A peer needs two links. Further ones may open while the previous ones end. */
 const LIMITS = { maxLinks: 4 } as const;
 
 /** The handlers and callers of a node. */
@@ -43,7 +43,9 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #handlers = new Map<FunctionId, HandlerNode>();
   /** Also contains the handlers that are closing, and wait for their running calls. */
   readonly #running = new Set<HandlerNode>();
-  readonly #links: CallLinks;
+  readonly #singleLinks: CallLinks;
+  /** Links for calls with streams. Busy streams fill the buffers of a link with thousands of messages, for which other calls would wait. */
+  readonly #streamLinks: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
   /** Changes with the catalog and with the handlers of this node. */
   readonly #changes = createWatch(0);
@@ -58,11 +60,13 @@ export class FunctionsNode extends Closable implements Functions {
       name: 'functions',
       onError: (error, where) => this.#log.error('%s: %o', where, error),
     });
-    this.#links = new CallLinks({
+    const links = {
       scope: this.#scope,
-      open: (peer, wait) => this.#open(peer, wait),
+      open: (peer: PeerId, wait: WaitOptions) => this.#open(peer, wait),
       signedMe: () => discovery.signedMe,
-    });
+    };
+    this.#singleLinks = new CallLinks(links);
+    this.#streamLinks = new CallLinks(links);
     const accepting = transport.accept(callProtocol, (link) => this.#serve(link), LIMITS);
     this.#scope.onClose(() => accepting[Symbol.dispose]());
     this.#scope.onClose(
@@ -135,13 +139,15 @@ export class FunctionsNode extends Closable implements Functions {
     const rules = listTicketRules('ticketRules', definition.handlersNeed, settings.ticketRules);
     const tickets = this.#options.discovery.checkTickets(rules, () => this.#changed());
     if (tickets.isNeeded) this.#scope.onClose(() => tickets[Symbol.dispose]());
+    const hasStream = isStreamed(definition, 'request') || isStreamed(definition, 'response');
     const node = new CallerNode({
       definition,
       settings,
       tickets,
       scope: this.#scope,
       isClosed: () => this.#refusesCalls,
-      links: this.#links,
+      links: hasStream ? this.#streamLinks : this.#singleLinks,
+      inFlight: (peer) => this.#singleLinks.inFlight(peer) + this.#streamLinks.inFlight(peer),
       metrics: functionMetrics(this.#options.transport.metrics, definition.name),
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,

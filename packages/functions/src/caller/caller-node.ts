@@ -44,6 +44,8 @@ interface CallerNodeOptions {
   /** Whether the node accepts no further calls. */
   readonly isClosed: () => boolean;
   readonly links: CallLinks;
+  /** Number of unanswered calls of all functions to a peer. */
+  readonly inFlight: (peer: PeerInfo['peer']) => number;
   readonly metrics: FunctionMetrics;
   /** Returns the known handlers of the function, this node included. */
   readonly handlers: () => readonly PeerInfo[];
@@ -254,10 +256,10 @@ export class CallerNode {
   }
 
   #createRoute(): CallRoute {
-    const { definition, scope, links, changes, metrics, tickets } = this.#options;
+    const { definition, scope, links, inFlight, changes, metrics, tickets } = this.#options;
     const { runtime } = scope;
     const load = {
-      inFlight: (peer: PeerInfo['peer']) => links.inFlight(peer),
+      inFlight,
       isAvoided: (peer: PeerInfo['peer']) => this.record.isAvoided(peer),
     };
     return {

@@ -23,7 +23,7 @@ interface CallLink {
   isUsed: boolean;
 }
 
-/** The links to the handlers of this node's calls: one for each peer, opened by the first call. */
+/** Links to the handlers of this node's calls: one for each peer, opened by the first call. */
 export class CallLinks {
   readonly #options: CallLinksOptions;
   readonly #links = new Map<PeerId, CallLink>();

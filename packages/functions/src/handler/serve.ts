@@ -8,8 +8,8 @@ import { IncomingCall, type RequestListener } from '../link/incoming-call.ts';
 import { Multiplexer } from '../link/multiplexer.ts';
 import type { ReceivedCall } from './handled-call.ts';
 
-/** Maximum number of calls of one peer that this node has received and not ended. */
-const CALLS_PER_PEER_MAX = 16_384;
+/** Maximum number of calls on one link that this node has received and not ended. */
+const CALLS_PER_LINK_MAX = 16_384;
 
 /** Runs the calls of one function. */
 export interface CallTarget {
@@ -73,7 +73,7 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   const { id, flags } = frame;
   const { functionId, remainingMs, trace, part } = decodeCall(frame);
   const target = options.find(functionId);
-  if (target === undefined || multiplexer.size >= CALLS_PER_PEER_MAX) {
+  if (target === undefined || multiplexer.size >= CALLS_PER_LINK_MAX) {
     const refusal =
       target === undefined
         ? { code: FunctionCode.NotFound, message: 'this node does not handle the function' }

@@ -4,5 +4,5 @@ export const WINDOW_BYTES: number = 256 * 1024;
 /** Counts for each response in addition to its length, which limits the number of small ones. */
 export const MESSAGE_COST_BYTES = 16;
 
-/** Maximum total size of the requests of one peer whose calls have not ended. Further calls are refused. */
+/** Maximum total size of the requests on one link whose calls have not ended. Further calls are refused. */
 export const REQUEST_BYTES_MAX: number = 64 * 1024 * 1024;

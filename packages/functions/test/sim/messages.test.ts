@@ -192,3 +192,19 @@ it('sends a request as it was at the call, although its schema is asynchronous a
     expect(await Promise.all([1, 2].map((n) => echo(Object.assign(reused, { n }))))).toEqual([1, 2]);
   });
 });
+
+it('calls with streams share a link that other calls do not use, so that these do not wait for streamed messages', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { caller, handler } = await startNodes(world, 'caller', 'handler');
+    const message = new Uint8Array(1);
+    handler.functions.handler(Down, () => [message]);
+    handler.functions.handler(Up, async (messages) => (await Array.fromAsync(messages)).length);
+    handler.functions.handler(Length, ({ length }) => length);
+    await Array.fromAsync(caller.functions.caller(Down)(0));
+    await caller.functions.caller(Up)([message]);
+    expect(linksOf(caller)).toBe(1);
+    await caller.functions.caller(Length)(message);
+    expect(linksOf(caller)).toBe(2);
+    await world.until(() => linksOf(caller) === 0, { withinMs: 180_000 });
+  });
+});

@@ -3,11 +3,14 @@ import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
 import type { VersionContent } from '../version.ts';
+import { bytesOfChange } from './change-size.ts';
 import { BACKLOG_MAX, ChangeSubscription } from './change-subscription.ts';
 import { SubscriberScheduler } from './subscriber-scheduler.ts';
 
-/** Maximum number of recent changes that are kept for subscribers that continue from an earlier version. */
+/** Number of recent changes that are kept for subscribers that continue from an earlier version. At twice as many, older ones are removed. */
 const RECENT_MAX = 1_024;
+/** The same limit for the size of these changes. Without it, overwriting one value of 500 KB kept 1 GB in use. */
+const RECENT_BYTES_MAX = 16 * 1024 ** 2;
 
 type Subscriber = Pick<ChangeSubscription, 'receive' | 'end'>;
 
@@ -16,6 +19,8 @@ interface Topic {
   readonly subscribers: Set<Subscriber>;
   /** The events that the subscribers have not received yet. */
   unpublished: StateEvent[];
+  /** Size of the changes among them. */
+  unpublishedBytes: number;
 }
 
 interface SubscribeOptions {
@@ -36,6 +41,7 @@ export class ChangeFeed {
   /** The topics with unpublished events. */
   readonly #changed = new Set<Topic>();
   #recent: StateChange[] = [];
+  #recentBytes = 0;
   /** All changes after this position are in `#recent`. */
   #completeSince = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -55,6 +61,7 @@ export class ChangeFeed {
   /** Discards the recent changes, up to those at a position. */
   #restart({ at }: { readonly at: number }): void {
     this.#recent = [];
+    this.#recentBytes = 0;
     this.#completeSince = at;
   }
 
@@ -64,12 +71,15 @@ export class ChangeFeed {
       for (const change of event.removal.changes()) this.push({ type: 'change', change });
       return;
     }
+    const bytes = event.type === 'change' ? bytesOfChange(event.change) : 0;
     if (event.type === 'change') {
-      this.#keep(event.change);
+      this.#keep(event.change, bytes);
       if (event.change.leaseEnded !== undefined) this.onLeaseEnded?.(event.change);
     } else this.#restart(event.type === 'removed' ? event.removal : event.after);
-    for (const topic of this.#topicsOf(event))
+    for (const topic of this.#topicsOf(event)) {
+      topic.unpublishedBytes += bytes;
       if (topic.unpublished.push(event) === 1) this.#changed.add(topic);
+    }
   }
 
   #topicsOf(event: StateEvent): Iterable<Topic> {
@@ -78,21 +88,32 @@ export class ChangeFeed {
     return topic === undefined ? [] : [topic];
   }
 
-  #keep(change: StateChange): void {
-    this.#recent.push(change);
-    if (this.#recent.length < 2 * RECENT_MAX) return;
-    this.#completeSince = (this.#recent[RECENT_MAX - 1] as StateChange).at;
-    this.#recent = this.#recent.slice(RECENT_MAX);
+  #keep(change: StateChange, bytes: number): void {
+    const recent = this.#recent;
+    recent.push(change);
+    this.#recentBytes += bytes;
+    if (recent.length < 2 * RECENT_MAX && this.#recentBytes < 2 * RECENT_BYTES_MAX) return;
+    let first = recent.length;
+    this.#recentBytes = 0;
+    for (; first > Math.max(1, recent.length - RECENT_MAX); first--) {
+      const withEarlier = this.#recentBytes + bytesOfChange(recent[first - 1] as StateChange);
+      if (withEarlier > RECENT_BYTES_MAX) break;
+      this.#recentBytes = withEarlier;
+    }
+    this.#completeSince = (recent[first - 1] as StateChange).at;
+    this.#recent = recent.slice(first);
   }
 
   /** Publishes the new events. All subscribers of a collection share one array of them. */
   flush(): void {
     if (this.#changed.size === 0) return;
     for (const topic of this.#changed) {
-      const events = topic.unpublished;
+      const { unpublished: events, unpublishedBytes: bytes } = topic;
       const hasRemoval = events.some(({ type }) => type === 'removed');
+      const batch = { events, bytes, hasRemoval };
       topic.unpublished = [];
-      for (const subscriber of topic.subscribers) subscriber.receive(events, hasRemoval);
+      topic.unpublishedBytes = 0;
+      for (const subscriber of topic.subscribers) subscriber.receive(batch);
     }
     this.#changed.clear();
   }
@@ -115,14 +136,14 @@ export class ChangeFeed {
 
   /** Calls `observer` with the further events of a collection. It must neither use the feed nor call user code. */
   observe(name: string, observer: (events: readonly StateEvent[]) => void): () => void {
-    return this.#add(name, { receive: observer, end: () => {} });
+    return this.#add(name, { receive: ({ events }) => observer(events), end: () => {} });
   }
 
   /** Returns a function that removes the subscriber. */
   #add(name: string, subscriber: Subscriber): () => void {
     // The new subscriber must not receive earlier events.
     this.flush();
-    const topic = this.#topics.get(name) ?? { subscribers: new Set(), unpublished: [] };
+    const topic = this.#topics.get(name) ?? { subscribers: new Set(), unpublished: [], unpublishedBytes: 0 };
     this.#topics.set(name, topic);
     topic.subscribers.add(subscriber);
     return () => {

@@ -9,6 +9,8 @@ import type { SubscriberScheduler } from './subscriber-scheduler.ts';
 export const BACKLOG_MAX = 4_096;
 /** Maximum number of changes that wait for a subscriber that was delayed by other subscribers. */
 const DELAYED_BACKLOG_MAX = 8 * BACKLOG_MAX;
+/** Size of the waiting changes beyond which a subscriber receives differences, however few the changes are. */
+const BACKLOG_BYTES_MAX = 64 * 1024 ** 2;
 /** Number of entries that are returned or compared before other events run. */
 const STEPS_PER_TURN = 1_024;
 
@@ -25,6 +27,16 @@ export type FeedItem =
 
 type SingleEvent = Exclude<StateEvent, { type: 'removed' }>;
 
+/** Events that are published together. All subscribers of a collection share them. */
+interface EventBatch {
+  /** At least one event. */
+  readonly events: readonly StateEvent[];
+  /** Size of the changes that count towards {@link BACKLOG_BYTES_MAX}. */
+  readonly bytes: number;
+  /** Whether an event is a removal, which stands for more changes than the backlog may have. */
+  readonly hasRemoval: boolean;
+}
+
 interface ChangeSubscriptionOptions {
   readonly runtime: Runtime;
   readonly scheduler: SubscriberScheduler;
@@ -38,14 +50,15 @@ interface ChangeSubscriptionOptions {
 export class ChangeSubscription {
   readonly #name: string;
   readonly #options: ChangeSubscriptionOptions;
-  /** The arrays of events that were received, which are shared with other subscribers. */
-  readonly #received: (readonly StateEvent[])[] = [];
-  /** Earlier arrays in reverse order. The last one is being read. */
-  #reading: (readonly StateEvent[])[] = [];
-  /** Position in the array that is being read. */
+  readonly #received: EventBatch[] = [];
+  /** Earlier batches in reverse order. The last one is being read. */
+  #reading: EventBatch[] = [];
+  /** Position in the batch that is being read. */
   #next = 0;
   /** Number of queued events. */
   #backlog = 0;
+  /** Size of the batches that were not read to their end. */
+  #backlogBytes = 0;
   /** The remaining changes of a removal that was taken from the queue. */
   #removed: Iterator<StateChange, void> | undefined;
   /** The next event, if it was already taken from the queue. */
@@ -75,11 +88,8 @@ export class ChangeSubscription {
   begin(changes: readonly StateChange[] | undefined, { at, seen = 0 }: VersionContent): void {
     if (changes !== undefined) {
       const own = changes.filter((change) => change.in === this.#name);
-      if (own.length > 0)
-        this.receive(
-          own.map((change) => ({ type: 'change', change })),
-          false,
-        );
+      const events = own.map((change) => ({ type: 'change', change }) as const);
+      if (events.length > 0) this.receive({ events, bytes: 0, hasRemoval: false });
       while (this.#last.seen < seen && this.#isNextOf(at)) this.#step();
       return;
     }
@@ -98,15 +108,18 @@ export class ChangeSubscription {
     return this.#isEnded && this.#signals.some((signal) => signal?.aborted);
   }
 
-  /** Queues at least one event. A removal stands for more changes than the backlog may have. */
-  receive(events: readonly StateEvent[], hasRemoval: boolean): void {
+  /** Queues events, unless the queue is full. */
+  receive(batch: EventBatch): void {
     if (this.#overflow !== undefined) return;
     this.#hasWaitedForOthers ||=
       this.#backlog > 0 && this.#waiting.length > 0 && this.#budget.pause === undefined;
-    this.#received.push(events);
-    this.#backlog += events.length;
+    // A single large batch does not show that the subscriber is slow.
+    const isTooLarge = this.#backlogBytes > BACKLOG_BYTES_MAX;
+    this.#received.push(batch);
+    this.#backlog += batch.events.length;
+    this.#backlogBytes += batch.bytes;
     const backlogMax = this.#hasWaitedForOthers ? DELAYED_BACKLOG_MAX : BACKLOG_MAX;
-    if (hasRemoval || this.#backlog > backlogMax) this.#overflow = this.#copyOfState();
+    if (batch.hasRemoval || isTooLarge || this.#backlog > backlogMax) this.#overflow = this.#copyOfState();
     this.#wake();
   }
 
@@ -203,11 +216,12 @@ export class ChangeSubscription {
       return undefined;
     }
     if (this.#reading.length === 0) this.#reading = this.#received.splice(0).reverse();
-    const events = this.#reading.at(-1) as readonly StateEvent[];
+    const { events, bytes } = this.#reading.at(-1) as EventBatch;
     const event = events[this.#next++];
     this.#backlog--;
     if (this.#next === events.length) {
       this.#reading.pop();
+      this.#backlogBytes -= bytes;
       this.#next = 0;
     }
     return event;

@@ -2,7 +2,7 @@ import type { Storage } from '@mosaik/groups';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { list, type MapChange, map, type Notice } from '../../src/index.ts';
+import { list, type MapChange, map, type Notice, type WriteResult } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
@@ -238,3 +238,34 @@ it('a signal ends the changes that remain after the collections were closed', ()
     aborting.abort();
     expect((await changes.next()).done).toBe(true);
   }));
+
+describe('the changes of large values', { timeout: 60_000 }, () => {
+  const Files = map<Uint8Array>('files');
+  const FILE = new Uint8Array(1_000_000);
+
+  it('continue after a recent version, and begin with all entries after one that is 32 MiB old', () =>
+    onNode(async ({ collections }) => {
+      const files = await collections.open(Files);
+      const written: WriteResult[] = [];
+      for (let count = 0; count < 36; count++) written.push(await files.set('file', FILE));
+      const types: (string | undefined)[] = [];
+      for (const { version } of written.slice(0, -1))
+        types.push((await take(files.changes({ from: version }), 1))[0]?.type);
+      expect(types).toEqual([...Array(17).fill('reset'), ...Array(18).fill('set')]);
+    }));
+
+  it('are the differences for a reader that is 64 MiB behind, and complete for one that keeps up', () =>
+    onNode(async ({ collections }) => {
+      const files = await collections.open(Files);
+      const [slow, fast] = [files.changes(), files.changes()];
+      for (let count = 0; count < 75; count++) {
+        await files.set('file', FILE);
+        expect((await fast.next()).value?.type).toBe('set');
+      }
+      expect((await take(slow, 71)).map(({ type }) => type)).toEqual([
+        ...Array(69).fill('set'),
+        'reset',
+        'set',
+      ]);
+    }));
+});

@@ -9,7 +9,6 @@ import {
   type PeerId,
   type Runtime,
   requireWaitOptions,
-  sleep,
   type Timer,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -23,7 +22,7 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
-import { endingsOf } from './lease-endings.ts';
+import { endWantedLeases } from './lease-endings.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { reportIfSlow } from './slow-wait.ts';
@@ -41,8 +40,6 @@ function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): b
 const log = createLog('collections');
 
 const LINEAGE_BYTES = 4;
-/** Maximum time for which closing a handle waits for the end of its leases. */
-const END_LEASES_MS = 1_000;
 const EMPTY = new GroupState();
 
 /**
@@ -67,6 +64,8 @@ export class CollectionsReplica {
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
   readonly #openHandles = new Map<number, NonNullable<Lease['process']>>();
+  /** Handles that have tied an entry to themselves. Closing the others needs no search of all leases. */
+  readonly #handlesWithLeases = new Set<number>();
   #isSuspended = false;
   #hasAnyVersion = false;
   #confirmedLineage: string | undefined;
@@ -205,6 +204,9 @@ export class CollectionsReplica {
   /** Runs a command, and waits until reads show it. */
   async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
+    for (const operation of request.do)
+      if ('lease' in operation && operation.lease?.process !== undefined)
+        this.#handlesWithLeases.add(operation.lease.process[2]);
     this.#pendingWrites++;
     this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
     try {
@@ -248,15 +250,13 @@ export class CollectionsReplica {
    */
   async endLeases([, id, handle]: NonNullable<Lease['process']>): Promise<void> {
     this.#openHandles.delete(handle);
-    const isOwn = ({ by, process }: Lease): boolean =>
-      by === this.by && process?.[1] === id && process[2] === handle;
-    const commands = endingsOf(this.state.leases.clone(), isOwn);
-    let next = commands.next();
-    if (next.done === true) return;
-    const endAll = async (): Promise<void> => {
-      for (; next.done !== true; next = commands.next()) await this.executeEach(next.value);
-    };
-    await Promise.race([endAll().catch(() => {}), sleep(this.runtime, END_LEASES_MS)]);
+    if (!this.#handlesWithLeases.has(handle)) return;
+    await endWantedLeases(this.state.leases.clone(), {
+      runtime: this.runtime,
+      isWanted: ({ by, process }) => by === this.by && process?.[1] === id && process[2] === handle,
+      execute: (operations) => this.executeEach(operations),
+    });
+    this.#handlesWithLeases.delete(handle);
   }
 
   /** Whether the entries of a lease are tied to an open handle of this process. */

@@ -42,7 +42,25 @@ export function leaseKey(entry: { readonly in: string; readonly key: SortKey }):
 /** Deletes the leases of all entries of a collection. */
 export function deleteLeasesOf(leases: Leases, name: string): void {
   // No other name is between a name and this one.
-  leases.deleteRange([name], [`${name}\0`], false);
+  const [from, until] = [[name], [`${name}\0`]];
+  const others = leases.size > 2 * LEASES_AT_ONCE ? fewOutside(leases, from, until) : undefined;
+  if (others === undefined) {
+    leases.deleteRange(from, until, false);
+    return;
+  }
+  // Deleting a range reads all of it, which took 130 ms for 500,000 leases.
+  leases.clear();
+  for (const [place, lease] of others) leases.set(place, lease);
+}
+
+/** Returns the leases outside of a range whose bounds are no keys, or undefined if there are more than {@link LEASES_AT_ONCE}. */
+function fewOutside(leases: Leases, from: SortKey, until: SortKey): readonly LeaseRow[] | undefined {
+  const rows = [leases.entriesReversed(from), leases.entries(until)].flatMap((side) =>
+    Iterator.from(side)
+      .take(LEASES_AT_ONCE + 1)
+      .toArray(),
+  );
+  return rows.length > LEASES_AT_ONCE ? undefined : rows;
 }
 
 const duration = v.pipe(v.number(), v.safeInteger(), v.minValue(1));

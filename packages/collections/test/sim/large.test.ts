@@ -145,6 +145,51 @@ describe('a large collection', () => {
       expect(other.size).toBe(0);
     }));
 
+  it('searches its leases only for a closed handle that has tied an entry to itself, and over several turns', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections, host } = await startNode(world, 'node');
+      const scores = await collections.open(Scores);
+      const [plain, tied] = [await collections.open(Scores), await collections.open(Scores)];
+      using applied = vi.spyOn(GroupState.prototype, 'apply');
+      await Promise.all(entries.map(([key, value]) => scores.set(key, value, { forMs: 60_000 })));
+      await tied.set('tied', 1, { whileAlive: true });
+      const searched = countPerTurn(host.runtime);
+      // The search reads `by` of each lease.
+      for (const lease of (applied.mock.contexts[0] as GroupState).leases.values()) {
+        const { by } = lease;
+        Object.defineProperty(lease, 'by', {
+          get() {
+            searched.count();
+            return by;
+          },
+        });
+      }
+      await plain.close();
+      expect(searched.max).toBe(0);
+      await tied.close();
+      expect(searched.max).toBeLessThan(COUNT);
+      expect([scores.has('tied'), scores.size]).toEqual([false, COUNT]);
+    }));
+
+  it.each([0, 3, 600])(
+    'is cleared without reading its leases, unless others have many (%d each)',
+    (count) => {
+      const leases = createTree<{ at: number; by: string }>();
+      for (const [name, size] of [
+        ['', count],
+        ['a', COUNT],
+        ['a\0', count],
+      ] as const)
+        for (let key = 0; key < size; key++) leases.set(leaseKey({ in: name, key }), { at: key, by: name });
+      const before = leases.clone();
+      using ranges = vi.spyOn(leases, 'deleteRange');
+      deleteLeasesOf(leases, 'a');
+      expect(leases.toArray()).toEqual(before.toArray().filter(([, { by }]) => by !== 'a'));
+      expect(before.size).toBe(COUNT + 2 * count);
+      expect(ranges).toHaveBeenCalledTimes(count === 600 ? 1 : 0);
+    },
+  );
+
   it('removes only the leases of the collection that is cleared', () => {
     const leases = createTree<{ at: number; by: string }>();
     for (const name of ['a', 'a\0', 'ab', ''])

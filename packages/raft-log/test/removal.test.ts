@@ -63,4 +63,15 @@ describe('a log in SQLite removes about 1 MiB in each step', { timeout: 30_000 }
       expect(database.readSome(last)).toHaveProperty('failure');
       expect(database.readSome({ ...last, snapshot: 2, position: 0 })).toHaveProperty('value');
     }));
+
+  it('and more while more is written, so that its file does not grow', () =>
+    withDatabase((database) => {
+      const bytes = new Uint8Array(ROW_BYTES);
+      const chunks = (snapshot: number): LogWork[] =>
+        Array.from({ length: ROWS }, (_, position) => ({ kind: 'chunk', snapshot, position, bytes }));
+      database.run(chunks(1));
+      database.run([{ kind: 'drop', snapshot: 9 }]);
+      const results = database.run([{ kind: 'drop', snapshot: 1 }, ...chunks(2)]);
+      expect(results?.[0]).toEqual({ value: undefined });
+    }));
 });

@@ -31,8 +31,8 @@ type ReadStep = Result | { readonly rest: ReadWork };
 const ROW_BYTES_MAX = 1024 * 1024;
 /** Maximum number of rows that are removed at once. */
 const REMOVED_ROWS_MAX = 32;
-/** Size of the removed rows at which a step ends. SQLite reads each page of a row to free it, which took up to 220 ms for 16 MB. */
-const REMOVED_BYTES_MAX = 1024 * 1024;
+/** Size of the removed rows at which a step ends if nothing is added. SQLite reads each page of a row to free it, which took up to 220 ms for 16 MB. */
+const REMOVED_BYTES = 1024 * 1024;
 /** Maximum number of rows that are read at once. Each may need its own access to the disk. */
 const READ_ROWS_MAX = 16;
 /** Maximum size of an entry in a row, without its data. */
@@ -53,6 +53,10 @@ export class LogDatabase {
   /** Entries that were appended and are not in a row yet. */
   #pending: RunRow[] = [];
   #pendingBytes = 0;
+  /** Size of the data that the latest transaction adds. */
+  #addedBytes = 0;
+  /** Size of the removed rows at which a step of the current transaction ends. */
+  #removableBytes = REMOVED_BYTES;
   /** Whether the current transaction is in the database. */
   #isCommitted = false;
   #failure: LogFailure | undefined;
@@ -95,8 +99,7 @@ export class LogDatabase {
     if (this.#killedOperation !== undefined)
       this.#isAtKilledOperation = works.some((work) => operationOf(work) === this.#killedOperation);
     try {
-      if (hasWrites) this.#open.statements.begin.run();
-      if (hasWrites) this.#reach('begun');
+      if (hasWrites) this.#begin(works);
       const results = works.map((work) => this.#do(work));
       if (hasWrites) this.#commit();
       return results;
@@ -122,6 +125,15 @@ export class LogDatabase {
     this.#failure = failure;
     rollBack(this.#open.database);
     return works.map(() => ({ failure }));
+  }
+
+  #begin(works: readonly LogWork[]): void {
+    const addedBytes = works.reduce((sum, work) => sum + addedBytesOf(work), 0);
+    // A removal must keep up with the writes, and takes part in every second transaction or more.
+    this.#removableBytes = REMOVED_BYTES + this.#addedBytes + addedBytes;
+    this.#addedBytes = addedBytes;
+    this.#open.statements.begin.run();
+    this.#reach('begun');
   }
 
   #commit(): void {
@@ -227,13 +239,14 @@ export class LogDatabase {
   #pruneSome(base: LogPosition): Value {
     if (base.index > this.#head.base.index) this.#head = { ...this.#head, base };
     const { sizesOfRuns, dropRun } = this.#open.statements;
-    return removeFirst(sizesOfRuns.all(base.index, REMOVED_ROWS_MAX), dropRun);
+    return removeFirst(sizesOfRuns.all(base.index, REMOVED_ROWS_MAX), dropRun, this.#removableBytes);
   }
 
   /** Removes some chunks of a snapshot. Returns `more` if others are left, so that other operations can run in between. */
   #dropSome(snapshot: number): Value {
     const { sizesOfChunks, dropChunk, dropSnapshot } = this.#open.statements;
-    const more = removeFirst(sizesOfChunks.all(...chunkRange(snapshot), REMOVED_ROWS_MAX), dropChunk);
+    const sizes = sizesOfChunks.all(...chunkRange(snapshot), REMOVED_ROWS_MAX);
+    const more = removeFirst(sizes, dropChunk, this.#removableBytes);
     if (more === undefined) dropSnapshot.run(snapshot);
     return more;
   }
@@ -280,15 +293,20 @@ export class LogDatabase {
 }
 
 /** Removes the first of some rows, as many as fit into one step. Returns `more` if the step is full. */
-function removeFirst(sizes: readonly object[], dropRow: StatementSync): 'more' | undefined {
+function removeFirst(sizes: readonly object[], dropRow: StatementSync, maxBytes: number): 'more' | undefined {
   const rows = sizes as readonly SizeRow[];
   let bytes = 0;
   for (const { key, size } of rows) {
     dropRow.run(key);
     bytes += size;
-    if (bytes >= REMOVED_BYTES_MAX) return 'more';
+    if (bytes >= maxBytes) return 'more';
   }
   return rows.length === REMOVED_ROWS_MAX ? 'more' : undefined;
+}
+
+function addedBytesOf(work: LogWork): number {
+  if (work.kind === 'chunk') return work.bytes.length;
+  return work.kind === 'append' ? (work.run?.bytes.length ?? 0) : 0;
 }
 
 function isWrite(work: LogWork): boolean {

@@ -48,8 +48,8 @@ export class Share {
   readonly #writer = new BlockWriter();
   /** The members without data. The one that has waited longest comes first. */
   readonly #idle = new Set<ShareMember>();
-  /** The members that have joined or reported since a member was last removed. The others may have failed with it. */
-  readonly #survivors = new Set<ShareMember>();
+  /** The members that were sent a check since a member was last removed. If one of them is idle, it has answered and did not fail as well. */
+  readonly #checked = new Set<ShareMember>();
   /** Data that no member has, in ascending order. */
   #waiting: ShareEntry[] = [];
   /** Sequence number after the last datum that the share has received. */
@@ -79,7 +79,6 @@ export class Share {
     this.#lostFrom = undefined;
     this.members.add(member);
     this.#idle.add(member);
-    this.#survivors.add(member);
     void this.#follow(member);
     onChange();
     this.#reportAbandoned();
@@ -129,8 +128,9 @@ export class Share {
       if (this.#waiting.length === 0 || this.#isOver) break;
       const count = Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size));
       this.#idle.delete(member);
-      if (this.#waiting[0]?.isSuspect && !this.#survivors.has(member)) {
+      if (this.#waiting[0]?.isSuspect && !this.#checked.has(member)) {
         // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
+        this.#checked.add(member);
         member.link.sendEncoded(encodeCheck()).catch(() => {});
         continue;
       }
@@ -169,14 +169,13 @@ export class Share {
     member.processed(count);
     if (member.unread.length > 0 || !this.members.has(member)) return;
     this.#idle.add(member);
-    this.#survivors.add(member);
     this.#distribute();
   }
 
   #remove(member: ShareMember): void {
     if (!this.members.delete(member)) return;
     this.#idle.delete(member);
-    this.#survivors.clear();
+    this.#checked.clear();
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.#end(0));

@@ -148,6 +148,31 @@ describe.each([0, 4])(
   },
 );
 
+describe('members of a share that fail together while a report is in transit', () => {
+  it.each(['kill', 'powerLoss'] as const)('lose no datum if the distant one fails by %s', async (mode) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startNodes(world, 'producer', 'near', 'distant', 'healthy');
+      const { producer, near, distant, healthy } = nodes;
+      world.faults.slow(producer.host, distant.host, { latencyMs: 100 });
+      const items = producer.streams.producer(Items);
+      near.streams.consumer(Items, { share: 'workers' });
+      await items.when().subscribed();
+      const records = distant.streams.consumer(Items, { share: 'workers' }).records();
+      await items.when().subscribed().minimumOf(2);
+      await sendItems(items, 2);
+      expect((await records.next()).value).toMatchObject({ datum: { n: 1 } });
+      // The next read reports the datum as processed.
+      void records.next();
+      await world.sleep(10);
+      near.host.crash({ mode: 'kill' });
+      distant.host.crash({ mode });
+      await world.sleep(1_000);
+      const consumer = healthy.streams.consumer(Items, { share: 'workers' });
+      expect((await consumer.records().next()).value).toMatchObject({ datum: { n: 0 } });
+    });
+  });
+});
+
 describe('consumers that share a stream while they crash, leave and are cut off', () => {
   it('process every datum, or report it as a gap', async () => {
     await eachSeed({ count: 4, long: 2_000 }, runShareSwarm);

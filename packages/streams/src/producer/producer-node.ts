@@ -215,15 +215,14 @@ export class ProducerNode<In> {
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
   async close(): Promise<void> {
     this.stopAccepting();
-    this.#scope.after(FINISH_MS, () => {
-      if (this.#shares.abandon())
-        log.alert(
-          'the producer of "%s" was closed before its shares had processed all data',
-          this.definition.name,
-        );
-    });
+    this.#scope.after(FINISH_MS, () => this.#shares.abandon());
+    const isProcessed = this.#shares.ended();
     await Promise.all([this.#fanout.finish(FINISH_MS), this.sendQueue.close(this.#sends)]);
-    await this.#shares.ended();
+    if (!(await isProcessed))
+      log.alert(
+        'the producer of "%s" was closed before its shares had processed all data',
+        this.definition.name,
+      );
     await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();

@@ -41,8 +41,8 @@ interface ShareOptions {
  * idle member. Unprocessed data of a lost member goes to another one.
  */
 export class Share {
-  /** Resolves when the share has ended. */
-  readonly ended: Promise<void>;
+  /** Resolves when the share has ended, with whether its members have processed all data. */
+  readonly ended: Promise<boolean>;
   readonly members: Set<ShareMember> = new Set();
   readonly #options: ShareOptions;
   readonly #writer = new BlockWriter();
@@ -58,6 +58,7 @@ export class Share {
   readonly #abandoned: Sequence[] = [];
   #lostFrom: Sequence | undefined;
   #isOver = false;
+  #isComplete = false;
   #timer: Timer | undefined;
   #wake: (() => void) | undefined;
 
@@ -66,7 +67,7 @@ export class Share {
     this.#next = options.first;
     this.#lostFrom = options.lostFrom;
     this.ended = new Promise((resolve) => {
-      options.scope.spawn('share', (closing) => this.#run(closing).finally(resolve));
+      options.scope.spawn('share', (closing) => this.#run(closing).finally(() => resolve(this.#isComplete)));
     });
     void options.source.ended.then((end) => this.#onSourceEnded(end));
   }
@@ -213,6 +214,7 @@ export class Share {
   #end(code: StreamCode | 0): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#isComplete = code === 0 && this.#firstUnread === undefined;
     this.#timer?.cancel();
     const { source, onEnd } = this.#options;
     // A consumer that returns from now on begins another share.

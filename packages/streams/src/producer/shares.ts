@@ -52,16 +52,14 @@ export class Shares {
     share.add(new ShareMember(link, info, this.#options.scope.runtime));
   }
 
-  /** Resolves when the members have processed all data, or had enough time for it. Call this when the producer has ended. */
-  async ended(): Promise<void> {
-    await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
+  /** Resolves when the current shares have ended, with whether their members have processed all data. Call this when the producer closes. */
+  async ended(): Promise<boolean> {
+    return (await Promise.all([...this.#shares.values()].map(({ ended }) => ended))).every(Boolean);
   }
 
-  /** Ends all shares at once. Returns whether there were any. */
-  abandon(): boolean {
-    const shares = [...this.#shares.values()];
-    for (const share of shares) share.abandon();
-    return shares.length > 0;
+  /** Ends all shares at once. */
+  abandon(): void {
+    for (const share of [...this.#shares.values()]) share.abandon();
   }
 
   #create(key: string, candidate: ShareCandidate): Share {

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -213,4 +214,27 @@ it.each([
     producerNode.streams.producer(Backlog);
     await world.until(() => types.includes('gap'), { withinMs: 30_000 });
   });
+});
+
+it.each([
+  ['processes its data', 0],
+  ['is killed', 1],
+  ['is closed', 1],
+] as const)('a closing producer whose last member of a share %s prints %d alerts', async (event, alerts) => {
+  const lines: string[] = [];
+  using _ = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const consumer = consumerNode.streams.consumer(Items, { share: 'workers' });
+    const producer = producerNode.streams.producer(Items);
+    await producer.when().subscribed();
+    await producer.send({ n: 0 });
+    const closing = producer.close();
+    await world.sleep(1_000);
+    if (event === 'processes its data') await consumer.receive();
+    if (event === 'is killed') consumerNode.host.crash({ mode: 'kill' });
+    else await consumer.close();
+    await closing;
+  });
+  expect(lines.filter((line) => line.includes('before its shares had processed'))).toHaveLength(alerts);
 });

@@ -53,6 +53,8 @@ export interface GroupsTestOptions {
     readonly placement?: Partial<PlacementRules>;
     /** Members repeat to each other up to which command they have received results. Default true. */
     readonly remindsMembers?: boolean;
+    /** A leader notifies leaving members that are not in its configuration. Default true. */
+    readonly releasesLeavers?: boolean;
     /** A group only switches to a version of its state machine that all members have. Default true. */
     readonly asksBeforeSwitch?: boolean;
   };

@@ -1,5 +1,5 @@
 import type { Timer } from '@mosaik/primitives';
-import type { Configuration } from '@mosaik/raft';
+import type { Configuration, Status } from '@mosaik/raft';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
@@ -26,6 +26,7 @@ export class GracefulLeave {
   #timer: Timer | undefined;
   #announcedAtMs: number | undefined;
   #wasMember = false;
+  #isReleased = false;
 
   constructor(member: MemberContext, offer: (record: Uint8Array) => boolean) {
     this.#member = member;
@@ -41,6 +42,11 @@ export class GracefulLeave {
 
   get isAnnounced(): boolean {
     return this.#announcedAtMs !== undefined;
+  }
+
+  /** Whether the leader has reported that the group no longer includes this member. */
+  get isReleased(): boolean {
+    return this.#isReleased;
   }
 
   /**
@@ -59,6 +65,12 @@ export class GracefulLeave {
     if (nonceText(this.#nonce) !== nonce) return;
     this.#offer(encodeRecord({ kind: 'close', session }));
     this.#confirm();
+  }
+
+  released(): void {
+    this.#isReleased = true;
+    this.#confirm();
+    this.#member.changed();
   }
 
   stop(): void {
@@ -85,6 +97,21 @@ export class GracefulLeave {
   #announce(): void {
     this.#offer(encodeRecord({ kind: 'open', nonce: this.#nonce }));
     this.#timer = this.#member.runtime.setTimer(REPEAT_MS, () => this.#announce());
+  }
+}
+
+/**
+ * Lets a leader notify the leaving members that its committed configuration does not include. They receive no further entries, so a
+ * member that has just returned would learn neither of its removal nor of its last entry.
+ */
+export function releaseLeavers(member: MemberContext, own: Status): void {
+  const { configuration, isCommitted } = own.configuration;
+  if (own.role !== 'leader' || !own.isEstablished || !isCommitted) return;
+  if (member.options.rules?.releasesLeavers === false) return;
+  for (const { status } of member.peers.all()) {
+    if (!status.isLeaving || !member.isOurs(status.member)) continue;
+    const isMember = [...configuration.voters, ...configuration.learners].includes(status.member);
+    if (!isMember) member.send(status.member, { kind: 'released', term: own.term });
   }
 }
 
@@ -140,6 +167,7 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { state, incarnation, peers, leader } = member;
   if (state !== 'leaving' || incarnation?.works === undefined || peers.size === 0) return true;
+  if (leaving.isReleased) return true;
   const { status: own } = incarnation.works.replica;
   const { configuration, isCommitted } = own.configuration;
   const others = configuration.voters.filter((id) => id !== incarnation.member);

@@ -17,7 +17,7 @@ import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
 import { chooseDetectors } from './failure-detectors.ts';
-import { GracefulLeave, untilOut } from './graceful-leave.ts';
+import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
 import { LogReplacement } from './log-replacement.ts';
@@ -94,6 +94,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       acknowledgements: this.#acknowledgements,
       hashes: this.#hashes,
       onMalformed: () => this.#malformed.add(1),
+      onReleased: () => this.#leaving?.released(),
     });
     this.lineages = new LineageResolution(this, {
       claim: options.claim(() => this.#guard(() => this.look())),
@@ -182,6 +183,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (this.peers.reviewQuorum(replica.status.configuration.configuration)) this.onStatusChanged();
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
+    releaseLeavers(this, replica.status);
     chooseDetectors(this, this.quiescence);
     this.startup.addresses.review(incarnation.opened.log, replica.status.configuration.configuration);
     this.#acknowledgements.report();

@@ -20,6 +20,7 @@ interface RouterParts {
   readonly acknowledgements: Acknowledgements;
   readonly hashes: StateHashes;
   readonly onMalformed: () => void;
+  readonly onReleased: () => void;
 }
 
 /** Dispatches messages from members of the same log lineage, and sends commands to the leader. */
@@ -105,6 +106,10 @@ export class Router {
         break;
       case 'latency':
         works.placement.answered(from, message.latencyMs);
+        break;
+      case 'released':
+        // A deposed leader does not know the current configuration.
+        if (message.term >= works.replica.status.term) this.#parts.onReleased();
         break;
       case 'range':
       case 'entries':

@@ -70,7 +70,9 @@ export type GroupMessage =
   | ({ readonly kind: 'acknowledged' } & Acknowledged)
   /** Asks a voter how long these requests would take if it led. */
   | { readonly kind: 'latencyAsk'; readonly requests: readonly RequestCount[] }
-  | { readonly kind: 'latency'; readonly latencyMs: number };
+  | { readonly kind: 'latency'; readonly latencyMs: number }
+  /** Sent by the leader of this term to a leaving member that is not in the committed configuration. The member can stop. */
+  | { readonly kind: 'released'; readonly term: Term };
 
 /** Number of requests that a member has sent to the leader. */
 export interface RequestCount {
@@ -165,6 +167,7 @@ const BODIES: { readonly [Name in GroupMessageKind]: Field<GroupMessageBody<Name
   acknowledged: record({ member, term, index }),
   latencyAsk: record({ requests }),
   latency: record({ latencyMs: number }),
+  released: record({ term }),
 };
 const KINDS = ['raft', ...(Object.keys(BODIES) as GroupMessageKind[])] as const;
 

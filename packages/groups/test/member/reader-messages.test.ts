@@ -49,6 +49,7 @@ const messages: { readonly [Kind in Exclude<GroupMessage['kind'], 'raft'>]: Grou
     acknowledged: { kind: 'acknowledged', member: from, term, index },
     latencyAsk: { kind: 'latencyAsk', requests: [] },
     latency: { kind: 'latency', latencyMs: 1 },
+    released: { kind: 'released', term },
   };
 
 /** Delivers a message to a member in a term. Returns whether the member has looked at its content. */

@@ -102,11 +102,12 @@ it('a learner that closes together with its leader does not wait for an entry th
     });
 });
 
-it('the simulation notices when a leaving member does not receive the entry of its removal', async () => {
+it('the simulation notices when a leaving member receives neither the entry of its removal nor a release', async () => {
   let longestMs = 0;
   for (let seed = 1; seed <= 10 && longestMs < 1_000; seed++)
     await inWorld({ seed }, async (world) => {
-      const nodes = await startCluster(world, 2, { rules: { raft: { sendsRemoval: false } } });
+      const rules = { raft: { sendsRemoval: false }, releasesLeavers: false };
+      const nodes = await startCluster(world, 2, { rules });
       await world.until(() => isFormed(nodes, 2), { withinMs: 20_000 });
       longestMs = await leaveTogether(world, nodes.slice(1), 0);
     });

@@ -127,6 +127,7 @@ function message(between: { from: MemberId; to: MemberId }): fc.Arbitrary<GroupM
       requests: fc.array(fc.record({ from: member, count: number }), { maxLength: 4 }),
     }),
     fc.record({ kind: fc.constant('latency' as const), latencyMs: number }),
+    fc.record({ kind: fc.constant('released' as const), term }),
     fc.record({
       kind: fc.constant('stateHash' as const),
       index,

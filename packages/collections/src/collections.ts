@@ -227,7 +227,7 @@ class CollectionsNode implements Collections {
     const release = await group.acquire({ ...options, key, isWriter });
     const { me } = this.#options.discovery;
     const process = [me.version.start, me.process, ++this.#handles] as const;
-    group.replica.opened(process);
+    group.replica.handles.opened(process);
     const closing = new AbortController();
     let isClosed = false;
     const close = async (cause: unknown = HANDLE_CLOSED): Promise<void> => {
@@ -235,7 +235,7 @@ class CollectionsNode implements Collections {
       closing.abort(cause);
       group.replica.notify();
       if (this.#releases.spendItems() !== undefined) await this.#releases.admit();
-      await group.replica.endLeases(process);
+      await group.replica.handles.end(process);
       await release();
     };
     const report = reportIfSlow(transport.runtime, `opening "${terms.name}" waits`, () => group.why());

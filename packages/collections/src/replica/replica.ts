@@ -22,7 +22,7 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
-import { endWantedLeases } from './lease-endings.ts';
+import { HandleLeases } from './handle-leases.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { reportIfSlow } from './slow-wait.ts';
@@ -51,6 +51,7 @@ const EMPTY = new GroupState();
 export class CollectionsReplica {
   readonly feed: ChangeFeed;
   readonly conflicts: Conflicts = new Conflicts();
+  readonly handles: HandleLeases = new HandleLeases(this);
   /** Peer id of this node. */
   readonly by: PeerId;
   readonly runtime: Runtime;
@@ -63,9 +64,6 @@ export class CollectionsReplica {
   readonly #closed = new AbortController();
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
-  readonly #openHandles = new Map<number, NonNullable<Lease['process']>>();
-  /** Handles that have tied an entry to themselves. Closing the others needs no search of all leases. */
-  readonly #handlesWithLeases = new Set<number>();
   #isSuspended = false;
   #hasAnyVersion = false;
   #confirmedLineage: string | undefined;
@@ -204,9 +202,7 @@ export class CollectionsReplica {
   /** Runs a command, and waits until reads show it. */
   async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
-    for (const operation of request.do)
-      if ('lease' in operation && operation.lease?.process !== undefined)
-        this.#handlesWithLeases.add(operation.lease.process[2]);
+    const owner = this.handles.sending(request);
     this.#pendingWrites++;
     this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
     try {
@@ -215,6 +211,7 @@ export class CollectionsReplica {
         { signal: options.signal },
       );
       if (this.#shown !== this.#newest) await this.#untilNewest({});
+      if (owner !== undefined) owner.unconfirmed--;
       return result;
     } finally {
       if (--this.#pendingWrites === 0) {
@@ -234,34 +231,15 @@ export class CollectionsReplica {
     return writeAgain(commands, { name: this.#name, execute: (command) => this.execute(command) });
   }
 
-  opened(process: NonNullable<Lease['process']>): void {
-    this.#openHandles.set(process[2], process);
-  }
-
   /** Removes the entries that are tied to any handle of this process. */
   async endAllLeases(): Promise<void> {
     this.#closing.abort();
-    await Promise.all([...this.#openHandles.values()].map((process) => this.endLeases(process)));
-  }
-
-  /**
-   * Removes the entries that are tied to a handle. Without a quorum, the leader removes them later, when it detects that this process has left
-   * the group.
-   */
-  async endLeases([, id, handle]: NonNullable<Lease['process']>): Promise<void> {
-    this.#openHandles.delete(handle);
-    if (!this.#handlesWithLeases.has(handle)) return;
-    await endWantedLeases(this.state.leases.clone(), {
-      runtime: this.runtime,
-      isWanted: ({ by, process }) => by === this.by && process?.[1] === id && process[2] === handle,
-      execute: (operations) => this.executeEach(operations),
-    });
-    this.#handlesWithLeases.delete(handle);
+    await this.handles.endAll();
   }
 
   /** Whether the entries of a lease are tied to an open handle of this process. */
   isAlive({ by, process }: Lease, ownProcess: number): boolean {
-    return by === this.by && process?.[1] === ownProcess && this.#openHandles.has(process[2]);
+    return by === this.by && process?.[1] === ownProcess && this.handles.isOpen(process[2]);
   }
 
   /** Creates those collections that the group does not have. */

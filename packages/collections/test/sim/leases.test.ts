@@ -32,6 +32,15 @@ describe('an entry that is tied to its process', () => {
       expect([...watcher.keys()]).toEqual(['bob', 'log']);
     }));
 
+  it('is removed when its handle is closed while the write is in transit', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a] = await startThree(world);
+      const [writer, watcher] = [await a.collections.open(Online), await a.collections.open(Online)];
+      await Promise.all([writer.set('ann', 'here', { whileAlive: true }), writer.close()]);
+      await watcher.fresh();
+      expect([...watcher.keys()]).toEqual([]);
+    }));
+
   it('is removed at once when its node is closed', () =>
     inWorld({ seed: 3 }, async (world) => {
       const [a, b] = await startThree(world);

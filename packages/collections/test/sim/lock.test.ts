@@ -123,6 +123,26 @@ describe('a lock', () => {
       }
     }));
 
+  it.each(['its handle', 'its node', 'its handle and node', 'its signal and handle'] as const)(
+    'is not blocked by a call that is in transit when %s ends',
+    (ending) =>
+      inWorld({ seed: 6 }, async (world) => {
+        const { nodes, locks } = await openThree(world);
+        world.faults.slow(world.hosts, world.hosts, { latencyMs: 20 });
+        const call = new AbortController();
+        const refused = expect(locks[1]!.acquire({ leaseMs: 60_000, signal: call.signal })).rejects.toThrow();
+        if (ending.includes('signal')) call.abort();
+        await Promise.all([
+          ending.includes('handle') && locks[1]!.close(),
+          ending.includes('node') && nodes[1]!.collections.close(),
+          refused,
+        ]);
+        const fromMs = world.now;
+        await locks[2]!.acquire();
+        expect(world.now - fromMs).toBeLessThan(1_000);
+      }),
+  );
+
   it('stays with its holder if the leader of the group fails immediately after it was acquired', () =>
     inWorld({ seed: 3 }, async (world) => {
       const { nodes, locks } = await openThree(world);

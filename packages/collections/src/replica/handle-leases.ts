@@ -1,0 +1,100 @@
+import { type Runtime, yieldNow } from '@mosaik/primitives';
+import type { Command, CommandOperation } from '../state/command.ts';
+import type { GroupState } from '../state/group-state.ts';
+import type { Lease } from '../state/lease.ts';
+import { endingsOf } from './lease-endings.ts';
+
+/** Maximum time for which closing a handle waits for the end of its leases. */
+const END_LEASES_MS = 1_000;
+
+type Process = NonNullable<Lease['process']>;
+
+/** The parts of a replica that end leases. */
+interface LeaseReplica {
+  readonly runtime: Runtime;
+  readonly by: string;
+  readonly state: GroupState;
+  execute(command: Pick<Command, 'if' | 'do'>): Promise<unknown>;
+  executeEach(operations: readonly CommandOperation[]): Promise<void>;
+}
+
+interface LeaseOwner {
+  readonly process: Process;
+  /** Number of sent commands with leases of the handle that have no result. The group may still apply them. */
+  unconfirmed: number;
+  /** Whether the handle has sent such a command. Otherwise closing it needs no search of all leases. */
+  hasLeases: boolean;
+}
+
+/** The open handles of a replica. Closing one ends the leases that are tied to it. */
+export class HandleLeases {
+  readonly #replica: LeaseReplica;
+  readonly #open = new Map<number, LeaseOwner>();
+  /** Endings in progress. The node must not leave the group before them. */
+  readonly #endings = new Set<Promise<void>>();
+
+  constructor(replica: LeaseReplica) {
+    this.#replica = replica;
+  }
+
+  opened(process: Process): void {
+    this.#open.set(process[2], { process, unconfirmed: 0, hasLeases: false });
+  }
+
+  isOpen(handle: number): boolean {
+    return this.#open.has(handle);
+  }
+
+  /** Records that a command is sent. Returns the open handle to which it ties entries. */
+  sending(command: Pick<Command, 'do'>): LeaseOwner | undefined {
+    for (const operation of command.do) {
+      const process = 'lease' in operation ? operation.lease?.process : undefined;
+      const owner = process && this.#open.get(process[2]);
+      if (owner === undefined) continue;
+      owner.hasLeases = true;
+      owner.unconfirmed++;
+      return owner;
+    }
+    return undefined;
+  }
+
+  async endAll(): Promise<void> {
+    await Promise.all([
+      ...this.#endings,
+      ...[...this.#open.values()].map(({ process }) => this.end(process)),
+    ]);
+  }
+
+  /**
+   * Removes the entries that are tied to a handle. Without a quorum, the leader removes them later, when it detects that this process has left
+   * the group.
+   */
+  async end(process: Process): Promise<void> {
+    const owner = this.#open.get(process[2]);
+    this.#open.delete(process[2]);
+    // The closing node has already begun to end these leases.
+    if (owner === undefined) await Promise.all(this.#endings);
+    if (owner?.hasLeases !== true) return;
+    const ending = new Promise<void>((resolve) => {
+      const timer = this.#replica.runtime.setTimer(END_LEASES_MS, resolve);
+      const onDone = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      this.#sendEndings(owner).then(onDone, onDone);
+    });
+    this.#endings.add(ending);
+    await ending;
+    this.#endings.delete(ending);
+  }
+
+  async #sendEndings({ process: [, id, handle], unconfirmed }: LeaseOwner): Promise<void> {
+    const replica = this.#replica;
+    // The commands of a member are applied in order, so the state shows all leases after an empty one.
+    if (unconfirmed > 0) await replica.execute({ if: [], do: [] });
+    const isOwn = ({ by, process }: Lease): boolean =>
+      by === replica.by && process?.[1] === id && process[2] === handle;
+    for (const operations of endingsOf(replica.state.leases.clone(), isOwn))
+      await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
+  }
+}

@@ -6,6 +6,8 @@ import { Members } from './members.ts';
 import type { AnySubject } from './subject.ts';
 
 const COUNTED_MS = 500;
+/** Number of updates that must follow the last fault. The faults may prevent all earlier ones. */
+const RECOVERED_UPDATES = 5;
 
 /** The rights of a process that holds a lock or leads. */
 export type Hold = Pick<HeldLock, 'signal' | 'token'>;
@@ -89,7 +91,7 @@ export async function contend<Handle>(
     }
     await members.untilWhole();
     const { updates } = counter;
-    await world.until(() => counter.updates > updates, { withinMs: 60_000 });
+    await world.until(() => counter.updates > updates + RECOVERED_UPDATES, { withinMs: 60_000 });
     isOver = true;
     await members.close();
   });

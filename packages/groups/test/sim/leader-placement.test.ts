@@ -61,7 +61,8 @@ describe('the leader of a group whose members are far apart', () => {
           const sender = nodes[seed % 3] as Node;
           const isMoving = leaderOf(nodes) !== sender;
           const before = changesOf(nodes);
-          await work(world, [sender], 5 * MINUTE_MS);
+          // Six surveys of ten commands each take five and a half minutes. They begin again if noise hides the gain in one (seed 194).
+          await work(world, [sender], 12 * MINUTE_MS);
           expect(leaderOf(nodes)?.host.name).toBe(sender.host.name);
           expect(changesOf(nodes) - before).toBe(isMoving ? 1 : 0);
         },

@@ -4,13 +4,11 @@ import { join } from 'node:path';
 import { groupId, systemRuntime } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import { describe, expect, it } from 'vitest';
-import { createIncarnation } from '../src/incarnation.ts';
 import { sqlite } from '../src/sqlite/index.ts';
-import { encodeEntries } from '../src/sqlite/layout.ts';
-import { LogDatabase } from '../src/sqlite/log-database.ts';
 import type { ReadWork } from '../src/sqlite/messages.ts';
 import type { LogStorage } from '../src/storage.ts';
 import { chunksOf, entry, metaAt, writeSnapshot } from './compliance/kit.ts';
+import { appendRows, withDatabase } from './support/database.ts';
 
 const ROWS = 100;
 const ENTRIES = Array.from({ length: ROWS }, (_, at) => entry(at + 1, 1, 1_000));
@@ -54,28 +52,13 @@ describe('a read of many rows from sqlite(path)', { timeout: 30_000 }, () => {
       expect(await reading).toEqual(ENTRIES.slice(10));
     }));
 
-  it('returns each row once if a step runs again, as it does after a full disk', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'mosaik-reads-'));
-    const database = new LogDatabase({
-      ...{ kind: 'open', path: join(folder, 'log.db'), group: groupId('reads'), peer: undefined },
-      ...{ isMoved: false, killAt: undefined, pauseAt: undefined },
-      incarnation: createIncarnation(systemRuntime),
-      fullSince: new BigInt64Array(new SharedArrayBuffer(8)),
-    });
-    try {
-      for (const one of ENTRIES) {
-        const run = { first: one.index, last: one.index, bytes: encodeEntries([one]) };
-        const unchanged = { hardState: undefined, truncateFrom: undefined, addresses: undefined };
-        database.run([{ kind: 'append', run, commit: one.index, ...unchanged }]);
-      }
+  it('returns each row once if a step runs again, as it does after a full disk', () =>
+    withDatabase((database) => {
+      appendRows(database, ENTRIES);
       const { rest } = database.readSome({ kind: 'read', ...ALL, maxBytes: 1e6 }) as { rest: ReadWork };
       database.run([rest]);
       expect(database.run([rest])).toHaveProperty('0.value.length', ROWS);
-    } finally {
-      database.close();
-      rmSync(folder, { recursive: true });
-    }
-  });
+    }));
 
   it.each([15, 16, 17, 32, 33, 99])('ends at maxBytes, after %d entries', (count) =>
     withRows(async (log) => {

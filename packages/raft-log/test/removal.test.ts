@@ -1,33 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { groupId, systemRuntime } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { createIncarnation } from '../src/incarnation.ts';
-import { encodeEntries } from '../src/sqlite/layout.ts';
-import { LogDatabase } from '../src/sqlite/log-database.ts';
+import type { LogDatabase } from '../src/sqlite/log-database.ts';
 import type { LogWork } from '../src/sqlite/messages.ts';
 import { entry } from './compliance/kit.ts';
+import { appendRows, withDatabase } from './support/database.ts';
 
 const ROWS = 9;
 /** Two rows of this size fill a step. */
 const ROW_BYTES = 600_000;
-
-function withDatabase(test: (database: LogDatabase) => void): void {
-  const folder = mkdtempSync(join(tmpdir(), 'mosaik-removal-'));
-  const database = new LogDatabase({
-    ...{ kind: 'open', path: join(folder, 'log.db'), group: groupId('removal'), peer: undefined },
-    ...{ isMoved: false, killAt: undefined, pauseAt: undefined },
-    incarnation: createIncarnation(systemRuntime),
-    fullSince: new BigInt64Array(new SharedArrayBuffer(8)),
-  });
-  try {
-    test(database);
-  } finally {
-    database.close();
-    rmSync(folder, { recursive: true });
-  }
-}
 
 /** Repeats a removal until it has ended. Returns the number of its steps. */
 function stepsOf(database: LogDatabase, work: LogWork): number {
@@ -41,11 +20,7 @@ describe('a log in SQLite removes about 1 MiB in each step', { timeout: 30_000 }
   it('of large entries, and keeps the later ones', () =>
     withDatabase((database) => {
       const kept = entry(ROWS + 1, 1, ROW_BYTES);
-      for (const one of [...Array.from({ length: ROWS }, (_, at) => entry(at + 1, 1, ROW_BYTES)), kept]) {
-        const run = { first: one.index, last: one.index, bytes: encodeEntries([one]) };
-        const unchanged = { hardState: undefined, truncateFrom: undefined, addresses: undefined };
-        database.run([{ kind: 'append', run, commit: one.index, ...unchanged }]);
-      }
+      appendRows(database, [...Array.from({ length: ROWS }, (_, at) => entry(at + 1, 1, ROW_BYTES)), kept]);
       const { index, term } = entry(ROWS);
       expect(stepsOf(database, { kind: 'prune', base: { index, term } })).toBe(5);
       const all = { from: entry(1).index, to: kept.index, maxBytes: 1e8 };

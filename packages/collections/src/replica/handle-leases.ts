@@ -1,4 +1,4 @@
-import { type Runtime, yieldNow } from '@mosaik/primitives';
+import { type Runtime, withTimeout, yieldNow } from '@mosaik/primitives';
 import type { Command, CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { Lease } from '../state/lease.ts';
@@ -75,14 +75,8 @@ export class HandleLeases {
     // The closing node has already begun to end these leases.
     if (owner === undefined) await Promise.all(this.#endings);
     if (owner?.hasLeases !== true) return;
-    const ending = new Promise<void>((resolve) => {
-      const timer = this.#replica.runtime.setTimer(END_LEASES_MS, resolve);
-      const onDone = (): void => {
-        timer.cancel();
-        resolve();
-      };
-      this.#sendEndings(owner).then(onDone, onDone);
-    });
+    const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#sendEndings(owner)).catch(() => {});
     this.#endings.add(ending);
     await ending;
     this.#endings.delete(ending);

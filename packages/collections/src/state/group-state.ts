@@ -14,7 +14,7 @@ import type {
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { deleteLeasesOf, type Lease, type Leases, leaseKey } from './lease.ts';
+import { deleteLeasesOf, grantLease, type Lease, type LeaseRow, type Leases, leaseKey } from './lease.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
@@ -59,6 +59,8 @@ export class GroupState {
   /** Number of recoveries of the group that the lineage takes into account. */
   epoch: number;
   leases: Leases;
+  /** Collects granted and renewed leases for the `LeaseKeeper`. Becomes undefined if it has to scan all leases. Not replicated. */
+  newLeases: LeaseRow[] | undefined;
   /** Difference between the last token and its log position. Never decreases. See {@link OperationContext.token}. */
   tokenOffset: number;
   /** Version of the definition in which values are encoded. */
@@ -120,6 +122,7 @@ export class GroupState {
     for (const [name, { store }] of copy.collections)
       (this.collections.get(name) as StoredCollection).store = store;
     this.leases = copy.leases;
+    this.newLeases = undefined;
     this.dataVersion = version;
   }
 
@@ -261,7 +264,7 @@ export class GroupState {
         hasChanged = true;
         const removal = this.#removalOf(name, count, entries);
         changes.push(removal);
-        if (operation.type === 'deleteRange') deleteRemovedLeases(this.leases, removal);
+        if (operation.type === 'deleteRange') deleteRemovedLeases(this, removal);
       },
     };
     const result =
@@ -320,7 +323,7 @@ export class GroupState {
     for (const key of written) {
       const place = leaseKey({ in: operation.in, key });
       if (terms === undefined || store?.get(key) === undefined) this.leases.delete(place);
-      else this.leases.set(copyKey(place), { ...terms, at, by });
+      else grantLease(this, place, { ...terms, at, by });
     }
   }
 
@@ -330,7 +333,7 @@ export class GroupState {
   ): OperationResult {
     const lease = currentLease(this, entry);
     if (lease?.by !== by) return { changed: 0 };
-    this.leases.set(leaseKey(entry), { ...lease, at });
+    grantLease(this, leaseKey(entry), { ...lease, at });
     return { changed: 1 };
   }
 

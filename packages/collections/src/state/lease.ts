@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { CollectionKey, SortKey } from './sort-key.ts';
+import { type CollectionKey, copyKey, type SortKey } from './sort-key.ts';
 import type { Tree } from './tree.ts';
 
 /** Conditions under which an entry is removed, as given by a write. */
@@ -37,6 +37,19 @@ export type LeaseRow = readonly [SortKey, Lease];
 /** Returns the key under which an entry's lease is stored. It consists of the collection's name and the entry's key. */
 export function leaseKey(entry: { readonly in: string; readonly key: SortKey }): SortKey {
   return [entry.in, entry.key as CollectionKey];
+}
+
+/** The parts of a `GroupState` that concern leases. */
+export interface LeaseState {
+  readonly leases: Leases;
+  newLeases: LeaseRow[] | undefined;
+}
+
+/** Sets or replaces the lease of an entry. */
+export function grantLease({ leases, newLeases }: LeaseState, place: SortKey, lease: Lease): void {
+  const row = [copyKey(place), lease] as const;
+  leases.set(row[0], lease);
+  newLeases?.push(row);
 }
 
 /** Deletes the leases of all entries of a collection. */

@@ -1,6 +1,6 @@
 import type { Removal } from './change.ts';
 import type { CollectionKind } from './command.ts';
-import { LEASES_AT_ONCE, type Lease, type Leases, leaseKey } from './lease.ts';
+import { LEASES_AT_ONCE, type Lease, type LeaseState, type Leases, leaseKey } from './lease.ts';
 import type { SortKey } from './sort-key.ts';
 import type { EntryStore } from './store.ts';
 
@@ -13,9 +13,10 @@ interface Collection {
  * Deletes the leases of entries that `deleteRange` has removed. If there are many entries, the leases stay until the `LeaseKeeper` ends them. They
  * cannot affect a later entry with the same key, because each write replaces the lease.
  */
-export function deleteRemovedLeases(leases: Leases, removal: Removal): void {
-  if (leases.size === 0 || removal.count > LEASES_AT_ONCE) return;
-  for (const change of removal.changes()) leases.delete(leaseKey(change));
+export function deleteRemovedLeases(state: LeaseState, removal: Removal): void {
+  if (state.leases.size === 0) return;
+  if (removal.count > LEASES_AT_ONCE) state.newLeases = undefined;
+  else for (const change of removal.changes()) state.leases.delete(leaseKey(change));
 }
 
 /**

@@ -1,0 +1,54 @@
+import { describe, expect, it, vi } from 'vitest';
+import { map } from '../../src/index.ts';
+import { LeaseDeadlines } from '../../src/replica/lease-deadlines.ts';
+import { LeaseSchedule } from '../../src/replica/lease-schedule.ts';
+import { LEASES_AT_ONCE } from '../../src/state/lease.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+const Sessions = map<number>('sessions');
+const HOUR_MS = 3_600_000;
+const keys = Array.from({ length: 2 * LEASES_AT_ONCE + 500 }, (_, index) => `key ${index}`);
+
+describe('the schedule of leases', () => {
+  it('checks no lease before its deadline, also when an unrelated node joins', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);
+      await Promise.all(keys.map((key) => sessions.set(key, 0, { forMs: 60_000 })));
+      await sessions.set('tied', 0, { whileAlive: true });
+      await world.sleep(1_000);
+      using checks = vi.spyOn(LeaseDeadlines.prototype, 'of');
+      await startNode(world, 'unrelated');
+      await world.sleep(58_000);
+      expect(checks).not.toHaveBeenCalled();
+      await world.until(() => sessions.size === 1, { withinMs: 1_500 });
+    }));
+
+  it('stays small while one entry with a long lease is overwritten', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);
+      using added = vi.spyOn(LeaseSchedule.prototype, 'add');
+      await sessions.set('short', 0, { forMs: 5_000 });
+      for (let round = 0; round < 20; round++) {
+        await Promise.all(keys.slice(0, 500).map(() => sessions.set('long', round, { forMs: HOUR_MS })));
+        await world.sleep(100);
+        expect((added.mock.contexts.at(-1) as LeaseSchedule).size).toBeLessThan(2 * LEASES_AT_ONCE);
+      }
+      // A new schedule keeps the ages of the leases.
+      await world.until(() => !sessions.has('short'), { withinMs: 3_300 });
+    }));
+
+  it('removes entries with different durations each at its time', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);
+      const startMs = world.now;
+      const durations = keys.map((_, index) => 100 + ((index * 7_919) % 20_000));
+      await Promise.all(keys.map((key, index) => sessions.set(key, index, { forMs: durations[index]! })));
+      const delays: number[] = [];
+      for await (const change of sessions.changes()) {
+        if (change.type === 'delete') delays.push(world.now - startMs - durations[keys.indexOf(change.key)]!);
+        if (delays.length === keys.length) break;
+      }
+      expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
+      expect(Math.max(...delays)).toBeLessThan(300);
+    }));
+});

@@ -135,6 +135,8 @@ export async function untilOut(
   await isOutNow.wait({ signal }).catch(() => {});
   await untilAnnounced(member, signal).catch(() => {});
   timer.cancel();
+  // A combined signal with a pending wait is never collected, and neither is the member.
+  limit.abort();
   leaving.stop();
 }
 

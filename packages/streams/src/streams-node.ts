@@ -23,6 +23,7 @@ import { ProducerHandle } from './producer/handle.ts';
 import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
 import { ProducerNode } from './producer/producer-node.ts';
+import { SealScheduler } from './producer/seal-scheduler.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
 import { ReadBudget } from './reading/read-budget.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
@@ -54,6 +55,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #links: LinkPool;
   readonly #sends: TurnBudget;
+  readonly #seals: SealScheduler;
   readonly #evaluations: TurnBudget;
   readonly #reads: ReadBudget;
 
@@ -63,6 +65,7 @@ export class StreamsNode extends Closable implements Streams {
     const log = createLog('streams');
     this.#options = options;
     this.#sends = new TurnBudget(transport.runtime, DATUMS_PER_TURN);
+    this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#reads = new ReadBudget(transport.runtime);
     this.#scope = createScope({
@@ -179,6 +182,7 @@ export class StreamsNode extends Closable implements Streams {
       lookUp: (peer) => this.#lookUp(peer),
       metrics: streamMetrics(transport.metrics, definition.name),
       sends: this.#sends,
+      seals: this.#seals,
       loopback: () => this.#links.loopback(),
     });
     const { id, name } = definition;

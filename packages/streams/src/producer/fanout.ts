@@ -20,19 +20,18 @@ import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import { Matches } from './matches.ts';
 import { hasOthers } from './peer-accounts.ts';
+import type { SealScheduler } from './seal-scheduler.ts';
 import type { Subscriber } from './subscriber.ts';
 
-/** Blocks sealed within this time belong to the same turn of the event loop. The sender of a link uses the same rule. */
-const SAME_TURN_MS = 0.05;
-
 /**
- * With more consumers, sending a block may take longer than {@link SAME_TURN_MS}, so the end of the turn is detected exactly. Otherwise each
+ * With more consumers, sending a block takes too long to estimate the end of the turn from the time, so it is detected exactly. Otherwise each
  * datum of a busy sender would get a block of its own, and the event loop would not continue for seconds.
  */
 const FEW_CONSUMERS = 4;
 
 interface FanoutOptions {
   readonly scope: Scope;
+  readonly seals: SealScheduler;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
@@ -72,7 +71,6 @@ export class Fanout {
   #isSealPending = false;
   #isDispatching = false;
   #isAssessmentDue = false;
-  #sealedAtMs = Number.NEGATIVE_INFINITY;
   /** Pending while senders wait for the next turn of the event loop, so that the network can make progress. */
   #turn: Promise<void> | undefined;
   /** The current turn began by resuming senders that waited after a full block. More data will follow their first datum. */
@@ -259,9 +257,9 @@ export class Fanout {
     const block: Block = this.#writer.seal();
     const { copiedBytes } = this.#limit;
     this.#limit.reset();
-    this.#sealedAtMs = this.#runtime.now();
     if (this.#journalWriter === undefined) this.#dispatch(block);
     else this.#journalWriter.write(block, copiedBytes);
+    this.#options.seals.sealed();
   }
 
   /** Like {@link Fanout.seal}, but leaves no open block. Passing on a block may resume waiting senders, which begin another one. */
@@ -338,12 +336,13 @@ export class Fanout {
 
   #scheduleSeal(): void {
     this.#isSealPending = true;
-    if (this.#isBulk || this.#runtime.now() - this.#sealedAtMs < SAME_TURN_MS) this.#sealAfterTurn();
-    else queueMicrotask(() => this.#sealFirst());
+    const { seals } = this.#options;
+    if (this.#isBulk || seals.isBusy) this.#sealAfterTurn();
+    else seals.soon(() => this.#sealFirst());
   }
 
   #sealAfterTurn(): void {
-    this.#runtime.yieldTo(() => {
+    this.#options.seals.afterTurn(() => {
       this.#isSealPending = false;
       this.#isBulk = false;
       this.seal();

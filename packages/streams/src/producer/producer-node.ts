@@ -37,6 +37,7 @@ import { PeerAccounts } from './peer-accounts.ts';
 import type { ProducerStats } from './producer.ts';
 import { RateLimiter } from './rate-limiter.ts';
 import { Rejections } from './rejections.ts';
+import type { SealScheduler } from './seal-scheduler.ts';
 import { SendQueue, type SendTarget } from './send-queue.ts';
 import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './share-member.ts';
@@ -54,6 +55,7 @@ interface ProducerNodeOptions<In> {
   readonly metrics: StreamMetrics;
   /** Shared by all producers of the node. */
   readonly sends: TurnBudget;
+  readonly seals: SealScheduler;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
 }
@@ -76,6 +78,7 @@ export class ProducerNode<In> {
   readonly #lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly #metrics: StreamMetrics;
   readonly #sends: TurnBudget;
+  readonly #seals: SealScheduler;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
   #fanout: Fanout;
@@ -106,6 +109,7 @@ export class ProducerNode<In> {
     this.#lookUp = lookUp;
     this.#metrics = metrics;
     this.#sends = sends;
+    this.#seals = options.seals;
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers());
@@ -230,6 +234,7 @@ export class ProducerNode<In> {
 
   #newFanout(journal: Journal | undefined): Fanout {
     return new Fanout({
+      seals: this.#seals,
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
       copiedBytes: this.settings.bounds.copiedBytes,

@@ -1,7 +1,8 @@
-import { createScope, type PeerId, type Scope, systemRuntime } from '@mosaik/primitives';
-import { expect, it } from 'vitest';
+import { createScope, type PeerId, type Scope, systemRuntime, yieldNow } from '@mosaik/primitives';
+import { describe, expect, it } from 'vitest';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { PeerAccounts } from '../../src/producer/peer-accounts.ts';
+import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
 import { Subscriber } from '../../src/producer/subscriber.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
 import type { Epoch } from '../../src/wire/messages.ts';
@@ -15,9 +16,10 @@ function fail(error: unknown): never {
 
 function nothing(): void {}
 
-function createFanout(scope: Scope): Fanout {
+function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): Fanout {
   return new Fanout({
     scope,
+    seals,
     disconnectLagging: true,
     copiedBytes: 1e6,
     onUndelivered: undefined,
@@ -88,4 +90,46 @@ it('a new consumer receives the next datum, even if its subscription has resumed
   void send(fanout);
   await fanout.flushed();
   expect(late.view().stats.datums).toBe(1);
+});
+
+describe('many streams of one node', () => {
+  /** Creates streams with a clock that advances by 20 µs for each block that is sent. */
+  function createStreams(count: number) {
+    const sent = { blocks: 0, datums: 0 };
+    const runtime = { ...systemRuntime, now: () => 0.02 * sent.blocks };
+    const scope = createScope({ runtime, name: 'producers', onError: fail });
+    const seals = new SealScheduler(runtime);
+    const fanouts = Array.from({ length: count }, () => createFanout(scope, seals));
+    for (const fanout of fanouts)
+      subscribe(fanout, scope, (datums) => {
+        sent.blocks++;
+        sent.datums += datums;
+      });
+    return { sent, fanouts, [Symbol.asyncDispose]: () => scope.close() };
+  }
+
+  it('collect their data in blocks when a loop sends to them in turn', async () => {
+    await using streams = createStreams(10);
+    for (let round = 0; round < 100; round++) for (const fanout of streams.fanouts) await send(fanout);
+    await yieldNow(systemRuntime);
+    // The first datum is sent at once.
+    expect(streams.sent).toEqual({ blocks: 11, datums: 1_000 });
+  });
+
+  it('send a few datums of an idle node before the end of the turn', async () => {
+    await using streams = createStreams(3);
+    await Promise.all(streams.fanouts.map(send));
+    expect(streams.sent.datums).toBe(3);
+  });
+
+  it('send a thousand blocks over several turns', async () => {
+    await using streams = createStreams(1_000);
+    await Promise.all(streams.fanouts.map(send));
+    const totals = [streams.sent.blocks];
+    while (totals.length < 10) {
+      await yieldNow(systemRuntime);
+      totals.push(streams.sent.blocks);
+    }
+    expect([...totals.slice(0, 3), totals.at(-1)]).toEqual([16, 144, 272, 1_000]);
+  });
 });

@@ -82,12 +82,23 @@ export class InvalidArgumentError extends MosaikError {
 
 /** An invite to a network, which is a secret. */
 const INVITE = /mosaikinvite1\w*/gi;
+/** Names of options that may contain a secret. */
+const SECRET_OPTION = /key|secret|pass|token/i;
+
+/** Describes a value of the wrong type without its content, which may be a secret in the wrong argument. */
+export function typeText(value: unknown): string {
+  if (value === undefined || value === null) return 'nothing';
+  if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
+  if (Array.isArray(value)) return 'a list';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+}
 
 /**
  * Formats a value for a message: objects as JSON, strings unchanged, up to 200 characters. Strings that look like numbers get quotes. Leaves
- * out invites that were passed by mistake.
+ * out secrets that were passed by mistake: invites, bytes, and options such as `secretKey`.
  */
 function shown(value: unknown): string {
+  if (ArrayBuffer.isView(value)) return typeText(value);
   const hasQuotes = typeof value === 'string' && !Number.isNaN(Number(value));
   const text = typeof value === 'object' || hasQuotes ? jsonOf(value) : String(value);
   return shortened(text.replaceAll(INVITE, 'an invite'));
@@ -99,10 +110,15 @@ function shortened(text: string): string {
 
 function jsonOf(value: unknown): string {
   try {
-    return JSON.stringify(value);
+    return JSON.stringify(value, withoutSecret);
   } catch {
     return String(value);
   }
+}
+
+/** A replacer for `JSON.stringify`. It reads the property itself, because `value` is the result of `toJSON` for a `Buffer`. */
+function withoutSecret(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  return SECRET_OPTION.test(name) || ArrayBuffer.isView(this[name]) ? typeText(this[name]) : value;
 }
 
 /** Converts a thrown value to an `Error`, as JavaScript can throw any value. */

@@ -28,6 +28,7 @@ export {
   MosaikError,
   TimeoutError,
   toError,
+  typeText,
   UnsupportedRuntimeError,
 } from './errors.ts';
 export {

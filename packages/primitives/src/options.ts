@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { InvalidArgumentError } from './errors.ts';
+import { InvalidArgumentError, typeText } from './errors.ts';
 import type { WaitOptions } from './runtime/wait.ts';
 
 /** An object with a property for each option. A value may be an object with further options, to suggest them. A missing option is a compile error. */
@@ -81,7 +81,7 @@ export function requireInteger(
 /** @throws {InvalidArgumentError} unless the value is an object. */
 export function requireObject(argument: string, value: unknown): void {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new InvalidArgumentError(argument, 'must be an object', value ?? 'nothing');
+    throw new InvalidArgumentError(argument, 'must be an object', typeText(value));
 }
 
 /**

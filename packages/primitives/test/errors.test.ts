@@ -7,6 +7,17 @@ describe('the message of an InvalidArgumentError', () => {
     ['an object', { offset: -1 }, 'n must be odd, got {"offset":-1}'],
     ['undefined', undefined, 'n must be odd, got undefined'],
     ['an object that JSON has no text for', { big: 1n }, 'n must be odd, got [object Object]'],
+    ['the size of bytes, which may be a key', new Uint8Array(32), 'n must be odd, got 32 bytes'],
+    [
+      'options without their secrets',
+      {
+        name: 'shop',
+        secretKey: 'hidden',
+        transport: { secrets: ['hidden'] },
+        data: [Buffer.from('hidden')],
+      },
+      'n must be odd, got {"name":"shop","secretKey":"a string","transport":{"secrets":"a list"},"data":["6 bytes"]}',
+    ],
     ['a long string', 'x'.repeat(300), `n must be odd, got ${'x'.repeat(200)}…`],
   ])('names the argument, the requirement and %s', (_, got, message) => {
     expect(new InvalidArgumentError('n', 'must be odd', got).message).toBe(message);

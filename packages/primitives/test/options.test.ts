@@ -45,6 +45,15 @@ it.each([null, 'x', [1]])('options that are %j instead of an object are rejected
   expect(() => check(options as object, 'discovery')).toThrow('discovery must be an object');
 });
 
+it.each([
+  ['the secret', 'a string'],
+  [['the secret'], 'a list'],
+])('the error for %j instead of options names only the type, because it may be a key', (options, type) => {
+  expect(() => check(options as object, 'options')).toThrow(
+    new RegExp(`^options must be an object, got ${type}$`),
+  );
+});
+
 describe('a number', () => {
   it('in a string is refused, because it would be compared as a number and added as a string', () => {
     const text = '5' as unknown as number;

@@ -6,6 +6,7 @@ import {
   type Scope,
   sleep,
   toError,
+  typeText,
   withTimeout,
 } from '@mosaik/primitives';
 import type { Ticket } from '../entry/peer-entry.ts';
@@ -49,7 +50,11 @@ export class KeptTicket implements Disposable {
     const { renewAt = 2 / 3 } = options.options;
     requireKnownOptions(options.options, { renewAt });
     if (typeof options.get !== 'function')
-      throw new InvalidArgumentError('get', 'must be a function that returns a ticket', options.get);
+      throw new InvalidArgumentError(
+        'get',
+        'must be a function that returns a ticket',
+        typeText(options.get),
+      );
     if (!(renewAt > 0 && renewAt < 1))
       throw new InvalidArgumentError('renewAt', 'must be a number between 0 and 1', renewAt);
     this.#options = options;

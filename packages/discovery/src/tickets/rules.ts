@@ -1,4 +1,11 @@
-import { createWatch, InvalidArgumentError, isUniqueId, type UniqueId, type Watch } from '@mosaik/primitives';
+import {
+  createWatch,
+  InvalidArgumentError,
+  isUniqueId,
+  typeText,
+  type UniqueId,
+  type Watch,
+} from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import type { Ticket } from '../entry/peer-entry.ts';
@@ -68,7 +75,7 @@ export function listTicketRules(
   const rules = options.flatMap((option) => option ?? []);
   for (const one of rules)
     if (typeof one?.isValid !== 'function' || typeof one.signature !== 'string' || !isUniqueId(one.class))
-      throw new InvalidArgumentError(name, 'must be ticket rules, or a list of them', one, {
+      throw new InvalidArgumentError(name, 'must be ticket rules, or a list of them', typeText(one), {
         remedy: 'Create them with jwtRules() of @mosaik/tickets, or with ticketRules()',
       });
   return rules;

@@ -6,7 +6,6 @@ import {
   type TicketRules,
 } from '@mosaik/discovery';
 import {
-  createLog,
   createWatch,
   type MosaikError,
   type PeerId,
@@ -62,7 +61,6 @@ interface ProducerNodeOptions<In> {
 
 /** Time for which a closing producer still delivers the data that it has accepted. */
 const FINISH_MS = 5_000;
-const log = createLog('streams');
 
 /** The producer of one stream on this node. Owns its subscriptions, its epoch and its sequence numbers. */
 export class ProducerNode<In> {
@@ -168,6 +166,7 @@ export class ProducerNode<In> {
    */
   setJournal(journal: Journal | undefined): void {
     const former = this.#fanout;
+    void this.#shares.ended('began another epoch');
     this.journal = journal;
     this.#failure = undefined;
     this.#epoch = journal?.epoch ?? freshEpoch(this.#scope.runtime);
@@ -220,13 +219,9 @@ export class ProducerNode<In> {
   async close(): Promise<void> {
     this.stopAccepting();
     this.#scope.after(FINISH_MS, () => this.#shares.abandon());
-    const isProcessed = this.#shares.ended();
+    const sharesEnded = this.#shares.ended('was closed');
     await Promise.all([this.#fanout.finish(FINISH_MS), this.sendQueue.close(this.#sends)]);
-    if (!(await isProcessed))
-      log.alert(
-        'the producer of "%s" was closed before its shares had processed all data',
-        this.definition.name,
-      );
+    await sharesEnded;
     await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();
@@ -248,6 +243,7 @@ export class ProducerNode<In> {
 
   #newShares(): Shares {
     return new Shares({
+      name: this.definition.name,
       scope: this.#scope,
       epoch: this.#epoch,
       subscribe: (candidate) => {

@@ -21,6 +21,14 @@ const KEEP_MS = 10_000;
 /** Time that the members have for processing the last data of an epoch. */
 const FINISH_MS = 5_000;
 
+/** The state in which a share has ended. */
+export interface ShareEnd {
+  /** Data from this sequence number on may not have been processed. */
+  readonly lostFrom: Sequence;
+  /** Whether the members have processed all data that was sent while the share existed. */
+  readonly isComplete: boolean;
+}
+
 interface ShareOptions {
   readonly scope: Scope;
   readonly epoch: Epoch;
@@ -32,8 +40,7 @@ interface ShareOptions {
   readonly source: Link<Uint8Array>;
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
-  /** Called when the share has ended. Data from `lostFrom` on may not have been processed. */
-  readonly onEnd: (lostFrom: Sequence) => void;
+  readonly onEnd: (end: ShareEnd) => void;
 }
 
 /**
@@ -41,8 +48,8 @@ interface ShareOptions {
  * idle member. Unprocessed data of a lost member goes to another one.
  */
 export class Share {
-  /** Resolves when the share has ended, with whether its members have processed all data. */
-  readonly ended: Promise<boolean>;
+  /** Resolves when the share has ended. */
+  readonly ended: Promise<void>;
   readonly members: Set<ShareMember> = new Set();
   readonly #options: ShareOptions;
   readonly #writer = new BlockWriter();
@@ -58,7 +65,6 @@ export class Share {
   readonly #abandoned: Sequence[] = [];
   #lostFrom: Sequence | undefined;
   #isOver = false;
-  #isComplete = false;
   #timer: Timer | undefined;
   #wake: (() => void) | undefined;
 
@@ -67,7 +73,7 @@ export class Share {
     this.#next = options.first;
     this.#lostFrom = options.lostFrom;
     this.ended = new Promise((resolve) => {
-      options.scope.spawn('share', (closing) => this.#run(closing).finally(() => resolve(this.#isComplete)));
+      options.scope.spawn('share', (closing) => this.#run(closing).finally(resolve));
     });
     void options.source.ended.then((end) => this.#onSourceEnded(end));
   }
@@ -214,11 +220,11 @@ export class Share {
   #end(code: StreamCode | 0): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#isComplete = code === 0 && this.#firstUnread === undefined;
     this.#timer?.cancel();
     const { source, onEnd } = this.#options;
+    const unread = this.#firstUnread;
     // A consumer that returns from now on begins another share.
-    onEnd(this.#firstUnread ?? this.#next);
+    onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();
     for (const member of this.members) member.close(code);
     this.#wake?.();

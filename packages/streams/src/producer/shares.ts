@@ -1,13 +1,14 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { type Scope, setNewest } from '@mosaik/primitives';
+import { createLog, type Scope, setNewest } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { Selector } from '../criteria/filter.ts';
 import type { Epoch, Sequence } from '../wire/messages.ts';
-import { Share } from './share.ts';
+import { Share, type ShareEnd } from './share.ts';
 import { ShareMember } from './share-member.ts';
 
 /** Maximum number of shares to remember after they have lost data. */
 const LOST_MAX = 1_024;
+const log = createLog('streams');
 
 /** A consumer that wants to join a share. */
 interface ShareCandidate {
@@ -19,6 +20,8 @@ interface ShareCandidate {
 }
 
 interface SharesOptions {
+  /** Name of the stream. */
+  readonly name: string;
   readonly scope: Scope;
   readonly epoch: Epoch;
   /** Subscribes a share like a single consumer. */
@@ -34,8 +37,8 @@ interface SharesOptions {
 export class Shares {
   readonly #options: SharesOptions;
   readonly #shares = new Map<string, Share>();
-  /** First sequence number of the data that ended shares have lost. */
-  readonly #lostFrom = new Map<string, Sequence>();
+  /** The ends of shares that no consumer has joined since. The next one receives a gap. */
+  readonly #ends = new Map<string, ShareEnd>();
 
   constructor(options: SharesOptions) {
     this.#options = options;
@@ -52,9 +55,11 @@ export class Shares {
     share.add(new ShareMember(link, info, this.#options.scope.runtime));
   }
 
-  /** Resolves when the current shares have ended, with whether their members have processed all data. Call this when the producer closes. */
-  async ended(): Promise<boolean> {
-    return (await Promise.all([...this.#shares.values()].map(({ ended }) => ended))).every(Boolean);
+  /** Waits until the current shares have ended, and alerts if no consumer has received the gap for lost data. Call this when the epoch ends. */
+  async ended(cause: 'was closed' | 'began another epoch'): Promise<void> {
+    await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
+    if ([...this.#ends.values()].every(({ isComplete }) => isComplete)) return;
+    log.alert('the producer of "%s" %s before its shares had processed all data', this.#options.name, cause);
   }
 
   /** Ends all shares at once. */
@@ -68,14 +73,14 @@ export class Shares {
       ...subscribe(candidate),
       scope,
       epoch,
-      lostFrom: this.#lostFrom.get(key),
+      lostFrom: this.#ends.get(key)?.lostFrom,
       onChange,
-      onEnd: (lostFrom) => {
+      onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
-        setNewest(this.#lostFrom, key, lostFrom, LOST_MAX);
+        setNewest(this.#ends, key, end, LOST_MAX);
       },
     });
-    this.#lostFrom.delete(key);
+    this.#ends.delete(key);
     this.#shares.set(key, share);
     return share;
   }

@@ -20,6 +20,7 @@ it('a consumer that returns as soon as its share has ended begins another share'
     /** The links over which the producer sends data to its shares. */
     const sources: Link<Uint8Array>[] = [];
     const shares = new Shares({
+      name: 'items',
       scope,
       epoch: '0'.repeat(16) as Epoch,
       subscribe: () => {

@@ -2,7 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { type Gap, stream } from '../../src/index.ts';
+import { type Epoch, type Gap, stream } from '../../src/index.ts';
 import { ShareMember } from '../../src/producer/share-member.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import { Items, range, type Seen, sendItems } from '../support/traffic.ts';
@@ -237,4 +237,46 @@ it.each([
     await closing;
   });
   expect(lines.filter((line) => line.includes('before its shares had processed'))).toHaveLength(alerts);
+});
+
+describe('a closing producer whose share has expired without members', () => {
+  it.each([
+    ['alerts if the share had unprocessed data', { unread: 1, isReplaced: false, alerts: 1 }],
+    ['does not alert if the share had processed all data', { unread: 0, isReplaced: false, alerts: 0 }],
+    ['does not alert if a later member has received the gap', { unread: 1, isReplaced: true, alerts: 0 }],
+  ])('%s', async (_, { unread, isReplaced, alerts }) => {
+    const lines: string[] = [];
+    using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const open = () => consumerNode.streams.consumer(Items, { share: 'workers' });
+      const consumer = open();
+      const producer = producerNode.streams.producer(Items);
+      await producer.when().subscribed();
+      await sendItems(producer, 1 + unread);
+      await consumer.receive();
+      await consumer.close();
+      await world.sleep(20_000);
+      if (isReplaced) expect((await open().records().next()).value).toMatchObject({ type: 'gap', from: 1 });
+      await producer.close();
+    });
+    expect(lines.filter((line) => line.includes('before its shares had processed'))).toHaveLength(alerts);
+  });
+});
+
+it('a producer alerts if a share without members loses data because its stream begins to be retained', async () => {
+  const lines: string[] = [];
+  using _ = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
+  await inWorld({ seed: 1 }, async (world) => {
+    const { streams } = (await startNodes(world, 'node')).node;
+    const consumer = streams.consumer(Items, { share: 'workers' });
+    const producer = streams.producer(Items);
+    await producer.when().subscribed();
+    await producer.send({ n: 0 });
+    await consumer.close();
+    await producer.when().unsubscribed();
+    streams.journal(Items, { epoch: '00000000000000aa' as Epoch, next: 0, append: () => undefined });
+    await world.until(() => lines.length > 0, { withinMs: 20_000 });
+  });
+  expect(lines).toEqual([expect.stringContaining('began another epoch before its shares had processed')]);
 });

@@ -19,6 +19,13 @@ export class CallQueue {
     return this.#size;
   }
 
+  /** Whether {@link CallQueue.add} would keep a further call of a caller. */
+  hasPlaceFor(caller: PeerId): boolean {
+    if (this.#size < this.#maxSize) return true;
+    const own = (this.#callers.get(caller)?.size ?? 0) + 1;
+    return [...this.#callers.values()].some(({ size }) => size > own);
+  }
+
   /** Adds a call. Returns the call that has lost its place if the queue was full, which can be the same one. */
   add(call: HandledCall): HandledCall | undefined {
     const own = this.#callers.get(call.received.peer) ?? new Set();

@@ -25,6 +25,8 @@ import { HandledCall, type ReceivedCall } from './handled-call.ts';
 import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.ts';
 import type { HandlerSettings } from './settings.ts';
 
+const QUEUE_FULL = 'the queue of the handler is full';
+
 /** A handler function whose types are not known. */
 export type RunCall = (request: unknown, context: CallContext) => unknown;
 
@@ -111,6 +113,12 @@ export class HandlerNode extends Closable implements Handler {
     }
   }
 
+  /** Refuses a call whose request is incomplete if it could neither run nor wait now. Its caller then does not send the rest. */
+  refuseIfFull(call: Pick<ReceivedCall, 'incoming' | 'peer'>): void {
+    if (!this.#queue.hasPlaceFor(call.peer) && !this.#mayRun(call.peer))
+      this.#refuse(call, FunctionCode.Overloaded, QUEUE_FULL);
+  }
+
   /** Ends the calls of nodes whose tickets are no longer valid. */
   reviewCallers(): void {
     const { tickets, lookUp } = this.#options;
@@ -173,7 +181,7 @@ export class HandlerNode extends Closable implements Handler {
     if (!received.incoming.isOver) this.accept({ ...received, caller: lookUp(received.peer) });
   }
 
-  #refuse({ incoming, peer }: ReceivedCall, code: number, message: string): void {
+  #refuse({ incoming, peer }: Pick<ReceivedCall, 'incoming' | 'peer'>, code: number, message: string): void {
     this.#refused++;
     this.#callers.of(peer).refused++;
     this.#options.metrics.refused(code);
@@ -187,8 +195,7 @@ export class HandlerNode extends Closable implements Handler {
 
   #enqueue(call: HandledCall): void {
     const dropped = this.#queue.add(call);
-    if (dropped !== undefined)
-      this.#drop(dropped, FunctionCode.Overloaded, 'the queue of the handler is full');
+    if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
   }
 
   readonly #mayRun = (caller: PeerId): boolean => {

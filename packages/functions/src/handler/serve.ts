@@ -14,6 +14,7 @@ const CALLS_PER_LINK_MAX = 16_384;
 /** Runs the calls of one function. */
 export interface CallTarget {
   accept(call: ReceivedCall): void;
+  refuseIfFull(call: Pick<ReceivedCall, 'incoming' | 'peer'>): void;
   cancel(incoming: IncomingCall, reason: string): void;
 }
 
@@ -84,6 +85,8 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   const stream = streamSide(partFlags === Flag.Empty, (flags & Flag.Responses) !== 0);
   const deadlineMs = options.runtime.now() + remainingMs;
   const listener = new TargetListener(target, { stream, deadlineMs, trace, peer: link.peer }, options);
-  new IncomingCall({ id, multiplexer, listener }).begin(part, partFlags);
+  const incoming = new IncomingCall({ id, multiplexer, listener });
+  if ((flags & Flag.Continued) !== 0) target.refuseIfFull({ incoming, peer: link.peer });
+  incoming.begin(part, partFlags);
   return undefined;
 }

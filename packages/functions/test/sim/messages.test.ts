@@ -71,6 +71,37 @@ describe('a large message', () => {
     });
   });
 
+  it('is refused at its first part if the queue of the handler is full', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      const limits = { maxConcurrent: 1, maxQueued: 0 };
+      const run = ({ length }: Uint8Array) => world.sleep(1_000).then(() => length);
+      const full = handler.functions.handler(Length, run, limits);
+      const length = caller.functions.caller(Length);
+      const request = new Uint8Array(15 * MIB);
+      const calls = [length(new Uint8Array(1)), length(request)];
+      await world.until(() => full.stats.refused > 0);
+      expect(world.stats.bytes).toBeLessThan(MIB);
+      expect(await Promise.all(calls)).toEqual([1, request.length]);
+      expect(world.stats.bytes).toBeLessThan(2 * request.length);
+    });
+  });
+
+  it('takes the place of a call of a node that has filled the queue of the handler', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, greedy, handler } = await startNodes(world, 'caller', 'greedy', 'handler');
+      const run = ({ length }: Uint8Array) => world.sleep(1_000).then(() => length);
+      const full = handler.functions.handler(Length, run, { maxConcurrent: 1, maxQueued: 2 });
+      const small = greedy.functions.caller(Length);
+      const calls = [1, 2, 3].map((length) => small(new Uint8Array(length)));
+      await world.until(() => full.stats.queued === 2);
+      await Promise.all([...calls, caller.functions.caller(Length)(new Uint8Array(MIB))]);
+      expect(full.callers).toContainEqual(
+        expect.objectContaining({ peer: caller.transport.local.peerId, refused: 0 }),
+      );
+    });
+  });
+
   it.each(['request', 'response'])(
     'that is one of the first %ss on an overloaded link arrives in time',
     async (side) => {

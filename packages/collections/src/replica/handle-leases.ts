@@ -1,4 +1,5 @@
-import { type Runtime, withTimeout, yieldNow } from '@mosaik/primitives';
+import { GroupOverloadedError } from '@mosaik/groups/definitions';
+import { ClosedError, type Runtime, sleep, withTimeout, yieldNow } from '@mosaik/primitives';
 import type { Command, CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { Lease } from '../state/lease.ts';
@@ -6,6 +7,8 @@ import { endingsOf } from './lease-endings.ts';
 
 /** Maximum time for which closing a handle waits for the end of its leases. */
 const END_LEASES_MS = 1_000;
+/** Interval between attempts to end the leases of a handle. */
+const END_AGAIN_MS = 100;
 
 type Process = NonNullable<Lease['process']>;
 
@@ -14,6 +17,8 @@ interface LeaseReplica {
   readonly runtime: Runtime;
   readonly by: string;
   readonly state: GroupState;
+  readonly closed: AbortSignal;
+  readonly isSuspended: boolean;
   execute(command: Pick<Command, 'if' | 'do'>): Promise<unknown>;
   executeEach(operations: readonly CommandOperation[]): Promise<void>;
 }
@@ -45,17 +50,25 @@ export class HandleLeases {
     return this.#open.has(handle);
   }
 
-  /** Records that a command is sent. Returns the open handle to which it ties entries. */
+  /** Whether a command ties entries to a closed handle. */
+  isForClosed(command: Pick<Command, 'do'>): boolean {
+    const handle = handleOf(command);
+    return handle !== undefined && !this.isOpen(handle);
+  }
+
+  /**
+   * Records that a command is sent. Returns the handle to which it ties entries.
+   *
+   * @throws {ClosedError} when that handle is closed, because the entries would then stay until this node leaves the group.
+   */
   sending(command: Pick<Command, 'do'>): LeaseOwner | undefined {
-    for (const operation of command.do) {
-      const process = 'lease' in operation ? operation.lease?.process : undefined;
-      const owner = process && this.#open.get(process[2]);
-      if (owner === undefined) continue;
-      owner.hasLeases = true;
-      owner.unconfirmed++;
-      return owner;
-    }
-    return undefined;
+    const handle = handleOf(command);
+    if (handle === undefined) return undefined;
+    const owner = this.#open.get(handle);
+    if (owner === undefined) throw new ClosedError('the collection is closed');
+    owner.hasLeases = true;
+    owner.unconfirmed++;
+    return owner;
   }
 
   async endAll(): Promise<void> {
@@ -76,10 +89,26 @@ export class HandleLeases {
     if (owner === undefined) await Promise.all(this.#endings);
     if (owner?.hasLeases !== true) return;
     const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
-    const ending = withTimeout(this.#replica.runtime, limits, () => this.#sendEndings(owner)).catch(() => {});
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owner)).catch(() => {});
     this.#endings.add(ending);
     await ending;
     this.#endings.delete(ending);
+  }
+
+  /** Tries until the leases have ended or the group is closed. The leader does not end them while this node is a member. */
+  async #endLeases(owner: LeaseOwner): Promise<void> {
+    const replica = this.#replica;
+    while (true) {
+      const { lineage } = replica.state;
+      try {
+        await this.#sendEndings(owner);
+        // The group ignores endings from another log lineage.
+        if (replica.state.lineage === lineage) return;
+      } catch (thrown) {
+        if (!(thrown instanceof GroupOverloadedError || replica.isSuspended)) throw thrown;
+      }
+      await sleep(replica.runtime, END_AGAIN_MS, { signal: replica.closed });
+    }
   }
 
   async #sendEndings({ process: [, id, handle], unconfirmed }: LeaseOwner): Promise<void> {
@@ -91,4 +120,13 @@ export class HandleLeases {
     for (const operations of endingsOf(replica.state.leases.clone(), isOwn))
       await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
   }
+}
+
+/** Returns the number of the handle to which a command ties entries. */
+function handleOf(command: Pick<Command, 'do'>): number | undefined {
+  for (const operation of command.do) {
+    const process = 'lease' in operation ? operation.lease?.process : undefined;
+    if (process !== undefined) return process[2];
+  }
+  return undefined;
 }

@@ -101,6 +101,11 @@ export class CollectionsReplica {
     return this.#closing.signal;
   }
 
+  /** Whether the group is closed to be joined again. */
+  get isSuspended(): boolean {
+    return this.#isSuspended;
+  }
+
   /** The state that reads show. Empty until a state has been received. */
   get state(): GroupState {
     return this.#shown?.state ?? EMPTY;
@@ -226,9 +231,11 @@ export class CollectionsReplica {
     return sendInParts(operations, (part) => this.execute({ if: [], do: part }));
   }
 
-  /** Writes lost or removed entries of this node again. Never rejects. */
+  /** Writes lost or removed entries of this node again, except those that are tied to a closed handle. Never rejects. */
   writeAgain(commands: readonly UnsentCommand[]): Promise<void> {
-    return writeAgain(commands, { name: this.#name, execute: (command) => this.execute(command) });
+    const execute = async (command: UnsentCommand): Promise<unknown> =>
+      this.handles.isForClosed(command) ? undefined : await this.execute(command);
+    return writeAgain(commands, { name: this.#name, execute });
   }
 
   /** Removes the entries that are tied to any handle of this process. */

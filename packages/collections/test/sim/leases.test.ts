@@ -1,6 +1,6 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { map, priorityQueue, set } from '../../src/index.ts';
+import { map, priorityQueue, set, space } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Online = map<string>('online');
@@ -109,6 +109,64 @@ describe('an entry that is tied to its process', () => {
       await world.until(() => !watcher.has('bob'), { withinMs: 30_000 });
       await world.sleep(20_000);
       expect([...watcher]).toEqual(['ann']);
+    }));
+});
+
+describe('an entry that is tied to a closed handle', () => {
+  const keysOf = (length: number): string[] => Array.from({ length }, (_, index) => `key ${index}`);
+
+  it('is not written by a transaction that was running', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections } = await startNode(world, 'node');
+      const Chat = space('chat', { online: Online });
+      const [closed, chat] = [await collections.open(Chat), await collections.open(Chat)];
+      const written = closed.transact(({ online }) => online.set('ann', 'here', { whileAlive: true }));
+      await Promise.allSettled([written, closed.close()]);
+      await chat.fresh();
+      expect(chat.online.size).toBe(0);
+      await expect(written).rejects.toThrow('the collection is closed');
+    }));
+
+  it('is removed although the node had maxPendingCommands when the handle was closed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a] = await startThree(world);
+      const open = () => a.collections.open(Online, { consensus: { maxPendingCommands: 10 } });
+      const [closed, online] = [await open(), await open()];
+      const writes = keysOf(10).map((key) => closed.set(key, 'here', { whileAlive: true }));
+      await Promise.all([...writes, closed.close()]);
+      expect(online.size).toBe(0);
+    }));
+
+  it('is removed after a recovery if the handle was closed without a quorum', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a, b] = await startThree(world);
+      const [closed, online] = [await a.collections.open(Online), await a.collections.open(Online)];
+      await b.collections.open(Online);
+      await world.until(() => online.stats.group.voters.length === 2, { withinMs: 20_000 });
+      await closed.set('ann', 'here', { whileAlive: true });
+      b.host.crash({ mode: 'powerLoss' });
+      await online.when().offline().wait();
+      await closed.close();
+      await online.recover();
+      await world.until(() => online.size === 0, { withinMs: 1_000 });
+    }));
+
+  it('is not written again with the other entries of a discarded log', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const old = await (await startNode(world, 'old')).collections.open(Online);
+      await old.set('ann', 'stays');
+      await world.sleep(100);
+      const { collections, discovery } = await startNode(world, 'young', []);
+      const [closed, young] = [await collections.open(Online), await collections.open(Online)];
+      await closed.set('bob', 'here', { whileAlive: true });
+      // So many entries are written again in several steps.
+      await young.setAll(keysOf(1_001).map((key) => [key, 'stays']));
+      const changes = young.changes();
+      void discovery.dial('sim://old');
+      expect((await changes.next()).value).toEqual({ type: 'reverted' });
+      await closed.close();
+      await world.until(() => old.size >= 1_002, { withinMs: 10_000 });
+      expect(old.has('bob')).toBe(false);
     }));
 });
 

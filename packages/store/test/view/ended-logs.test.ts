@@ -44,6 +44,24 @@ it('a view keeps the newest 4,096 ended logs, and passes their order and its off
     ]);
   }));
 
+it('a view with a log of a producer that never returns applies other data, and is caught up only with a new version', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).send(7);
+    const storage = await storageWith(endedLogs(1).map((position) => ({ ...position, isOver: false })));
+    const view = node.store.view(Numbers, { ...sum, storage });
+    await world.sleep(600_000);
+    expect([view.state, view.why().text]).toEqual([
+      7,
+      '1 of 2 logs are not caught up: no peer with the log answers',
+    ]);
+    await view.close();
+    const rebuilt = node.store.view(Numbers, { ...sum, version: 2, storage });
+    await rebuilt.when().caughtUp();
+    expect(rebuilt.cursor.positions).toHaveLength(1);
+  }));
+
 it('a running view drops ended logs while its producer restarts, and applies each datum once', () =>
   inWorld({ seed: 1 }, async (world) => {
     onTestFinished(setLogSink(() => {}));

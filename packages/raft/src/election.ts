@@ -56,6 +56,16 @@ export function handlePreVoteRequest(s: State, { from: to, term: asked, last }: 
   // The requester has a shorter log, so it cannot win, and it no longer has a leader. It will now grant the pre-vote
   // that it did not answer before.
   if (!isFit && s.role === 'preCandidate' && mayCampaign(s)) preCampaign(s);
+  if (granted && s.role === 'preCandidate' && losesTie(s, to, last)) becomeFollower(s, s.term, undefined);
+}
+
+/**
+ * Whether this pre-candidate withdraws in favour of another one with the same log and a smaller id. Otherwise each would grant the other's
+ * request, and they would split the vote. It does not withdraw for a longer log: that member repeats its request for each one of this
+ * member, and may be unable to win.
+ */
+function losesTie({ id, log, options }: State, other: MemberId, { index, term }: LogPosition): boolean {
+  return options.rules.breaksTies && index === log.last.index && term === log.last.term && other < id;
 }
 
 export function handlePreVoteResponse(s: State, { from, term, granted }: PreVoteResponse): void {

@@ -38,6 +38,8 @@ export interface Rules {
   readonly remindedOf: (match: LogIndex) => LogIndex;
   /** Whether a removed member receives the entry of its removal if it was committed without it. Otherwise it never receives the confirmation that it has left. */
   readonly sendsRemoval: boolean;
+  /** Whether one of two pre-candidates with the same log withdraws. */
+  readonly breaksTies: boolean;
   /** The heartbeat round up to which reads are confirmed: the last one that a quorum has answered (dissertation §6.4). */
   readonly confirmedRound: (answered: number, sent: number) => number;
 }
@@ -53,5 +55,6 @@ export const safeRules: Rules = {
   checksQuorum: true,
   remindedOf: (match) => match,
   sendsRemoval: true,
+  breaksTies: true,
   confirmedRound: (answered) => answered,
 };

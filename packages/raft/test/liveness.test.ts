@@ -71,6 +71,33 @@ describe('a pre-vote that was requested too early', () => {
   });
 });
 
+describe('members that request pre-votes at the same time', () => {
+  it.each([
+    { all: 'abc', rest: 'bc' },
+    { all: 'abcde', rest: 'bcde' },
+  ])('elect the one with the smallest id in one term if their logs are equal ($rest)', ({ all, rest }) => {
+    const cluster = led(all);
+    cluster.separate('a', rest);
+    for (const name of rest) cluster.timeout(name);
+    cluster.deliver();
+    for (const name of rest) expect(cluster.raft(name).status).toMatchObject({ leader: 'b', term: 2 });
+  });
+
+  it('do not withdraw for a member with a longer log that cannot reach a majority', () => {
+    const cluster = led('abcde');
+    cluster.separate('a', 'cde');
+    cluster.input('a', (raft) => raft.propose([bytes('x')]));
+    cluster.deliver();
+    cluster.separate('a', 'b');
+    cluster.separate('b', 'de');
+    for (const name of 'bdec') cluster.timeout(name);
+    cluster.drop(({ from }) => from !== 'c');
+    cluster.deliver(({ from, to }) => from === 'b' || to === 'b');
+    cluster.deliver();
+    expect(cluster.raft('c').status.role).toBe('leader');
+  });
+});
+
 describe('a blocked disk', () => {
   it('of a leader makes it transfer leadership to a member that can write', () => {
     const cluster = led('abc');

@@ -19,7 +19,9 @@ interface Split {
 /** Kills the leader of three members. Messages between the others are so slow that both become candidates and vote for themselves. */
 async function splitVote(world: World): Promise<{ split: Split; rest: Node[] }> {
   const consensus = { electionTimeoutMs: ELECTION_TIMEOUT_MS };
-  const nodes = await startCluster(world, 3, { consensus });
+  // With this rule, votes are only split if logs or paths differ, which is hard to construct.
+  const rules = { raft: { breaksTies: false } };
+  const nodes = await startCluster(world, 3, { consensus, rules });
   await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
   const leader = leaderOf(nodes) as Node;
   const rest = nodes.filter((node) => node !== leader);

@@ -182,6 +182,8 @@ describe('§5.2 leader election', () => {
     const cluster = founded('abcd');
     cluster.timeout('a');
     cluster.timeout('b');
+    // With this request, b would withdraw.
+    cluster.drop(({ from, to }) => from === 'a' && to === 'b');
     cluster.deliver(({ type }) => type.startsWith('preVote'));
     const isWithin = (pair: string) => (message: Message) =>
       pair.includes(message.from) && pair.includes(message.to);

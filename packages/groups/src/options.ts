@@ -86,7 +86,7 @@ export interface ConsensusOptions {
   /**
    * Time without a message from the leader after which a member starts an election, in ms. Each member waits a random time between this and
    * twice this. A lower value means faster failover, but more elections caused by slow networks and disks. Must be at least three
-   * heartbeats. Raised automatically to ten times the measured round trip to a majority. Default 600.
+   * heartbeats. If ten measured round trips to a majority take longer, the difference is added. Default 600.
    */
   readonly electionTimeoutMs?: number | undefined;
   /**

@@ -8,6 +8,7 @@ import {
   becomeLeader,
   becomePreCandidate,
   restartElectionTimer,
+  timeoutFactor,
 } from './roles.ts';
 import {
   electorate,
@@ -28,12 +29,14 @@ export function tickElection(s: State): void {
   // A candidate's requests leave only when its own vote is durable. The voters then need about as long for theirs, and may have to finish
   // another write first. So this tick does not count, and the candidate waits two more.
   if (s.role === 'candidate' && !s.writes.isHardStateDurable) {
-    const most = SLOW_DISK_TIMEOUTS_MAX * s.options.electionTicks;
+    const most = SLOW_DISK_TIMEOUTS_MAX * s.silenceTicks;
     if (s.electionTimeout < most) s.electionTimeout += 2;
     return;
   }
   s.electionTicks++;
-  if (s.electionTicks * s.options.electionTicks < s.electionTimeout * s.silenceTicks) return;
+  // Long round trips raise only the fixed part of the timeout. Pre-candidates break ties, so they need not start further apart.
+  const raisedBy = (s.silenceTicks - s.options.electionTicks) * timeoutFactor(s);
+  if (s.electionTicks < s.electionTimeout + raisedBy) return;
   if (mayCampaign(s)) preCampaign(s);
   else becomeFollower(s, s.term, undefined);
 }

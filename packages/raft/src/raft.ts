@@ -59,7 +59,10 @@ export interface RaftOptions {
    * Default 10.
    */
   readonly electionTicks?: number;
-  /** A lower bound for `electionTicks` that may change at runtime, for example with measured round trips. Default 0. */
+  /**
+   * A lower bound for `electionTicks` that may change at runtime, for example with measured round trips. It does not widen the range from
+   * which the timeout is drawn. Default 0.
+   */
   readonly minElectionTicks?: () => number;
   /**
    * Whether the first leader writes its initial configuration as the first entry of the log. Required if only the

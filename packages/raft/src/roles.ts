@@ -90,10 +90,14 @@ export function newProgress(s: State, id: MemberId, next: LogIndex): Progress {
 
 /** Draws a new random election timeout, so that members rarely start elections at the same time (Raft §5.2). */
 export function restartElectionTimer(s: State): void {
-  const { electionTicks, random, preference, reluctantFactor } = s.options;
-  const factor = preference === 'reluctant' ? reluctantFactor : 1;
+  const { electionTicks, random } = s.options;
   s.electionTicks = 0;
-  s.electionTimeout = Math.floor((electionTicks + Math.floor(random() * electionTicks)) * factor);
+  s.electionTimeout = Math.floor((electionTicks + Math.floor(random() * electionTicks)) * timeoutFactor(s));
+}
+
+/** The factor by which this member waits longer than others before it starts an election. */
+export function timeoutFactor({ options }: State): number {
+  return options.preference === 'reluctant' ? options.reluctantFactor : 1;
 }
 
 /** The leader of the new term has all committed entries (leader completeness), so `matched` starts at the commit index. */

@@ -2,14 +2,14 @@ import type { Leadership, MemberId } from '@mosaik/raft';
 import type { MemberContext } from './context.ts';
 
 /**
- * Minimum delay before an early election, as a share of the election timeout. It leaves time to restore a lost connection and makes members
- * start at different times.
+ * Minimum delay before an early election, as a share of the configured election timeout. It leaves time to restore a lost connection on a
+ * fast network. On long paths that takes as long as an election, so the delay does not grow with the round trip.
  */
 const SHARE = 0.15;
 
 /** Starts an election before the election timeout, because the connection to the leader was lost. */
 export function campaignEarly(member: MemberContext, leader: MemberId): void {
-  member.options.scope.after(randomDelayMs(member, SHARE), () => {
+  member.options.scope.after(randomDelayMs(member, SHARE * member.settings.electionTimeoutMs), () => {
     if (member.leader === leader && member.peers.of(leader) === undefined) member.incarnation?.stopWaiting();
   });
 }
@@ -39,7 +39,10 @@ export class EarlyElection {
     if (leader !== undefined) this.#left = TRIES_MAX;
     if (role !== 'candidate' || this.#left === 0) return;
     this.#left--;
-    this.#member.options.scope.after(randomDelayMs(this.#member, AGAIN_SHARE), () => {
+    const { incarnation: current, settings, options } = this.#member;
+    // With the configured timeout, a candidate on a long path would give up before its votes arrive.
+    const timeoutMs = current?.electionTimeoutMs('shortest') ?? settings.electionTimeoutMs;
+    options.scope.after(randomDelayMs(this.#member, AGAIN_SHARE * timeoutMs), () => {
       const { incarnation } = this.#member;
       const now = incarnation?.works?.replica.status;
       if (now?.role === 'candidate' && now.term === term) incarnation?.stopWaiting();
@@ -47,11 +50,7 @@ export class EarlyElection {
   }
 }
 
-/**
- * Returns one to three times a share of the election timeout for the shortest round trips. With the configured timeout, a candidate on a long
- * path would give up before its votes arrive.
- */
-function randomDelayMs({ incarnation, settings, runtime }: MemberContext, share: number): number {
-  const timeoutMs = incarnation?.electionTimeoutMs('shortest') ?? settings.electionTimeoutMs;
-  return timeoutMs * (1 + 2 * runtime.random()) * share;
+/** Returns one to three times a minimum delay. */
+function randomDelayMs({ runtime }: MemberContext, minMs: number): number {
+  return minMs * (1 + 2 * runtime.random());
 }

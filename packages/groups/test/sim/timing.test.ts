@@ -61,6 +61,27 @@ it.each([150, 300])(
   },
 );
 
+it.each([
+  { mode: 'kill', roundTrips: 7 },
+  { mode: 'powerLoss', roundTrips: 17 },
+] as const)(
+  'commands continue within $roundTrips long round trips after a leader fails by $mode',
+  ({ mode, roundTrips }) =>
+    eachSeed({ count: 6, long: 100 }, (seed) =>
+      inWorld({ seed, network: { latencyMs: 150 } }, async (world) => {
+        const nodes = await startCluster(world, 3);
+        await world.until(() => isFormed(nodes, 3), { withinMs: 60_000, everyMs: 100 });
+        const leader = leaderOf(nodes) as Node;
+        const { group } = nodes.find((node) => node !== leader) as Node;
+        await group.execute({ put: 'x', value: 1 });
+        const sinceMs = world.now;
+        leader.host.crash({ mode });
+        await group.execute({ put: 'x', value: 2 });
+        expect(world.now - sinceMs).toBeLessThan(roundTrips * 300);
+      }),
+    ),
+);
+
 it('a stall that has inflated the measured round trips does not delay the failover after a kill', () =>
   eachSeed({ count: 3, long: 100 }, (seed) =>
     inWorld({ seed }, async (world) => {

@@ -115,6 +115,15 @@ export function releaseLeavers(member: MemberContext, own: Status): void {
   }
 }
 
+/**
+ * Whether the log ends with this leaving member, because only observers remain. It then accepts no further commands. Otherwise the observers
+ * would never have all entries, for which it waits.
+ */
+export function endsLog(member: MemberContext): boolean {
+  if (member.state !== 'leaving' || !member.isEphemeral()) return false;
+  return member.peers.all().every(({ status }) => status.preference === 'observer');
+}
+
 /** Waits until the other members have taken over from a leaving member, for at most `leaveTimeoutMs` and until `hurry` is aborted. */
 export async function untilOut(
   member: MemberContext,
@@ -189,7 +198,9 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
   const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, leaving, configuration));
-  return isKnown && isCommitted && !incarnation.isLeader && !isNeeded;
+  // Without a quorum, a change is not committed. Only a voter can contribute to a new one.
+  const isSettled = isCommitted || (!hasVote && peers.missingForQuorum(configuration.voters).length > 0);
+  return isKnown && isSettled && !incarnation.isLeader && !isNeeded;
 }
 
 /**

@@ -8,6 +8,7 @@ import { GroupCode } from '../codes.ts';
 import { decodeGroupMessage, type GroupMessage } from '../wire/messages.ts';
 import type { Acknowledgements } from './acknowledgements.ts';
 import type { MemberContext } from './context.ts';
+import { endsLog } from './graceful-leave.ts';
 import type { Components } from './log-incarnation.ts';
 import { isOfReader } from './message-kinds.ts';
 import type { Quiescence } from './quiescence.ts';
@@ -144,7 +145,8 @@ export class Router {
       (each) => each.kind === 'run' && each.commands.length === 0,
     );
     if (!isKeepAlive) works.placement.requested(from);
-    if (this.#member.isLeader && works.proposals.add(records)) works.replica.poke();
+    const isOpen = this.#member.isLeader && !endsLog(this.#member);
+    if (isOpen && works.proposals.add(records)) works.replica.poke();
     else this.#member.send(from, { kind: 'forwardRefused' });
   }
 

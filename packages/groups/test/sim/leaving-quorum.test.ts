@@ -1,0 +1,77 @@
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
+import { expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, type Node, type NodeOptions, startNode } from './cluster.ts';
+
+const IN_MEMORY: NodeOptions = { bootstrap: ['sim://n0'] };
+
+function onDisk(world: World, name: string): NodeOptions {
+  return { ...IN_MEMORY, storage: simulated(createDisk(world.host(name), { runtime: world.runtime })) };
+}
+
+async function join(world: World, name: string, options: NodeOptions): Promise<Node> {
+  const node = await startNode(world, name, options);
+  await node.group.execute({ put: name, value: 1 });
+  return node;
+}
+
+async function closingMs(world: World, { group }: Node): Promise<number> {
+  const sinceMs = world.now;
+  await group.close();
+  return world.now - sinceMs;
+}
+
+it('a leader in memory closes while observers send commands, and leaves each of them all acknowledged ones', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed, network: { latencyMs: 20 } }, async (world) => {
+      const leader = await join(world, 'n0', {});
+      const writer = await join(world, 'writer', { ...IN_MEMORY, leadership: 'observer' });
+      const distant = await join(world, 'distant', { ...IN_MEMORY, leadership: 'observer' });
+      world.faults.slow(leader.host, distant.host, { latencyMs: 50 });
+      let acknowledged = 0;
+      const send = (): void => {
+        const onResult = ({ index }: { index: number }): void => {
+          acknowledged = index;
+        };
+        writer.group.execute({ put: 'x', value: 1 }).then(onResult, () => {});
+        writer.host.runtime.setTimer(10, send);
+      };
+      send();
+      await writer.group.execute({ put: 'y', value: 1 });
+      expect(await closingMs(world, leader)).toBeLessThan(1_000);
+      await world.until(() => distant.group.stats.bonds === 1 && writer.group.stats.bonds === 1);
+      expect(distant.group.stats.log.applied).toBeGreaterThanOrEqual(acknowledged);
+    }),
+  ));
+
+it('a learner does not wait for its removal if the group has just lost its quorum', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const nodes: Node[] = [];
+      for (const name of ['n0', 'n1', 'n2', 'n3']) nodes.push(await join(world, name, onDisk(world, name)));
+      await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+      const learner = nodes.find(({ group }) => group.stats.role === 'learner') as Node;
+      for (const { host } of nodes.filter(({ group }) => group.stats.role === 'voter')) host.crash();
+      expect(await closingMs(world, learner)).toBeLessThan(2_500);
+    }),
+  ));
+
+it('a voter in memory that closes keeps the group working until a restarted voter has returned', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const leader = await join(world, 'n0', onDisk(world, 'n0'));
+      const withDisk = onDisk(world, 'n1');
+      const restarted = await join(world, 'n1', withDisk);
+      const inMemory = await join(world, 'n2', IN_MEMORY);
+      await world.until(() => isFormed([leader, restarted, inMemory], 3), { withinMs: 10_000 });
+      const closing = closingMs(world, inMemory);
+      await restarted.close();
+      for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'x', value });
+      await startNode(world, 'n1', withDisk);
+      expect(await closing).toBeLessThan(2_500);
+      expect(leader.group.stats.voters).not.toContain(inMemory.group.stats.member);
+      await leader.group.execute({ put: 'y', value: 1 });
+    }),
+  ));

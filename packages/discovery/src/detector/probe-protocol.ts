@@ -12,7 +12,7 @@ import {
 import { type Protocol, protocol } from '@mosaik/transport';
 
 /**
- * Messages on a probe link. The side that opened the link sends `ask` and `prune`, and the other side sends `answer`. `wallMs` is the wall
+ * Messages on a probe link. The side that opened the link sends `ask`, the other side sends `answer`, and both may send `prune`. `wallMs` is the wall
  * clock of the sender. Sequence numbers start at 1.
  */
 export type ProbeMessage =

@@ -46,6 +46,8 @@ export class Probes {
   readonly #scope: Scope;
   /** The open links for probes by this node. */
   readonly #probers = new Map<PeerId, Prober>();
+  /** The open links for probes by other nodes. */
+  readonly #served = new Map<PeerId, Link<ProbeMessage>>();
   readonly #opening = new SingleFlight<Prober>();
   readonly #options: ProbesOptions;
   #sequence = 0;
@@ -77,10 +79,10 @@ export class Probes {
 
   /** Closes a connection that is not needed, and informs the peer that this is no failure. */
   async prune(peer: PeerId): Promise<void> {
-    await this.#probers
-      .get(peer)
-      ?.link.send({ kind: 'prune' })
-      .catch(() => {});
+    // This node may never have probed a peer that has dialled it.
+    const link = this.#probers.get(peer)?.link ?? this.#served.get(peer);
+    // A peer that does not read must not keep its connection.
+    if (link !== undefined && link.end === undefined) link.trySend({ kind: 'prune' });
     await this.#transport.disconnect(peer);
   }
 
@@ -99,6 +101,7 @@ export class Probes {
 
   async #listen(peer: PeerId, { link, waiting }: Prober): Promise<void> {
     for (let message = await next(link); message; message = await next(link)) {
+      if (message.kind === 'prune') this.#options.onPrune(peer);
       if (message.kind !== 'answer') continue;
       this.#options.clocks.read(peer, message.wallMs);
       const answered = waiting.get(message.sequence);
@@ -125,6 +128,10 @@ export class Probes {
 
   async #serve(link: Link<ProbeMessage>): Promise<void> {
     const { signal } = this.#scope;
+    this.#served.set(link.peer, link);
+    void link.ended.then(() => {
+      if (this.#served.get(link.peer) === link) this.#served.delete(link.peer);
+    });
     for (let message = await next(link); message && !signal.aborted; message = await next(link)) {
       if (message.kind === 'prune') this.#options.onPrune(link.peer);
       if (message.kind === 'ask') await this.#answer(link, message);

@@ -225,6 +225,10 @@ describe('a revoked node', () => {
   );
 
   it.each(Object.entries(mutants))('would get in if %s', { timeout: 120_000 }, async (_, mutant) => {
-    await expect(runSwarm(1, mutant.fault, mutant)).rejects.toThrow(/node-0 is expelled/);
+    // A single run does not reveal each bug.
+    const runSeeds = async (): Promise<void> => {
+      for (let seed = 1; seed <= 20; seed++) await runSwarm(seed, mutant.fault, mutant);
+    };
+    await expect(runSeeds()).rejects.toThrow(/node-0 is expelled/);
   });
 });

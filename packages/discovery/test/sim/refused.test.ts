@@ -33,8 +33,9 @@ it.each([
     const claim = refused.discovery.claim(CLAIM);
     if (row.isSeeking) claim.seek(true, true);
     const dials = vi.spyOn(refused.transport, 'connect');
-    await world.sleep(60_000);
-    expect(dials.mock.calls.length).toBeLessThanOrEqual(13);
+    // The intervals have jitter, so they are counted for ten minutes. A node that wants to found a group dials about 129 times.
+    await world.sleep(10 * 60_000);
+    expect(dials.mock.calls.length).toBeLessThanOrEqual(row.isSeeking ? 135 : 125);
     const restarted = await start(seed.host, RIGHT);
     await world.until(() => knowEachOther([restarted, refused]), { withinMs: 6_000 });
     if (row.isSeeking) await world.until(() => claim.state.kind === 'granted', { withinMs: 2_000 });

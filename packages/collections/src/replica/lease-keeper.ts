@@ -29,6 +29,8 @@ export class LeaseKeeper {
   readonly #deadlines: LeaseDeadlines;
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
+  /** Leases that ended while a command was pending, oldest first. At a fixed later time, they could meet a pending command again and again. */
+  #postponed: LeaseRow[] = [];
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   /** The state that collects new leases for this keeper. */
@@ -74,6 +76,14 @@ export class LeaseKeeper {
     this.#timer?.cancel();
   }
 
+  get #isScanning(): boolean {
+    return this.#needsScan || this.#next !== undefined;
+  }
+
+  get #canEndPostponed(): boolean {
+    return !this.#isEnding && this.#postponed.length > 0;
+  }
+
   /** Writes entries again that were removed while this process was suspended or disconnected. */
   #addAgain(): void {
     const replica = this.#replica;
@@ -109,7 +119,8 @@ export class LeaseKeeper {
   /** Sets the timer for the next check, unless an earlier one is set. */
   #setTimer(): void {
     if (this.#isClosed) return;
-    let dueMs = this.#needsScan || this.#next !== undefined ? 0 : this.#schedule.nextMs;
+    const isDue = this.#isScanning || this.#canEndPostponed;
+    let dueMs = isDue ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
     const { runtime } = this.#replica;
     if (this.#hasCatalogChanged) dueMs = Math.min(dueMs, runtime.now() + CHECK_MS);
     if (dueMs >= this.#timerAtMs) return;
@@ -126,13 +137,14 @@ export class LeaseKeeper {
     });
   }
 
-  /** If this fails or another command is pending, the leases are due again after {@link CHECK_MS}. */
+  /** If this fails, the leases are due again after {@link CHECK_MS}. */
   async #end(ended: readonly CommandOperation[]): Promise<void> {
     const replica = this.#replica;
-    if (ended.length === 0 || this.#isEnding || replica.group.stats.role !== 'leader') return;
+    if (ended.length === 0 || replica.group.stats.role !== 'leader') return;
     this.#isEnding = true;
     await replica.executeEach(ended).catch(() => {});
     this.#isEnding = false;
+    this.#setTimer();
   }
 
   /** Checks a slice of the leases, and schedules them again. Returns the operations for those that have ended. */
@@ -141,22 +153,25 @@ export class LeaseKeeper {
     const now = runtime.now();
     if (this.#hasCatalogChanged && this.#deadlines.updateOwners()) this.#needsScan = true;
     this.#hasCatalogChanged = false;
-    const isScanning = this.#needsScan || this.#next !== undefined;
     const ended: CommandOperation[] = [];
-    for (const row of isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
+    for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
       const [place, lease] = row;
       const [name, key] = place as readonly [string, SortKey];
       const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlines.of(lease, now);
-      if (endMs <= now) ended.push({ in: name, type: 'endLease', key, at: lease.at });
-      this.#schedule.add(row, endMs <= now ? now + CHECK_MS : endMs);
+      if (endMs > now) this.#schedule.add(row, endMs);
+      else if (this.#isEnding) this.#postponed.push(row);
+      else {
+        ended.push({ in: name, type: 'endLease', key, at: lease.at });
+        this.#schedule.add(row, now + CHECK_MS);
+      }
     }
     return ended;
   }
 
   #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
-    return this.#schedule
-      .takeDue(nowMs, LEASES_AT_ONCE)
-      .filter(([place, lease]) => leases.get(place) === lease);
+    const rows = this.#canEndPostponed ? this.#postponed.splice(0, LEASES_AT_ONCE) : [];
+    rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
+    return rows.filter(([place, lease]) => leases.get(place) === lease);
   }
 
   /** Returns the next leases of a scan. A scan always reaches the last lease before another one begins. */
@@ -164,6 +179,7 @@ export class LeaseKeeper {
     if (this.#next === undefined) {
       this.#needsScan = false;
       this.#schedule = new LeaseSchedule();
+      this.#postponed = [];
       this.#deadlines.forgetOwners();
     }
     const slice = Iterator.from(leases.entries(this.#next))

@@ -1,3 +1,4 @@
+import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { map } from '../../src/index.ts';
 import { LeaseDeadlines } from '../../src/replica/lease-deadlines.ts';
@@ -50,5 +51,46 @@ describe('the schedule of leases', () => {
       }
       expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
       expect(Math.max(...delays)).toBeLessThan(300);
+    }));
+});
+
+describe('leases that expire while the command for earlier ones is pending', () => {
+  /** Grants leases on a leader with a distant follower. Returns the longest delay between a deadline and the removal, in ms. */
+  async function longestDelay(
+    world: World,
+    latencyMs: number,
+    durations: readonly number[],
+  ): Promise<number> {
+    const [leader, follower] = [await startNode(world, 'leader'), await startNode(world, 'follower')];
+    const sessions = await leader.collections.open(Sessions);
+    await follower.collections.open(Sessions);
+    await world.until(() => sessions.stats.group.voters.length === 2, { withinMs: 20_000 });
+    // Timers of real platforms fire late.
+    const { runtime } = leader.host;
+    const setTimer = runtime.setTimer.bind(runtime);
+    using _ = vi.spyOn(runtime, 'setTimer').mockImplementation((ms, callback) => setTimer(ms + 1, callback));
+    await Promise.all(durations.map((forMs, index) => sessions.set(`${index}`, 0, { forMs })));
+    const startMs = world.now;
+    world.faults.slow(leader.host, follower.host, { latencyMs });
+    let longestMs = 0;
+    let left = durations.length;
+    for await (const change of sessions.changes()) {
+      if (change.type !== 'delete') continue;
+      longestMs = Math.max(longestMs, world.now - startMs - durations[Number(change.key)]!);
+      if (--left === 0) break;
+    }
+    return longestMs;
+  }
+
+  it('end with the next command if a commit takes longer than the interval between checks', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const durations = Array.from({ length: 200 }, (_, index) => 1_000 + 100 * index);
+      expect(await longestDelay(world, 150, durations)).toBeLessThan(1_000);
+    }));
+
+  it('end with the next commands if there are too many for one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const durations = Array.from({ length: 4 * LEASES_AT_ONCE }, () => 1_000);
+      expect(await longestDelay(world, 25, durations)).toBeLessThan(600);
     }));
 });

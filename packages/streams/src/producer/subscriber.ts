@@ -53,6 +53,8 @@ export class Subscriber implements LimitedSender {
   info: PeerInfo;
   /** The block that was taken from the queue but not yet accepted by the link. */
   #held: Block | undefined;
+  /** Size of this block. Its `bytes` may be empty as soon as the link has accepted them. */
+  #heldBytes = 0;
   #isWaitingForLink = false;
   #isWaitingForEgress = false;
   #hasTurn = false;
@@ -96,7 +98,7 @@ export class Subscriber implements LimitedSender {
   }
 
   get queuedBytes(): number {
-    return this.#queue.bytes + (this.#held?.bytes.length ?? 0);
+    return this.#queue.bytes + this.#heldBytes;
   }
 
   get isIdle(): boolean {
@@ -257,6 +259,7 @@ export class Subscriber implements LimitedSender {
     for (; dropped !== undefined; dropped = this.#queue.tryTake())
       dropped.lease?.returned(dropped.bytes.length);
     this.#held = undefined;
+    this.#heldBytes = 0;
     this.#queuedDatums = 0;
     this.#options.egress?.leave(this);
     this.#release(this.#offeredTo);
@@ -268,6 +271,7 @@ export class Subscriber implements LimitedSender {
       this.#held ??= this.#queue.tryTake();
       const block = this.#held;
       if (block === undefined) break;
+      this.#heldBytes = block.bytes.length;
       if (!this.#mayLeave(block)) return;
       if (!this.#hand(block)) return;
     }
@@ -310,7 +314,8 @@ export class Subscriber implements LimitedSender {
 
   #left(block: Block): void {
     this.#held = undefined;
-    if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= block.bytes.length;
+    if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= this.#heldBytes;
+    this.#heldBytes = 0;
     this.#hasTurn = false;
     this.#queuedDatums -= block.count;
     this.#datums += block.count;

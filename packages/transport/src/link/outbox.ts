@@ -1,3 +1,4 @@
+import { invariant } from '@mosaik/primitives';
 import { releaseBuffer } from './buffer-lease.ts';
 import { HEADER_BYTES, writeHeader } from './frame.ts';
 
@@ -39,8 +40,9 @@ export class Outbox {
     return this.#bytes;
   }
 
-  /** Appends a data record. */
+  /** Appends a data record. If its memory is leased, `payload` may be empty afterwards. */
   append(payload: Uint8Array): void {
+    this.#bytes += HEADER_BYTES + payload.length;
     const isSmall = payload.length <= COPY_BYTES;
     if (!isSmall) this.#sealSlab();
     this.#reserve(HEADER_BYTES + (isSmall ? payload.length : 0));
@@ -55,7 +57,6 @@ export class Outbox {
       this.#sealHead(payload);
       this.#pieces.push(payload);
     }
-    this.#bytes += HEADER_BYTES + payload.length;
   }
 
   /** Appends an encoded record. */
@@ -84,6 +85,7 @@ export class Outbox {
       }
     }
     this.#bytes -= FRAME_BYTES - room;
+    invariant(this.#bytes >= 0, 'an outbox has counted all of its bytes');
     this.#compact();
     return frame;
   }

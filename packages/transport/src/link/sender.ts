@@ -134,9 +134,9 @@ export class LinkSender {
   }
 
   #accept(payload: Uint8Array): void {
-    this.#outbox.append(payload);
     this.messages++;
     this.bytes += payload.length;
+    this.#outbox.append(payload);
     this.#schedule();
   }
 

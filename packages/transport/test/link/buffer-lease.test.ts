@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isLeased, leaseBuffer, releaseBuffer } from '../../src/link/buffer-lease.ts';
+import { freeWhenSent, isLeased, leaseBuffer, releaseBuffer } from '../../src/link/buffer-lease.ts';
 import { Outbox } from '../../src/link/outbox.ts';
 
 function lent(bytes: number) {
@@ -55,6 +55,14 @@ describe('a lease of memory', () => {
     loan.close();
     for (const at of [0, 100]) outbox.append(memory.subarray(at, at + 75));
     expect([outbox.bytes, ends()]).toEqual([158, 1]);
+  });
+
+  it('may empty the memory of small data before the link has counted it', () => {
+    const message = new Uint8Array(100_000).subarray(0, 75);
+    freeWhenSent(message);
+    const outbox = new Outbox();
+    outbox.append(message);
+    expect([message.length, outbox.bytes]).toEqual([0, 79]);
   });
 
   it('does not end while a link holds large data', () => {

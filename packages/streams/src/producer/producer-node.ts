@@ -61,6 +61,8 @@ interface ProducerNodeOptions<In> {
 
 /** Time for which a closing producer still delivers the data that it has accepted. */
 const FINISH_MS = 5_000;
+/** A datum counts once more for each of these bytes towards the datums of a turn. Encoding them takes about as long as accepting a small one. */
+const BYTES_PER_ITEM = 256;
 
 /** The producer of one stream on this node. Owns its subscriptions, its epoch and its sequence numbers. */
 export class ProducerNode<In> {
@@ -281,7 +283,7 @@ export class ProducerNode<In> {
   #onTaken(datum: unknown, bytes: number): Promise<void> | undefined {
     this.#taken++;
     this.#takenBytes += bytes;
-    const nextTurn = this.#sends.spendItems();
+    const nextTurn = this.#sends.spendItems(1 + Math.floor(bytes / BYTES_PER_ITEM));
     return this.#fanout.taken(datum) ?? nextTurn;
   }
 

@@ -55,6 +55,22 @@ it('a node evaluates its consumers over several turns when a producer appears', 
     expect(Math.max(...counts)).toBe(ITEMS_PER_TURN);
   }));
 
+it('a loop that sends large datums to many streams lets other events run after 1 MiB', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const texts = definitions.map(({ name }) => stream<string>(name));
+    const producers = texts.map((definition) => producerNode.streams.producer(definition));
+    for (const definition of texts) consumerNode.streams.consumer(definition);
+    await Promise.all(producers.map((producer) => producer.when().online().wait()));
+    const { counts, count } = turnCounter(producerNode.host.runtime);
+    for (const _ of range(0, 10))
+      for (const producer of producers) {
+        count();
+        await producer.send('x'.repeat(4_096));
+      }
+    expect(Math.max(...counts)).toBeLessThanOrEqual(256);
+  }));
+
 it('many producers that send without pause let other events run after 4,096 datums', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

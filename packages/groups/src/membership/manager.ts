@@ -298,9 +298,15 @@ export class MembershipManager {
     return this.#options.peers.of(id)?.status.isLeaving === true;
   }
 
+  /** A voter that has handed over its vote stays in the configuration as a learner, also after it has closed or restarted. */
+  #forgetEndedLeaves(): void {
+    for (const id of this.#leavingSinceMs.keys()) if (!this.#isToLeave(id)) this.#leavingSinceMs.delete(id);
+  }
+
   #noteAbsence({ voters, learners }: Configuration): void {
     for (const since of [this.#leavingSinceMs, this.#absentSinceMs])
       for (const id of since.keys()) if (![...voters, ...learners].includes(id)) since.delete(id);
+    this.#forgetEndedLeaves();
     const { peers, isOurs, self, runtime } = this.#options;
     const nowMs = runtime.now();
     for (const id of [...voters, ...learners]) {

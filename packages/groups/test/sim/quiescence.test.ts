@@ -1,5 +1,7 @@
+import { simulated } from '@mosaik/raft-log/simulated';
 import { Counter } from '@mosaik/state-machine';
-import type { World } from '@mosaik/testing';
+import { createDisk, type World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { createGroupsWith } from '../../src/groups.ts';
 import { inWorld, startBase } from '../support/world.ts';
@@ -125,6 +127,30 @@ describe('an idle group', () => {
       await untilTrue(world, rest, () => isFormed(rest, 2));
       await untilTrue(world, rest, () => isResting(rest), TO_REST_MS);
     }));
+
+  it('becomes idle again after a voter has handed its vote to a learner and restarted', () =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const starts = ['n0', 'n1', 'n2', 'n3'].map((name) => {
+          const storage = simulated(createDisk(world.host(name), { runtime: world.runtime }));
+          return () => startNode(world, name, { bootstrap: ['sim://n0'], rules: RULES, storage });
+        });
+        const nodes: Node[] = [];
+        for (const start of starts) {
+          const node = await start();
+          await node.group.execute({ put: 'x', value: 1 });
+          nodes.push(node);
+        }
+        await untilTrue(world, nodes, () => isFormed(nodes, 3));
+        const index = nodes.findIndex(({ group }) => group.stats.role === 'voter');
+        await (nodes[index] as Node).close();
+        const restarted = await (starts[index] as () => Promise<Node>)();
+        nodes[index] = restarted;
+        await untilTrue(world, nodes, () => isFormed(nodes, 3));
+        expect(restarted.group.stats.role).toBe('learner');
+        await untilTrue(world, nodes, () => isResting(nodes), TO_REST_MS);
+      }),
+    ));
 });
 
 describe('an idle group without heartbeats', () => {

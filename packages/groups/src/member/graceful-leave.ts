@@ -170,6 +170,21 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 }
 
 /**
+ * Whether a voter that does not return has just lost its connection to a member that stays. A reset looks like the end of that member's
+ * process, so the voter allows one election timeout for a new bond. Otherwise it could leave with a vote that the group needs for its quorum.
+ */
+export function awaitsReconnect(member: MemberContext): boolean {
+  const { incarnation, works, peers, runtime } = member;
+  if (incarnation === undefined || works === undefined || !member.isEphemeral()) return false;
+  const { voters, learners } = works.replica.status.configuration.configuration;
+  if (!voters.includes(incarnation.member)) return false;
+  return peers
+    .lostAfter(runtime.now() - incarnation.electionTimeoutMs())
+    .filter(({ member: id }) => voters.includes(id) || learners.includes(id))
+    .some(({ isLeaving, preference }) => !isLeaving && preference !== 'observer');
+}
+
+/**
  * Whether the member can stop: it does not lead, and can no longer become a voter or leader. If it does not return or can be replaced,
  * it has also lost its vote. Also true if no other member can take over, because all of them are leaving, too, or cannot vote and have
  * every entry. Otherwise members that are stopped together would wait for each other. Voters that have disappeared only matter if they will
@@ -177,8 +192,8 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
  */
 function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { state, incarnation, peers, leader } = member;
-  if (state !== 'leaving' || incarnation?.works === undefined || peers.size === 0) return true;
-  if (leaving.isReleased) return true;
+  if (state !== 'leaving' || incarnation?.works === undefined || leaving.isReleased) return true;
+  if (peers.size === 0) return !awaitsReconnect(member);
   const { status: own } = incarnation.works.replica;
   const { configuration, isCommitted } = own.configuration;
   const others = configuration.voters.filter((id) => id !== incarnation.member);
@@ -194,7 +209,7 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const isLast =
     peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
     (!losesVote || others.every((id) => peers.lastStatusOf(id)?.isLeaving));
-  if (isLast) return true;
+  if (isLast) return !awaitsReconnect(member);
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
   const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, leaving, configuration));

@@ -22,6 +22,8 @@ interface GonePeer {
   readonly atMs: number;
   /** The last status it sent. */
   readonly status: MemberStatus;
+  /** Whether the connection broke, as opposed to one side ending the bond. */
+  readonly isLost: boolean;
 }
 
 /** Returns the status of a bond's other side. A member that may only read can neither vote nor take the place of another member. */
@@ -85,7 +87,7 @@ export class Peers {
     // A member that leaves at once does not report this in its status before.
     const status = { ...known.status, isLeaving: known.status.isLeaving || kind === 'left' };
     const atMs = bond.isSilent ? nowMs - bond.silentMs : nowMs;
-    setNewest(this.#gone, bond.peer, { atMs, status }, GONE_MAX);
+    setNewest(this.#gone, bond.peer, { atMs, status, isLost: kind === 'lost' }, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
   }
 
@@ -108,6 +110,12 @@ export class Peers {
     const peer = this.peerOf(member);
     const status = this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
     return status?.member === member ? status : undefined;
+  }
+
+  /** Returns the last status of each member whose connection was lost after a monotonic time, and that has no new bond. */
+  lostAfter(timeMs: number): readonly MemberStatus[] {
+    const lost = [...this.#gone.values()].filter(({ isLost, atMs }) => isLost && atMs > timeMs);
+    return lost.map(({ status }) => status);
   }
 
   /** Whether a member of a log lineage has left the group, as opposed to having lost its connection. */

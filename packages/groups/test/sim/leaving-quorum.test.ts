@@ -1,7 +1,7 @@
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, type Node, type NodeOptions, startNode } from './cluster.ts';
 
@@ -75,3 +75,57 @@ it('a voter in memory that closes keeps the group working until a restarted vote
       await leader.group.execute({ put: 'y', value: 1 });
     }),
   ));
+
+describe.each([
+  { log: 'in memory', forGood: false },
+  { log: 'on disk that leaves for good', forGood: true },
+])('a member with a log $log', ({ forGood }) => {
+  async function startPair(world: World, maxVoters = 3): Promise<{ leader: Node; follower: Node }> {
+    const start = (name: string): Promise<Node> =>
+      join(world, name, { ...(forGood ? onDisk(world, name) : IN_MEMORY), consensus: { maxVoters } });
+    const leader = await start('n0');
+    const follower = await start('n1');
+    await world.until(() => isFormed([leader, follower], Math.min(maxVoters, 2)), { withinMs: 10_000 });
+    return { leader, follower };
+  }
+
+  it.each([
+    ['leader', 'during', 3],
+    ['leader', 'before', 3],
+    ['follower', 'during', 3],
+    ['follower', 'before', 3],
+    ['leader', 'during', 1],
+  ] as const)(
+    'gives up its vote as the %s if its only connection is reset %s close(), with maxVoters %i',
+    (role, moment, maxVoters) =>
+      eachSeed({ count: 3, long: 100 }, (seed) =>
+        inWorld({ seed }, async (world) => {
+          const { leader, follower } = await startPair(world, maxVoters);
+          const [leaving, staying] = role === 'leader' ? [leader, follower] : [follower, leader];
+          const closing = moment === 'during' ? leaving.group.close({ forGood }) : undefined;
+          const resets = world.faults.loseConnections({ perMinute: 1_000_000 });
+          await world.until(() => leaving.group.stats.bonds === 0, { everyMs: 1, withinMs: 100 });
+          resets.heal();
+          await (closing ?? leaving.group.close({ forGood }));
+          expect(staying.group.stats.voters).toEqual([staying.group.stats.member]);
+          await staying.group.execute({ put: 'x', value: 1 });
+        }),
+      ),
+  );
+
+  it.each([
+    ['has left at once', 10, ({ group }: Node) => group.close({ signal: AbortSignal.abort() })],
+    ['has just been killed', 1_000, ({ host }: Node) => host.crash({ mode: 'kill' })],
+  ])('does not wait for leaveTimeoutMs if the only other voter %s', (_, withinMs, end) =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { leader, follower } = await startPair(world);
+        await end(follower);
+        await world.until(() => leader.group.stats.bonds === 0, { everyMs: 1 });
+        const sinceMs = world.now;
+        await leader.group.close({ forGood });
+        expect(world.now - sinceMs).toBeLessThan(withinMs);
+      }),
+    ),
+  );
+});

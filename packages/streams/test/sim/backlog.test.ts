@@ -14,8 +14,8 @@ const cases = [2_000, 7_000, 20_000, 100_000].flatMap((bytes) => [
 // Each datum gets a block of its own. The producer has moved on to other memory when the block is sent, so sending it frees its memory.
 it.each(cases)(
   'a consumer that was behind receives the last datums of $bytes bytes, with the criteria $criteria',
-  ({ bytes, criteria }) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async ({ bytes, criteria }) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       using begun = vi.spyOn(Subscriber.prototype, 'begin');
       const producer = producerNode.streams.producer(Pages);
@@ -38,5 +38,6 @@ it.each(cases)(
       await sending;
       await world.until(() => received === count, { withinMs: 30_000 });
       expect((begun.mock.contexts[0] as Subscriber).account.copiedBytes).toBe(0);
-    }),
+    });
+  },
 );

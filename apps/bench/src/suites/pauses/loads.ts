@@ -62,6 +62,21 @@ export const loads: Readonly<Record<string, Load>> = {
       return () => Promise.all([...subscribers.map(follow), runJobs(jobs, 3)]);
     },
   },
+  'streams-1000-loop': {
+    async prepare(node) {
+      const definitions = range(1_000).map((index) => stream<string>(`stream ${index}`));
+      const consumers = definitions.map((definition) => node.streams.consumer(definition));
+      const producers = definitions.map((definition) => node.streams.producer(definition));
+      await Promise.all(producers.map((producer) => producer.when().online().wait()));
+      const send = async (): Promise<void> => {
+        for (const _ of range(100)) for (const producer of producers) await producer.send(TEXT);
+      };
+      const read = async (consumer: (typeof consumers)[number]): Promise<void> => {
+        for (const _ of range(100)) await consumer.receive();
+      };
+      return () => Promise.all([send(), ...consumers.map(read)]);
+    },
+  },
   'replays-4000': readers(4_000, async (node) => {
     const records = node.store.replay(Numbers, { from: 'start' })[Symbol.asyncIterator]();
     for (const _ of range(100)) await records.next();

@@ -120,6 +120,8 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       source.next = offset + 1;
       return true;
     }
+    // An idle replay must not keep its last block in memory.
+    this.#cursor = undefined;
     return false;
   }
 

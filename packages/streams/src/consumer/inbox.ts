@@ -73,6 +73,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   #gaps: readonly Gap[] = [];
   #gapsTaken = 0;
   #cursor: BlockCursor | undefined;
+  #sequence: Sequence | undefined;
   #producer: PeerId | undefined;
   #epoch: Epoch | undefined;
   #onProcessed: OnProcessed | undefined;
@@ -80,9 +81,10 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   readonly #taken = new Map<OnProcessed, number>();
 
   take(): BlockCursor | Gap | undefined {
-    // The cursor stays valid after closing: the schema may close the consumer while it validates the current datum.
     if (this.isClosed) return undefined;
     while (this.#cursor === undefined || this.#cursor.isDone) {
+      // An idle consumer must not keep its last block in memory.
+      this.#cursor = undefined;
       const gap = this.#gaps[this.#gapsTaken++];
       if (gap !== undefined) return gap;
       const next = this.next();
@@ -91,6 +93,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
       this.#enter(next.item);
     }
     this.#cursor.advance();
+    this.#sequence = this.#cursor.sequence;
     if (this.#onProcessed !== undefined)
       this.#taken.set(this.#onProcessed, (this.#taken.get(this.#onProcessed) ?? 0) + 1);
     return this.#cursor;
@@ -104,8 +107,8 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   }
 
   get place(): DatumOrigin {
-    invariant(this.#cursor !== undefined, 'a datum was taken');
-    const { sequence } = this.#cursor;
+    const sequence = this.#sequence;
+    invariant(sequence !== undefined, 'a datum was taken');
     return { producer: this.#producer as PeerId, epoch: this.#epoch as Epoch, sequence };
   }
 

@@ -80,8 +80,13 @@ export const TRACED: number = 0x8000;
 /** Maximum framing for a datum, including what follows the last one. */
 const ROOM_BYTES = 3 * VARINT_BYTES_MAX + DEFINITIONS_LENGTH_BYTES;
 
-const FIRST_SLAB_BYTES = 1024;
-/** Minimum size of slabs that are reused. Smaller ones belong to streams that have just begun or are idle. */
+const SLAB_BYTES_MIN = 1024;
+/** A new slab has room for at least this many blocks like the previous one, unless it would exceed {@link SLAB_BYTES}. */
+const BLOCKS_PER_SLAB = 4;
+/** Maximum size of a slab that a writer keeps in memory while it has no block. */
+const IDLE_SLAB_BYTES_MAX = 4 * 1024;
+const NO_SLAB = new Uint8Array(0);
+/** Minimum size of slabs that are reused. Smaller ones belong to streams with small blocks. */
 const LENT_BYTES_MIN = 64 * 1024;
 /** After larger data, the next datum gets a slab of its own size. Otherwise most of a slab would remain unused. */
 const SHARED_SLAB_BYTES_MAX = SLAB_BYTES / 2;
@@ -100,7 +105,7 @@ export function encodeApart<T>(datum: T, codec: Codec<T>, expected: number): Uin
   // A codec may return bytes that belong to the sender, who may change them before the datum is sent.
   if (inPlace === undefined) return copyingCodec(codec).encode(datum);
   if (expected <= SHARED_SLAB_BYTES_MAX) return codec.encode(datum);
-  const memory = takeSlab(HEAD_BYTES + expected + FIRST_SLAB_BYTES);
+  const memory = takeSlab(HEAD_BYTES + expected + SLAB_BYTES_MIN);
   const end = inPlace.encodeInto(datum, memory, HEAD_BYTES);
   // A small datum would keep the whole buffer in memory until all consumers have received it.
   if (end === undefined || 2 * end < memory.length || end + HEAD_BYTES + ROOM_BYTES > memory.length)
@@ -121,14 +126,25 @@ export interface BlockWriterOptions {
   readonly isLending?: boolean;
 }
 
+/** A slab, with its lease if its memory is reused. */
+interface LeasedSlab {
+  readonly slab: Uint8Array<ArrayBuffer>;
+  readonly lease: BufferLease | undefined;
+}
+
 /**
- * Writes encoded data into blocks. Bytes of a slab are written once, so blocks can be sent as views of it. Slabs start small and grow
- * while they fill, because idle streams send little. A block begins with its first datum or, with the option `from`, where the previous
- * block ended.
+ * Writes encoded data into blocks. Bytes of a slab are written once, so blocks can be sent as views of it. A block begins with its first
+ * datum or, with the option `from`, where the previous block ended.
+ *
+ * A node can have thousands of writers. The size of a slab therefore depends on the size of the blocks, and the garbage collector may
+ * free a large slab between two blocks.
  */
 export class BlockWriter {
-  #slab = new Uint8Array(0);
-  #nextSlabBytes = FIRST_SLAB_BYTES;
+  #slab = NO_SLAB;
+  #current: LeasedSlab | undefined;
+  /** Refers to the last slab if it is large. Between two blocks, the writer has no other reference to it. */
+  #large: WeakRef<LeasedSlab> | undefined;
+  #lastBlockBytes = 0;
   #start = 0;
   #end = 0;
   #first: Sequence = 0;
@@ -143,7 +159,6 @@ export class BlockWriter {
   #copied: Uint8Array | undefined;
   readonly #isContiguous: boolean;
   readonly #isLending: boolean;
-  #lease: BufferLease | undefined;
 
   constructor({ from, isLending = false }: BlockWriterOptions = {}) {
     this.#isContiguous = from !== undefined;
@@ -242,7 +257,7 @@ export class BlockWriter {
 
   #tryInPlace<T>(sequence: Sequence, datum: T, codec: InPlaceCodec<T>): number | undefined {
     // Successive large data often has about the same size.
-    const expected = this.#lastLength > SHARED_SLAB_BYTES_MAX ? this.#lastLength + FIRST_SLAB_BYTES : 0;
+    const expected = this.#lastLength > SHARED_SLAB_BYTES_MAX ? this.#lastLength + SLAB_BYTES_MIN : 0;
     if (this.#count === 0) this.#begin(this.#isContiguous ? this.#next : sequence, expected);
     else this.#reserve(ROOM_BYTES + expected);
     const lengthAt = writeVarint(this.#slab, this.#end, sequence - this.#next);
@@ -277,11 +292,14 @@ export class BlockWriter {
       next,
       count: this.#count,
       dataBytes: this.#dataBytes,
-      lease: this.#lease,
+      lease: this.#current?.lease,
     };
+    this.#lastBlockBytes = block.bytes.length;
     this.#start = this.#end;
     this.#count = 0;
     this.#dataBytes = 0;
+    this.#copied = undefined;
+    if (this.#large !== undefined) this.#setSlab(undefined);
     return block;
   }
 
@@ -301,9 +319,9 @@ export class BlockWriter {
   }
 
   #begin(sequence: Sequence, length: number): void {
+    if (this.#current === undefined) this.#resume();
     this.#start = this.#end;
     this.#records.clear();
-    this.#copied = undefined;
     this.#reserve(1 + VARINT_BYTES_MAX + ROOM_BYTES + length);
     this.#first = sequence;
     this.#next = sequence;
@@ -311,13 +329,21 @@ export class BlockWriter {
     this.#end = writeVarint(this.#slab, this.#end, sequence);
   }
 
+  /** Continues with the last slab, unless the garbage collector has freed it. */
+  #resume(): void {
+    this.#setSlab(this.#large?.deref());
+    if (this.#current !== undefined) return;
+    this.#end = 0;
+    this.#lastBlockBytes = 0;
+  }
+
   /** Makes room for `bytes` in the slab. Moves the current block to a new slab if necessary. */
   #reserve(bytes: number): void {
     if (this.#slab.length - this.#end >= bytes) return;
     const open = this.#slab.subarray(this.#start, this.#end);
-    const slab = takeSlab(Math.max(this.#nextSlabBytes, open.length + bytes));
+    const needed = open.length + bytes;
+    const slab = takeSlab(Math.max(needed, slabBytesFor(Math.max(needed, this.#lastBlockBytes))));
     slab.set(open);
-    this.#nextSlabBytes = Math.min(4 * this.#nextSlabBytes, SLAB_BYTES);
     this.#start = 0;
     // Before the old slab is released, because that may empty `open`.
     this.#end = open.length;
@@ -325,14 +351,24 @@ export class BlockWriter {
   }
 
   #use(slab: Uint8Array<ArrayBuffer>): void {
-    this.#slab = slab;
     // Closing the lease allows the old slab to be reused as soon as its blocks were sent.
-    this.#lease?.close();
-    this.#lease =
-      this.#isLending && slab.length >= LENT_BYTES_MIN
-        ? leaseBuffer(slab, () => returnSlab(slab))
-        : undefined;
+    (this.#current ?? this.#large?.deref())?.lease?.close();
+    const isLent = this.#isLending && slab.length >= LENT_BYTES_MIN;
+    const next = { slab, lease: isLent ? leaseBuffer(slab, () => returnSlab(slab)) : undefined };
+    this.#large = slab.length > IDLE_SLAB_BYTES_MAX ? new WeakRef(next) : undefined;
+    this.#setSlab(next);
   }
+
+  #setSlab(current: LeasedSlab | undefined): void {
+    this.#current = current;
+    this.#slab = current?.slab ?? NO_SLAB;
+  }
+}
+
+function slabBytesFor(blockBytes: number): number {
+  let bytes = SLAB_BYTES_MIN;
+  while (bytes < SLAB_BYTES && bytes < BLOCKS_PER_SLAB * blockBytes) bytes *= 2;
+  return bytes;
 }
 
 /** @throws {EncodeError} when a datum is too large for a message. */

@@ -1,0 +1,62 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import type { PeerId } from '@mosaik/primitives';
+import { describe, expect, it } from 'vitest';
+import { ConsumerInbox, ProducerInbox } from '../src/consumer/inbox.ts';
+import { type Block, BlockWriter } from '../src/wire/block.ts';
+import { BlockCursor, scanBlock } from '../src/wire/block-reader.ts';
+import type { Epoch } from '../src/wire/messages.ts';
+
+setFlagsFromString('--expose-gc');
+const gc: () => void = runInNewContext('gc');
+
+/** Weak references keep their targets until the end of the turn. */
+async function collectGarbage(): Promise<void> {
+  await setImmediate();
+  gc();
+}
+
+function writeBlock(writer: BlockWriter, bytes: number): Block {
+  writer.append(writer.next, new Uint8Array(bytes).fill(7));
+  return writer.seal();
+}
+
+describe('a block writer', () => {
+  it('uses small slabs for small blocks, however much it has written', () => {
+    const writer = new BlockWriter({ isLending: true });
+    writeBlock(writer, 60_000);
+    const blocks = Array.from({ length: 5_000 }, () => writeBlock(writer, 100));
+    expect(blocks.at(-1)?.bytes.buffer.byteLength).toBe(1_024);
+  });
+
+  it('does not keep a large slab in memory between blocks, and continues after it was freed', async () => {
+    const writer = new BlockWriter({ isLending: true });
+    const slab = new WeakRef(writeBlock(writer, 60_000).bytes.buffer);
+    await collectGarbage();
+    expect(slab.deref()).toBeUndefined();
+    const block = scanBlock(writeBlock(writer, 3).bytes);
+    expect([block.first, ...new BlockCursor(block).take()]).toEqual([1, 7, 7, 7]);
+  });
+
+  it('keeps the slab of an open block during a garbage collection', async () => {
+    const writer = new BlockWriter({ isLending: true });
+    writeBlock(writer, 60_000);
+    writer.append(1, Uint8Array.of(1));
+    await collectGarbage();
+    writer.append(2, Uint8Array.of(2));
+    const cursor = new BlockCursor(scanBlock(writer.seal().bytes));
+    expect([...cursor.take(), ...cursor.take()]).toEqual([1, 2]);
+  });
+});
+
+it('a consumer that has read all data does not keep its last block in memory', async () => {
+  const inbox = new ConsumerInbox();
+  const source = new ProducerInbox('producer' as PeerId, 100_000, inbox.onReady);
+  const block = new WeakRef(writeBlock(new BlockWriter(), 60_000).bytes);
+  void source.put({ block: scanBlock(block.deref() as Uint8Array), epoch: 'epoch' as Epoch }, {});
+  expect([inbox.take()?.type, inbox.take()?.type]).toEqual(['datum', undefined]);
+  await collectGarbage();
+  expect(block.deref()).toBeUndefined();
+  expect(inbox.place.sequence).toBe(0);
+});

@@ -4,12 +4,14 @@ import type { Streams } from '@mosaik/streams';
 import type { LimitedAlert } from './alerts.ts';
 import type { Reach } from './fetch/requests.ts';
 import type { StoreMetrics } from './metrics.ts';
+import type { TailBudget } from './serve/tail.ts';
 
 /** Dependencies shared by all parts of a node's store. */
 export interface StoreContext {
   readonly reach: Reach;
   readonly discovery: Discovery;
   readonly streams: Streams;
+  readonly tails: TailBudget;
   readonly metrics: StoreMetrics;
   readonly log: Log;
   readonly alert: LimitedAlert;

@@ -31,6 +31,7 @@ import type { Retained, RetainOptions } from './retain/retained.ts';
 import { RetainedNode } from './retain/retained-node.ts';
 import { retainSettings } from './retain/settings.ts';
 import { ALL_LINKS_MAX, LogServer } from './serve/server.ts';
+import { TailBudget } from './serve/tail.ts';
 import type { Store, StoreOptions, StoreStats } from './store.ts';
 import { viewSettings } from './view/settings.ts';
 import type { View, ViewOptions } from './view/view.ts';
@@ -97,6 +98,7 @@ export class StoreNode extends Closable implements Store {
     });
     this.#context = {
       reach: this.#reachOver(links, log),
+      tails: new TailBudget(),
       discovery,
       streams,
       metrics,

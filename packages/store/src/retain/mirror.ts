@@ -13,6 +13,7 @@ import type { Reach } from '../fetch/requests.ts';
 import type { LogIdentity, LogStore, RetainedBlock, Retention } from '../log/log-storage.ts';
 import { RetentionClock } from '../serve/retention-clock.ts';
 import { ServedLog } from '../serve/served-log.ts';
+import type { TailBudget } from '../serve/tail.ts';
 import { Trimmer } from '../serve/trimmer.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import { probeDisk } from './disk-probe.ts';
@@ -38,6 +39,7 @@ export interface MirrorOptions {
   readonly replicas: Replicas;
   readonly storage: LogStore;
   readonly retention: Retention;
+  readonly tails: TailBudget;
   readonly wallNow: () => number;
   /** The log that this node writes itself. */
   readonly own: LogIdentity | undefined;
@@ -206,8 +208,8 @@ export class Mirror {
     const { newestMs, next } = opened.extent;
     const offers = replicas.offersOf(identity.producer, identity.log).map(({ offer }) => offer);
     const own = scope.child(`log ${shortId(identity.producer)} ${identity.log}`);
-    own.onClose(() => opened.close());
-    const log = new ServedLog(opened, { isOwn: false, retention });
+    const log = new ServedLog(opened, { isOwn: false, retention, tails: this.#options.tails });
+    own.onClose(() => log.close());
     const clock = newestMs === 0 ? this.#clock : undefined;
     const trimmer = new Trimmer(log, retention, {
       scope: own,

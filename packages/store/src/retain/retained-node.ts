@@ -177,13 +177,14 @@ export class RetainedNode extends Closable implements Retained, Served {
     const log = new ServedLog(storage, {
       isOwn: true,
       retention: settings.retention,
+      tails: this.#context.tails,
       replication: settings.replicas > 1 ? this.#replicate(storage.extent) : undefined,
       onFailed: () => {
         if (!this.#scope.isClosing)
           this.#scope.spawn('open the log again', (signal) => this.#resume(log, signal));
       },
     });
-    this.#scope.onClose(() => log.storage.close());
+    this.#scope.onClose(() => log.close());
     const trimming = { scope: this.#scope, wallNow: this.#wallNow, onFailed: this.#onTrimFailed };
     this.#trimmers.push(new Trimmer(log, settings.retention, trimming));
     this.#keepIn(log);
@@ -270,6 +271,7 @@ export class RetainedNode extends Closable implements Retained, Served {
       replicas,
       storage,
       retention,
+      tails: this.#context.tails,
       wallNow: this.#wallNow,
       own: this.own,
       log,

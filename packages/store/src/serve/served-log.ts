@@ -2,12 +2,13 @@ import { invariant, toError, type WaitOptions, waitFor } from '@mosaik/primitive
 import type { Sequence } from '@mosaik/streams';
 import type { LogExtent, LogIdentity, RetainedBlock, Retention, StoreLog } from '../log/log-storage.ts';
 import type { Replication } from './replication.ts';
-import { Tail } from './tail.ts';
+import { Tail, type TailBudget } from './tail.ts';
 
 interface ServedLogOptions {
   /** Whether this node currently produces the log. */
   readonly isOwn: boolean;
   readonly retention: Retention;
+  readonly tails: TailBudget;
   /** Which mirrors have the data of this log, if its producer waits for them. */
   readonly replication?: Replication | undefined;
   /** Called when a block could not be persisted or replicated. The log must then be resumed. */
@@ -26,7 +27,7 @@ export class ServedLog {
   readonly replication: Replication | undefined;
   readonly #retention: Retention;
   readonly #onFailed: () => void;
-  #tail = new Tail();
+  readonly #tail: Tail;
   readonly #waiting = new Set<() => void>();
   /** Size of the blocks that were given to the storage and are not durable yet. */
   #pendingBytes = 0;
@@ -34,7 +35,9 @@ export class ServedLog {
   #shownNext: Sequence;
   #failure: Error | undefined;
 
-  constructor(storage: StoreLog, { isOwn, retention, replication, onFailed = () => {} }: ServedLogOptions) {
+  constructor(storage: StoreLog, options: ServedLogOptions) {
+    const { isOwn, retention, tails, replication, onFailed = () => {} } = options;
+    this.#tail = new Tail(tails);
     this.#storage = storage;
     this.isOwn = isOwn;
     this.replication = replication;
@@ -109,10 +112,16 @@ export class ServedLog {
     invariant(storage.identity.log === this.identity.log, 'a log continues as itself');
     this.#storage = storage;
     this.#failure = undefined;
-    this.#tail = new Tail();
+    this.#tail.clear();
     this.#takenNext = storage.extent.next;
     this.#shownNext = storage.extent.next;
     this.#wake();
+  }
+
+  /** Closes the storage, and frees the blocks in memory. */
+  async close(): Promise<void> {
+    await this.storage.close();
+    this.#tail.clear();
   }
 
   /** Reads blocks, beginning with the one that contains `from` or the next one. Returns none at the end of the log. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Tail } from '../../src/serve/tail.ts';
+import { Tail, TailBudget } from '../../src/serve/tail.ts';
 import { blockOf } from '../compliance/kit.ts';
 import { createPlace } from '../sqlite/place.ts';
 import { newLog, PRODUCER, STREAM } from '../sqlite/programs/ledger.ts';
@@ -8,7 +8,7 @@ const MIB = 1024 * 1024;
 
 describe('a log with a block for each datum', () => {
   it('keeps a limited number of blocks in memory', () => {
-    const tail = new Tail();
+    const tail = new Tail(new TailBudget());
     for (let offset = 0; offset < 10_000; offset++) tail.push(blockOf(offset, offset + 1));
     expect(tail.read(10_000 - 8_193, MIB)).toBeUndefined();
     expect(tail.read(10_000 - 8_192, MIB)).toHaveLength(8_192);
@@ -24,4 +24,17 @@ describe('a log with a block for each datum', () => {
       [1_024, 1_500],
     ]);
   });
+});
+
+it('the logs of a node keep at most 32 MiB in memory, of those that were written last', () => {
+  const budget = new TailBudget();
+  const bytes = new Uint8Array(MIB);
+  const busy = new Tail(budget);
+  const idle = Array.from({ length: 100 }, () => new Tail(budget));
+  for (const [offset, tail] of idle.entries()) {
+    tail.push({ ...blockOf(0, 1), bytes });
+    busy.push(blockOf(offset, offset + 1));
+  }
+  expect(idle.filter((tail) => tail.read(0, MIB) !== undefined)).toEqual(idle.slice(-31));
+  expect(busy.read(0, MIB)).toHaveLength(100);
 });

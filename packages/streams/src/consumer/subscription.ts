@@ -215,8 +215,9 @@ export class Subscription {
 
   async #follow(signal: AbortSignal): Promise<void> {
     for await (const batch of (this.#link as Link<Uint8Array>).batches({ signal })) {
-      for (const message of batch) {
-        const waiting = this.#take(message, signal);
+      // Messages are removed, because a suspended function keeps its variables. The last one could take 16 MiB while the stream is idle.
+      while (batch.length > 0) {
+        const waiting = this.#take(batch.shift() as Uint8Array, signal);
         if (waiting !== undefined) await waiting;
       }
     }

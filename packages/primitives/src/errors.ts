@@ -82,6 +82,8 @@ export class InvalidArgumentError extends MosaikError {
 
 /** An invite to a network, which is a secret. */
 const INVITE = /mosaikinvite1\w*/gi;
+/** 32 bytes in hexadecimal or base64, such as a key. The group is enough to recognise a peer id. */
+const KEY = /(?<![\w+/])(?=[\da-f]{64}(?!\w)|[\w+/]{43}=)([\w+/]{8})[\w+/]+=?/gi;
 /** Names of options that may contain a secret. */
 const SECRET_OPTION = /key|secret|pass|token/i;
 
@@ -95,13 +97,13 @@ export function typeText(value: unknown): string {
 
 /**
  * Formats a value for a message: objects as JSON, strings unchanged, up to 200 characters. Strings that look like numbers get quotes. Leaves
- * out secrets that were passed by mistake: invites, bytes, and options such as `secretKey`.
+ * out secrets that were passed by mistake: invites, bytes, most of a key, and options such as `secretKey`.
  */
 function shown(value: unknown): string {
   if (ArrayBuffer.isView(value)) return typeText(value);
   const hasQuotes = typeof value === 'string' && !Number.isNaN(Number(value));
   const text = typeof value === 'object' || hasQuotes ? jsonOf(value) : String(value);
-  return shortened(text.replaceAll(INVITE, 'an invite'));
+  return shortened(text.replaceAll(INVITE, 'an invite').replaceAll(KEY, '$1…'));
 }
 
 function shortened(text: string): string {

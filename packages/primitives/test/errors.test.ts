@@ -18,6 +18,8 @@ describe('the message of an InvalidArgumentError', () => {
       },
       'n must be odd, got {"name":"shop","secretKey":"a string","transport":{"secrets":"a list"},"data":["6 bytes"]}',
     ],
+    ['the beginning of a hexadecimal key', 'ab'.repeat(32), 'n must be odd, got abababab…'],
+    ['the beginning of a key in base64', [`${'A+/'.repeat(14)}A=`], 'n must be odd, got ["A+/A+/A+…"]'],
     ['a long string', 'x'.repeat(300), `n must be odd, got ${'x'.repeat(200)}…`],
   ])('names the argument, the requirement and %s', (_, got, message) => {
     expect(new InvalidArgumentError('n', 'must be odd', got).message).toBe(message);

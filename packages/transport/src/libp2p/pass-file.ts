@@ -24,10 +24,9 @@ export async function usePass(membership: Membership, given: string): Promise<Pa
     await membership.renew(given);
     return undefined;
   }
-  const text = await readText(given).catch((cause: Error) => {
-    throw new InvalidArgumentError('pass', 'must be a pass or the path of a file with one', cause.message, {
-      cause,
-    });
+  const text = await readText(given).catch(({ message }: Error) => {
+    // Without `cause`, which repeats the whole text. It may be a secret.
+    throw new InvalidArgumentError('pass', 'must be a pass or the path of a file with one', message);
   });
   if (text.trim() === '')
     throw new InvalidArgumentError(

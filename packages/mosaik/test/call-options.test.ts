@@ -70,3 +70,21 @@ it('each call rejects an option that does not exist', async () => {
   });
   expect(world.errors).toEqual([]);
 });
+
+it.each([
+  ['a name', 'orders', 'a string'],
+  ['the definition of a collection', map('orders'), 'an object'],
+])('streams and the store reject %s instead of a stream', async (_, given, got) => {
+  const world = createWorld({ seed: 1, networkName: 'definitions' });
+  await world.run(async () => {
+    await using transport = world.host('node').transport();
+    await using node = await Network.create('definitions', { transport });
+    const wrong = given as never;
+    const noStream = `definition must be a stream, such as stream("orders"), got ${got}`;
+    expect(() => node.streams.producer(wrong)).toThrow(noStream);
+    expect(() => node.streams.consumer(wrong)).toThrow(noStream);
+    expect(() => node.store.replay(wrong)).toThrow(noStream);
+    expect(() => node.store.view(wrong, wrong)).toThrow(noStream);
+    await expect(node.store.retain(wrong, wrong)).rejects.toThrow(noStream);
+  });
+});

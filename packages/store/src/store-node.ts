@@ -15,7 +15,7 @@ import {
   shortId,
   TurnBudget,
 } from '@mosaik/primitives';
-import { LinkPool, ReadBudget, type StreamDefinition } from '@mosaik/streams';
+import { LinkPool, ReadBudget, requireStream, type StreamDefinition } from '@mosaik/streams';
 import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
@@ -134,6 +134,7 @@ export class StoreNode extends Closable implements Store {
 
   async retain<In, Out>(definition: StreamDefinition<In, Out>, options: RetainOptions): Promise<Retained> {
     this.#requireOpen();
+    requireStream(definition);
     requireObject('options', options);
     const settings = retainSettings(definition, options);
     const { id, name } = definition;
@@ -174,6 +175,7 @@ export class StoreNode extends Closable implements Store {
 
   replay<In, Out>(definition: StreamDefinition<In, Out>, options: ReplayOptions = {}): Replay<Out> {
     this.#requireOpen();
+    requireStream(definition);
     return this.#replay(definition, options);
   }
 
@@ -229,6 +231,7 @@ export class StoreNode extends Closable implements Store {
 
   view<In, Out, State>(definition: StreamDefinition<In, Out>, options: ViewOptions<State, Out>): View<State> {
     this.#requireOpen();
+    requireStream(definition);
     const settings = viewSettings(definition, options);
     const id = viewIdOf(definition.id, settings.name, settings.version);
     if (this.#views.has(id))

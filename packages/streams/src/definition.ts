@@ -11,6 +11,7 @@ import {
   requireKnownOptions,
   type StreamId,
   streamId,
+  typeText,
   validateSync,
   withInPlace,
 } from '@mosaik/primitives';
@@ -119,6 +120,12 @@ export function stream<In, Out>(
   requireKnownOptions(options, { schema, codec, id, consumersNeed, producersNeed });
   if (!isUniqueId(id)) throw new InvalidArgumentError('id', 'must be 64 lowercase hexadecimal digits', id);
   return Object.freeze({ id, name, codec, schema, consumersNeed, producersNeed });
+}
+
+/** @throws {InvalidArgumentError} when the value is not the definition of a stream, but its name, for example. */
+export function requireStream(value: unknown): void {
+  if (typeof value === 'object' && value !== null && 'consumersNeed' in value) return;
+  throw new InvalidArgumentError('definition', 'must be a stream, such as stream("orders")', typeText(value));
 }
 
 /** Whether this is a schema, and not options. Also true for schemas of libraries without support for Standard Schema. */

@@ -22,6 +22,7 @@ export {
   type DatumDecoder,
   datumCodec,
   datumDecoder,
+  requireStream,
   type StreamDefinition,
   type StreamDefinitionOptions,
   type StreamInput,

@@ -16,7 +16,7 @@ import {
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts';
 import { ConsumerNode } from './consumer/consumer-node.ts';
 import { consumerSettings } from './consumer/settings.ts';
-import type { StreamDefinition } from './definition.ts';
+import { requireStream, type StreamDefinition } from './definition.ts';
 import { streamMetrics } from './metrics.ts';
 import { createAdmission } from './producer/admission.ts';
 import { ProducerHandle } from './producer/handle.ts';
@@ -102,6 +102,7 @@ export class StreamsNode extends Closable implements Streams {
 
   producer<In, Out>(definition: StreamDefinition<In, Out>, options: ProducerOptions<In> = {}): Producer<In> {
     this.#requireOpen();
+    requireStream(definition);
     const settings = producerSettings(options);
     const produced = this.#produced.get(definition.id) ?? this.#produce(definition, options, settings);
     requireSame(produced.options, options as ProducerOptions<never>);
@@ -116,6 +117,7 @@ export class StreamsNode extends Closable implements Streams {
 
   consumer<In, Out>(definition: StreamDefinition<In, Out>, options: ConsumerOptions<In> = {}): Consumer<Out> {
     this.#requireOpen();
+    requireStream(definition);
     const { transport, discovery } = this.#options;
     const consumer = new ConsumerNode<Out>({
       definition: definition as unknown as StreamDefinition<never, Out>,

@@ -45,8 +45,6 @@ export class ChangeFeed {
   /** All changes after this position are in `#recent`. */
   #completeSince = Number.POSITIVE_INFINITY;
   #isClosed = false;
-  /** Called with each entry that was deleted because its lease ended. Runs inside `apply`, so it must not send commands. */
-  onLeaseEnded: ((change: StateChange) => void) | undefined;
 
   /** @param state returns the state after the last event. */
   constructor(runtime: Runtime, state: () => GroupState) {
@@ -72,10 +70,8 @@ export class ChangeFeed {
       return;
     }
     const bytes = event.type === 'change' ? bytesOfChange(event.change) : 0;
-    if (event.type === 'change') {
-      this.#keep(event.change, bytes);
-      if (event.change.leaseEnded !== undefined) this.onLeaseEnded?.(event.change);
-    } else this.#restart(event.type === 'removed' ? event.removal : event.after);
+    if (event.type === 'change') this.#keep(event.change, bytes);
+    else this.#restart(event.type === 'removed' ? event.removal : event.after);
     for (const topic of this.#topicsOf(event)) {
       topic.unpublishedBytes += bytes;
       if (topic.unpublished.push(event) === 1) this.#changed.add(topic);

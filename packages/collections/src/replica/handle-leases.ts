@@ -46,14 +46,16 @@ export class HandleLeases {
     this.#open.set(process[2], { process, unconfirmed: 0, hasLeases: false });
   }
 
-  isOpen(handle: number): boolean {
-    return this.#open.has(handle);
+  /** Whether a lease is tied to an open handle of this process. */
+  isAlive({ by, process }: Lease): boolean {
+    if (by !== this.#replica.by || process === undefined) return false;
+    return this.#open.get(process[2])?.process[1] === process[1];
   }
 
   /** Whether a command ties entries to a closed handle. */
   isForClosed(command: Pick<Command, 'do'>): boolean {
     const handle = handleOf(command);
-    return handle !== undefined && !this.isOpen(handle);
+    return handle !== undefined && !this.#open.has(handle);
   }
 
   /**

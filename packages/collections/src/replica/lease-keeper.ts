@@ -1,14 +1,12 @@
 import type { Discovery } from '@mosaik/discovery';
 import type { Timer } from '@mosaik/primitives';
-import type { StateChange } from '../state/change.ts';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
-import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../state/lease.ts';
+import { LEASES_AT_ONCE, type LeaseRow } from '../state/lease.ts';
 import { isRemoved } from '../state/removed-leases.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
-import { addAgain, type WriteCommand } from './lost-writes.ts';
 import type { CollectionsReplica } from './replica.ts';
 
 /** Shortest interval between two checks, in ms. Checking 100,000 leases takes a second. */
@@ -41,27 +39,17 @@ export class LeaseKeeper {
   #hasCatalogChanged = false;
   #isEnding = false;
   #isClosed = false;
-  /** Entries of this process to write again. */
-  #removed: StateChange[] = [];
 
   constructor(replica: CollectionsReplica, discovery: Discovery) {
     this.#replica = replica;
     this.#deadlines = new LeaseDeadlines(discovery, replica.group.id);
-    replica.feed.onLeaseEnded = (change) => {
-      const { forMs } = change.leaseEnded as Lease;
-      if (forMs === undefined && replica.isAlive(change.leaseEnded as Lease, discovery.me.process))
-        this.#removed.push(change);
-    };
     const onCatalog = (): void => {
       if (!this.#deadlines.hasOwners) return;
       this.#hasCatalogChanged = true;
       this.#setTimer();
     };
     this.#unsubscribes = [
-      replica.subscribe(() => {
-        this.#addAgain();
-        this.#scheduleNew();
-      }),
+      replica.subscribe(() => this.#scheduleNew()),
       discovery.watch().subscribe(onCatalog),
       discovery.watchMe().subscribe(onCatalog),
     ];
@@ -70,7 +58,6 @@ export class LeaseKeeper {
 
   close(): void {
     this.#isClosed = true;
-    this.#replica.feed.onLeaseEnded = undefined;
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     if (this.#watched !== undefined) this.#watched.newLeases = undefined;
     this.#timer?.cancel();
@@ -82,21 +69,6 @@ export class LeaseKeeper {
 
   get #canEndPostponed(): boolean {
     return !this.#isEnding && this.#postponed.length > 0;
-  }
-
-  /** Writes entries again that were removed while this process was suspended or disconnected. */
-  #addAgain(): void {
-    const replica = this.#replica;
-    const { collections, dataVersion } = replica.state;
-    const removed = this.#removed.filter((change) => change.dataVersion === dataVersion);
-    this.#removed = [];
-    const commands: WriteCommand[] = [];
-    for (const { in: name, key, before, leaseEnded } of removed) {
-      // A queue adds its workers again itself.
-      if (before === undefined || collections.get(name)?.kind === 'queue') continue;
-      commands.push(addAgain({ key, entry: before }, { in: name, lease: leaseEnded }));
-    }
-    if (commands.length > 0) void replica.writeAgain(commands);
   }
 
   /** Schedules the leases that were granted or renewed since the last call. */

@@ -16,8 +16,7 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import { VersionRevertedError } from '../errors.ts';
 import type { Command, CommandOperation, CommandResult, Creation } from '../state/command.ts';
 import { GroupState } from '../state/group-state.ts';
-import type { Lease } from '../state/lease.ts';
-import type { CollectionsInstance } from '../state/machine.ts';
+import type { CollectionsInstance, StateEvent } from '../state/machine.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Conflicts } from './conflicts.ts';
@@ -26,6 +25,7 @@ import { HandleLeases } from './handle-leases.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { reportIfSlow } from './slow-wait.ts';
+import { TiedEntries } from './tied-entries.ts';
 import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
@@ -59,6 +59,7 @@ export class CollectionsReplica {
   readonly metrics: Metrics;
   /** Version of the definition that this node has, if it has a migration. Otherwise 1. */
   readonly #dataVersion: number;
+  readonly #tied = new TiedEntries(this);
   readonly #listeners = new Set<() => void>();
   readonly #name: string;
   readonly #closed = new AbortController();
@@ -208,6 +209,7 @@ export class CollectionsReplica {
   async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
     const owner = this.handles.sending(request);
+    this.#tied.sending(request.do);
     this.#pendingWrites++;
     this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
     try {
@@ -219,6 +221,7 @@ export class CollectionsReplica {
       if (owner !== undefined) owner.unconfirmed--;
       return result;
     } finally {
+      this.#tied.settled(request.do);
       if (--this.#pendingWrites === 0) {
         this.#slowWrites.cancel();
         this.#slowWrites = undefined;
@@ -242,11 +245,6 @@ export class CollectionsReplica {
   async endAllLeases(): Promise<void> {
     this.#closing.abort();
     await this.handles.endAll();
-  }
-
-  /** Whether the entries of a lease are tied to an open handle of this process. */
-  isAlive({ by, process }: Lease, ownProcess: number): boolean {
-    return by === this.by && process?.[1] === ownProcess && this.handles.isOpen(process[2]);
   }
 
   /** Creates those collections that the group does not have. */
@@ -330,16 +328,19 @@ export class CollectionsReplica {
     if (newest === undefined || newest !== this.#newest || newest === this.#shown) return;
     const before = this.#shown;
     this.#shown = newest;
-    if (before === undefined)
-      this.feed.push({ type: 'replaced', before: undefined, after: newest.state.clone() });
-    else {
+    this.#onEvent({ type: 'replaced', before: before?.state, after: newest.state.clone() });
+    if (before !== undefined) {
       before.onEvent = undefined;
-      this.feed.push({ type: 'replaced', before: before.state, after: newest.state.clone() });
       const isDiscarded = before.state.lineage !== '' && before.state.lineage !== newest.state.lineage;
       if (isDiscarded) void this.#repeatWrites(before.state).catch(() => {});
     }
-    newest.onEvent = (event) => this.feed.push(event);
+    newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();
+  }
+
+  #onEvent(event: StateEvent): void {
+    this.feed.push(event);
+    this.#tied.onEvent(event);
   }
 
   /** Repeats this node's writes from a discarded log lineage, and reports the ones that conflict. */

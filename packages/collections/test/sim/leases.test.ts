@@ -1,9 +1,11 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { map, priorityQueue, set, space } from '../../src/index.ts';
+import { type MapWrites, map, priorityQueue, set, space } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Online = map<string>('online');
+
+type Handle = MapWrites<string, string>;
 
 /** Three nodes that all vote. */
 async function startThree(world: World): Promise<readonly [Node, Node, Node]> {
@@ -92,6 +94,47 @@ describe('an entry that is tied to its process', () => {
       await watcher!.fresh();
       expect([...watcher!.keys()]).toEqual(['taken']);
     }));
+
+  describe.each([
+    ['the log', {}],
+    ['a snapshot', { retainEntries: 0, retainFetchedEntries: 0, retainBytes: 1, snapshotEvery: 20 }],
+  ])('after a disconnection and catching up by %s', (_, consensus) => {
+    /** Returns the keys after the owner of two entries was disconnected, and has called `write` meanwhile. */
+    async function keysAfter(write: (own: Handle) => Promise<unknown>): Promise<readonly string[]> {
+      let keys: string[] = [];
+      await inWorld({ seed: 6 }, async (world) => {
+        const nodes = await startThree(world);
+        const open = (node: Node) => node.collections.open(Online, { consensus });
+        const [own, watcher] = await Promise.all([open(nodes[0]), open(nodes[1]), open(nodes[2])]);
+        await world.until(() => watcher.stats.group.voters.length === 3, { withinMs: 20_000 });
+        for (const key of ['first', 'second']) await own.set(key, 'here', { whileAlive: true });
+        await watcher.fresh();
+        world.faults.isolate(nodes[0].host);
+        await world.until(() => watcher.size === 0, { withinMs: 60_000 });
+        for (let count = 0; count < 50; count++) await watcher.delete('other');
+        const written = write(own);
+        world.faults.clear();
+        await Promise.all([written, own.fresh()]);
+        await world.sleep(2_000);
+        keys = [...watcher.keys()];
+      });
+      return keys;
+    }
+
+    it('is added again', async () => {
+      expect(await keysAfter(async () => {})).toEqual(['first', 'second']);
+    });
+
+    it('is not added again if its process has deleted it meanwhile', async () => {
+      expect(await keysAfter((own) => own.delete('first'))).toEqual(['second']);
+    });
+
+    it('is not added again if its process has cleared the collection meanwhile', async () => {
+      const replace = (own: Handle) =>
+        Promise.all([own.clear(), own.set('second', 'new', { whileAlive: true })]);
+      expect(await keysAfter(replace)).toEqual(['second']);
+    });
+  });
 
   it('is removed when the process restarts, unless the new one has written it', () =>
     inWorld({ seed: 3 }, async (world) => {

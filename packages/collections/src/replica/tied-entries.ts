@@ -85,7 +85,7 @@ export class TiedEntries {
 
   async #addAll(deletions: Deletions): Promise<void> {
     const replica = this.#replica;
-    const entries = Iterator.from(this.#removed).flatMap((removed) => removed);
+    const entries = this.#removed.values().flatMap((removed) => Iterator.from(removed));
     for (let isDone = false; !isDone; ) {
       await yieldNow(replica.runtime);
       const commands: WriteCommand[] = [];

@@ -131,14 +131,19 @@ export class ServedLog {
 
   /** Resolves when the log has data at or after `position`. */
   reaches(position: Sequence, options: WaitOptions): Promise<void> {
-    return waitFor<void>('waiting for a log to grow', options.signal, (resolve) => {
-      if (this.#shownNext > position) resolve();
-      const wake = (): void => {
-        if (this.#shownNext > position) resolve();
-      };
-      this.#waiting.add(wake);
-      return () => void this.#waiting.delete(wake);
-    });
+    return waitFor<void>('waiting for a log to grow', options.signal, (resolve) =>
+      this.onReached(position, resolve),
+    );
+  }
+
+  /** Calls `listener` when the log has data at or after `position`, and with all later data. Returns a function that ends this. */
+  onReached(position: Sequence, listener: () => void): () => void {
+    const wake = (): void => {
+      if (this.#shownNext > position) listener();
+    };
+    wake();
+    this.#waiting.add(wake);
+    return () => void this.#waiting.delete(wake);
   }
 
   #show(block: RetainedBlock): void {

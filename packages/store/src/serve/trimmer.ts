@@ -1,4 +1,5 @@
-import type { Scope } from '@mosaik/primitives';
+import { type Scope, sleep, waitFor } from '@mosaik/primitives';
+import type { Sequence } from '@mosaik/streams';
 import { LogStorageError } from '../log/errors.ts';
 import type { Retention } from '../log/log-storage.ts';
 import { RetentionClock } from './retention-clock.ts';
@@ -6,6 +7,8 @@ import type { ServedLog } from './served-log.ts';
 
 /** Interval at which data beyond the retention limits is removed from storage. */
 const TRIM_EVERY_MS = 1_000;
+/** Maximum interval at which an idle log is searched for data that expires soon. With one second, 500 logs used 6 % of a core. */
+const IDLE_MS_MAX = 60_000;
 
 interface TrimmerOptions {
   readonly scope: Scope;
@@ -23,7 +26,8 @@ export class Trimmer {
   readonly #scope: Scope;
   readonly #clock: RetentionClock;
   readonly #onFailed: TrimmerOptions['onFailed'];
-  #isAtWork = false;
+  /** Interval for an idle log. The clock must be read in each tenth of `maxAgeMs`. */
+  readonly #idleMs: number;
 
   constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock, onFailed }: TrimmerOptions) {
     this.#log = log;
@@ -33,9 +37,9 @@ export class Trimmer {
     const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
     const { newestMs } = log.storage.extent;
     this.#clock = clock ?? new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
-    if (Object.values(retention).some((limit) => limit !== undefined)) {
-      scope.every(TRIM_EVERY_MS, () => this.#look());
-    }
+    this.#idleMs = Math.min(IDLE_MS_MAX, maxAgeMs / 10);
+    if (Object.values(retention).some((limit) => limit !== undefined))
+      scope.spawn('trim', (signal) => this.#run(signal));
   }
 
   /** Removes the data now. */
@@ -44,19 +48,39 @@ export class Trimmer {
     if (below > this.#log.storage.extent.first) await this.#log.storage.trim(below);
   }
 
-  #look(): void {
-    if (this.#isAtWork) return;
-    this.#isAtWork = true;
-    this.#scope.spawn('trim', async () => {
+  async #run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await sleep(this.#scope.runtime, TRIM_EVERY_MS, { signal });
+      const { next } = this.#log.extent;
       try {
         await this.trim();
+        if (this.#log.extent.next === next && !(await this.#expiresSoon())) await this.#rest(next, signal);
       } catch (error) {
         if (!(error instanceof LogStorageError)) throw error;
         // A log is closed while it is opened again after a write error.
         if (error.reason !== 'closed') this.#onFailed(error);
-      } finally {
-        this.#isAtWork = false;
       }
+    }
+  }
+
+  async #expiresSoon(): Promise<boolean> {
+    const { maxAgeMs } = this.#retention;
+    if (maxAgeMs === undefined) return false;
+    const { storage } = this.#log;
+    return (await storage.offsetAt(this.#clock.now() - maxAgeMs + this.#idleMs)) > storage.extent.first;
+  }
+
+  /** Waits until the log grows beyond `next`, or until data may have expired. */
+  #rest(next: Sequence, signal: AbortSignal): Promise<void> {
+    const hasMaxAge = this.#retention.maxAgeMs !== undefined;
+    return waitFor<void>('waiting for data to remove', signal, (resolve) => {
+      const restMs = Math.max(0, this.#idleMs - TRIM_EVERY_MS);
+      const timer = hasMaxAge ? this.#scope.runtime.setTimer(restMs, resolve) : undefined;
+      const unsubscribe = this.#log.onReached(next, resolve);
+      return () => {
+        timer?.cancel();
+        unsubscribe();
+      };
     });
   }
 

@@ -26,7 +26,7 @@ const FIRST_SLAB_BYTES = 1_024;
  */
 export class Outbox {
   readonly #pieces: Uint8Array[] = [];
-  /** Headers whose payload is the next piece. Both should be sent in one frame. */
+  /** Unsent headers whose payload is the next piece. Both should be sent in one frame. */
   readonly #heads = new Set<Uint8Array>();
   #firstPiece = 0;
   #bytes = 0;
@@ -73,7 +73,8 @@ export class Outbox {
     let room = FRAME_BYTES;
     while (room > 0 && this.#firstPiece < this.#pieces.length) {
       const piece = this.#pieces[this.#firstPiece] as Uint8Array;
-      if (frame.length > 0 && this.#fitsBetterAlone(piece, room)) break;
+      const isHead = this.#heads.delete(piece);
+      if (isHead && frame.length > 0 && this.#fitsBetterAlone(piece, room)) break;
       if (piece.length <= room) {
         frame.push(piece);
         this.#firstPiece++;
@@ -115,7 +116,6 @@ export class Outbox {
    * frame, and has to copy one that is split.
    */
   #fitsBetterAlone(piece: Uint8Array, room: number): boolean {
-    if (!this.#heads.delete(piece)) return false;
     const bytes = piece.length + (this.#pieces[this.#firstPiece + 1]?.length ?? 0);
     return bytes > room && bytes <= FRAME_BYTES && room <= SPARE_BYTES;
   }

@@ -131,6 +131,19 @@ describe('outbox and inbox', () => {
     });
   });
 
+  it('keep no headers of sent messages that filled a frame each', async () => {
+    const outbox = new Outbox();
+    const send = (): Uint8Array => {
+      outbox.append(new Uint8Array(60_000));
+      return outbox.takeFrame()[0] as Uint8Array;
+    };
+    const header = new WeakRef(send());
+    await new Promise<void>((resolve) => setImmediate(resolve));
+    collectGarbage();
+    expect(header.deref()).toBeUndefined();
+    expect(send()).toHaveLength(HEADER_BYTES);
+  });
+
   it('keep the order of small and large messages', () => {
     const outbox = new Outbox();
     const sizes = [10, 8_192, 8_193, 100_000, 3, 0];

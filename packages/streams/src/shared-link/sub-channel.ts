@@ -19,6 +19,9 @@ import {
 /** Yamux's state of an open stream, for {@link FlowControl}. */
 const ESTABLISHED = 3;
 
+/** Received data is copied if it is less than this part of its memory. */
+const COPIED_PART = 8;
+
 interface SubChannelOptions {
   readonly id: number;
   /** Determines how much data the other side may send. */
@@ -148,7 +151,8 @@ export class SubChannel implements Channel {
     const { recvWindowCapacity } = this.#window;
     if (this.#arrivedBytes > recvWindowCapacity + FRAME_BYTES)
       throw new DecodeError('limit', `more than the ${recvWindowCapacity} bytes that were granted`);
-    this.#arrived.push(bytes);
+    // A view would keep the data of other channels in memory until this one is read.
+    this.#arrived.push(bytes.length < bytes.buffer.byteLength / COPIED_PART ? bytes.slice() : bytes);
     this.#deliver();
   }
 

@@ -150,6 +150,16 @@ describe('a shared link', () => {
     expect(sendFrames).toThrow('that were granted');
   });
 
+  it('does not keep the data of other channels in memory with a small message', () => {
+    const received: Uint8Array[] = [];
+    const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;
+    const events = { data, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
+    const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
+    const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+    channel.take({ kind: SharedKind.Data, id: 1, body: new Uint8Array(60_000).fill(7).subarray(10, 12) });
+    expect(received.map(({ buffer }) => [...new Uint8Array(buffer)])).toEqual([[7, 7]]);
+  });
+
   it.each([
     ['nothing', [new Uint8Array(0)]],
     ['half of a number', [Uint8Array.of(SharedKind.Data, 0x80)]],

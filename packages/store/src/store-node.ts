@@ -44,6 +44,9 @@ export const CLOSED_PER_TURN = 8;
 /** Number of requests that begin in one turn. One to this node itself takes about a millisecond, with its answer and first data. */
 const REQUESTS_PER_TURN = 16;
 
+/** Number of retained streams that begin to open in one turn. Each takes up to half a millisecond. */
+const OPENS_PER_TURN = 16;
+
 const OWN_LINKS_PER_PEER = 16;
 
 /** What all replays of a stream share. Creating it takes twice as long as opening a replay. */
@@ -59,6 +62,7 @@ export class StoreNode extends Closable implements Store {
   readonly #context: StoreContext;
   readonly #server: LogServer;
   readonly #reads: ReadBudget;
+  readonly #opens: TurnBudget;
   readonly #closes: TurnBudget;
   /** Undefined while the stream is being opened. */
   readonly #retained = new Map<StreamId, RetainedNode | undefined>();
@@ -79,6 +83,7 @@ export class StoreNode extends Closable implements Store {
     const metrics = storeMetrics(transport.metrics);
     this.#options = options;
     this.#reads = new ReadBudget(runtime);
+    this.#opens = new TurnBudget(runtime, OPENS_PER_TURN);
     this.#closes = new TurnBudget(runtime, CLOSED_PER_TURN);
     this.#scope = createScope({
       runtime,
@@ -162,6 +167,8 @@ export class StoreNode extends Closable implements Store {
       },
     });
     try {
+      if (this.#opens.spendItems() !== undefined) await this.#opens.admit();
+      this.#requireOpen();
       await retained.open();
       this.#requireOpen();
     } catch (error) {

@@ -75,3 +75,8 @@ strictDepBuilds: false
 ignoreScripts: true
 ignoredOptionalDependencies:
   - cbor-extract
+
+# One version of this optional peer of vitest, so that all packages share one copy of vitest. Tests fail if they import another copy than
+# the one that runs them.
+overrides:
+  "@opentelemetry/api": "catalog:"

@@ -3,9 +3,14 @@ import { fileURLToPath } from 'node:url';
 import { defineProject, type UserWorkspaceConfig } from 'vitest/config';
 
 const INCLUDE = ['test/**/*.test.ts'];
-/** Tests that replace modules by `vi.mock`. */
+/** Tests that replace modules by `vi.mock`, or load them again after `vi.resetModules`. */
 const MOCKING = '**/*.mocking.test.ts';
 const SETUP_FILES = [fileURLToPath(new URL('./properties.ts', import.meta.url))];
+/**
+ * Lets Node load the modules, as it does for users. Vite's module runner transforms them again for each project, and turns each use of an
+ * import into a call of a getter. Without it, `vi.mock` and `vi.resetModules` do not work.
+ */
+const NATIVE_MODULES = { viteModuleRunner: false, nodeLoader: false };
 
 /**
  * Tests that compute. They run in parallel on all cores, and have a long timeout that a busy machine does not exceed. The files of a worker
@@ -18,6 +23,7 @@ export function unitTests(name: string, include: readonly string[] = INCLUDE): U
       include: [...include],
       exclude: [MOCKING, '**/node_modules/**'],
       isolate: false,
+      experimental: NATIVE_MODULES,
       setupFiles: SETUP_FILES,
       testTimeout: 60_000,
       maxWorkers: Math.max(2, availableParallelism() - 1),
@@ -26,13 +32,14 @@ export function unitTests(name: string, include: readonly string[] = INCLUDE): U
   });
 }
 
-/** Tests of all packages that replace modules. Each file has modules to itself. */
+/** Tests of all packages that replace modules. Vite's module runner loads them, and each file has modules to itself. */
 export function mockingTests(): UserWorkspaceConfig {
   return defineProject({
     test: {
       name: 'mocking',
       include: [`packages/${MOCKING}`],
       exclude: ['**/node_modules/**'],
+      setupFiles: SETUP_FILES,
       testTimeout: 60_000,
       maxWorkers: Math.max(2, availableParallelism() - 1),
       sequence: { groupOrder: 0 },
@@ -50,6 +57,7 @@ export function processTests(name: string, include: readonly string[] = INCLUDE)
       name,
       include: [...include],
       isolate: false,
+      experimental: NATIVE_MODULES,
       setupFiles: SETUP_FILES,
       testTimeout: 180_000,
       hookTimeout: 180_000,

@@ -5,7 +5,7 @@ import { defineProject, type UserWorkspaceConfig } from 'vitest/config';
 const INCLUDE = ['test/**/*.test.ts'];
 /** Tests that replace modules by `vi.mock`, or load them again after `vi.resetModules`. */
 const MOCKING = '**/*.mocking.test.ts';
-const SETUP_FILES = [fileURLToPath(new URL('./properties.ts', import.meta.url))];
+const SETUP_FILES = [fileURLToPath(new URL('./setup.ts', import.meta.url))];
 /**
  * Lets Node load the modules, as it does for users. Vite's module runner transforms them again for each project, and turns each use of an
  * import into a call of a getter. Without it, `vi.mock` and `vi.resetModules` do not work.

@@ -1,0 +1,4 @@
+// Runs before each test file. The imported modules run only once in each worker.
+
+import './equality.ts';
+import './properties.ts';

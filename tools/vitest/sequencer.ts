@@ -3,7 +3,10 @@
 
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files that take more than 20 seconds, by the end of their path. */
+/**
+ * Process tests that take more than 20 seconds, by the end of their path. Unit tests stay with their project, because a file that runs
+ * between those of other projects needs a new worker, which loads and optimizes all modules again.
+ */
 export const LONGEST: readonly string[] = [
   'integration/test/guide.test.ts',
   'integration/test/groups/kill.test.ts',
@@ -12,11 +15,6 @@ export const LONGEST: readonly string[] = [
   'integration/test/groups/members.test.ts',
   'integration/test/pack/pack.test.ts',
   'integration/test/transport/compliance.test.ts',
-  'raft-log/test/kill.test.ts',
-  'store/test/sqlite/kill.test.ts',
-  'groups/test/sim/mutants.test.ts',
-  'discovery/test/sim/faults.test.ts',
-  'discovery/test/sim/overlay.test.ts',
 ];
 
 export default class LongestFirst extends BaseSequencer {

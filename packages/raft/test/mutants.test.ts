@@ -7,8 +7,9 @@ import { runSeed } from './sim/swarm.ts';
 const seedsMax = 1000;
 /** Where the search for a rare violation begins: the first seed that has found it. */
 const firstSeeds: Readonly<Record<string, number>> = {
-  'committed entries are served before they are written': 840,
-  'membership change before an entry of the own term': 716,
+  'committed entries are served before they are written': 1029,
+  'membership change before an entry of the own term': 800,
+  'entries of old terms committed by counting': 16,
 };
 
 describe('the swarm detects', () => {

@@ -77,10 +77,11 @@ export class LockClaim implements HeldLock {
     this.#key = options.key;
     this.#leaseMs = options.leaseMs;
     this.token = options.token;
-    this.#confirm(options.sentAtMs);
     const closing = writer.live?.closing;
     const end = (): void => this.#lose(new ClosedError(CLOSED));
     onAbort(this.signal, onAbort(closing, end));
+    // Not earlier: it aborts the signal if the lease has already ended, and the listener would then never be removed.
+    this.#confirm(options.sentAtMs);
     if (closing?.aborted === true) end();
   }
 

@@ -24,17 +24,12 @@ import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
 import { ProducerNode } from './producer/producer-node.ts';
 import { SealScheduler } from './producer/seal-scheduler.ts';
+import { SendBudget } from './producer/send-budget.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
 import { ReadBudget } from './reading/read-budget.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
-
-/**
- * Number of datums that all producers accept before other events run, which takes a few milliseconds. Each producer also waits after a full
- * block, but a thousand producers would take seconds to fill their blocks.
- */
-const DATUMS_PER_TURN = 4_096;
 
 /** A producer and its handles. */
 interface Produced {
@@ -54,7 +49,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #links: LinkPool;
-  readonly #sends: TurnBudget;
+  readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #evaluations: TurnBudget;
   readonly #reads: ReadBudget;
@@ -64,7 +59,7 @@ export class StreamsNode extends Closable implements Streams {
     const { transport, discovery } = options;
     const log = createLog('streams');
     this.#options = options;
-    this.#sends = new TurnBudget(transport.runtime, DATUMS_PER_TURN);
+    this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#reads = new ReadBudget(transport.runtime);

@@ -10,7 +10,6 @@ import {
   type MosaikError,
   type PeerId,
   type Scope,
-  type TurnBudget,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -37,6 +36,7 @@ import type { ProducerStats } from './producer.ts';
 import { RateLimiter } from './rate-limiter.ts';
 import { Rejections } from './rejections.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
+import type { SendBudget } from './send-budget.ts';
 import { SendQueue, type SendTarget } from './send-queue.ts';
 import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './share-member.ts';
@@ -53,7 +53,7 @@ interface ProducerNodeOptions<In> {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly metrics: StreamMetrics;
   /** Shared by all producers of the node. */
-  readonly sends: TurnBudget;
+  readonly sends: SendBudget;
   readonly seals: SealScheduler;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
@@ -61,8 +61,6 @@ interface ProducerNodeOptions<In> {
 
 /** Time for which a closing producer still delivers the data that it has accepted. */
 const FINISH_MS = 5_000;
-/** A datum counts once more for each of these bytes towards the datums of a turn. Encoding them takes about as long as accepting a small one. */
-const BYTES_PER_ITEM = 256;
 
 /** The producer of one stream on this node. Owns its subscriptions, its epoch and its sequence numbers. */
 export class ProducerNode<In> {
@@ -77,7 +75,7 @@ export class ProducerNode<In> {
   readonly #discovery: Discovery;
   readonly #lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly #metrics: StreamMetrics;
-  readonly #sends: TurnBudget;
+  readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
@@ -283,7 +281,7 @@ export class ProducerNode<In> {
   #onTaken(datum: unknown, bytes: number): Promise<void> | undefined {
     this.#taken++;
     this.#takenBytes += bytes;
-    const nextTurn = this.#sends.spendItems(1 + Math.floor(bytes / BYTES_PER_ITEM));
+    const nextTurn = this.#sends.spendDatum(bytes);
     return this.#fanout.taken(datum) ?? nextTurn;
   }
 

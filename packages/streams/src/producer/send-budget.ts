@@ -1,0 +1,43 @@
+import { type Runtime, TurnBudget } from '@mosaik/primitives';
+
+/**
+ * Number of datums that all producers accept before other events run, which takes a few milliseconds. Each producer also waits after a full
+ * block, but a thousand producers would take seconds to fill their blocks.
+ */
+const DATUMS_PER_TURN = 4_096;
+/** A datum counts once more for each of these bytes. Encoding them takes about as long as accepting a small one. */
+const BYTES_PER_DATUM = 256;
+/** Time after which other events run if datums take longer, in ms. Shorter turns would send smaller blocks. */
+const SENDING_MS = 15;
+/** Number of datums between two readings of the clock. */
+const CLOCK_EVERY = 128;
+
+/** Limits the time that the producers of a node, and the application that creates their data, take in a turn of the event loop. */
+export class SendBudget extends TurnBudget {
+  readonly #runtime: Runtime;
+  /** Datums since the last reading of the clock. */
+  #untimed = 0;
+  /** Time of the first reading since the last pause. */
+  #sinceMs: number | undefined;
+
+  constructor(runtime: Runtime) {
+    super(runtime, DATUMS_PER_TURN);
+    this.#runtime = runtime;
+  }
+
+  /** Counts a datum with its encoded size, and returns {@link TurnBudget.pause}. */
+  spendDatum(bytes: number): Promise<void> | undefined {
+    const count = 1 + Math.floor(bytes / BYTES_PER_DATUM);
+    this.#untimed += count;
+    const pause = this.spendItems(this.#untimed >= CLOCK_EVERY && this.#isLate() ? DATUMS_PER_TURN : count);
+    if (pause !== undefined) this.#sinceMs = undefined;
+    return pause;
+  }
+
+  #isLate(): boolean {
+    const nowMs = this.#runtime.now();
+    this.#untimed = 0;
+    this.#sinceMs ??= nowMs;
+    return nowMs - this.#sinceMs >= SENDING_MS;
+  }
+}

@@ -1,0 +1,20 @@
+import { systemRuntime } from '@mosaik/primitives';
+import { expect, it } from 'vitest';
+import { SendBudget } from '../../src/producer/send-budget.ts';
+
+it.each([
+  { datumMs: 0.001, datums: 4_096 },
+  { datumMs: 0.1, datums: 384 },
+])('producers whose datums take $datumMs ms let other events run after $datums of them', async (expected) => {
+  let nowMs = 0;
+  const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });
+  const sendUntilPause = async (): Promise<number> => {
+    let count = 1;
+    for (; budget.spendDatum(100) === undefined; count++) nowMs += expected.datumMs;
+    await budget.pause;
+    // Other events take long, which must not shorten the next turn.
+    nowMs += 100;
+    return count;
+  };
+  expect([await sendUntilPause(), await sendUntilPause()]).toEqual([expected.datums, expected.datums]);
+});

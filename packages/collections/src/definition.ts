@@ -8,7 +8,6 @@ import {
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { CollectionReason } from './collection.ts';
-import type { ChangeSubscription } from './replica/change-subscription.ts';
 import type { EncodedEntry, StateChange } from './state/change.ts';
 import type {
   CollectionKind,
@@ -99,8 +98,6 @@ export interface Live {
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */
   observe(observer: (events: readonly StateEvent[]) => void): () => void;
-  /** Returns the further changes of the collection, until the handle is closed. */
-  changes(): ChangeSubscription;
 }
 
 /** Writes to one collection. */

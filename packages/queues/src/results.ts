@@ -1,16 +1,29 @@
-import type { Job, JobStore, Live, Writer } from '@mosaik/collections/extension';
-import { ClosedError, InvalidArgumentError, type WaitOptions, waitFor } from '@mosaik/primitives';
+import type { Job, JobStore, Live, StateEvent, Writer } from '@mosaik/collections/extension';
+import {
+  ClosedError,
+  InvalidArgumentError,
+  onAbort,
+  TurnBudget,
+  type WaitOptions,
+  waitFor,
+} from '@mosaik/primitives';
 import { JobUnknownError } from './errors.ts';
+
+/** Number of jobs that are read in one turn of the event loop. Each takes about 10 µs in a large queue. */
+const CHECKS_PER_TURN = 256;
 
 interface Listener {
   readonly resolve: (job: Job) => void;
   readonly reject: (error: Error) => void;
 }
 
-/** Waits for jobs to finish. All waits of a handle share one subscription. */
+/**
+ * Waits for jobs to finish. It observes the changes as they are applied. A subscription would skip some under load, and with them the results of
+ * jobs that are no longer retained.
+ */
 export class FinishedJobs {
   readonly #writer: Writer;
-  readonly #listeners = new Map<string, Listener[]>();
+  readonly #listeners = new Map<string, Set<Listener>>();
   #isFollowing = false;
 
   constructor(writer: Writer) {
@@ -19,13 +32,13 @@ export class FinishedJobs {
 
   /** Returns a job once it is completed or has failed. @throws {JobUnknownError} when the queue does not contain it. */
   finished(id: string, { signal }: WaitOptions): Job | Promise<Job> {
-    if (!this.#isFollowing) void this.#follow();
     const job = this.#jobOf(id);
     if (job === undefined) throw new JobUnknownError(id);
     if (isFinished(job)) return job;
     const { live } = this.#writer;
     if (live === undefined) throw new InvalidArgumentError('change', 'must not wait', 'one that does');
     if (live.closed.aborted) throw closedError();
+    if (!this.#isFollowing) this.#follow(live);
     // Most calls have no signal, and need less work then.
     if (signal === undefined)
       return new Promise<Job>((resolve, reject) => this.#listen(id, { resolve, reject }));
@@ -38,50 +51,43 @@ export class FinishedJobs {
 
   #listen(id: string, listener: Listener): void {
     const others = this.#listeners.get(id);
-    if (others === undefined) this.#listeners.set(id, [listener]);
-    else others.push(listener);
+    if (others === undefined) this.#listeners.set(id, new Set<Listener>().add(listener));
+    else others.add(listener);
   }
 
   #forget(id: string, listener: Listener): void {
-    const others = this.#listeners.get(id)?.filter((other) => other !== listener) ?? [];
-    if (others.length > 0) this.#listeners.set(id, others);
-    else this.#listeners.delete(id);
+    const all = this.#listeners.get(id);
+    if (all?.delete(listener) === true && all.size === 0) this.#listeners.delete(id);
   }
 
   #jobOf(id: string): Job | undefined {
     return (this.#writer.store as JobStore).table.job(id);
   }
 
-  /** Follows the changes of the queue as long as something waits. */
-  async #follow(): Promise<void> {
-    const { live } = this.#writer;
-    if (live === undefined) return;
+  /** Follows the changes of the queue until the handle is closed. */
+  #follow(live: Live): void {
     this.#isFollowing = true;
-    while (!live.closed.aborted && ((await this.#followOnce(live)) || this.#listeners.size > 0)) {
-      // The differences to the current state would follow, but reading the jobs that matter is faster.
-      for (const id of [...this.#listeners.keys()]) this.#notify(id, this.#jobOf(id));
-    }
-    this.#isFollowing = false;
-    const ended = live.closed.aborted ? [...this.#listeners.values()].flat() : [];
-    for (const { reject } of ended) reject(closedError());
-    this.#listeners.clear();
+    const unsubscribe = live.observe((events) => this.#onEvents(events));
+    onAbort(live.closed, () => {
+      unsubscribe();
+      const error = closedError();
+      for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
+      this.#listeners.clear();
+    });
   }
 
-  /** Returns true if changes were skipped. */
-  async #followOnce(live: Live): Promise<boolean> {
-    const changes = live.changes();
-    try {
-      do {
-        const next = changes.next();
-        // Waiting for each change would take longer than processing it.
-        const item = next instanceof Promise ? await next : next;
-        if (item?.type !== 'change') return item !== undefined;
-        this.#notify(String(item.change.key), item.change.after as Job | undefined);
-      } while (this.#listeners.size > 0);
-      return false;
-    } finally {
-      changes.end();
-    }
+  #onEvents(events: readonly StateEvent[]): void {
+    if (this.#listeners.size === 0) return;
+    for (const event of events)
+      if (event.type === 'change')
+        this.#notify(String(event.change.key), event.change.after as Job | undefined);
+      else void this.#checkAll();
+  }
+
+  /** Reads the awaited jobs from a state that was replaced. */
+  #checkAll(): Promise<void> {
+    const check = (id: string): void => this.#notify(id, this.#jobOf(id));
+    return new TurnBudget(this.#writer.runtime, CHECKS_PER_TURN).forEach([...this.#listeners.keys()], check);
   }
 
   #notify(id: string, job: Job | undefined): void {

@@ -27,15 +27,13 @@ interface SubscribeOptions {
   readonly from?: VersionContent | undefined;
   /** Each of them ends the subscription at once. */
   readonly signals: readonly (AbortSignal | undefined)[];
-  /** Whether a kind of collection needs the changes for its own work. It then does not wait for the subscribers of the program. */
-  readonly isInternal?: boolean;
 }
 
 /** Hands the changes of a group to subscribers, and keeps the most recent ones. */
 export class ChangeFeed {
   readonly #runtime: Runtime;
   readonly #state: () => GroupState;
-  readonly #schedulers: Readonly<Record<'program' | 'internal', SubscriberScheduler>>;
+  readonly #scheduler: SubscriberScheduler;
   /** By the name of the collection. */
   readonly #topics = new Map<string, Topic>();
   /** The topics with unpublished events. */
@@ -50,10 +48,7 @@ export class ChangeFeed {
   constructor(runtime: Runtime, state: () => GroupState) {
     this.#runtime = runtime;
     this.#state = state;
-    this.#schedulers = {
-      program: new SubscriberScheduler(runtime),
-      internal: new SubscriberScheduler(runtime),
-    };
+    this.#scheduler = new SubscriberScheduler(runtime);
   }
 
   /** Discards the recent changes, up to those at a position. */
@@ -114,10 +109,10 @@ export class ChangeFeed {
     this.#changed.clear();
   }
 
-  subscribe(name: string, { from, signals, isInternal }: SubscribeOptions): ChangeSubscription {
+  subscribe(name: string, { from, signals }: SubscribeOptions): ChangeSubscription {
     const subscription = new ChangeSubscription(name, {
       runtime: this.#runtime,
-      scheduler: this.#schedulers[isInternal === true ? 'internal' : 'program'],
+      scheduler: this.#scheduler,
       state: this.#state,
       flush: () => this.flush(),
       onEnd: () => unsubscribe(),

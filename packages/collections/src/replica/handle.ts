@@ -215,7 +215,6 @@ class LiveSource implements Writer {
       metrics: replica.metrics,
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
-      changes: () => replica.feed.subscribe(this.#name, { signals: [this.#closed], isInternal: true }),
     };
     return this.#live;
   }

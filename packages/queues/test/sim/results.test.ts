@@ -1,0 +1,51 @@
+import { JobStore } from '@mosaik/collections/testing';
+import { countPerTurn } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
+import { type ActiveJob, queue } from '../../src/index.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
+
+const jobs = (count: number) => Array.from({ length: count }, (_, data) => ({ data }));
+
+it('result() returns the result of a job that is deleted during a burst of changes', () =>
+  onNode(async ({ queues }, world) => {
+    const retention = { completed: { maxItems: 10 } };
+    const tasks = await queues.open(queue<number, number>('tasks', { retention }));
+    const awaited = await tasks.addAll(jobs(20));
+    const results = Promise.all(awaited.map((job) => job.result()));
+    const held: ActiveJob<number>[] = [];
+    tasks.work((job) => new Promise(() => held.push(job)), { concurrency: 20 });
+    await world.until(() => held.length === 20);
+    await Promise.all([tasks.addAll(jobs(4_200)), ...held.map((job, index) => tasks.complete(job, index))]);
+    expect(await results).toEqual(awaited.map((_, index) => index));
+  }));
+
+it('result() finds its job in a snapshot, which is searched over several turns of the event loop', () =>
+  inWorld({ seed: 7 }, async (world) => {
+    const Tasks = queue<number, number>('tasks');
+    const consensus = { snapshotEvery: 4, retainEntries: 0, retainFetchedEntries: 0, retainBytes: 1 };
+    const [leader, follower, client] = [
+      await startNode(world, 'leader'),
+      await startNode(world, 'follower'),
+      await startNode(world, 'client'),
+    ];
+    const tasks = await leader.queues.open(Tasks, { consensus });
+    await follower.queues.open(Tasks, { consensus });
+    const added = await (await client.queues.open(Tasks, { consensus })).addAll(jobs(300));
+    const results = Promise.all(added.map((job) => job.result()));
+    await world.sleep(2_000);
+    const cut = world.faults.isolate(client.host);
+    const worker = tasks.work(({ data }) => data, { concurrency: 20 });
+    await world.until(() => tasks.counts.completed === 300);
+    await worker.close();
+    await world.sleep(3_000);
+    const reads = countPerTurn(client.host.runtime);
+    const table = Object.getPrototypeOf(new JobStore().table) as JobStore['table'];
+    const { job } = table;
+    using _read = vi.spyOn(table, 'job').mockImplementation(function (this: typeof table, id) {
+      reads.count();
+      return job.call(this, id);
+    });
+    cut.heal();
+    expect(await results).toEqual(added.map((_, index) => index));
+    expect(reads.max).toBeLessThan(300);
+  }));

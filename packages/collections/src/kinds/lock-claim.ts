@@ -1,14 +1,15 @@
 import {
   AbortedError,
-  abortable,
   ClosedError,
   onAbort,
   type Timer,
+  throwIfAborted,
   toError,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Writer } from '../definition.ts';
+import type { Conflicts } from '../replica/conflicts.ts';
 import { endLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import { lockRules } from './lock-rules.ts';
@@ -124,13 +125,15 @@ export class LockClaim implements HeldLock {
   /**
    * Waits until this claim is first in the queue. Resolves with false if the claim has lost its position.
    *
-   * @param earlier Resolves when the earlier claims of this handle no longer wait. Until then, this one does not examine each change of the queue.
+   * @param turns Shared by the claims of a handle. Only the earliest one that still waits examines each change of the queue.
    */
-  async isServed(earlier: Promise<unknown>, { signal }: WaitOptions): Promise<boolean> {
+  async isServed(turns: Conflicts, { signal }: WaitOptions): Promise<boolean> {
     try {
       const isOver = (): boolean => this.isFirst || this.signal.aborted || !this.#isInLine;
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
-      await abortable(earlier, 'waiting until the lock is free', { signal: ended });
+      using turn = turns.begin([ended]);
+      await turn.take({ in: 'lock' });
+      throwIfAborted(ended, 'waiting until the lock is free');
       this.#renewWithOthers();
       await this.#writer.until('the lock is free', isOver, { signal: ended });
     } catch (thrown) {

@@ -14,6 +14,7 @@ import {
   type Source,
   type Writer,
 } from '../definition.ts';
+import { Conflicts } from '../replica/conflicts.ts';
 import type { StateChange } from '../state/change.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import type { Version } from '../version.ts';
@@ -118,15 +119,13 @@ export function lockWrites(writer: Writer): LockWrites {
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
     return await LockClaim.create(writer, { leaseMs, signal });
   };
-  let waiting: Promise<unknown> = Promise.resolve();
+  const turns = new Conflicts();
   return {
     async acquire(options = {}) {
       while (true) {
         const own = await claim(options);
-        const served = own.isServed(waiting, options);
-        waiting = Promise.allSettled([waiting, served]).then(() => {});
         // The lease expired while this process was waiting, so it joins the end of the queue again.
-        if (await served) return own;
+        if (await own.isServed(turns, options)) return own;
       }
     },
     async tryAcquire(options = {}) {

@@ -81,6 +81,10 @@ export class Mirror {
     return [...this.#copies.values()].filter((copy) => copy !== undefined);
   }
 
+  copyOf(identity: Pick<LogIdentity, 'producer' | 'log'>): MirrorLog | undefined {
+    return this.#copies.get(keyOf(identity));
+  }
+
   /** Explains why some logs are not copied. Undefined if all are. */
   get obstacle(): string | undefined {
     if (!this.#isFull) return undefined;

@@ -117,6 +117,11 @@ export class RetainedNode extends Closable implements Retained, Served {
     return this.#own === undefined ? copies : [this.#own, ...copies];
   }
 
+  servedLog(identity: Pick<LogIdentity, 'producer' | 'log'>): ServedLog | undefined {
+    const isOwn = identity.producer === this.own?.producer && identity.log === this.own.log;
+    return isOwn ? this.#own : this.#mirror?.copyOf(identity)?.log;
+  }
+
   /** Which mirrors have the data of this node. Undefined if `send` does not wait for them. */
   get replication(): Replication | undefined {
     return this.#own?.replication;

@@ -2,6 +2,7 @@ import type { Discovery, PeerInfo, TicketCheck, TicketRules } from '@mosaik/disc
 import { ITEMS_PER_TURN, type PeerId, type Scope, TurnBudget } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
+import type { LogIdentity } from '../log/log-storage.ts';
 import { encodeOutdated } from '../wire/messages.ts';
 import type { ServedLog } from './served-log.ts';
 
@@ -18,6 +19,7 @@ export interface Guarded {
 /** The logs of one stream on this node. */
 export interface Served extends Guarded {
   readonly servedLogs: readonly ServedLog[];
+  servedLog(identity: Pick<LogIdentity, 'producer' | 'log'>): ServedLog | undefined;
 }
 
 /** A list of logs that a reader has received. */

@@ -252,11 +252,11 @@ async function offerOf(log: ServedLog, sinceMs: number | undefined): Promise<Log
   };
 }
 
-function findLog({ servedLogs }: Served, { identity: { producer, log } }: ReadLogRequest): ServedLog {
-  const ofProducer = servedLogs.filter(({ identity }) => identity.producer === producer);
-  const found = ofProducer.find(({ identity }) => identity.log === log);
+function findLog(served: Served, { identity: { producer, log } }: ReadLogRequest): ServedLog {
+  const found = served.servedLog({ producer, log });
   if (found !== undefined) return found;
-  if (ofProducer.length === 0) throw notFound(`no log of ${shortId(producer)} is retained here`);
+  if (!served.servedLogs.some(({ identity }) => identity.producer === producer))
+    throw notFound(`no log of ${shortId(producer)} is retained here`);
   throw new RequestRefusal(
     StoreCode.OtherLog,
     `another log of ${shortId(producer)} is retained here, not ${log}`,

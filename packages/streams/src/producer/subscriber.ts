@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { abortable, Queue, type Runtime, type WaitOptions } from '@mosaik/primitives';
+import { Queue, type Runtime, type WaitOptions, waitFor } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { describeStreamCode, StreamCode } from '../codes.ts';
 import type { Selector } from '../criteria/filter.ts';
@@ -65,7 +65,7 @@ export class Subscriber implements LimitedSender {
   #hasBegun = false;
   /** Whether the last block contained data for this consumer. */
   #hasShare = true;
-  #onIdle: (() => void)[] = [];
+  readonly #onIdle = new Set<() => void>();
   /** All data below this sequence number was queued for this consumer. */
   #offeredTo: Sequence;
   /** All data below this sequence number was sent or dropped. */
@@ -207,14 +207,17 @@ export class Subscriber implements LimitedSender {
   }
 
   /** Resolves when the link has accepted everything that was queued, or the subscription has ended. */
-  idle(): Promise<void> {
-    if (this.isIdle) return Promise.resolve();
-    return new Promise((resolve) => this.#onIdle.push(resolve));
+  idle(options?: WaitOptions): Promise<void> {
+    return waitFor<void>('flushing a stream', options?.signal, (resolve) => {
+      if (this.isIdle) resolve();
+      this.#onIdle.add(resolve);
+      return () => void this.#onIdle.delete(resolve);
+    });
   }
 
   /** Resolves when everything that was queued was handed to the connection, or the subscription has ended. */
   async flushed(options?: WaitOptions): Promise<void> {
-    await abortable(this.idle(), 'flushing a stream', options);
+    await this.idle(options);
     if (this.link.end !== undefined) return;
     await this.link.flushed(options).catch((error) => {
       if (this.link.end === undefined) throw error;
@@ -339,8 +342,6 @@ export class Subscriber implements LimitedSender {
   }
 
   #reportIdle(): void {
-    const listeners = this.#onIdle;
-    this.#onIdle = [];
-    for (const listener of listeners) listener();
+    if (this.#onIdle.size > 0) for (const listener of this.#onIdle) listener();
   }
 }

@@ -144,6 +144,26 @@ describe('the handles of a producer', () => {
   });
 });
 
+it('a flush that waits for a stalled consumer can be aborted, and a later one resolves when it reads', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producer = producerNode.streams.producer(Items, { disconnectLagging: false });
+    const consumer = consumerNode.streams.consumer(Items);
+    await producer.when().online();
+    const weight = new Uint8Array(100_000);
+    for (let n = 0; (producer.consumers[0]?.stats.lagBytes ?? 0) === 0; n++) {
+      await producer.send({ n, weight });
+      await world.sleep(10);
+    }
+    const stop = new AbortController();
+    const [aborted, later] = [producer.flushed({ signal: stop.signal }), producer.flushed()];
+    stop.abort();
+    await expect(aborted).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+    readAll(consumer);
+    await later;
+    expect(producer.consumers[0]?.stats.lagBytes).toBe(0);
+  }));
+
 describe('the statistics of a producer', () => {
   it('contain its channels, its state and its metrics', async () => {
     await inWorld({ seed: 7 }, async (world) => {

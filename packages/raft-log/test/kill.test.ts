@@ -168,7 +168,7 @@ describe('kill -9 of a process that writes', () => {
     'when it is %s leaves a log with all acknowledged entries',
     { timeout: 300_000 },
     async (point) => {
-      const visits = isLongSimulation ? [1, 2, 3, 5, 7, 11, 19, 30, 44, 61] : [1, 30];
+      const visits = isLongSimulation ? [1, 2, 3, 5, 7, 11, 19, 30, 44, 61] : [30];
       await killAgainAndAgain(visits.map((visit) => ({ point, visit })));
     },
   );

@@ -1,4 +1,6 @@
-import { queryObjects } from 'node:v8';
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { lock, map } from '../../src/index.ts';
 import { CollectionsReplica } from '../../src/replica/replica.ts';
@@ -6,10 +8,25 @@ import { inWorld, startNode } from '../support/cluster.ts';
 
 const COLLECTIONS = 30;
 
+/** Returns how many of the objects survive a garbage collection. Weak references keep their targets until the end of the turn. */
+async function countLive(objects: readonly WeakRef<object>[]): Promise<number> {
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
+  return objects.filter((object) => object.deref() !== undefined).length;
+}
+
 it('collections that two nodes close together do not stay in memory', () =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
-    const before = queryObjects(CollectionsReplica, { format: 'count' });
+    const replicas: WeakRef<object>[] = [];
+    // A spy would keep the replicas in its list of calls.
+    const { joined } = CollectionsReplica.prototype;
+    CollectionsReplica.prototype.joined = function (...given) {
+      replicas.push(new WeakRef(this));
+      joined.apply(this, given);
+    };
+    using _restore = { [Symbol.dispose]: () => Object.assign(CollectionsReplica.prototype, { joined }) };
     for (let index = 0; index < COLLECTIONS; index++) {
       const definition = map<number>(`temporary ${index}`);
       const handles = await Promise.all(nodes.map(({ collections }) => collections.open(definition)));
@@ -18,12 +35,13 @@ it('collections that two nodes close together do not stay in memory', () =>
     }
     await world.sleep(60_000);
     // A node may still refer to the last one.
-    expect(queryObjects(CollectionsReplica, { format: 'count' }) - before).toBeLessThanOrEqual(nodes.length);
+    expect(replicas).toHaveLength(COLLECTIONS * nodes.length);
+    expect(await countLive(replicas)).toBeLessThanOrEqual(nodes.length);
   }));
 
 it('aborted waits for a lock do not stay in memory while an earlier one waits', () =>
   inWorld({ seed: 1 }, async (world) => {
-    class Reason {}
+    const reasons: WeakRef<object>[] = [];
     const migration = await (await startNode(world, 'node')).collections.open(lock('migration'));
     const held = await migration.acquire();
     const standby = migration.acquire();
@@ -31,11 +49,12 @@ it('aborted waits for a lock do not stay in memory while an earlier one waits', 
       const stop = new AbortController();
       const ended = migration.acquire({ signal: stop.signal }).catch(({ code }) => code);
       await world.sleep(100);
-      stop.abort(new Reason());
+      stop.abort({});
+      reasons.push(new WeakRef(stop.signal.reason));
       expect(await ended).toBe('ERR_ABORTED');
     }
     await world.sleep(20_000);
-    expect(queryObjects(Reason, { format: 'count' })).toBeLessThan(5);
+    expect(await countLive(reasons)).toBeLessThan(5);
     await held.release();
     await standby;
   }));

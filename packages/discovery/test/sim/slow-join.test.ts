@@ -1,4 +1,5 @@
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 
@@ -19,7 +20,7 @@ async function joinSlowly(world: World, bytesPerSecond: number) {
   return { nodes, bytesBefore, newcomer: await startNode(host, { bootstrap: ['sim://n0'] }) };
 }
 
-it.each([100_000, 20_000])(
+it.each(isLongSimulation ? [100_000, 20_000] : [20_000])(
   'a node that joins at %i bytes a second receives the catalog once',
   async (speed) => {
     await inWorld({ seed: 1 }, async (world) => {
@@ -43,7 +44,7 @@ it('a node whose bootstrap node stalls during the first sync fetches the rest fr
   });
 });
 
-it.each([14_000, 10_000])(
+it.each(isLongSimulation ? [14_000, 10_000] : [10_000])(
   'a node whose fetch at %i bytes a second exceeds the time limit continues it, and gossips none of it',
   async (speed) => {
     await inWorld({ seed: 2 }, async (world) => {

@@ -1,6 +1,7 @@
 import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LINKS_MAX } from '../../src/serve/reader-account.ts';
@@ -111,6 +112,7 @@ it('a replay does not follow a log that was closed while the replica admitted it
 
 it('as many replays as a replica allows fit on a shared link, and leave room for the entry of their node', {
   timeout: 120_000,
+  skip: !isLongSimulation,
 }, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { producerNode } = await startNodes(world, 'producerNode');

@@ -1,10 +1,12 @@
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { addressOf, inWorld, type Node, startNode } from '../support/cluster.ts';
 import { Items } from '../support/traffic.ts';
 
 /** With this many consumers, most of them do not exchange probes with the producer. */
 const CONSUMERS = 15;
+const SEEDS = isLongSimulation ? [1, 2, 3] : [1];
 
 async function idleStream(world: World, ownLinksPerPeer: number) {
   const producerNode = await startNode(world.host('producer'), { ownLinksPerPeer });
@@ -23,7 +25,7 @@ async function idleStream(world: World, ownLinksPerPeer: number) {
 }
 
 describe.each([0, 4])('idle subscriptions with %d own links per peer', (ownLinks) => {
-  it.each([1, 2, 3])('end within 10 s after the producer has lost power (seed %d)', async (seed) => {
+  it.each(SEEDS)('end within 10 s after the producer has lost power (seed %d)', async (seed) => {
     await inWorld({ seed }, async (world) => {
       const { producerNode, nodes, isLive } = await idleStream(world, ownLinks);
       producerNode.host.crash({ mode: 'powerLoss' });
@@ -32,7 +34,7 @@ describe.each([0, 4])('idle subscriptions with %d own links per peer', (ownLinks
     });
   });
 
-  it.each([1, 2, 3])('end within 10 s after some consumers have lost power (seed %d)', async (seed) => {
+  it.each(SEEDS)('end within 10 s after some consumers have lost power (seed %d)', async (seed) => {
     await inWorld({ seed }, async (world) => {
       const { nodes, producer } = await idleStream(world, ownLinks);
       for (const { host } of nodes.slice(-3)) host.crash({ mode: 'powerLoss' });
@@ -41,7 +43,7 @@ describe.each([0, 4])('idle subscriptions with %d own links per peer', (ownLinks
     });
   });
 
-  it.each([1, 2, 3])('end at both sides when data is sent over a blocked path (seed %d)', async (seed) => {
+  it.each(SEEDS)('end at both sides when data is sent over a blocked path (seed %d)', async (seed) => {
     await inWorld({ seed }, async (world) => {
       const { producerNode, nodes, producer, isLive } = await idleStream(world, ownLinks);
       const connections = nodes.slice(-3).map(({ transport }) => {

@@ -4,6 +4,8 @@ import { expect, it } from 'vitest';
 import { blockOf, fill } from '../compliance/kit.ts';
 import { createPlace } from './place.ts';
 
+// This file needs a process to itself, because it counts all threads.
+
 const STORES = 12;
 
 it('many stores share a few threads, and one with a full disk does not affect the others', async () => {

@@ -1,4 +1,4 @@
-import { type Scope, sleep, waitFor } from '@mosaik/primitives';
+import { type Scope, sleep, toError, waitFor } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { LogStorageError } from '../log/errors.ts';
 import type { Retention } from '../log/log-storage.ts';
@@ -56,9 +56,9 @@ export class Trimmer {
         await this.trim();
         if (this.#log.extent.next === next && !(await this.#expiresSoon())) await this.#rest(next, signal);
       } catch (error) {
-        if (!(error instanceof LogStorageError)) throw error;
+        if (signal.aborted) return;
         // A log is closed while it is opened again after a write error.
-        if (error.reason !== 'closed') this.#onFailed(error);
+        if (!(error instanceof LogStorageError && error.reason === 'closed')) this.#onFailed(toError(error));
       }
     }
   }

@@ -38,3 +38,14 @@ it('a log that was idle applies its size limit a second after it has grown', () 
     await world.sleep(1_100);
     expect(retained.logs[0]?.extent).toMatchObject({ first: 2, next: 3 });
   }));
+
+it('a log is trimmed again after its storage has thrown an unexpected error', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const retained = await node.store.retain(Texts, { storage: memory(), retention: { maxItems: 1 } });
+    const storage = (retained as RetainedNode).servedLogs[0]?.storage as StoreLog;
+    vi.spyOn(storage, 'trim').mockRejectedValueOnce(new Error('the driver has failed'));
+    await node.streams.producer(Texts).sendMany(['first', 'second']);
+    await world.sleep(2_100);
+    expect(storage.extent.first).toBe(1);
+  }));

@@ -11,6 +11,12 @@ import {
 } from '../src/runtime/index.ts';
 import { manualRuntime } from './manual-runtime.ts';
 
+/** Blocks the event loop. */
+function workFor(durationMs: number): void {
+  const endMs = performance.now() + durationMs;
+  while (performance.now() < endMs);
+}
+
 describe('the system runtime', () => {
   it('has a monotonic clock and a wall clock', async () => {
     const before = systemRuntime.now();
@@ -36,6 +42,30 @@ describe('the system runtime', () => {
     await sleep(systemRuntime, 5);
     timer.cancel();
     expect(fired).toBe(false);
+  });
+
+  it('runs other events between timers that are due together, and keeps their order', async () => {
+    const fired: number[] = [];
+    const last = Promise.withResolvers<void>();
+    const firedBeforeEvent = Promise.withResolvers<number>();
+    const timers = Array.from({ length: 200 }, (_, index) =>
+      systemRuntime.setTimer(0, () => {
+        fired.push(index);
+        if (index >= 100 && index < 103) workFor(11);
+        if (index === 199) last.resolve();
+        if (index !== 99) return;
+        setImmediate(() => {
+          timers[198]?.cancel();
+          firedBeforeEvent.resolve(fired.length);
+        });
+      }),
+    );
+    workFor(2);
+
+    await last.promise;
+
+    expect(await firedBeforeEvent.promise).toBeLessThan(199);
+    expect(fired).toEqual([...timers.keys()].filter((index) => index !== 198));
   });
 
   it('refuses an invalid delay', () => {

@@ -1,5 +1,6 @@
 import { requireAtLeast } from '../options.ts';
 import type { Runtime, Timer } from './runtime.ts';
+import { TimerPacer } from './timer-pacer.ts';
 
 /** The longest delay of a platform timer: Node and browsers use a signed 32-bit number, and fire at once beyond it. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
@@ -7,17 +8,39 @@ const LONGEST_DELAY_MS = 2 ** 31 - 1;
 /** Maximum number of bytes per call of `getRandomValues` (Web Cryptography API §10.1.1). */
 const RANDOM_BYTES_AT_ONCE = 65_536;
 
-function setTimer(delayMs: number, callback: () => void): Timer {
-  requireAtLeast('delayMs', 0, delayMs);
-  let remainingMs = delayMs;
-  let handle: ReturnType<typeof setTimeout>;
-  const arm = (): void => {
-    const stepMs = Math.min(remainingMs, LONGEST_DELAY_MS);
-    remainingMs -= stepMs;
-    handle = setTimeout(remainingMs > 0 ? arm : callback, stepMs);
-  };
-  arm();
-  return { cancel: () => clearTimeout(handle) };
+const now = (): number => performance.now();
+const yieldTo = chooseYield();
+const pacer = new TimerPacer({ now, yieldTo });
+
+class SystemTimer implements Timer {
+  /** Undefined after the timer was cancelled. */
+  #callback: (() => void) | undefined;
+  #remainingMs: number;
+  #handle: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(delayMs: number, callback: () => void) {
+    requireAtLeast('delayMs', 0, delayMs);
+    this.#callback = callback;
+    this.#remainingMs = delayMs;
+    this.#arm();
+  }
+
+  cancel(): void {
+    this.#callback = undefined;
+    clearTimeout(this.#handle);
+  }
+
+  #arm(): void {
+    const stepMs = Math.min(this.#remainingMs, LONGEST_DELAY_MS);
+    this.#remainingMs -= stepMs;
+    this.#handle = setTimeout(() => (this.#remainingMs > 0 ? this.#arm() : this.#onDue()), stepMs);
+  }
+
+  #onDue(): void {
+    const admitted = pacer.admit();
+    if (admitted === undefined) this.#callback?.();
+    else void admitted.then(() => this.#callback?.());
+  }
 }
 
 function randomBytes(count: number): Uint8Array {
@@ -43,10 +66,10 @@ function chooseYield(): (callback: () => void) => void {
 
 /** The runtime of the current platform, with real clocks, timers and random numbers. */
 export const systemRuntime: Runtime = {
-  now: () => performance.now(),
+  now,
   wallNow: () => Date.now(),
-  setTimer,
-  yieldTo: chooseYield(),
+  setTimer: (delayMs, callback) => new SystemTimer(delayMs, callback),
+  yieldTo,
   random: () => Math.random(),
   randomBytes,
 };

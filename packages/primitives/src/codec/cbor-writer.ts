@@ -123,12 +123,14 @@ export class CborWriter {
 
   /** Writes the beginning of an object whose keys are in the definition with this index. See {@link RECORD_TAG}. */
   record(definition: number, fields: number): void {
-    this.#reserve(3);
-    const at = this.#end;
-    this.#bytes[at] = (TAG << 5) | RECORD_TAG;
-    this.#bytes[at + 1] = (ARRAY << 5) | (fields + 1);
-    this.#bytes[at + 2] = definition;
-    this.#end = at + 3;
+    this.#reserve(4);
+    const bytes = this.#bytes;
+    let at = this.#end;
+    bytes[at++] = (TAG << 5) | RECORD_TAG;
+    bytes[at++] = (ARRAY << 5) | Math.min(fields + 1, ARGUMENT_FOLLOWS);
+    if (fields + 1 >= ARGUMENT_FOLLOWS) bytes[at++] = fields + 1;
+    bytes[at++] = definition;
+    this.#end = at;
   }
 
   /** Writes an integer of up to 32 bits, or else a 64-bit float. */

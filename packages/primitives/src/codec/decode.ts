@@ -39,6 +39,7 @@ import { decodeWtf8 } from './wtf8.ts';
 const BREAK = 0xff;
 const PROTO = '__proto__';
 const TEXT_HEAD = TEXT << 5;
+const ARRAY_HEAD = ARRAY << 5;
 const RECORD_HEAD = (TAG << 5) | RECORD_TAG;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
@@ -289,11 +290,13 @@ function readObject(low: number): Record<string, unknown> {
 /** Reads an object whose keys are in the definitions. */
 function readRecord(): Record<string, unknown> {
   const recordAt = at;
-  // The head of the array and the index of the definition have one byte each.
-  const shape = at + 2 > end ? undefined : records[bytes[at + 1] as number];
-  if (shape === undefined || bytes[at] !== ((ARRAY << 5) | (shape.keys.length + 1)))
+  // The head of the array has one or two bytes, and the index of the definition has one.
+  const isWide = bytes[recordAt] === ARRAY_HEAD + ARGUMENT_FOLLOWS;
+  const length = isWide ? bytes[recordAt + 1] : (bytes[recordAt] as number) - ARRAY_HEAD;
+  at += isWide ? 3 : 2;
+  const shape = at > end ? undefined : records[bytes[at - 1] as number];
+  if (shape === undefined || length !== shape.keys.length + 1 || isWide !== length >= ARGUMENT_FOLLOWS)
     throw malformed('a record without its definition', recordAt);
-  at += 2;
   items += 2;
   enter(shape.keys.length);
   items += shape.keys.length;

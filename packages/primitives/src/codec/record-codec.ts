@@ -19,7 +19,7 @@ export function encodeRecords({ defined }: RecordDefinitions): Uint8Array {
 export function decodeRecords(bytes: Uint8Array): KeyRecords {
   if (bytes.length === 0) return [];
   const records = decodeCbor(bytes, { maxDepth: 2, maxItems: 1 + DEFINITIONS_MAX * (KEYS_MAX + 1) });
-  if (!(Array.isArray(records) && records.every(isKeys)))
+  if (!(Array.isArray(records) && records.length <= DEFINITIONS_MAX && records.every(isKeys)))
     throw new DecodeError('malformed', 'the definition of a record is not a list of keys');
   return records.map(RecordShape.of);
 }

@@ -5,15 +5,16 @@ import {
   type ReadRecord,
   type WriteRecord,
 } from './record-code.ts';
-import { internalized } from './text.ts';
 
 /** Number of objects with the same keys after which a literal creates them. A peer cannot cause a compilation with a few bytes. */
 const FREQUENT = 1_000;
 /** Number of objects after which code is generated for their values. Compiling it takes as long as it saves with about 40,000 objects. */
 const VERY_FREQUENT = 100_000;
+/** Maximum number of keys for such code. Compiling it for 254 keys blocks the event loop for up to 45 ms. */
+const COMPILED_KEYS_MAX = 64;
 /** Number of shapes that the process remembers, and the maximum size of the keys of each. */
 const SHAPES_MAX = 256;
-const NAME_CHARACTERS_MAX = 2_048;
+const NAME_CHARACTERS_MAX = 4_096;
 
 /** Recent shapes by their keys in JSON. Each block repeats its definitions. */
 const shapes = new Map<string, RecordShape>();
@@ -44,20 +45,25 @@ export class RecordShape {
   }
 
   private constructor(keys: readonly string[]) {
-    this.keys = keys.map(internalized);
+    this.keys = keys;
   }
 
   /** Counts an object that is read. Returns the generated code if it exists. */
   reader(): ReadRecord | undefined {
     if (this.#read === VERY_FREQUENT) return this.#reader;
     if (++this.#read === FREQUENT) this.#reader = compileLiteral(this.keys);
-    if (this.#read === VERY_FREQUENT) this.#reader = compileReader(this.keys);
+    if (this.#read === VERY_FREQUENT && this.keys.length <= COMPILED_KEYS_MAX)
+      this.#reader = compileReader(this.keys);
     return this.#reader;
   }
 
   /** Counts an object that is written. Returns the generated code if it exists. */
   writer(): WriteRecord | undefined {
-    if (this.#written < VERY_FREQUENT && ++this.#written === VERY_FREQUENT)
+    if (
+      this.#written < VERY_FREQUENT &&
+      ++this.#written === VERY_FREQUENT &&
+      this.keys.length <= COMPILED_KEYS_MAX
+    )
       this.#writer = compileWriter(this.keys);
     return this.#writer;
   }

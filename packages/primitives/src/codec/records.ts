@@ -6,9 +6,9 @@ const isOwn = Object.prototype.hasOwnProperty;
 /** The decoded definitions of a block, by their index. */
 export type KeyRecords = readonly RecordShape[];
 
-/** Limits of definitions. The index of a definition and the head of a record then always have one byte each. */
+/** Limits of definitions. The index of a definition then has one byte, and the head of a record at most two. */
 export const DEFINITIONS_MAX = 24;
-export const KEYS_MAX = 22;
+export const KEYS_MAX = 254;
 const KEY_CHARACTERS_MAX = 64;
 /** Maximum encoded size of all definitions. */
 const DEFINITIONS_BYTES_MAX = 32_767;
@@ -101,12 +101,11 @@ export class RecordDefinitions {
   }
 
   #add(keys: readonly string[]): undefined {
-    const isCandidate = keys.length > 0 && keys.length <= KEYS_MAX && keys.every(isDefinable);
-    if (isCandidate && this.#candidates.length < CANDIDATES_MAX) {
-      this.#last.next = { keys, definition: undefined, next: undefined };
-      this.#last = this.#last.next;
-      this.#candidates.push(this.#last);
-    }
+    if (keys.length === 0 || keys.length > KEYS_MAX || this.#candidates.length === CANDIDATES_MAX) return;
+    if (!keys.every(isDefinable)) return;
+    this.#last.next = { keys, definition: undefined, next: undefined };
+    this.#last = this.#last.next;
+    this.#candidates.push(this.#last);
   }
 }
 

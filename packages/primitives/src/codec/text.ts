@@ -50,23 +50,32 @@ function readUpToEight(bytes: Uint8Array, at: number, left: number): string | un
 }
 
 const KEY_BYTES_MAX = 32;
-const KEYS = 256;
+const KEY_SLOT_BITS = 11;
 
 /** Recent keys of objects, by a hash of their length and some of their characters. */
-const recentKeys: string[] = new Array<string>(KEYS).fill('');
+const recentKeys: string[] = new Array<string>(2 ** KEY_SLOT_BITS).fill('');
 
 /** Like {@link readText}, for the key of an object. The same keys are read again and again, and comparing one takes less time than decoding it. */
 export function readKeyText(bytes: Uint8Array, at: number, length: number): string {
   if (length === 0 || length > KEY_BYTES_MAX) return readText(bytes, at, length);
-  const middle = bytes[at + (length >> 1)] as number;
-  const slot =
-    (length + 5 * (bytes[at] as number) + 17 * middle + 31 * (bytes[at + length - 1] as number)) & (KEYS - 1);
+  const slot = slotOf(bytes, at, length);
   const recent = recentKeys[slot] as string;
   if (isAt(recent, bytes, at, length)) return recent;
-  const key = internalized(readText(bytes, at, length));
+  const key = readText(bytes, at, length);
   // Only ASCII strings take as many bytes as they have code units.
   if (key.length === length) recentKeys[slot] = key;
   return key;
+}
+
+/** Numbered keys such as `column12` differ only in their last characters. */
+function slotOf(bytes: Uint8Array, at: number, length: number): number {
+  const last = at + length - 1;
+  const sample =
+    ((bytes[at] as number) << 24) |
+    ((bytes[at + (length >> 1)] as number) << 16) |
+    ((bytes[length > 1 ? last - 1 : last] as number) << 8) |
+    (bytes[last] as number);
+  return Math.imul(sample ^ (length << 13), 0x9e3779b1) >>> (32 - KEY_SLOT_BITS);
 }
 
 /** Whether an ASCII string has this encoding. */
@@ -74,9 +83,4 @@ function isAt(text: string, bytes: Uint8Array, at: number, length: number): bool
   if (text.length !== length) return false;
   for (let index = 0; index < length; index++) if (text.charCodeAt(index) !== bytes[at + index]) return false;
   return true;
-}
-
-/** Returns the string as engines store the names of properties. Objects are then created in half the time. */
-export function internalized(key: string): string {
-  return Object.keys({ [key]: 0 })[0] as string;
 }

@@ -15,6 +15,12 @@ describe('the shape of a record', () => {
     },
   );
 
+  it('generates only a literal for more than 64 keys', () => {
+    const shape = RecordShape.of(Array.from({ length: 65 }, (_, index) => `column ${index}`));
+    const codes = new Set(Array.from({ length: 110_000 }, () => [shape.reader(), shape.writer()]).flat());
+    expect([...codes]).toEqual([undefined, expect.any(Function)]);
+  });
+
   it('is remembered beside any number of rare shapes if it is frequent', () => {
     const frequent = RecordShape.of(['frequent']);
     for (let object = 0; object < 1_000; object++) frequent.writer();
@@ -27,7 +33,7 @@ describe('the shape of a record', () => {
     expect(RecordShape.of(['first'])).toBe(first);
     for (let other = 0; other < 256; other++) RecordShape.of([`other ${other}`]);
     expect(RecordShape.of(['first'])).not.toBe(first);
-    expect(RecordShape.of(['x'.repeat(3_000)])).not.toBe(RecordShape.of(['x'.repeat(3_000)]));
+    expect(RecordShape.of(['x'.repeat(5_000)])).not.toBe(RecordShape.of(['x'.repeat(5_000)]));
   });
 
   it('encodes and decodes objects in a process that forbids generated code', () => {

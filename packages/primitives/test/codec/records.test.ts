@@ -69,14 +69,15 @@ describe('objects with shared definitions of their keys', () => {
     expect(decodeAll(encoded)).toEqual(data);
   });
 
-  it('have at most 24 definitions, of at most 22 short keys each', () => {
+  it('have at most 24 definitions, of at most 254 short keys each', () => {
     const wide = (count: number): object =>
       Object.fromEntries(Array.from({ length: count }, (_, n) => [n, n]));
-    const shapes = [...Array.from({ length: 40 }, (_, n) => wide(n)), { ['long'.repeat(20)]: 1 }];
+    const counts = [254, ...Array.from({ length: 40 }, (_, n) => n + 2)];
+    const shapes = [{}, wide(255), { ['long'.repeat(20)]: 1 }, ...counts.map(wide)];
     const data = [...shapes, ...shapes, ...shapes];
     const encoded = encodeAll(data);
     const records = decodeRecords(encoded.definitions);
-    expect(records.map((shape) => shape.keys.length)).toEqual(Array.from({ length: 22 }, (_, n) => n + 1));
+    expect(records.map((shape) => shape.keys.length)).toEqual(counts.slice(0, 24));
     expect(decodeAll(encoded)).toEqual(data);
   });
 
@@ -126,6 +127,8 @@ describe('malformed records', () => {
     ['too many values', 'c78400010203'],
     ['an index that is not an integer', 'c783200102'],
     ['an index in two bytes', 'c78318000102'],
+    ['a short length in two bytes', 'c79803000102'],
+    ['no length', 'c798'],
     ['a map instead of an array', 'c7a10001'],
     ['no content', 'c7'],
     ['no index', 'c783'],
@@ -147,9 +150,9 @@ describe('malformed records', () => {
   it.each([
     ['the key __proto__', [['__proto__']]],
     ['keys that are not strings', [[1]]],
-    ['more keys than any encoder writes', [new Array(23).fill('a')]],
+    ['more keys than any encoder writes', [new Array(255).fill('a')]],
     ['no list', { a: 1 }],
-    ['more definitions than any encoder writes', new Array(600).fill([])],
+    ['more definitions than any encoder writes', new Array(25).fill([])],
   ])('are rejected for their definitions: %s', (_, definitions) => {
     const bytes = encodeCbor(JSON.parse(JSON.stringify(definitions)));
     expect(() => decodeRecords(bytes)).toThrow(DecodeError);

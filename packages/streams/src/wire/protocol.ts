@@ -13,7 +13,7 @@ export const DATUM_BYTES_MAX: number = MESSAGE_BYTES_MAX - 128 * 1024;
 /** Protocol of subscriptions. The consumer opens one link for each. */
 export const streamProtocol: Protocol<Uint8Array> = protocol({
   name: 'stream',
-  version: 4,
+  version: 5,
   codec: bytesCodec,
   maxFrameBytes: MESSAGE_BYTES_MAX,
   // Consumers send only the request.

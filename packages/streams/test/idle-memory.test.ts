@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { PeerId } from '@mosaik/primitives';
+import { cborCodec, type PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { ConsumerInbox, ProducerInbox } from '../src/consumer/inbox.ts';
 import { type Block, BlockWriter } from '../src/wire/block.ts';
@@ -37,6 +37,21 @@ describe('a block writer', () => {
     expect(slab.deref()).toBeUndefined();
     const block = scanBlock(writeBlock(writer, 3).bytes);
     expect([block.first, ...new BlockCursor(block).take()]).toEqual([1, 7, 7, 7]);
+  });
+
+  it.each([
+    ['a large datum with repeated keys', Array.from({ length: 3_000 }, (_, price) => ({ price }))],
+    ['keys that occur once', { text: 'x'.repeat(2_000) }],
+    ['keys of an earlier datum', [{ id: 2 }, { text: 'x'.repeat(2_000) }, { id: 3 }]],
+  ])('writes the same bytes for %s in a new slab as in one that was not freed', (_, datum) => {
+    const [busy, freed] = [new BlockWriter(), new BlockWriter()];
+    writeBlock(busy, 60_000);
+    const [expected, written] = [busy, freed].map((writer) => {
+      writer.encode(1, { id: 1 }, cborCodec());
+      writer.encode(2, datum, cborCodec());
+      return writer.seal().bytes;
+    });
+    expect(written).toEqual(expected);
   });
 
   it('keeps the slab of an open block during a garbage collection', async () => {

@@ -60,6 +60,8 @@ export class RecordDefinitions {
   #bytes = LIST_HEAD_BYTES;
   readonly #before: RecordCandidate = { keys: [], definition: undefined, next: undefined };
   #last: RecordCandidate = this.#before;
+  #markedCandidates = 0;
+  #markedDefinitions = 0;
 
   /** Call this before each value. The objects of a value usually have the same keys as those of the previous one. */
   begin(): void {
@@ -90,6 +92,22 @@ export class RecordDefinitions {
   /** The keys of each definition so far. */
   get defined(): readonly (readonly string[])[] {
     return this.#defined;
+  }
+
+  /** Remembers the current state for {@link RecordDefinitions.undo}. */
+  mark(): void {
+    this.#markedCandidates = this.#candidates.length;
+    this.#markedDefinitions = this.#defined.length;
+  }
+
+  /** Forgets the objects since the last call of {@link RecordDefinitions.mark}. Their encoded form must be discarded. */
+  undo(): void {
+    for (const keys of this.#defined.splice(this.#markedDefinitions)) this.#bytes -= bytesMaxOf(keys);
+    this.#candidates.splice(this.#markedCandidates);
+    for (const candidate of [this.#before, ...this.#candidates]) {
+      candidate.next = undefined;
+      if ((candidate.definition?.index ?? 0) >= this.#markedDefinitions) candidate.definition = undefined;
+    }
   }
 
   clear(): void {

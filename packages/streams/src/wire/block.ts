@@ -248,11 +248,15 @@ export class BlockWriter {
   #encodeInPlace<T>(sequence: Sequence, datum: T, codec: Codec<T>): number | undefined {
     const inPlace = inPlaceOf(codec);
     if (inPlace === undefined) return undefined;
-    const length = this.#tryInPlace(sequence, datum, inPlace);
-    if (length !== undefined || this.#lastLength > SHARED_SLAB_BYTES_MAX) return length;
-    // The rest of this slab was too small. The next slab may have enough room.
-    this.#reserve(this.#slab.length - this.#end + 1);
-    return this.#tryInPlace(sequence, datum, inPlace);
+    // The bytes of a block must not depend on the slab, which depends on the garbage collector. Otherwise a simulation could not be replayed.
+    for (let isLast = this.#lastLength > SHARED_SLAB_BYTES_MAX; ; isLast = this.#slab.length >= SLAB_BYTES) {
+      const length = this.#tryInPlace(sequence, datum, inPlace);
+      if (length !== undefined) return length;
+      this.#records.undo();
+      if (isLast) return undefined;
+      // The rest of this slab was too small. The next slab may have enough room.
+      this.#reserve(this.#slab.length - this.#end + 1);
+    }
   }
 
   #tryInPlace<T>(sequence: Sequence, datum: T, codec: InPlaceCodec<T>): number | undefined {
@@ -263,6 +267,7 @@ export class BlockWriter {
     const lengthAt = writeVarint(this.#slab, this.#end, sequence - this.#next);
     // The length precedes the datum. Its size is guessed from the length of the previous datum.
     const guess = lengthAt + varintBytes(this.#lastLength);
+    this.#records.mark();
     const guessedEnd = codec.encodeInto(datum, this.#slab, guess, this.#records);
     if (guessedEnd === undefined) return undefined;
     const length = guessedEnd - guess;

@@ -5,6 +5,7 @@ import {
   type ChannelEvents,
   type FlowControl,
   FRAME_BYTES,
+  keptChunk,
   releaseBuffer,
 } from '@mosaik/transport/link';
 import {
@@ -18,9 +19,6 @@ import {
 
 /** Yamux's state of an open stream, for {@link FlowControl}. */
 const ESTABLISHED = 3;
-
-/** Received data is copied if it is less than this part of its memory. */
-const COPIED_PART = 8;
 
 interface SubChannelOptions {
   readonly id: number;
@@ -152,7 +150,7 @@ export class SubChannel implements Channel {
     if (this.#arrivedBytes > recvWindowCapacity + FRAME_BYTES)
       throw new DecodeError('limit', `more than the ${recvWindowCapacity} bytes that were granted`);
     // A view would keep the data of other channels in memory until this one is read.
-    this.#arrived.push(bytes.length < bytes.buffer.byteLength / COPIED_PART ? bytes.slice() : bytes);
+    this.#arrived.push(keptChunk(bytes));
     this.#deliver();
   }
 

@@ -2,6 +2,7 @@ import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/inter
 import { Uint8ArrayList } from 'uint8arraylist';
 import type { FlowControl } from '../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../link/channel.ts';
+import { keptChunk } from '../link/channel.ts';
 import type { Priority } from '../protocol.ts';
 import { releaseBuffer } from './buffer-release.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
@@ -25,9 +26,6 @@ export interface StreamContext {
 
 /** Maximum size of a frame that is sent without waiting. A link that sends no more at once is not bulk, whatever its priority. */
 const SMALL_BYTES = 8_192;
-
-/** A received chunk is copied if it is less than this part of its memory. */
-const COPIED_PART = 8;
 
 /** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
 const SMALL_AMONG_BULK = 4;
@@ -170,7 +168,7 @@ class StreamChannel implements Channel, WaitingSender {
     if (this.#isIdleBulk) this.#context.traffic.onData();
     this.#context.traffic.received++;
     const chunks = event.data instanceof Uint8Array ? [event.data] : event.data;
-    for (const chunk of chunks) if (this.#events.data(plain(chunk))) releaseBuffer(chunk);
+    for (const chunk of chunks) if (this.#events.data(keptChunk(chunk))) releaseBuffer(chunk);
   }
 
   #onDrain(): void {
@@ -225,15 +223,4 @@ class StreamChannel implements Channel, WaitingSender {
       this.abort('internal error');
     }
   }
-}
-
-/**
- * Returns a plain Uint8Array, because some methods of Node's Buffer behave differently. Small chunks are copied. A view would keep the whole
- * read buffer of the socket in memory, up to 64 KiB.
- */
-function plain(chunk: Uint8Array): Uint8Array {
-  if (chunk.length < chunk.buffer.byteLength / COPIED_PART) return new Uint8Array(chunk);
-  return chunk.constructor === Uint8Array
-    ? chunk
-    : new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
 }

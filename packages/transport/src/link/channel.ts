@@ -46,3 +46,17 @@ export interface Channel {
 
 /** Creates a channel that reports to `events`, so that no event is lost before the link listens. */
 export type ChannelFactory = (events: ChannelEvents) => Channel;
+
+/** A received chunk is copied if it is less than this part of its memory. */
+const COPIED_PART = 8;
+
+/**
+ * Prepares a received chunk for {@link ChannelEvents.data}. Small chunks are copied, because a view would keep the whole read buffer in memory.
+ * The result is a plain Uint8Array, because some methods of Node's Buffer behave differently.
+ */
+export function keptChunk(chunk: Uint8Array): Uint8Array {
+  if (chunk.length < chunk.buffer.byteLength / COPIED_PART) return new Uint8Array(chunk);
+  return chunk.constructor === Uint8Array
+    ? chunk
+    : new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+}

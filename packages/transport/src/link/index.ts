@@ -12,6 +12,12 @@ export { DEFAULT_RELAY_LIMITS, Relay } from '../relay/relay.ts';
 export { Reservations } from '../relay/reservations.ts';
 export { releaseBuffer } from './buffer-lease.ts';
 export { ByteBudget } from './byte-budget.ts';
-export type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from './channel.ts';
+export {
+  type Channel,
+  type ChannelEnd,
+  type ChannelEvents,
+  type ChannelFactory,
+  keptChunk,
+} from './channel.ts';
 export { type CreateLinkOptions, createLink } from './create-link.ts';
 export { FRAME_BYTES } from './outbox.ts';

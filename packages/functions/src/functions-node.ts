@@ -21,7 +21,7 @@ import type { CallerOptions } from './caller/caller.ts';
 import { CallerNode, callerSettings } from './caller/caller-node.ts';
 import { CallLinks } from './caller/links.ts';
 import type { PendingCall } from './caller/pending-call.ts';
-import { sharedChecks } from './caller/ticket-checks.ts';
+import { CallerChecks } from './caller/ticket-checks.ts';
 import { whyCaller } from './caller/why.ts';
 import { type AnyDefinition, isStreamed } from './definition.ts';
 import type { Functions, FunctionsOptions, WaitingCalls } from './functions.ts';
@@ -50,11 +50,7 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #pending = new InFlightSet<PendingCall>();
   /** Changes with the catalog and with the handlers of this node. */
   readonly #changes = createWatch(0);
-  readonly #checkOfCallers = sharedChecks((rules) => {
-    const check = this.#options.discovery.checkTickets(rules, () => this.#changed());
-    this.#scope.onClose(() => check[Symbol.dispose]());
-    return check;
-  });
+  readonly #callerChecks: CallerChecks;
   #refusesCalls = false;
 
   constructor(options: FunctionsOptions) {
@@ -65,6 +61,11 @@ export class FunctionsNode extends Closable implements Functions {
       runtime: transport.runtime,
       name: 'functions',
       onError: (error, where) => this.#log.error('%s: %o', where, error),
+    });
+    this.#callerChecks = new CallerChecks({
+      scope: this.#scope,
+      create: (rules) => discovery.checkTickets(rules, () => this.#changed()),
+      invalidate: () => this.#changed(),
     });
     const links = {
       scope: this.#scope,
@@ -143,7 +144,7 @@ export class FunctionsNode extends Closable implements Functions {
     this.#requireOpen();
     const settings = callerSettings(options, definition);
     const rules = listTicketRules('ticketRules', definition.handlersNeed, settings.ticketRules);
-    const tickets = this.#checkOfCallers(rules);
+    const tickets = this.#callerChecks.of(rules);
     const hasStream = isStreamed(definition, 'request') || isStreamed(definition, 'response');
     const node = new CallerNode({
       definition,

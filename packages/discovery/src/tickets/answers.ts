@@ -24,7 +24,7 @@ export interface AnswersOptions {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly wallNow: () => number;
-  /** Called when an asynchronous check has ended, or when all tickets have to be checked again. */
+  /** Called when an asynchronous check has ended. */
   readonly onChange: () => void;
   readonly onError: (error: Error) => void;
 }
@@ -44,18 +44,18 @@ export class TicketAnswers {
   readonly #answers = new Map<string, TicketAnswer>();
   /** Hash of each ticket object, so that a content is hashed only once for each catalog entry. */
   readonly #hashes = new WeakMap<Ticket, UniqueId>();
+  /** Number of rechecks of the rules before these answers. */
+  #rechecks: number | undefined;
 
   constructor(rules: TicketRules, options: AnswersOptions) {
     this.#rules = rules;
     this.#options = options;
-    const unsubscribe = rules.rechecks?.subscribe(() => {
-      this.#answers.clear();
-      options.onChange();
-    });
-    if (unsubscribe !== undefined) options.scope.onClose(unsubscribe);
   }
 
   of(ticket: Ticket, peer: PeerInfo): TicketAnswer {
+    const rechecks = this.#rules.rechecks?.value;
+    if (rechecks !== this.#rechecks) this.#answers.clear();
+    this.#rechecks = rechecks;
     const key = this.#keyOf(ticket, peer.peer);
     const known = this.#answers.get(key);
     if (known !== undefined && !(known.kind === 'failed' && known.untilMs <= this.#options.wallNow()))

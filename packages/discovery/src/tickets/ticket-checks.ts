@@ -27,6 +27,10 @@ export class TicketChecks {
     this.#failed = options.transport.metrics.counter('mosaik.tickets.failed', {
       description: 'Ticket checks that threw an error or took too long',
     });
+    // The rules may live longer than this node.
+    options.scope.onClose(() => {
+      for (const check of this.#checks) check[Symbol.dispose]();
+    });
   }
 
   create(rules: readonly TicketRules[], onChange: () => void): TicketCheck {
@@ -35,8 +39,12 @@ export class TicketChecks {
       ...this.#options,
       all,
       onChange: safeListener(onChange),
-      onDisposed: () => this.#checks.delete(check),
+      onDisposed: () => {
+        this.#checks.delete(check);
+        for (const unsubscribe of unsubscribes) unsubscribe?.();
+      },
     });
+    const unsubscribes = rules.map(({ rechecks }) => rechecks?.subscribe(() => check.changed()));
     if (check.isNeeded) this.#checks.add(check);
     return check;
   }

@@ -1,4 +1,4 @@
-import type { PeerInfo, TicketCheck } from '@mosaik/discovery';
+import type { PeerInfo } from '@mosaik/discovery';
 import {
   activeTrace,
   checkedPredicate,
@@ -27,6 +27,7 @@ import { HandlerRecord } from './handler-record.ts';
 import { HedgedCall } from './hedged-call.ts';
 import type { CallLinks } from './links.ts';
 import { type CallOutput, type CallRoute, PendingCall, type RequestSender } from './pending-call.ts';
+import type { HandlerTickets } from './ticket-checks.ts';
 
 /** Default timeout of a call with a single response. */
 const TIMEOUT_MS = 30_000;
@@ -38,8 +39,7 @@ const PENDING_MAX = 100_000;
 interface CallerNodeOptions {
   readonly definition: AnyDefinition;
   readonly settings: CallerOptions;
-  /** Checks the tickets of handlers. */
-  readonly tickets: TicketCheck;
+  readonly tickets: HandlerTickets;
   readonly scope: Scope;
   /** Whether the node accepts no further calls. */
   readonly isClosed: () => boolean;

@@ -1,24 +1,69 @@
 import type { TicketCheck, TicketRules } from '@mosaik/discovery';
+import type { Scope, Timer } from '@mosaik/primitives';
 
-interface SharedCheck {
-  readonly rules: readonly TicketRules[];
-  readonly check: TicketCheck;
+/** Time after which an unused check is disposed, in ms. It may take up to twice as long. */
+const UNUSED_MS = 30_000;
+
+/** Checks the tickets of handlers for a caller. */
+export type HandlerTickets = Pick<TicketCheck, 'isNeeded' | 'refusalOf'>;
+
+interface CallerChecksOptions {
+  readonly scope: Scope;
+  readonly create: (rules: readonly TicketRules[]) => TicketCheck;
+  /** Makes all callers discard their results. Pending calls and conditions then check the tickets again. */
+  readonly invalidate: () => void;
 }
 
-/** Returns a function that creates only one check for the same rules. Callers are never closed, and a program may create one for each call. */
-export function sharedChecks(
-  create: (rules: readonly TicketRules[]) => TicketCheck,
-): (rules: readonly TicketRules[]) => TicketCheck {
-  const byLast = new Map<TicketRules | undefined, readonly SharedCheck[]>();
-  return (rules) => {
-    const similar = byLast.get(rules.at(-1)) ?? [];
-    const known = similar.find(
-      (other) =>
-        other.rules.length === rules.length && other.rules.every((one, index) => one === rules[index]),
-    );
-    if (known !== undefined) return known.check;
-    const check = create(rules);
-    byLast.set(rules.at(-1), [...similar, { rules, check }]);
-    return check;
-  };
+/**
+ * The ticket checks of all callers of a node. Callers are never closed, and a program may create one for each call. So callers with the same rules
+ * share a check, which exists only while it is used.
+ *
+ * Invariant: a check is disposed only if it was not used since the last invalidation. So no call depends on a result whose expiry goes unnoticed.
+ */
+export class CallerChecks {
+  readonly #options: CallerChecksOptions;
+  readonly #ids = new WeakMap<TicketRules, number>();
+  /** By the ids of their rules. */
+  readonly #checks = new Map<string, { readonly check: TicketCheck; isUsed: boolean }>();
+  #lastId = 0;
+  #timer: Timer | undefined;
+
+  constructor(options: CallerChecksOptions) {
+    this.#options = options;
+    options.scope.onClose(() => {
+      for (const { check } of this.#checks.values()) check[Symbol.dispose]();
+    });
+  }
+
+  of(rules: readonly TicketRules[]): HandlerTickets {
+    for (const one of rules) if (!this.#ids.has(one)) this.#ids.set(one, ++this.#lastId);
+    const key = rules.map((one) => this.#ids.get(one)).join();
+    return {
+      isNeeded: rules.length > 0,
+      refusalOf: (peer) =>
+        this.#options.scope.isClosing ? 'this node is closed' : this.#use(key, rules).refusalOf(peer),
+    };
+  }
+
+  #use(key: string, rules: readonly TicketRules[]): TicketCheck {
+    const shared = this.#checks.get(key) ?? { check: this.#options.create(rules), isUsed: true };
+    shared.isUsed = true;
+    this.#checks.set(key, shared);
+    this.#timer ??= this.#options.scope.every(UNUSED_MS, () => this.#disposeUnused());
+    return shared.check;
+  }
+
+  #disposeUnused(): void {
+    for (const [key, shared] of this.#checks) {
+      if (!shared.isUsed) {
+        shared.check[Symbol.dispose]();
+        this.#checks.delete(key);
+      }
+      shared.isUsed = false;
+    }
+    if (this.#checks.size === 0) {
+      this.#timer?.cancel();
+      this.#timer = undefined;
+    } else this.#options.invalidate();
+  }
 }

@@ -1,22 +1,60 @@
-import type { TicketRules } from '@mosaik/discovery';
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { type TicketRules, ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
 import { fn } from '../../src/index.ts';
-import { inWorld, startNodes } from '../support/cluster.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
-const rulesOf = (name: string): TicketRules => ({
-  signature: name,
-  class: uniqueId(name),
-  isValid: () => true,
-});
+const rulesOf = (name: string): TicketRules =>
+  ticketRules({ signature: name, class: uniqueId(name), isValid: () => true });
+
+function giveTicket({ discovery, host }: Node, name: string, forMs: number): void {
+  const expiresAtMs = Math.round(host.runtime.wallNow()) + forMs;
+  discovery.addTicket({ class: uniqueId(name), data: Uint8Array.of(1), expiresAtMs });
+}
 
 it('callers that are created for each call share one ticket check for each list of rules', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { caller } = await startNodes(world, 'caller');
+    const { node } = await startNodes(world, 'node');
     const ticketRules = rulesOf('region');
     const definitions = ['read', 'write'].map((name) => fn(name, { handlersNeed: rulesOf(name) }));
-    using created = vi.spyOn(caller.discovery, 'checkTickets');
+    for (const definition of definitions) node.functions.handler(definition, () => 1);
+    using created = vi.spyOn(node.discovery, 'checkTickets');
     for (let round = 0; round < 10; round++)
-      for (const definition of definitions) caller.functions.caller(definition, { ticketRules });
+      for (const definition of definitions) node.functions.caller(definition, { ticketRules }).why();
     expect(created).toHaveBeenCalledTimes(2);
+  }));
+
+it('ticket rules that are created for each call do not stay in memory', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    giveTicket(node, 'region', 3_600_000);
+    await world.sleep(1_000);
+    node.functions.handler(fn('read'), () => 1);
+    const used: WeakRef<TicketRules>[] = [];
+    for (let round = 0; round < 10; round++) {
+      const ticketRules = rulesOf('region');
+      used.push(new WeakRef(ticketRules));
+      await node.functions.caller(fn('read'), { ticketRules })(round);
+    }
+    await world.sleep(61_000);
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    expect(used.filter((rules) => rules.deref() !== undefined).length).toBeLessThan(3);
+  }));
+
+it('a long call of a caller that was idle ends when the ticket of its handler expires', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    giveTicket(node, 'region', 200_000);
+    await world.sleep(1_000);
+    node.functions.handler(fn('read'), async (ms) => await world.sleep(ms as number));
+    const read = node.functions.caller(fn('read'), { ticketRules: rulesOf('region'), timeoutMs: 600_000 });
+    await read(0);
+    await world.sleep(100_000);
+    await expect(read(101_000)).rejects.toThrow('ticket expired');
+    await world.sleep(2_000);
   }));

@@ -48,7 +48,7 @@ export class FunctionsNode extends Closable implements Functions {
   /** Links for calls with streams. Busy streams fill the buffers of a link with thousands of messages, for which other calls would wait. */
   readonly #streamLinks: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
-  /** Changes with the catalog and with the handlers of this node. */
+  /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
   readonly #callerChecks: CallerChecks;
   #refusesCalls = false;
@@ -76,12 +76,12 @@ export class FunctionsNode extends Closable implements Functions {
     this.#streamLinks = new CallLinks(links);
     const accepting = transport.accept(callProtocol, (link) => this.#serve(link), LIMITS);
     this.#scope.onClose(() => accepting[Symbol.dispose]());
-    this.#scope.onClose(
-      discovery.watch().subscribe(() => {
-        this.#changed();
-        for (const handler of this.#handlers.values()) handler.reviewCallers();
-      }),
-    );
+    const onEntries = (): void => {
+      this.#changed();
+      for (const handler of this.#handlers.values()) handler.reviewCallers();
+    };
+    this.#scope.onClose(discovery.watch().subscribe(onEntries));
+    this.#scope.onClose(discovery.watchMe().subscribe(onEntries));
   }
 
   get handlers(): readonly Handler[] {

@@ -58,3 +58,13 @@ it('a long call of a caller that was idle ends when the ticket of its handler ex
     await expect(read(101_000)).rejects.toThrow('ticket expired');
     await world.sleep(2_000);
   }));
+
+it('a call that waits for a handler with a ticket starts when its own node gets the ticket', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    node.functions.handler(fn('read'), () => 1);
+    const result = node.functions.caller(fn('read'), { ticketRules: rulesOf('region'), timeoutMs: 5_000 })(0);
+    await world.sleep(1_000);
+    giveTicket(node, 'region', 60_000);
+    expect(await result).toBe(1);
+  }));

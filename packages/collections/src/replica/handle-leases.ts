@@ -46,6 +46,11 @@ export class HandleLeases {
     this.#open.set(process[2], { process, unconfirmed: 0, hasLeases: false });
   }
 
+  /** Whether an open handle has sent a command that ties entries to it. */
+  get hasLeases(): boolean {
+    return this.#open.values().some(({ hasLeases }) => hasLeases);
+  }
+
   /** Whether a lease is tied to an open handle of this process. */
   isAlive({ by, process }: Lease): boolean {
     if (by !== this.#replica.by || process === undefined) return false;

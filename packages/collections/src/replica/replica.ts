@@ -212,16 +212,15 @@ export class CollectionsReplica {
     this.#tied.sending(request.do);
     this.#pendingWrites++;
     this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
+    let result: CommandResult | undefined;
     try {
-      const { result } = await this.group.execute(
-        { by: this.by, ...lineage, ...request },
-        { signal: options.signal },
-      );
+      const command = { by: this.by, ...lineage, ...request };
+      ({ result } = await this.group.execute(command, { signal: options.signal }));
       if (this.#shown !== this.#newest) await this.#untilNewest({});
       if (owner !== undefined) owner.unconfirmed--;
       return result;
     } finally {
-      this.#tied.settled(request.do);
+      this.#tied.settled(request.do, result);
       if (--this.#pendingWrites === 0) {
         this.#slowWrites.cancel();
         this.#slowWrites = undefined;

@@ -1,6 +1,7 @@
+import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { InFlightSet, type Runtime, yieldNow } from '@mosaik/primitives';
 import type { EncodedEntry } from '../state/change.ts';
-import type { CommandOperation } from '../state/command.ts';
+import type { CommandOperation, CommandResult } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import { LEASES_AT_ONCE, type Lease } from '../state/lease.ts';
 import type { StateEvent } from '../state/machine.ts';
@@ -12,8 +13,10 @@ import { addAgain, type WriteCommand } from './lost-writes.ts';
 /** The parts of a replica that add entries again. */
 interface TiedReplica {
   readonly runtime: Runtime;
+  readonly by: string;
   readonly state: GroupState;
-  readonly handles: Pick<HandleLeases, 'isAlive'>;
+  readonly handles: Pick<HandleLeases, 'isAlive' | 'hasLeases'>;
+  execute(command: WriteCommand): Promise<unknown>;
   writeAgain(commands: readonly WriteCommand[]): Promise<void>;
 }
 
@@ -34,6 +37,8 @@ export class TiedEntries {
   readonly #removed: Iterable<RemovedEntry | undefined>[] = [];
   /** Exists while entries are added again. */
   #deletions: Deletions | undefined;
+  /** Exists from a snapshot until this node has the results of its commands that the snapshot may contain. */
+  #skipped: SkippedCommands | undefined;
 
   constructor(replica: TiedReplica) {
     this.#replica = replica;
@@ -46,8 +51,10 @@ export class TiedEntries {
     this.#deletions?.add(operations);
   }
 
-  settled(operations: readonly CommandOperation[]): void {
+  /** @param result undefined if the command was rejected, or its effect is unknown. */
+  settled(operations: readonly CommandOperation[], result: CommandResult | undefined): void {
     this.#pending.delete(operations);
+    if (result !== undefined) this.#skipped?.apply(this.#replica.by, operations, result);
   }
 
   /** Runs inside `apply`, so it sends commands only later. */
@@ -57,8 +64,22 @@ export class TiedEntries {
       if (entry !== undefined && lease !== undefined && this.#isTied(lease))
         this.#add([{ in: name, key, entry, lease, dataVersion }]);
     } else if (event.type === 'replaced' && event.before?.lineage === event.after.lineage) {
-      if (event.before.leases.size > 0) this.#add(this.#missing(event.before, event.after));
+      if (this.#replica.handles.hasLeases) this.#onSnapshot(event.before.clone(), event.after);
     }
+  }
+
+  #onSnapshot(before: GroupState, after: GroupState): void {
+    this.#skipped = new SkippedCommands([...(this.#skipped?.states ?? []), before], after.at);
+    this.#add(this.#missing(before, after));
+  }
+
+  async #receiveSkipped(): Promise<void> {
+    const replica = this.#replica;
+    const skipped = this.#skipped;
+    // The commands of a member are applied in order, so all earlier ones have their results after an empty one.
+    await replica.execute({ if: [], do: [] }).catch(() => {});
+    await yieldNow(replica.runtime);
+    if (this.#skipped === skipped) this.#skipped = undefined;
   }
 
   #isTied(lease: Lease): boolean {
@@ -88,6 +109,7 @@ export class TiedEntries {
     const entries = this.#removed.values().flatMap((removed) => Iterator.from(removed));
     for (let isDone = false; !isDone; ) {
       await yieldNow(replica.runtime);
+      while (this.#skipped !== undefined) await this.#receiveSkipped();
       const commands: WriteCommand[] = [];
       for (let count = 0; count < LEASES_AT_ONCE && !isDone; count++) {
         const { done, value } = entries.next();
@@ -106,6 +128,45 @@ export class TiedEntries {
     // A queue adds its workers again itself.
     if (collections.get(removed.in)?.kind === 'queue') return false;
     return removed.dataVersion === dataVersion && !deletions.has(removed);
+  }
+}
+
+/**
+ * Applies the commands of this node that a snapshot contains to the states before it. Otherwise an entry would be added again with an outdated value,
+ * or although this node has taken it, and a new one would stay missing.
+ */
+class SkippedCommands {
+  readonly states: readonly GroupState[];
+  /** Position of the snapshot. */
+  readonly #lastAt: number;
+
+  constructor(states: readonly GroupState[], lastAt: number) {
+    this.states = states;
+    this.#lastAt = lastAt;
+  }
+
+  apply(by: string, operations: readonly CommandOperation[], result: CommandResult): void {
+    if (result.failed !== undefined || result.at > this.#lastAt) return;
+    for (const state of this.states.filter(
+      ({ at, lineage }) => at < result.at && lineage === result.lineage,
+    )) {
+      const effects = operations.flatMap((operation, index): CommandOperation[] => {
+        const kind = state.collections.get(operation.in)?.kind;
+        if (kind === undefined || kind === 'queue' || kind === 'list') return [];
+        if (operation.type !== 'takeMin' && operation.type !== 'takeMax') return [operation];
+        return (result.results[index]?.taken ?? []).map(([key]) => ({
+          in: operation.in,
+          type: 'delete',
+          key,
+        }));
+      });
+      try {
+        state.apply({ by, if: [], do: effects }, result.at);
+      } catch (thrown) {
+        // The state lacks the writes of other nodes, which may have made room.
+        if (!(thrown instanceof CommandRejectedError)) throw thrown;
+      }
+    }
   }
 }
 

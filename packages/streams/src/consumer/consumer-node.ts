@@ -112,6 +112,8 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#tickets = discovery.checkTickets(rules, () => this.evaluate());
     scope.onClose(() => this.#tickets[Symbol.dispose]());
     scope.onClose(discovery.watch().subscribe(() => this.evaluate()));
+    // The catalog does not contain this node.
+    scope.onClose(discovery.watchMe().subscribe(() => options.ownProducer() && this.evaluate()));
     scope.onClose(discovery.watchMe().subscribe(() => this.#retryRefused()));
     this.#isOnline = this.#when.online().isMet;
     this.evaluate();

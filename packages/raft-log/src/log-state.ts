@@ -22,7 +22,7 @@ export class LogState {
   #addresses: readonly string[] | undefined;
   /** Invariant: contains exactly the entries after `shape.base`. */
   #entries: Entry[] = [];
-  readonly #memory = new EntryMemory();
+  #memory = new EntryMemory();
   #snapshot: KeptSnapshot | undefined;
 
   /** @param start the beginning of a log that is restored. Its entries are appended afterwards. */
@@ -83,6 +83,13 @@ export class LogState {
     }
     this.#snapshot = snapshot;
     if (this.#commit < meta.index) this.#commit = meta.index;
+  }
+
+  /** Frees the entries and the snapshot, even if a closed log still refers to this state. It must not be used afterwards. */
+  discard(): void {
+    this.#entries = [];
+    this.#memory = new EntryMemory();
+    this.#snapshot = undefined;
   }
 
   /** Removes entries up to an index. Returns false if they were already removed. */

@@ -33,6 +33,7 @@ class MemoryStorage implements Storage {
   async quarantine(): Promise<string | undefined> {
     this.#requireClosed();
     if (this.#kept === undefined) return undefined;
+    this.#kept.discard();
     this.#kept = undefined;
     return 'nowhere: it was in memory';
   }

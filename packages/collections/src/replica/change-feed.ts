@@ -152,6 +152,8 @@ export class ChangeFeed {
   close(): void {
     this.#isClosed = true;
     this.flush();
+    // The program may keep its closed handle.
+    this.#restart({ at: Number.POSITIVE_INFINITY });
     for (const { subscribers } of this.#topics.values())
       for (const subscriber of subscribers) subscriber.end();
   }

@@ -90,6 +90,8 @@ export class OpenGroup {
   #terms: JoinTerms | undefined;
   #keepers: readonly { close(): void }[] = [];
   #handles = 0;
+  /** Whether the log is in a `memory()` that the program does not have, so that it is never opened again. */
+  #hasDefaultStorage = false;
   #recovering: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
@@ -134,6 +136,7 @@ export class OpenGroup {
       released ??= --this.#handles === 0 ? this.close() : Promise.resolve();
       return released;
     };
+    if (terms === undefined) this.#hasDefaultStorage = options.storage === undefined;
     if (terms === undefined) this.#joining = this.#join({ ...options, storage: options.storage ?? memory() });
     else if (needsMore(terms, options)) {
       const { key, isWriter } = options.isWriter ? options : terms;
@@ -340,6 +343,8 @@ export class OpenGroup {
     this.replica.close();
     const group = await this.#joining?.catch(() => undefined);
     await group?.close(options);
+    // Frees the log, because the program may keep its closed handle.
+    if (this.#hasDefaultStorage) await this.#terms?.storage.quarantine('reverted').catch(() => {});
   }
 }
 

@@ -16,6 +16,13 @@ async function countLive(objects: readonly WeakRef<object>[]): Promise<number> {
   return objects.filter((object) => object.deref() !== undefined).length;
 }
 
+/** Returns the size of all buffers in use. The second collection waits until the first has freed its buffers. */
+async function bufferBytes(): Promise<number> {
+  await countLive([]);
+  await countLive([]);
+  return process.memoryUsage().arrayBuffers;
+}
+
 it('collections that two nodes close together do not stay in memory', () =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
@@ -37,6 +44,16 @@ it('collections that two nodes close together do not stay in memory', () =>
     // A node may still refer to the last one.
     expect(replicas).toHaveLength(COLLECTIONS * nodes.length);
     expect(await countLive(replicas)).toBeLessThanOrEqual(nodes.length);
+  }));
+
+it('a closed handle keeps neither the log nor the recent changes in memory', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));
+    const before = await bufferBytes();
+    for (let count = 0; count < 100; count++) await images.set('key', new Uint8Array(100_000));
+    await images.close();
+    expect((await bufferBytes()) - before).toBeLessThan(5_000_000);
+    expect(images.stats.entries).toBe(1);
   }));
 
 it('aborted waits for a lock do not stay in memory while an earlier one waits', () =>

@@ -7,6 +7,8 @@ import { expect, it, vi } from 'vitest';
 import { fn } from '../../src/index.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
+const Read = fn<number, number>('read');
+
 const rulesOf = (name: string): TicketRules =>
   ticketRules({ signature: name, class: uniqueId(name), isValid: () => true });
 
@@ -19,7 +21,9 @@ it('callers that are created for each call share one ticket check for each list 
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
     const ticketRules = rulesOf('region');
-    const definitions = ['read', 'write'].map((name) => fn(name, { handlersNeed: rulesOf(name) }));
+    const definitions = ['read', 'write'].map((name) =>
+      fn<number, number>(name, { handlersNeed: rulesOf(name) }),
+    );
     for (const definition of definitions) node.functions.handler(definition, () => 1);
     using created = vi.spyOn(node.discovery, 'checkTickets');
     for (let round = 0; round < 10; round++)
@@ -32,12 +36,12 @@ it('ticket rules that are created for each call do not stay in memory', () =>
     const { node } = await startNodes(world, 'node');
     giveTicket(node, 'region', 3_600_000);
     await world.sleep(1_000);
-    node.functions.handler(fn('read'), () => 1);
+    node.functions.handler(Read, () => 1);
     const used: WeakRef<TicketRules>[] = [];
     for (let round = 0; round < 10; round++) {
       const ticketRules = rulesOf('region');
       used.push(new WeakRef(ticketRules));
-      await node.functions.caller(fn('read'), { ticketRules })(round);
+      await node.functions.caller(Read, { ticketRules })(round);
     }
     await world.sleep(61_000);
     await setImmediate();
@@ -51,8 +55,8 @@ it('a long call of a caller that was idle ends when the ticket of its handler ex
     const { node } = await startNodes(world, 'node');
     giveTicket(node, 'region', 200_000);
     await world.sleep(1_000);
-    node.functions.handler(fn('read'), async (ms) => await world.sleep(ms as number));
-    const read = node.functions.caller(fn('read'), { ticketRules: rulesOf('region'), timeoutMs: 600_000 });
+    node.functions.handler(Read, (ms) => world.sleep(ms).then(() => ms));
+    const read = node.functions.caller(Read, { ticketRules: rulesOf('region'), timeoutMs: 600_000 });
     await read(0);
     await world.sleep(100_000);
     await expect(read(101_000)).rejects.toThrow('ticket expired');
@@ -62,8 +66,8 @@ it('a long call of a caller that was idle ends when the ticket of its handler ex
 it('a call that waits for a handler with a ticket starts when its own node gets the ticket', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
-    node.functions.handler(fn('read'), () => 1);
-    const result = node.functions.caller(fn('read'), { ticketRules: rulesOf('region'), timeoutMs: 5_000 })(0);
+    node.functions.handler(Read, () => 1);
+    const result = node.functions.caller(Read, { ticketRules: rulesOf('region'), timeoutMs: 5_000 })(0);
     await world.sleep(1_000);
     giveTicket(node, 'region', 60_000);
     expect(await result).toBe(1);

@@ -12,7 +12,7 @@ export interface Payload {
   create(sequence: number): Datum;
 }
 
-export type PayloadName = '75B' | '1KiB' | '64KiB' | '1MiB' | '10MiB' | 'event' | 'order';
+export type PayloadName = '75B' | '1KiB' | '64KiB' | '1MiB' | '10MiB' | 'event' | 'order' | 'row';
 
 /** First sequence number. All numbers from here to 2^32 are encoded in 5 bytes, so that all data has the same size. */
 const FIRST = 65_536;
@@ -87,6 +87,20 @@ function order(sequence: number): Datum & Record<string, unknown> {
   };
 }
 
+const COLUMNS = Array.from({ length: 39 }, (_, column) => `column${column}`);
+const emptyRow: Record<string, unknown> = JSON.parse(
+  JSON.stringify(Object.fromEntries(['sequence', ...COLUMNS].map((name) => [name, null]))),
+);
+
+/** Creates a flat datum with 40 fields, like a row of a table. */
+function row(sequence: number): Datum {
+  const datum: Datum & Record<string, unknown> = { ...emptyRow, sequence: FIRST + sequence };
+  for (let column = 0; column < COLUMNS.length; column++)
+    datum[COLUMNS[column] as string] =
+      column % 3 === 0 ? text(12, sequence + column) : FIRST + sequence + column;
+  return datum;
+}
+
 function filled(name: PayloadName, bytes: number): Payload {
   const framing = FILLED_BYTES + (bytes > 65_536 ? LONG_LENGTH_BYTES : 0);
   const body = new Uint8Array(bytes - framing).fill(7);
@@ -101,6 +115,7 @@ export const payloads: Readonly<Record<PayloadName, Payload>> = {
   '10MiB': filled('10MiB', 10 * 1024 * 1024),
   event: { name: 'event', bytes: 254, create: event },
   order: { name: 'order', bytes: 1_029, create: order },
+  row: { name: 'row', bytes: 656, create: row },
 };
 
 /** Size of the data in an array, in bytes. */

@@ -15,6 +15,7 @@ const workloads: readonly Workload[] = [
   { name: '8to1-75B', payload: '75B', producers: 8, consumers: 1 },
   { name: '1to1-event', payload: 'event', producers: 1, consumers: 1 },
   { name: '1to1-order', payload: 'order', producers: 1, consumers: 1 },
+  { name: '1to1-row', payload: 'row', producers: 1, consumers: 1 },
   { name: '1to1-1KiB', payload: '1KiB', producers: 1, consumers: 1 },
   { name: '1to8-1KiB', payload: '1KiB', producers: 1, consumers: 8 },
   { name: '8to1-1KiB', payload: '1KiB', producers: 8, consumers: 1 },

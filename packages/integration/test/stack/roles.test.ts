@@ -41,12 +41,12 @@ const REQUESTS: Readonly<
     return (decodeCbor((answer as Uint8Array).subarray(5)) as unknown[])[0];
   },
   'read a stream': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('stream', 4));
+    await using link = await attacker.open(victim.local.peerId, raw('stream', 5));
     await link.send(Uint8Array.of(1, ...encodeCbor([idToBytes(Ticks.id), null, entry])));
     return await endOf(link);
   },
   'read a store': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('store/log', 5));
+    await using link = await attacker.open(victim.local.peerId, raw('store/log', 6));
     await link.send(Uint8Array.of(1, ...encodeCbor([idToBytes(Ticks.id), entry, null])));
     return await endOf(link);
   },

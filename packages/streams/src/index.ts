@@ -17,6 +17,7 @@ export type {
   Gap,
   InvalidDatum,
 } from './consumer/consumer.ts';
+export { isUnknownThere, NOT_IN_CATALOG, Refusals } from './consumer/refusals.ts';
 export { CRITERIA_LIMITS, type Criteria, type FieldCriteria } from './criteria/criteria.ts';
 export {
   type DatumDecoder,

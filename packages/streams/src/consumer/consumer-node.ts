@@ -212,7 +212,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     const { scope } = this.#options;
     this.#candidates = this.#findCandidates();
     const byPeer = new Map(this.#candidates.map((info) => [info.peer, info]));
-    this.#refresh(byPeer);
+    for (const info of this.#candidates) this.#subscriptions.get(info.peer)?.update(info);
     const { chosen, againInMs } = this.#selection.choose(this.#candidates, {
       nowMs: scope.runtime.now(),
       isLive: (peer) => this.#subscriptions.get(peer)?.state === 'live',
@@ -258,17 +258,6 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     return safeCall(this.#options.scope, 'subscribeIf', { call, otherwise: false });
   }
 
-  /** Updates the catalog information of the producers. A restarted producer is tried again at once. */
-  #refresh(byPeer: ReadonlyMap<PeerId, PeerInfo>): void {
-    for (const [peer, subscription] of this.#subscriptions) {
-      const info = byPeer.get(peer);
-      if (info === undefined) continue;
-      const isNews = info.process !== subscription.info.process;
-      subscription.info = info;
-      if (isNews) subscription.retry();
-    }
-  }
-
   #start(info: PeerInfo): void {
     const { scope, discovery, metrics, open, isIntroduced } = this.#options;
     const { source, position } = this.#knownOf(info.peer);
@@ -279,6 +268,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       criteria: this.#options.settings.criteria,
       share: this.#options.settings.share,
       backoff: this.#options.settings.backoff,
+      slowsWhenRefused: this.#options.settings.slowsWhenRefused,
       source,
       position,
       metrics,

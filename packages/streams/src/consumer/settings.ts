@@ -19,6 +19,8 @@ export interface ConsumerSettings {
   readonly criteria: unknown;
   readonly onlineWhen: OnlineWhen | undefined;
   readonly backoff: BackoffOptions;
+  /** Whether attempts become rarer while a producer keeps refusing. Not with `maxProducers`, where it would keep the place of another one. */
+  readonly slowsWhenRefused: boolean;
   readonly maxProducers: number;
   readonly prefer: ((a: PeerInfo, b: PeerInfo) => number) | undefined;
   readonly bufferBytes: number;
@@ -52,5 +54,6 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
       `must be a string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
       share,
     );
-  return settings;
+  const slowsWhenRefused = options.backoff === undefined && !Number.isFinite(settings.maxProducers);
+  return { ...settings, slowsWhenRefused };
 }

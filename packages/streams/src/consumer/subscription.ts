@@ -32,6 +32,7 @@ import {
 } from '../wire/messages.ts';
 import type { OnProcessed, ProducerInbox } from './inbox.ts';
 import type { Position } from './position.ts';
+import { isUnknownThere, Refusals } from './refusals.ts';
 
 /** Time that a producer has for answering, including the time to connect. */
 const ANSWER_MS = 10_000;
@@ -48,6 +49,7 @@ export interface SubscriptionOptions {
   readonly criteria: unknown;
   readonly share: string | undefined;
   readonly backoff: BackoffOptions;
+  readonly slowsWhenRefused: boolean;
   readonly source: ProducerInbox;
   readonly position: Position;
   readonly metrics: StreamMetrics;
@@ -63,6 +65,7 @@ export interface SubscriptionOptions {
 export class Subscription {
   readonly #options: SubscriptionOptions;
   readonly #backoff: Backoff;
+  readonly #refusals: Refusals;
   info: PeerInfo;
   #state: ChannelState = 'connecting';
   #liveSinceMs = 0;
@@ -76,11 +79,14 @@ export class Subscription {
   #link: Link<Uint8Array> | undefined;
   /** Ends the delay before the next attempt. */
   #endPause: (() => void) | undefined;
+  /** The catalog entry in the last request that had one. Undefined if the producer has reported since that it lacks the entry. */
+  #sentEntry: Uint8Array | undefined;
 
   constructor(options: SubscriptionOptions) {
     this.#options = options;
     this.info = options.info;
     this.#backoff = createBackoff(options.scope.runtime, options.backoff);
+    this.#refusals = new Refusals(options.scope.runtime);
     options.scope.spawn('subscribe', (signal) => this.#run(signal));
   }
 
@@ -124,10 +130,20 @@ export class Subscription {
     return { peer: this.info, state: this.#state, stats };
   }
 
-  /** Tries again at once. Call this when the producer has restarted. */
+  /** Tries again at once. Call this when the producer has restarted, or the entry of this node has changed. */
   retry(): void {
     this.#backoff.reset();
+    this.#refusals.reset();
+    this.#sentEntry = undefined;
     this.#endPause?.();
+  }
+
+  /** Updates the catalog information of the producer. A restarted producer is tried again at once. */
+  update(info: PeerInfo): void {
+    const hasRestarted = info.process !== this.info.process;
+    this.info = info;
+    if (this.#refusals.update(info)) this.#endPause?.();
+    if (hasRestarted) this.retry();
   }
 
   /** Ends the subscription permanently and sends the code to the producer. */
@@ -148,8 +164,9 @@ export class Subscription {
   }
 
   async #pause(signal: AbortSignal): Promise<void> {
+    const delayMs = this.#refusals.delayMs(this.#backoff.next());
     const waited = waitFor<void>('the next attempt', signal, (resolve) => {
-      const timer = this.#options.scope.runtime.setTimer(this.#backoff.next(), resolve);
+      const timer = this.#options.scope.runtime.setTimer(delayMs, resolve);
       this.#endPause = resolve;
       return () => {
         timer.cancel();
@@ -185,6 +202,7 @@ export class Subscription {
     position.begin(accepted);
     this.#failures = 0;
     this.#lastCode = undefined;
+    this.#refusals.reset();
     this.#liveSinceMs = scope.runtime.now();
     this.#set('live');
   }
@@ -206,11 +224,15 @@ export class Subscription {
 
   /**
    * The catalog entry that introduces this node. It is omitted within this node and on a shared link, unless the producer has refused this node. The
-   * producer received it with earlier subscriptions, and the entry of a node with thousands of streams has 64 KiB.
+   * producer received it with earlier subscriptions, and the entry of a node with thousands of streams has 64 KiB. An entry that the
+   * producer has refused is not sent again.
    */
   #entryFor(link: Link<Uint8Array>): Uint8Array {
     const { isIntroduced, signedMe } = this.#options;
-    return isIntroduced(link) && this.#lastCode !== StreamCode.NotAllowed ? NO_ENTRY : signedMe();
+    const isRefused = this.#lastCode === StreamCode.NotAllowed;
+    if (isRefused ? this.#sentEntry === signedMe() : isIntroduced(link)) return NO_ENTRY;
+    this.#sentEntry = signedMe();
+    return this.#sentEntry;
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
@@ -292,6 +314,10 @@ export class Subscription {
     const end = error instanceof LinkEndedError ? error.end : undefined;
     this.#lastCode = end !== undefined && 'code' in end ? end.code : undefined;
     this.#lastError = end === undefined ? error.message : describeEnd(end);
+    if (isUnknownThere(error)) this.#sentEntry = undefined;
+    const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
+    if (isVerdict && this.#options.slowsWhenRefused) this.#refusals.add();
+    else this.#refusals.reset();
   }
 
   #set(state: ChannelState): void {

@@ -11,6 +11,7 @@ import {
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../codes.ts';
+import { NOT_IN_CATALOG } from '../consumer/refusals.ts';
 import { type Selector, selectorOf } from '../criteria/filter.ts';
 import { CriteriaError } from '../errors.ts';
 import { decodeSubscribe, type Subscribe } from '../wire/messages.ts';
@@ -68,7 +69,7 @@ async function judge(
     await introduce(link.peer, request.entry, options);
     await admission.ticketsChecked(link.peer);
     const info = options.lookUp(link.peer);
-    if (info === undefined) return { code: StreamCode.NotAllowed, reason: 'this peer is not in the catalog' };
+    if (info === undefined) return { code: StreamCode.NotAllowed, reason: NOT_IN_CATALOG };
     // Looked up again: the producer may have been closed during the wait.
     return options.find(request.stream)?.admit({ link, info, selector, share: request.share }) ?? undefined;
   } catch (thrown) {

@@ -1,0 +1,62 @@
+import type { PeerInfo } from '@mosaik/discovery';
+import { jitter, type Runtime } from '@mosaik/primitives';
+import { LinkEndedError } from '@mosaik/transport';
+import { isSame } from '../conditions/peer-condition.ts';
+
+/** Reason with which a peer refuses a node whose catalog entry it does not have. It has not checked `acceptIf` or tickets then. */
+export const NOT_IN_CATALOG = 'this peer is not in the catalog';
+
+/** Longest delay between two attempts, in ms. */
+const DELAY_MAX_MS = 60_000;
+/** Longest delay as a fraction of the time for which the peer has been refusing. */
+const DELAY_SHARE = 1 / 4;
+
+/** Whether a peer has closed a link because it does not have the catalog entry of this node. */
+export function isUnknownThere(error: Error): boolean {
+  return error instanceof LinkEndedError && 'reason' in error.end && error.end.reason === NOT_IN_CATALOG;
+}
+
+/**
+ * Slows down the attempts at a peer whose `acceptIf` or ticket rules keep refusing this node. The attempts never stop, because the verdict may
+ * also depend on the time or on the state of the application.
+ */
+export class Refusals {
+  readonly #runtime: Runtime;
+  /** Monotonic time of the first refusal since the last reset. */
+  #sinceMs: number | undefined;
+  #peer: PeerInfo | undefined;
+  /** Whether the last delay was longer than the backoff. */
+  #isSlowed = false;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  add(): void {
+    this.#sinceMs ??= this.#runtime.now();
+  }
+
+  /** Call this after any other outcome, and when the entry of this node has changed. */
+  reset(): void {
+    this.#sinceMs = undefined;
+  }
+
+  /** Resets if the entry or the round trip of the peer has changed. Returns whether the current delay should therefore end. */
+  update(peer: PeerInfo): boolean {
+    const before = this.#peer;
+    this.#peer = peer;
+    if (before === undefined || isSame(before, peer)) return false;
+    this.reset();
+    return this.#isSlowed;
+  }
+
+  /** Returns the delay before the next attempt, which is at least `backoffMs`. */
+  delayMs(backoffMs: number): number {
+    this.#isSlowed = false;
+    if (this.#sinceMs === undefined) return backoffMs;
+    const maxMs = Math.min(DELAY_MAX_MS, DELAY_SHARE * (this.#runtime.now() - this.#sinceMs));
+    const slowedMs = jitter(this.#runtime, 0.9 * maxMs);
+    this.#isSlowed = slowedMs > backoffMs;
+    return Math.max(slowedMs, backoffMs);
+  }
+}

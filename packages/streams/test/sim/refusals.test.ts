@@ -1,0 +1,68 @@
+import type { World } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
+import type { ConsumerOptions } from '../../src/index.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+import { Items } from '../support/traffic.ts';
+
+/** Starts a consumer that has been refused for five minutes, and has just tried again. */
+async function refused(
+  world: World,
+  options: Pick<ConsumerOptions<unknown>, 'backoff' | 'maxProducers'> = {},
+) {
+  const nodes = await startNodes(world, 'producerNode', 'consumerNode');
+  const verdict = { isAccepted: false };
+  const producer = nodes.producerNode.streams.producer(Items, { acceptIf: () => verdict.isAccepted });
+  nodes.consumerNode.streams.consumer(Items, options);
+  await world.sleep(300_000);
+  const before = producer.stats.refused;
+  await world.until(() => producer.stats.refused > before, { everyMs: 100 });
+  await world.sleep(100);
+  const isAcceptedWithin = async (withinMs: number): Promise<boolean> => {
+    verdict.isAccepted = true;
+    await world.sleep(withinMs);
+    return producer.consumers.length === 1;
+  };
+  return { ...nodes, producer, isAcceptedWithin };
+}
+
+describe('a consumer that stays refused', () => {
+  it('tries again about once a minute, without its catalog entry', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, producer, isAcceptedWithin } = await refused(world);
+      using feed = vi.spyOn(producerNode.discovery, 'feed');
+      const before = producer.stats.refused;
+      await world.sleep(180_000);
+      expect(producer.stats.refused - before).toBe(3);
+      expect(feed).not.toHaveBeenCalled();
+      expect(await isAcceptedWithin(60_000)).toBe(true);
+    }));
+
+  it.each(['producerNode', 'consumerNode'] as const)(
+    'tries again at once when the entry of %s changes',
+    (name) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const scene = await refused(world);
+        scene[name].discovery.addTags('changed');
+        expect(await scene.isAcceptedWithin(1_000)).toBe(true);
+      }),
+  );
+
+  it.each([{ backoff: { baseMs: 100, maxMs: 5_000 } }, { maxProducers: 1 }])(
+    'keeps its backoff with %j',
+    (options) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { isAcceptedWithin } = await refused(world, options);
+        expect(await isAcceptedWithin(5_000)).toBe(true);
+      }),
+  );
+
+  it('sends its entry again if the producer lacks it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, isAcceptedWithin } = await refused(world);
+      const { discovery } = producerNode;
+      const lookUp = vi.spyOn(discovery.catalog, 'get').mockReturnValue(undefined);
+      using feed = vi.spyOn(discovery, 'feed').mockImplementation(async () => lookUp.mockRestore() as never);
+      expect(await isAcceptedWithin(70_000)).toBe(true);
+      expect(feed).toHaveBeenCalledOnce();
+    }));
+});

@@ -3,7 +3,7 @@ import type { Link } from '@mosaik/transport';
 
 /** Time after which a peer receives the same entry again, in case it has removed this node from its catalog. */
 const VALID_MS = 5_000;
-const NO_ENTRY = new Uint8Array(0);
+export const NO_ENTRY: Uint8Array = new Uint8Array(0);
 
 interface IntroductionsOptions {
   readonly runtime: Runtime;
@@ -32,6 +32,11 @@ export class Introductions {
 
   constructor(options: IntroductionsOptions) {
     this.#options = options;
+  }
+
+  /** The current entry of this node. */
+  get entry(): Uint8Array {
+    return this.#options.signedMe();
   }
 
   /** Resolves to the entry for a request, which is empty if the peer has read it. */

@@ -1,3 +1,4 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import {
   type Backoff,
   createBackoff,
@@ -9,11 +10,12 @@ import {
   toError,
   waitFor,
 } from '@mosaik/primitives';
-import type { Epoch } from '@mosaik/streams';
+import { type Epoch, isUnknownThere, Refusals } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
-import { codeOf, isTooMany, type Reach, request, withLink } from './requests.ts';
+import { NO_ENTRY } from './introductions.ts';
+import { codeOf, exchange, isTooMany, type Reach, request, withLink } from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has, while it reports that they change. */
 const ASK_AGAIN_MS = 5_000;
@@ -46,6 +48,10 @@ export class LogReplica {
   readonly peer: PeerId;
   readonly #options: LogReplicaOptions;
   readonly #backoff: Backoff;
+  readonly #refusals: Refusals;
+  /** The entry of this node that the replica has accepted or refused, or is checking. Further requests omit it, because it has up to 64 KiB. */
+  #sentEntry: Uint8Array | undefined;
+  #wasEntryOmitted = false;
   #state: ReplicaState = 'unanswered';
   #offers: readonly LogOffer[] = [];
   /** The same offers by their log. The source of each log looks up its own after each answer. */
@@ -67,6 +73,7 @@ export class LogReplica {
     this.#options = options;
     this.peer = options.peer;
     this.#backoff = createBackoff(options.scope.runtime, BACKOFF);
+    this.#refusals = new Refusals(options.scope.runtime);
     options.scope.spawn('ask', (signal) => this.#run(signal));
   }
 
@@ -110,6 +117,17 @@ export class LogReplica {
     return this.#wanted;
   }
 
+  /** Asks again if the replica has refused this node. Call this when the entry of this node has changed. */
+  retryRefused(): void {
+    this.#refusals.reset();
+    if (this.#state === 'refused') this.refreshOffer();
+  }
+
+  /** Updates the catalog information of the replica. After a change, it may accept this node. */
+  update(info: PeerInfo): void {
+    if (this.#refusals.update(info)) this.refreshOffer();
+  }
+
   async close(): Promise<void> {
     await this.#options.scope.close();
   }
@@ -126,7 +144,7 @@ export class LogReplica {
         if (signal.aborted) return;
         this.#failed(toError(thrown), isReached);
       }
-      await this.#pause(this.#backoff.next(), signal);
+      await this.#pause(this.#refusals.delayMs(this.#backoff.next()), signal);
     }
   }
 
@@ -143,6 +161,7 @@ export class LogReplica {
       this.#failures = 0;
       this.#busyAttempts = 0;
       this.#backoff.reset();
+      this.#refusals.reset();
       this.#answered(token);
       isResting = true;
       if (isCurrent(token)) await this.#pause(ASK_AGAIN_MS, signal);
@@ -156,7 +175,12 @@ export class LogReplica {
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
     const { reach, stream, sinceMs } = this.#options;
-    const answer = await request(reach, { link, signal }, (entry) => encodeList({ stream, entry, sinceMs }));
+    const encode = (entry: Uint8Array): Uint8Array => encodeList({ stream, entry, sinceMs });
+    this.#wasEntryOmitted = this.#sentEntry === reach.introductions.entry;
+    this.#sentEntry = reach.introductions.entry;
+    const answer = await (this.#wasEntryOmitted
+      ? exchange(reach, { link, signal }, encode(NO_ENTRY))
+      : request(reach, { link, signal }, encode));
     const offers = decodeLogs(answer);
     const isForeign = offers.some(({ isOwn, producer }) => isOwn && producer !== this.peer);
     if (isForeign)
@@ -165,6 +189,13 @@ export class LogReplica {
   }
 
   #failed(error: Error, isReached: boolean): void {
+    if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error)) this.#refusals.add();
+    else {
+      this.#refusals.reset();
+      this.#sentEntry = undefined;
+    }
+    // The replica has dropped this node from its catalog. As a refusal, this would make replays report its data as missing.
+    if (this.#wasEntryOmitted && isUnknownThere(error)) return;
     const cause = causeOf(error, isReached);
     const wasBusy = cause === 'full' || cause === 'slow';
     if (wasBusy) this.#countBusy(error);

@@ -63,7 +63,7 @@ export class Replicas {
     // This node may have a new ticket, or a tag for which `acceptIf` looks.
     options.scope.onClose(
       options.discovery.watchMe().subscribe(() => {
-        for (const replica of this.all) if (replica.state === 'refused') replica.refreshOffer();
+        for (const replica of this.all) replica.retryRefused();
       }),
     );
     this.#evaluate();
@@ -180,6 +180,7 @@ export class Replicas {
       this.#replicas.set(peer, this.#begin(peer));
       isChanged = true;
     }
+    for (const info of known) this.#replicas.get(info.peer)?.update(info);
     if (isChanged) this.#changed();
   }
 

@@ -108,7 +108,8 @@ export async function introduce(
   );
 }
 
-async function exchange(
+/** Sends an encoded request. Resolves to the first message of the answer. */
+export async function exchange(
   { runtime }: Reach,
   { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
   message: Uint8Array,

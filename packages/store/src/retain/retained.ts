@@ -11,7 +11,7 @@ export interface RetainOptions {
   readonly name?: string | undefined;
   /** Limits of each log. Older data is removed. Default: no limit. */
   readonly retention?: Retention | undefined;
-  /** Whether a peer may read. Runs again when the peer's catalog entry changes. Default: all peers may. */
+  /** Whether a peer may read. Runs again when the peer's catalog entry changes, and at least once a minute for a refused peer. Default: all peers may. */
   readonly acceptIf?: ((peer: PeerInfo) => boolean) | undefined;
   /** Tickets that readers need, in addition to `consumersNeed` of the stream and to `acceptIf`. Default none. */
   readonly ticketRules?: AllTicketRules | undefined;

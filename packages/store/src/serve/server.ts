@@ -11,6 +11,7 @@ import {
   TurnBudget,
   toError,
 } from '@mosaik/primitives';
+import { NOT_IN_CATALOG } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
@@ -226,7 +227,7 @@ export class LogServer {
     await this.#feed(link, entry);
     await tickets.settled(link.peer);
     const info = lookUp(link.peer);
-    if (info === undefined) throw new RequestRefusal(StoreCode.NotAllowed, 'this peer is not in the catalog');
+    if (info === undefined) throw new RequestRefusal(StoreCode.NotAllowed, NOT_IN_CATALOG);
     const reason = tickets.refusalOf(info) ?? (guarded.acceptIf(info) ? undefined : NOT_ACCEPTED);
     if (reason !== undefined) throw new RequestRefusal(StoreCode.NotAllowed, reason);
     this.admitted.add(link, guarded, info);

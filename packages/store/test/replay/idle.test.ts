@@ -1,8 +1,8 @@
 import { stream } from '@mosaik/streams';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import type { ReplayNode } from '../../src/replay/replay-node.ts';
-import { inWorld, startNodes, takeData, takeToMark } from '../support/cluster.ts';
+import { inWorld, startNode, startNodes, takeData, takeToMark } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 
@@ -17,6 +17,62 @@ it('a replay of an idle stream asks its replica once a minute', () =>
     await world.sleep(300_000);
     expect(requests).toBe(5);
   }));
+
+it.each([0, 16])(
+  'an idle replay does not send the entry of its node again (%d own links)',
+  (ownLinksPerPeer) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode } = await startNodes(world, 'producerNode');
+      const { store } = await startNode(world.host('reader'), {
+        bootstrap: ['sim://producerNode'],
+        ownLinksPerPeer,
+      });
+      await producerNode.store.retain(Numbers, { storage: memory() });
+      await takeToMark(store.replay(Numbers));
+      using feed = vi.spyOn(producerNode.discovery, 'feed');
+      await world.sleep(130_000);
+      expect(feed).not.toHaveBeenCalled();
+    }),
+);
+
+it('an idle replay sends its entry to a replica that has dropped it, and does not count as refused', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    const { discovery } = producerNode;
+    await producerNode.store.retain(Numbers, { storage: memory() });
+    const replay = readerNode.store.replay(Numbers) as ReplayNode<number>;
+    await takeToMark(replay);
+    await world.sleep(30_000);
+    const states = new Set<string | undefined>();
+    replay.replicas.changes.subscribe(() => states.add(replay.replicas.all[0]?.state));
+    const lookUp = vi.spyOn(discovery.catalog, 'get').mockReturnValue(undefined);
+    using feed = vi.spyOn(discovery, 'feed').mockImplementation(async () => lookUp.mockRestore() as never);
+    await world.sleep(31_000);
+    expect(feed).toHaveBeenCalledOnce();
+    expect([...states]).toEqual(['answered']);
+  }));
+
+it.each(['producerNode', 'readerNode'] as const)(
+  'a replay that stays refused asks once a minute, and at once when the entry of %s changes',
+  (name) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startNodes(world, 'producerNode', 'readerNode');
+      const acceptIf = vi.fn(() => false);
+      await nodes.producerNode.store.retain(Numbers, { storage: memory(), acceptIf });
+      const replay = nodes.readerNode.store.replay(Numbers);
+      await world.sleep(300_000);
+      using feed = vi.spyOn(nodes.producerNode.discovery, 'feed');
+      acceptIf.mockClear();
+      await world.until(() => acceptIf.mock.calls.length === 1, { everyMs: 100 });
+      await world.sleep(130_000);
+      expect(acceptIf).toHaveBeenCalledTimes(3);
+      expect(feed).not.toHaveBeenCalled();
+      acceptIf.mockReturnValue(true);
+      nodes[name].discovery.addTags('changed');
+      await world.sleep(1_000);
+      expect(replay.why().facts['answered']).toBe(1);
+    }),
+);
 
 it('an idle replay finds a new log within seconds, even if only a mirror serves it', () =>
   inWorld({ seed: 1 }, async (world) => {

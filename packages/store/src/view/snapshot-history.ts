@@ -4,11 +4,15 @@ import type { SnapshotHead, ViewSnapshot } from '../wire/snapshots.ts';
 /** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served. */
 const REMEMBERED = 16;
 const SERVED = 2;
+/** Maximum number of intervals between two comparisons. A power of two. */
+const INTERVALS_MAX = 64;
 
 /** The newest snapshots of a view, and the heads of older ones. */
 export class SnapshotHistory {
   #heads: readonly SnapshotHead[] = [];
   #served: readonly ViewSnapshot[] = [];
+  /** Number of comparison intervals since the newest snapshot. */
+  #intervals = 0;
 
   /** The heads, newest first. */
   get heads(): readonly SnapshotHead[] {
@@ -18,6 +22,16 @@ export class SnapshotHistory {
   add(snapshot: ViewSnapshot): void {
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, SERVED);
+    this.#intervals = 0;
+  }
+
+  /**
+   * Counts an interval, and returns whether to compare with other nodes. Without a new snapshot, the pause doubles after each comparison: a node
+   * that makes the same snapshot later compares it itself.
+   */
+  countInterval(): boolean {
+    this.#intervals++;
+    return INTERVALS_MAX % this.#intervals === 0 || this.#intervals % INTERVALS_MAX === 0;
   }
 
   /** Returns the snapshot with this hash if it is still served, and otherwise the newest one. */

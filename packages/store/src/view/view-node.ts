@@ -34,7 +34,7 @@ import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 
-/** Interval at which snapshots are compared with those of other nodes. */
+/** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
 const JOIN_PEERS = 16;
@@ -190,7 +190,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
-      scope.every(COMPARE_EVERY_MS, () => scope.spawn('compare', (ended) => this.#compare(ended)));
+      scope.every(COMPARE_EVERY_MS, () => {
+        if (this.#history.countInterval()) scope.spawn('compare', (ended) => this.#compare(ended));
+      });
       while (!signal.aborted && !this.isClosing) await this.#follow(signal);
     } catch (thrown) {
       if (signal.aborted || this.isClosing) return;

@@ -242,6 +242,24 @@ describe('a view', () => {
     });
   });
 
+  it('compares an unchanged snapshot less and less often, and a new one within 30 s', async () => {
+    await inWorld({ seed: 6 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      await producerNode.store.retain(Deposits, { storage: memory() });
+      let requests = 0;
+      const served = producerNode.store.view(Deposits, { ...balances, acceptIf: () => ++requests > 0 });
+      const view = consumerNode.store.view(Deposits, balances);
+      await Promise.all([served.when().caughtUp(), view.when().caughtUp()]);
+      await world.sleep(10_000);
+      requests = 0;
+      await world.sleep(300_000);
+      expect(requests).toBe(4);
+      await deposit(producerNode, 200);
+      await world.sleep(30_000);
+      expect(requests).toBe(5);
+    });
+  });
+
   it('fetches a large snapshot in chunks', async () => {
     await inWorld({ seed: 7 }, async (world) => {
       const { producerNode, firstConsumerNode, secondConsumerNode, thirdConsumerNode } = await startNodes(

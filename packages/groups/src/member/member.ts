@@ -87,7 +87,11 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.startup = new Startup(this, { reads: this.reads, session: this.session });
     this.quiescence = new Quiescence(this, {
       replacement: this.replacement,
-      isBusy: () => this.session.length > 0 || this.reads.length > 0,
+      isBusy: () => this.session.length > 0 || this.reads.length > 0 || (this.#needsReview && !this.isLeader),
+      review: () => {
+        this.#needsReview = true;
+        if (this.current?.works !== undefined) this.#maintain(this.current, this.current.works);
+      },
     });
     this.#router = new Router(this, {
       quiescence: this.quiescence,
@@ -193,7 +197,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
 
   /** Notifies listeners of a change and schedules a review of the voters. */
   changed(): void {
-    this.quiescence.wake();
+    this.quiescence.changed();
     this.options.ticking()?.resume();
     this.#needsReview = true;
     this.changes.notify();

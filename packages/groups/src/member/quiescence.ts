@@ -13,13 +13,17 @@ import { type QuiescenceRules, safeQuiescenceRules } from './test-overrides.ts';
 const QUIET_LOOKS = 10;
 /** Number of such checks after a pause that only served to check the other members. Each member has answered a heartbeat by then. */
 const LOOKS_AFTER_PAUSE = 3;
+/** Minimum duration of a rest after which the next one may begin early, in ms. A busy group would otherwise rest between its commands. */
+const LONG_REST_MS = 1_000;
 /** Number of rest periods without a message from the leader after which a follower checks for it. */
 const RESTS_MISSED = 3;
 
 interface QuiescenceParts {
   readonly replacement: LogReplacement;
-  /** Whether commands or reads are pending, which need ticks. */
+  /** Whether commands, reads or the review of a change are pending, which need ticks. */
   readonly isBusy: () => boolean;
+  /** Does the periodic work of a leader, for which an early rest leaves no time. */
+  readonly review: () => void;
 }
 
 type QuiescenceState = 'awake' | 'leading' | 'following';
@@ -53,6 +57,9 @@ export class Quiescence {
   /** Last index and term at the last check, to detect activity. */
   #seenIndex = 0;
   #seenTerm = 0;
+  #restingSinceMs = 0;
+  /** Last index during the last rest, if this member led and the next rest may begin early. Infinity otherwise. */
+  #restedAtIndex = Number.POSITIVE_INFINITY;
 
   constructor(member: MemberContext, parts: QuiescenceParts) {
     this.#member = member;
@@ -83,14 +90,20 @@ export class Quiescence {
   /** Checks whether the group can rest. Must be called regularly, while no output is pending. Returns true if the group rests. */
   check(): boolean {
     const works = this.#works;
-    if (this.isResting || works === undefined || !this.#isQuiet(works)) {
+    if (this.isResting || works === undefined) {
       this.#idleChecks = 0;
       return this.isResting;
     }
-    this.#idleChecks++;
-    if (this.#idleChecks < QUIET_LOOKS) return false;
+    const isQuiet = this.#isUnchanged(works) && this.#isDone(works);
+    this.#idleChecks = isQuiet ? this.#idleChecks + 1 : 0;
+    // All followers have acknowledged an entry since the rest, which proves as much as answers to heartbeats. Another second of ticks would
+    // cost more than a single command, such as the renewal of a lease.
+    const isEarly = works.replica.status.lastIndex > this.#restedAtIndex && this.#isDone(works);
+    if (!isEarly && this.#idleChecks < QUIET_LOOKS) return false;
     this.#idleChecks = 0;
-    return this.#areAllMembersIdle(works) && this.#begin(works);
+    this.#restedAtIndex = Number.POSITIVE_INFINITY;
+    if (isEarly) this.#parts.review();
+    return this.#isDone(works) && this.#areAllMembersIdle(works) && this.#begin(works);
   }
 
   /** Handles the leader's message to rest. Earlier messages in the same frame are processed first. */
@@ -113,13 +126,23 @@ export class Quiescence {
   wake(): void {
     if (!this.isResting) return;
     const others = this.#others;
-    if (this.#state === 'leading') this.#member.works?.manager.resumed(others);
+    if (this.#state === 'leading') {
+      this.#member.works?.manager.resumed(others);
+      if (this.#member.runtime.now() - this.#restingSinceMs >= LONG_REST_MS)
+        this.#restedAtIndex = this.#seenIndex;
+    }
     this.#state = 'awake';
     this.#others = [];
     this.#idleChecks = 0;
     this.#member.options.ticking()?.resume();
     if (!this.#rules.saysAwake) return;
     for (const other of others) this.#send(other, { kind: 'awake' });
+  }
+
+  /** Wakes the group for at least a second, because its members, their bonds or its leader have changed. */
+  changed(): void {
+    this.wake();
+    this.#restedAtIndex = Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -166,20 +189,27 @@ export class Quiescence {
     );
     this.#state = state;
     this.#others = others;
+    this.#restingSinceMs = runtime.now();
     chooseDetectors(this.#member, this);
     const restMs = jitter(runtime, this.#rules.restMs, 1 / 3);
     const forgetsInMs = this.#works?.manager.forgetsInMs ?? restMs;
     options.ticking()?.pause(state === 'leading' ? Math.min(restMs, forgetsInMs) : restMs * RESTS_MISSED);
   }
 
-  /** Whether this member leads, nothing is in progress, and nothing has happened since the last check. */
-  #isQuiet(works: Components): boolean {
-    const { replica, proposals } = works;
-    const { role, term, lastIndex, commit, durable } = replica.status;
+  /** Whether the log and the term are the same as at the last call. */
+  #isUnchanged({ replica }: Components): boolean {
+    const { term, lastIndex } = replica.status;
     const isSame = this.#seenIndex === lastIndex && this.#seenTerm === term;
     this.#seenIndex = lastIndex;
     this.#seenTerm = term;
-    if (!this.#isPossible || !isSame || role !== 'leader' || this.#isBusy(works)) return false;
+    return isSame;
+  }
+
+  /** Whether this member leads, and nothing is in progress. */
+  #isDone(works: Components): boolean {
+    const { replica, proposals } = works;
+    const { role, lastIndex, commit, durable } = replica.status;
+    if (!this.#isPossible || role !== 'leader' || this.#isBusy(works)) return false;
     if (commit !== lastIndex || durable !== lastIndex || replica.applied !== lastIndex) return false;
     return proposals.bytes === 0 && presentFollowers(works).every(({ match }) => match === lastIndex);
   }

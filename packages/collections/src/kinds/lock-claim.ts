@@ -41,6 +41,8 @@ const CLOSED = 'the collection of the lock is closed';
 const NO_VALUE = new Uint8Array(0);
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
+/** Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. */
+const GRID_SHARE = 1 / 100;
 
 interface LockClaimOptions extends WaitOptions {
   readonly leaseMs: number;
@@ -190,8 +192,11 @@ export class LockClaim implements HeldLock {
       return;
     }
     this.#expiry = runtime.setTimer(leftMs, () => this.#lose());
-    this.#renewal = runtime.setTimer(this.#leaseMs / RENEWALS, () => void this.#renew());
-    this.#renewableAtMs = runtime.now() + this.#leaseMs / RENEWALS / 2;
+    const nowMs = runtime.now();
+    const intervalMs = this.#leaseMs / RENEWALS;
+    const earlyMs = (nowMs + intervalMs) % Math.ceil(GRID_SHARE * this.#leaseMs);
+    this.#renewal = runtime.setTimer(intervalMs - earlyMs, () => void this.#renew());
+    this.#renewableAtMs = nowMs + intervalMs / 2;
   }
 
   /**

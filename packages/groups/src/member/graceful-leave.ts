@@ -223,13 +223,15 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
  * Otherwise a failure that it has not noticed yet would leave the group without a quorum.
  */
 function isBeingReplaced(
-  { peers, settings }: MemberContext,
+  { peers, settings, leader }: MemberContext,
   leaving: GracefulLeave,
   { voters, learners, seats = 0 }: Configuration,
 ): boolean {
   if (peers.missingForQuorum(voters).length > 0) return false;
+  // Members may have different limits, and only that of the leader has an effect.
+  const maxVoters = (leader && peers.of(leader)?.status.maxVoters) || settings.maxVoters;
   // While one voter replaces another, the quorum is larger than usual.
-  const hasSurplus = voters.length > Math.min(settings.maxVoters, Math.max(2, seats));
+  const hasSurplus = voters.length > Math.min(maxVoters, Math.max(2, seats));
   if (hasSurplus && voters.length % 2 === 0) return true;
   if (leaving.isPromotionOverdue) return false;
   return learners.some((id) => peers.isReachable(id) && mayTakeVote(peers.of(id)?.status));

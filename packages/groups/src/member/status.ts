@@ -29,5 +29,6 @@ export function statusOf(member: MemberContext, acknowledged: readonly Acknowled
     activeVersion: incarnation.works?.applier.version ?? 1,
     ends: endsOf(incarnation),
     acknowledged: member.options.rules?.remindsMembers === false ? [] : acknowledged,
+    maxVoters: member.settings.maxVoters,
   });
 }

@@ -41,6 +41,8 @@ export interface MemberStatus {
    * detects that the group has lost them.
    */
   readonly ends: readonly LogPosition[];
+  /** The maximum number of voters while this member leads. 0 if it is unknown. */
+  readonly maxVoters: number;
 }
 
 const FORMAT = 2;
@@ -53,7 +55,7 @@ const IS_CUT_OFF = 16;
 
 /**
  * Encodes the CBOR array `[format, member, lineage or null, flags, preference, version, active version, acknowledged,
- * ends]`, with ids as bytes. The last two fields are arrays of `[member, term, index]` and `[index, term]`.
+ * ends, max voters]`, with ids as bytes. `acknowledged` and `ends` are arrays of `[member, term, index]` and `[index, term]`.
  */
 export function encodeStatus(status: MemberStatus): Uint8Array {
   const { member, lineage, preference } = status;
@@ -73,6 +75,7 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     status.activeVersion,
     status.acknowledged.map(({ member: id, term, index }) => [hexToBytes(id), term, index]),
     status.ends.map(({ index, term }) => [index, term]),
+    status.maxVoters,
   ]);
 }
 
@@ -87,7 +90,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     throw new DecodeError('schema', 'not the status of a member');
   // Releases from before state machine versions do not send these fields.
   const [, member, lineage, flags, preference, ...rest] = fields as unknown[];
-  const [version = 1, activeVersion = 1, acknowledged = [], ends = []] = rest;
+  const [version = 1, activeVersion = 1, acknowledged = [], ends = [], maxVoters = 0] = rest;
   if (!Number.isSafeInteger(flags)) throw new DecodeError('schema', 'flags must be a number');
   const wants = PREFERENCES[preference as number];
   if (wants === undefined) throw new DecodeError('schema', 'an unknown preference');
@@ -104,6 +107,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     activeVersion: readVersion(activeVersion),
     acknowledged: readAcknowledged(acknowledged),
     ends: readEnds(ends),
+    maxVoters: readCount(maxVoters),
   };
 }
 
@@ -120,6 +124,12 @@ function readAcknowledged(fields: unknown): readonly Acknowledged[] {
 function readVersion(value: unknown): number {
   if (!Number.isSafeInteger(value) || (value as number) < 1)
     throw new DecodeError('schema', 'a version must be an integer of at least 1');
+  return value as number;
+}
+
+function readCount(value: unknown): number {
+  if (!Number.isSafeInteger(value) || (value as number) < 0)
+    throw new DecodeError('schema', 'a number of members must be an integer of at least 0');
   return value as number;
 }
 

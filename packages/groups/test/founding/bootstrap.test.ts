@@ -21,6 +21,7 @@ function peer(text: string, changes: Partial<MemberStatus> = {}): MemberStatus {
     isLeaving: false,
     isEphemeral: false,
     isCutOff: false,
+    maxVoters: 5,
     ...changes,
   };
 }

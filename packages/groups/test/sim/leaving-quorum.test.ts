@@ -76,6 +76,20 @@ it('a voter in memory that closes keeps the group working until a restarted vote
     }),
   ));
 
+it.each(['follower', 'leader'])(
+  'a %s on disk closes at once if the other voter has a higher maxVoters',
+  (role) =>
+    eachSeed({ count: 2, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const staying = await join(world, 'n0', onDisk(world, 'n0'));
+        const leaving = await join(world, 'n1', { ...onDisk(world, 'n1'), consensus: { maxVoters: 1 } });
+        await world.until(() => isFormed([staying, leaving], 2), { withinMs: 10_000 });
+        if (role === 'leader') await staying.group.transferLeadership(leaving.peer);
+        expect(await closingMs(world, leaving)).toBeLessThan(1_000);
+      }),
+    ),
+);
+
 describe.each([
   { log: 'in memory', forGood: false },
   { log: 'on disk that leaves for good', forGood: true },

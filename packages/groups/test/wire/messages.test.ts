@@ -223,6 +223,7 @@ describe('the records of members', () => {
     isLeaving: fc.boolean(),
     isEphemeral: fc.boolean(),
     isCutOff: fc.boolean(),
+    maxVoters: fc.nat(99),
   });
 
   it('are decoded as they were encoded', () => {

@@ -23,6 +23,7 @@ import type { Components, IncarnationHost, LogIncarnation } from './log-incarnat
 import { LogReplacement } from './log-replacement.ts';
 import { openIncarnation } from './open-incarnation.ts';
 import type { MemberOptions } from './options.ts';
+import { PartialPartition } from './partial-partition.ts';
 import { Quiescence } from './quiescence.ts';
 import { mayJoinAgain, requireVersion } from './required-version.ts';
 import { Router } from './router.ts';
@@ -68,6 +69,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   readonly #ticksPerMaintenance: number;
   readonly #earlyElection = new EarlyElection(this);
   readonly #acknowledgements = new Acknowledgements(this);
+  readonly #partition = new PartialPartition(this);
   readonly #hashes: StateHashes = createStateHashes(this);
   readonly #router: Router;
   readonly #malformed: { add(value: number): void };
@@ -191,6 +193,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     chooseDetectors(this, this.quiescence);
     this.startup.addresses.review(incarnation.opened.log, replica.status.configuration.configuration);
     this.#acknowledgements.report();
+    this.#partition.review();
     if (incarnation.damaged !== undefined) this.damage.resolve(incarnation, works);
     else if (this.state === 'running') this.lineages.consider(incarnation);
   }
@@ -204,7 +207,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   status(): Uint8Array {
-    return statusOf(this, this.#acknowledgements.known);
+    return statusOf(this, { acknowledged: this.#acknowledgements.known, ...this.#partition.report });
   }
 
   refusalOf(peer: PeerInfo): string | undefined {

@@ -1,7 +1,7 @@
 import type { LogPosition } from '@mosaik/raft';
 import { versionOf } from '@mosaik/state-machine/applier';
 import { endsOfTerms } from '../wire/lineage.ts';
-import type { Acknowledged } from '../wire/status.ts';
+import type { MemberStatus } from '../wire/status.ts';
 import { encodeStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
 import type { LogIncarnation } from './log-incarnation.ts';
@@ -12,7 +12,10 @@ function endsOf({ works, opened }: LogIncarnation): readonly LogPosition[] {
 }
 
 /** Returns the status that a member sends to the other members. */
-export function statusOf(member: MemberContext, acknowledged: readonly Acknowledged[]): Uint8Array {
+export function statusOf(
+  member: MemberContext,
+  { acknowledged, isLeaderless, reach }: Pick<MemberStatus, 'acknowledged' | 'isLeaderless' | 'reach'>,
+): Uint8Array {
   const { incarnation } = member;
   if (incarnation === undefined) return new Uint8Array(0);
   const { lineage, isEstablished, preference } = incarnation;
@@ -25,6 +28,8 @@ export function statusOf(member: MemberContext, acknowledged: readonly Acknowled
     isLeaving: member.state === 'leaving',
     isEphemeral: member.isEphemeral(),
     isCutOff: member.peers.isCutOff,
+    isLeaderless,
+    reach,
     version: incarnation.works?.upgrades.ready ?? versionOf(member.machine),
     activeVersion: incarnation.works?.applier.version ?? 1,
     ends: endsOf(incarnation),

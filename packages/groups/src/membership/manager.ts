@@ -7,6 +7,9 @@ import { type MembershipRules, type MemberView, planConfiguration } from './reco
 
 const log = createLog('groups:membership');
 
+/** Minimum time between two transfers because of a partial partition, in ms. Commands wait during a transfer, also during one that fails. */
+const PARTITION_TRANSFER_INTERVAL_MS = 10_000;
+
 interface ManagerOptions {
   readonly runtime: Pick<Runtime, 'now'>;
   /** Duration of a tick of the core, in ms. */
@@ -37,6 +40,8 @@ export class MembershipManager {
   #unconfirmed = new Set<MemberId>();
   /** Index of the first entry after this leader began to leave. 0 while it stays. */
   #leaveIndex = 0;
+  /** Monotonic time of the last transfer because of a partial partition, in ms. */
+  #partitionTransferAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ManagerOptions) {
     this.#options = options;
@@ -75,7 +80,7 @@ export class MembershipManager {
       this.transferLeadership();
       return true;
     }
-    if (this.#adjust(configuration)) return true;
+    if (this.#adjust(configuration) || this.#bridgePartition()) return true;
     this.#moveLeadership();
     return this.#isExpecting(configuration);
   }
@@ -99,7 +104,7 @@ export class MembershipManager {
     const { configuration, isCommitted } = status.configuration;
     const isPending = !status.isEstablished || !isCommitted || status.transferee !== undefined;
     if (status.role !== 'leader' || isPending || !this.#wantsToLead()) return false;
-    if (this.#options.placement.isSurveying) return false;
+    if (this.#options.placement.isSurveying || this.#betterConnected() !== undefined) return false;
     this.#noteAbsence(configuration);
     const isNothingToDo = this.#plan(configuration) === undefined && this.#leavingSinceMs.size === 0;
     return isNothingToDo && [...this.#absentSinceMs.keys()].every((id) => this.isAway(id));
@@ -130,6 +135,31 @@ export class MembershipManager {
     if (this.#leavingSinceMs.size > 0) return true;
     if (voters.length >= this.#options.rules.maxVoters) return false;
     return learners.some((id) => this.#options.peers.of(id)?.status.preference === 'normal');
+  }
+
+  /** Transfers leadership to a voter that reaches more members, if there is one. Returns whether a transfer has started. */
+  #bridgePartition(): boolean {
+    const { replica, runtime } = this.#options;
+    if (runtime.now() - this.#partitionTransferAtMs < PARTITION_TRANSFER_INTERVAL_MS) return false;
+    const successor = this.#betterConnected();
+    if (successor === undefined) return false;
+    this.#partitionTransferAtMs = runtime.now();
+    log('transferring leadership to %s, which reaches more members', successor);
+    return replica.transferLeadership(successor).ok;
+  }
+
+  /** Returns the voter that reaches most members, if these are more than respond to this leader. Equal voters therefore do not alternate. */
+  #betterConnected(): MemberId | undefined {
+    const { replica, peers, rules, self } = this.#options;
+    const reachOf = (id: MemberId): number => peers.of(id)?.status.reach ?? 0;
+    const [best] = this.#successors()
+      .filter(({ id, state }) => state === 'replicate' && reachOf(id) > 0)
+      .sort((a, b) => reachOf(b.id) - reachOf(a.id));
+    if (best === undefined) return undefined;
+    const responding = this.#views(replica.status.configuration.configuration).filter(
+      ({ id, isBonded, silentTicks }) => id !== self && isBonded && silentTicks <= rules.demoteAfterTicks,
+    );
+    return reachOf(best.id) > responding.length ? best.id : undefined;
   }
 
   /** Transfers leadership to a voter that is closer to the members that send commands, if there is one. */

@@ -30,6 +30,10 @@ export interface MemberStatus {
   readonly isEphemeral: boolean;
   /** Whether the member cannot reach a majority of the voters. */
   readonly isCutOff: boolean;
+  /** Whether the member has had no leader for longer than an election takes. */
+  readonly isLeaderless: boolean;
+  /** Number of other members that this voter reaches, while it has a leader and one of them has none. Otherwise 0. */
+  readonly reach: number;
   /** The newest version of the state machine that the member supports. */
   readonly version: number;
   /** The version of the state machine that the member currently applies. */
@@ -52,10 +56,11 @@ const IS_LEAVING = 2;
 const IS_EPHEMERAL = 4;
 const KNOWS_VOTERS = 8;
 const IS_CUT_OFF = 16;
+const IS_LEADERLESS = 32;
 
 /**
  * Encodes the CBOR array `[format, member, lineage or null, flags, preference, version, active version, acknowledged,
- * ends, max voters]`, with ids as bytes. `acknowledged` and `ends` are arrays of `[member, term, index]` and `[index, term]`.
+ * ends, max voters, reach]`, with ids as bytes. `acknowledged` and `ends` are arrays of `[member, term, index]` and `[index, term]`.
  */
 export function encodeStatus(status: MemberStatus): Uint8Array {
   const { member, lineage, preference } = status;
@@ -64,7 +69,8 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     (status.isLeaving ? IS_LEAVING : 0) |
     (status.isEphemeral ? IS_EPHEMERAL : 0) |
     (status.knowsVoters ? KNOWS_VOTERS : 0) |
-    (status.isCutOff ? IS_CUT_OFF : 0);
+    (status.isCutOff ? IS_CUT_OFF : 0) |
+    (status.isLeaderless ? IS_LEADERLESS : 0);
   return encodeCbor([
     FORMAT,
     hexToBytes(member),
@@ -76,6 +82,7 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     status.acknowledged.map(({ member: id, term, index }) => [hexToBytes(id), term, index]),
     status.ends.map(({ index, term }) => [index, term]),
     status.maxVoters,
+    status.reach,
   ]);
 }
 
@@ -90,7 +97,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     throw new DecodeError('schema', 'not the status of a member');
   // Releases from before state machine versions do not send these fields.
   const [, member, lineage, flags, preference, ...rest] = fields as unknown[];
-  const [version = 1, activeVersion = 1, acknowledged = [], ends = [], maxVoters = 0] = rest;
+  const [version = 1, activeVersion = 1, acknowledged = [], ends = [], maxVoters = 0, reach = 0] = rest;
   if (!Number.isSafeInteger(flags)) throw new DecodeError('schema', 'flags must be a number');
   const wants = PREFERENCES[preference as number];
   if (wants === undefined) throw new DecodeError('schema', 'an unknown preference');
@@ -102,12 +109,14 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     isEphemeral: ((flags as number) & IS_EPHEMERAL) !== 0,
     knowsVoters: ((flags as number) & KNOWS_VOTERS) !== 0,
     isCutOff: ((flags as number) & IS_CUT_OFF) !== 0,
+    isLeaderless: ((flags as number) & IS_LEADERLESS) !== 0,
     preference: wants,
     version: readVersion(version),
     activeVersion: readVersion(activeVersion),
     acknowledged: readAcknowledged(acknowledged),
     ends: readEnds(ends),
     maxVoters: readCount(maxVoters),
+    reach: readCount(reach),
   };
 }
 

@@ -21,6 +21,8 @@ function peer(text: string, changes: Partial<MemberStatus> = {}): MemberStatus {
     isLeaving: false,
     isEphemeral: false,
     isCutOff: false,
+    isLeaderless: false,
+    reach: 0,
     maxVoters: 5,
     ...changes,
   };

@@ -284,9 +284,11 @@ describe('an idle group without heartbeats', () => {
       // Idle followers do not watch each other, so their connection ends with its long timeout.
       await world.until(() => b.group.stats.bonds === 1, { withinMs: 60_000 });
       await untilTrue(world, nodes, () => isResting([leader, b]));
+      const { term } = leader.group.stats;
       await leader.group.transferLeadership(a.peer);
       await world.sleep(5_000);
-      const isMistaken = b.group.stats.leader === leader.peer;
+      // Leadership returns in a later term, because only the old leader reaches both members.
+      const isMistaken = b.group.stats.leader === leader.peer && b.group.stats.term === term;
       expect(isMistaken).toBe(!saysAwake);
     }),
   );

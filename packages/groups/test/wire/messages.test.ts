@@ -223,7 +223,9 @@ describe('the records of members', () => {
     isLeaving: fc.boolean(),
     isEphemeral: fc.boolean(),
     isCutOff: fc.boolean(),
+    isLeaderless: fc.boolean(),
     maxVoters: fc.nat(99),
+    reach: fc.nat(1_000),
   });
 
   it('are decoded as they were encoded', () => {

@@ -1,4 +1,4 @@
-import { randomInt } from '@mosaik/primitives';
+import { randomInt, sample } from '@mosaik/primitives';
 import { Violation } from '@mosaik/raft/sim';
 import type { Host, World } from '@mosaik/testing';
 import { inWorld } from '../../support/world.ts';
@@ -89,6 +89,7 @@ class Swarm {
     await this.#clients.stop();
     await this.#checkEnd();
     await this.#checkRest();
+    await this.#checkPartialPartition();
     this.#clients.check();
     return await this.#close();
   }
@@ -213,6 +214,35 @@ class Swarm {
       });
     cut.heal();
     await this.#nodes.untilWhole(20_000);
+  }
+
+  /** A member that is cut off only from its leader has to write and read, if a third member can lead. */
+  async #checkPartialPartition(): Promise<void> {
+    const { live } = this.#nodes;
+    const leader = leaderOf(live) as Node;
+    const others = live.filter((node) => node !== leader);
+    const [member] = sample(this.#world.runtime, others, 1);
+    const canLead = (node: Node): boolean =>
+      node.group.stats.role === 'voter' && this.#plan.preferences[live.indexOf(node)] === 'normal';
+    if (member === undefined || !others.some((node) => node !== member && canLead(node))) return;
+    this.#nodes.note(`${member.host.name} is cut off from ${leader.host.name}`);
+    const cut = this.#world.faults.partition([leader.host], [member.host]);
+    let isAnswered = false;
+    void member.group
+      .execute({ put: 'end', value: this.#clients.nextValue() })
+      .then(() => member.group.query({ from: '' }, 'strong'))
+      .then(
+        () => {
+          isAnswered = true;
+        },
+        () => {},
+      );
+    await this.#nodes.until(() => isAnswered, {
+      withinMs: 20_000,
+      everyMs: 100,
+      what: 'a member that is cut off only from its leader writes and reads',
+    });
+    cut.heal();
   }
 }
 

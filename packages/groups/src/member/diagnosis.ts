@@ -254,8 +254,14 @@ function explainCutOffPeer(member: Member): Cause | undefined {
 }
 
 /** Returns how to restore the quorum. Voters that have their log in memory cannot return after a crash. */
-function quorumRemedy({ works }: Member, { isInMemory }: { readonly isInMemory: boolean }): string {
-  if (!isInMemory) return 'bring back enough of them for a majority';
+function quorumRemedy(member: Member, { isInMemory }: { readonly isInMemory: boolean }): string {
+  const { works } = member;
+  const recover = 'restart the group from a log on disk, see "mosaik group recover --help"';
+  // After a restart, a member does not know which voters had their logs in memory.
+  if (!isInMemory)
+    return `bring back enough of them for a majority; if their logs are lost or were in memory, ${recover}`;
+  if (!member.isEphemeral() && works?.applier.isUnused === false)
+    return `restore the connection; if these voters have ended, their logs in memory are lost: ${recover}`;
   const restart =
     'restore the connection; if the processes of these voters have ended, end all members and start again';
   // A new group has no state that could be lost.

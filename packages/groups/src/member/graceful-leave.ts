@@ -1,9 +1,10 @@
 import type { Timer } from '@mosaik/primitives';
-import type { Configuration, Status } from '@mosaik/raft';
+import type { Configuration, ConfigurationInForce, MemberId, Status } from '@mosaik/raft';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
+import { endangersRestart, type VoterState } from '../membership/reconfiguration.ts';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
-import type { LogIncarnation } from './log-incarnation.ts';
+import type { Components, LogIncarnation } from './log-incarnation.ts';
 
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;
@@ -27,6 +28,7 @@ export class GracefulLeave {
   #announcedAtMs: number | undefined;
   #wasMember = false;
   #isReleased = false;
+  #awaitsDemotions = false;
 
   constructor(member: MemberContext, offer: (record: Uint8Array) => boolean) {
     this.#member = member;
@@ -58,6 +60,14 @@ export class GracefulLeave {
     const sinceMs = Math.max(leading.sinceMs, this.#announcedAtMs ?? leading.sinceMs);
     const electionTimeoutMs = incarnation?.electionTimeoutMs() ?? settings.electionTimeoutMs;
     return runtime.now() - sinceMs > 2 * settings.heartbeatMs + electionTimeoutMs;
+  }
+
+  /** Whether ephemeral voters still have to lose their votes, so that the voters on disk can restart the group. This needs a quorum. */
+  awaitsDemotions({ configuration: { voters }, isCommitted }: ConfigurationInForce): boolean {
+    const isEndangered = endangersRestart(voters.map((id) => voterState(this.#member, id)));
+    // The last demotion counts once it is committed.
+    this.#awaitsDemotions = isEndangered || (this.#awaitsDemotions && !isCommitted);
+    return this.#awaitsDemotions && this.#member.peers.missingForQuorum(voters).length === 0;
   }
 
   /** Called when any member has opened a session. */
@@ -98,6 +108,15 @@ export class GracefulLeave {
     this.#offer(encodeRecord({ kind: 'open', nonce: this.#nonce }));
     this.#timer = this.#member.runtime.setTimer(REPEAT_MS, () => this.#announce());
   }
+}
+
+/** Returns what a leaving member knows about a voter. Like the leader, it assumes that a voter without a bond stays. */
+function voterState(member: MemberContext, id: MemberId): VoterState {
+  const { peers, incarnation } = member;
+  if (id === incarnation?.member)
+    return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
+  const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+  return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
 }
 
 /**
@@ -195,27 +214,35 @@ function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   if (state !== 'leaving' || incarnation?.works === undefined || leaving.isReleased) return true;
   if (peers.size === 0) return !awaitsReconnect(member);
   const { status: own } = incarnation.works.replica;
+  if (leaving.awaitsDemotions(own.configuration)) return false;
   const { configuration, isCommitted } = own.configuration;
-  const others = configuration.voters.filter((id) => id !== incarnation.member);
-  const losesVote = member.isEphemeral() && incarnation.preference !== 'observer';
-  // The only voter does not hand a vote that is on disk to a member with a log in memory.
-  const needsDisk =
-    incarnation.isLeader && member.settings.maxVoters === 1 && others.length === 0 && !losesVote;
-  // Under load, some entries are always in transit. A log on disk keeps those that follow the beginning of the leave.
-  const upTo = member.isEphemeral() ? own.lastIndex : leaving.lastIndex;
-  const isBystander = (status: MemberStatus): boolean =>
-    (status.preference === 'observer' || (needsDisk && status.isEphemeral)) &&
-    isServed(status, incarnation, upTo);
-  const isLast =
-    peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
-    (!losesVote || others.every((id) => peers.lastStatusOf(id)?.isLeaving));
-  if (isLast) return !awaitsReconnect(member);
+  if (isLast(member, incarnation, leaving)) return !awaitsReconnect(member);
   const isKnown = leaving.isAnnounced || leader === undefined;
   const hasVote = configuration.voters.includes(incarnation.member);
   const isNeeded = hasVote && (member.isEphemeral() || isBeingReplaced(member, leaving, configuration));
   // Without a quorum, a change is not committed. Only a voter can contribute to a new one.
   const isSettled = isCommitted || (!hasVote && peers.missingForQuorum(configuration.voters).length > 0);
   return isKnown && isSettled && !incarnation.isLeader && !isNeeded;
+}
+
+/** Whether no other member can take over from a leaving one. */
+function isLast(member: MemberContext, incarnation: LogIncarnation, leaving: GracefulLeave): boolean {
+  const { peers } = member;
+  const { status: own } = (incarnation.works as Components).replica;
+  const { configuration } = own.configuration;
+  const others = configuration.voters.filter((id) => id !== incarnation.member);
+  const losesVote = member.isEphemeral() && incarnation.preference !== 'observer';
+  // The only voter does not hand a vote that is on disk to a member with a log in memory.
+  const needsDisk = incarnation.isLeader && others.length === 0 && !losesVote;
+  // Under load, some entries are always in transit. A log on disk keeps those that follow the beginning of the leave.
+  const upTo = member.isEphemeral() ? own.lastIndex : leaving.lastIndex;
+  const isBystander = (status: MemberStatus): boolean =>
+    (status.preference === 'observer' || (needsDisk && status.isEphemeral)) &&
+    isServed(status, incarnation, upTo);
+  return (
+    peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
+    (!losesVote || others.every((id) => peers.lastStatusOf(id)?.isLeaving))
+  );
 }
 
 /**

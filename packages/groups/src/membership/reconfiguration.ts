@@ -93,6 +93,7 @@ function planVoters(view: MembershipView, rules: MembershipRules): Configuration
     ...planLosses(view, rules),
     ...planPromotion(view, rules),
     ...planDemotions(view, rules),
+    ...planShutdown(view),
   ];
   return changes.find((next) => hasQuorum(view, next.voters, rules));
 }
@@ -140,6 +141,7 @@ function planPromotion(view: MembershipView, rules: MembershipRules): Configurat
   const isGrowing =
     voters.length < rules.maxVoters &&
     voters.every((id) => isResponding(view, id, rules)) &&
+    !(voters.length === 1 && best.isEphemeral && willReturn(memberOf(view, view.self))) &&
     (!isOdd || voters.length === 1 || promotable.length > 1);
   const isReplacing =
     (isOdd && otherVoters(view).some((member) => !isWell(view, member, rules))) ||
@@ -188,6 +190,35 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
   // A leaving leader is the surplus voter itself, and its successor demotes it.
   const well = memberOf(view, view.self)?.isLeaving ? [] : others.filter(isFine).sort(byRank(view));
   return [...away, ...well.reverse()].map(({ id }) => demote(configuration, id));
+}
+
+/** Demotes the ephemeral voters if {@link endangersRestart} holds. The leader comes last, because its leadership ends with its vote. */
+function planShutdown(view: MembershipView): Configuration[] {
+  const voters = [...otherVoters(view), ...view.members.filter(({ id }) => id === view.self)];
+  if (!endangersRestart(voters)) return [];
+  return voters.filter(({ isEphemeral }) => isEphemeral).map(({ id }) => demote(view.configuration, id));
+}
+
+/** What a member's status says about its vote. */
+export type VoterState = Pick<MemberView, 'isLeaving' | 'isEphemeral' | 'preference'>;
+
+/**
+ * Whether the group is about to stop because voters with logs on disk leave, and these could not restart it without the ephemeral voters. A
+ * stopped group cannot remove an ephemeral voter that ends, so their votes have to go first. This costs no availability.
+ */
+export function endangersRestart(voters: readonly VoterState[]): boolean {
+  const isMajority = (test: (voter: VoterState) => boolean): boolean =>
+    2 * voters.filter(test).length > voters.length;
+  return (
+    voters.some(willReturn) &&
+    !isMajority(({ isLeaving }) => !isLeaving) &&
+    !isMajority(({ isEphemeral }) => !isEphemeral)
+  );
+}
+
+/** Whether a member leaves, and can lead again with its log after a restart. */
+function willReturn(member: VoterState | undefined): boolean {
+  return member?.isLeaving === true && !member.isEphemeral && member.preference !== 'observer';
 }
 
 /** Returns the learners that can be promoted, the best one first. */

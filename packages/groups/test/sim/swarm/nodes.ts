@@ -21,6 +21,8 @@ export class Nodes {
   readonly #disks: Disk[] = [];
   /** Earlier copies of the disks, by node. */
   readonly #copies = new Map<number, DiskCopy>();
+  /** Nodes with a log in memory, even if the plan is durable. */
+  readonly #inMemory = new Set<number>();
   readonly #log: string[] = [];
   #leaderChanges = 0;
 
@@ -84,8 +86,9 @@ export class Nodes {
   }
 
   /** Adds a node on a new host. */
-  async add(): Promise<void> {
+  async add({ isInMemory = false } = {}): Promise<void> {
     const index = this.size;
+    if (isInMemory) this.#inMemory.add(index);
     const { runtime } = this.world;
     const clock = { skewMs: 4_000 * (runtime.random() - 0.5), driftPpm: 400 * (runtime.random() - 0.5) };
     const host = this.world.host(`n${index}`, clock);
@@ -200,7 +203,8 @@ export class Nodes {
   #storageOf(index: number): Storage {
     const { syncsFirst = true, keepsIdentity = false } = this.#mutant;
     const disk = this.#disks[index] as Disk;
-    const storage = this.plan.isDurable ? simulated(disk, { rules: { syncsFirst } }) : memory();
+    const isDurable = this.plan.isDurable && !this.#inMemory.has(index);
+    const storage = isDurable ? simulated(disk, { rules: { syncsFirst } }) : memory();
     if (!keepsIdentity) return storage;
     const incarnation = `${index}`.padStart(32, 'a') as Incarnation;
     return {

@@ -99,7 +99,8 @@ class Swarm {
     const { operations, answered, answeredLate } = this.#clients;
     const pulledSnapshots = sum(live.map(({ group }) => group.stats.snapshotsFetched));
     const pulledEntries = sum(live.map(({ group }) => group.stats.entriesFetched));
-    await Promise.all(live.map((node) => node.close()));
+    await this.#checkMixedShutdown();
+    await Promise.all(this.#nodes.live.map((node) => node.close()));
     return {
       operations,
       answered,
@@ -214,6 +215,29 @@ class Swarm {
       });
     cut.heal();
     await this.#nodes.untilWhole(20_000);
+  }
+
+  /** Members in memory join a small group on disk, and all close at once. The members on disk have to continue without them. */
+  async #checkMixedShutdown(): Promise<void> {
+    const { size } = this.#nodes;
+    if (!this.#plan.isDurable || size > 2) return;
+    for (let left = randomInt(this.#world.runtime, 3 - size); left >= 0; left--)
+      await this.#nodes.add({ isInMemory: true });
+    await this.#nodes.untilWhole(20_000);
+    const value = this.#clients.nextValue();
+    await this.#nodes.live.at(-1)?.group.execute({ put: 'end', value });
+    this.#nodes.note('all close');
+    const closing = this.#nodes.live.map((_, index) => this.#nodes.take(index) as Node);
+    await Promise.all(closing.map((node) => node.close()));
+    for (const { host } of closing) host.crash();
+    for (let index = 0; index < size; index++) await this.#nodes.restart(index);
+    await this.#nodes.until(() => this.#nodes.live.every(({ group }) => isWell(group)), {
+      withinMs: 20_000,
+      everyMs: 100,
+      what: 'the members on disk continue without those in memory',
+    });
+    const { result } = await (this.#nodes.get(0) as Node).group.query({ get: 'end' }, 'strong');
+    if (result.entries[0]?.value !== value) throw new Violation('soundness', 'the last command is lost');
   }
 
   /** A member that is cut off only from its leader has to write and read, if a third member can lead. */

@@ -1,0 +1,98 @@
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
+import { expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, type Node, type NodeOptions, startNode } from './cluster.ts';
+
+const SEEDS = { count: 2, long: 100 };
+
+/** Starts one voter on disk and others in memory. `restart` starts the voter on disk again, after all nodes have closed. */
+async function startGroup(world: World, count: number, leaderLog: 'on disk' | 'in memory') {
+  const disk = createDisk(world.host('disk'), { runtime: world.runtime });
+  const names = ['disk', 'memory1', 'memory2'].slice(0, count);
+  if (leaderLog === 'in memory') names.reverse();
+  const start = (name: string): Promise<Node> => {
+    const options: NodeOptions = name === 'disk' ? { storage: simulated(disk) } : {};
+    return startNode(world, name, { ...options, bootstrap: [`sim://${names[0]}`] });
+  };
+  const nodes: Node[] = [];
+  for (const name of names) {
+    nodes.push(await start(name));
+    await nodes.at(-1)?.group.execute({ put: name, value: 1 });
+  }
+  await world.until(() => isFormed(nodes, count), { withinMs: 10_000 });
+  const [onDisk, ...inMemory] = (leaderLog === 'on disk' ? nodes : nodes.toReversed()) as [Node, ...Node[]];
+  return { onDisk, inMemory, restart: () => start('disk') };
+}
+
+async function expectState(world: World, { group }: Node, keys: number): Promise<void> {
+  await world.until(() => group.why().code === 'ok', { withinMs: 5_000 });
+  expect((await group.query({ from: '' }, 'strong')).result.entries).toHaveLength(keys);
+}
+
+it.each(['on disk', 'in memory'] as const)(
+  'a voter on disk that closes before the only other voter, which is in memory, continues alone (leader %s)',
+  (leaderLog) =>
+    eachSeed(SEEDS, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { onDisk, inMemory, restart } = await startGroup(world, 2, leaderLog);
+        const sinceMs = world.now;
+        for (const node of [onDisk, ...inMemory]) await node.close();
+        expect(world.now - sinceMs).toBeLessThan(2_000);
+        await expectState(world, await restart(), 2);
+      }),
+    ),
+);
+
+it.each([
+  [1, 'on disk'],
+  [1, 'in memory'],
+  [2, 'on disk'],
+  [2, 'in memory'],
+] as const)(
+  'a voter on disk that closes together with %i in memory continues alone (leader %s)',
+  (others, leaderLog) =>
+    eachSeed(SEEDS, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { onDisk, inMemory, restart } = await startGroup(world, 1 + others, leaderLog);
+        const sinceMs = world.now;
+        await Promise.all([onDisk, ...inMemory].map((node) => node.close()));
+        expect(world.now - sinceMs).toBeLessThan(2_000);
+        await expectState(world, await restart(), 1 + others);
+      }),
+    ),
+);
+
+it('a member in memory votes again when the voter on disk has restarted', () =>
+  eachSeed(SEEDS, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { onDisk, inMemory, restart } = await startGroup(world, 2, 'on disk');
+      await onDisk.close();
+      const waiting = inMemory[0]?.group.execute({ put: 'later', value: 1 });
+      const restarted = await restart();
+      await waiting;
+      await world.until(() => isFormed([restarted, ...inMemory], 2), { withinMs: 5_000 });
+      await expectState(world, restarted, 3);
+    }),
+  ));
+
+it('a voter on disk explains how to recover if two voters in memory have continued without it and ended', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { onDisk, inMemory, restart } = await startGroup(world, 3, 'on disk');
+    await onDisk.close();
+    await inMemory[0]?.group.execute({ put: 'only in memory', value: 1 });
+    await Promise.all(inMemory.map((node) => node.close()));
+    const { group } = await restart();
+    await world.until(() => group.why().code === 'noQuorum', { everyMs: 100 });
+    expect(group.why().remedy).toMatch(/in memory.*mosaik group recover/);
+  }));
+
+it('a voter on disk explains how to recover if a voter in memory has left during an outage', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { onDisk, inMemory } = await startGroup(world, 2, 'on disk');
+    world.faults.isolate(onDisk.host);
+    await inMemory[0]?.close();
+    await world.until(() => onDisk.group.why().code === 'noQuorum', { everyMs: 100 });
+    expect(onDisk.group.why().remedy).toMatch(/in memory.*mosaik group recover/);
+  }));

@@ -188,12 +188,17 @@ export class LogReplica {
     return offers;
   }
 
-  #failed(error: Error, isReached: boolean): void {
+  /** Remembers whether the replica has checked the entry of this node, and refused it. */
+  #noteVerdict(error: Error): void {
     if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error)) this.#refusals.add();
     else {
       this.#refusals.reset();
       this.#sentEntry = undefined;
     }
+  }
+
+  #failed(error: Error, isReached: boolean): void {
+    this.#noteVerdict(error);
     // The replica has dropped this node from its catalog. As a refusal, this would make replays report its data as missing.
     if (this.#wasEntryOmitted && isUnknownThere(error)) return;
     const cause = causeOf(error, isReached);

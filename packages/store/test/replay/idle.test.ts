@@ -20,8 +20,8 @@ it('a replay of an idle stream asks its replica once a minute', () =>
 
 it.each([0, 16])(
   'an idle replay does not send the entry of its node again (%d own links)',
-  (ownLinksPerPeer) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async (ownLinksPerPeer) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
       const { store } = await startNode(world.host('reader'), {
         bootstrap: ['sim://producerNode'],
@@ -32,7 +32,8 @@ it.each([0, 16])(
       using feed = vi.spyOn(producerNode.discovery, 'feed');
       await world.sleep(130_000);
       expect(feed).not.toHaveBeenCalled();
-    }),
+    });
+  },
 );
 
 it('an idle replay sends its entry to a replica that has dropped it, and does not count as refused', () =>
@@ -54,8 +55,8 @@ it('an idle replay sends its entry to a replica that has dropped it, and does no
 
 it.each(['producerNode', 'readerNode'] as const)(
   'a replay that stays refused asks once a minute, and at once when the entry of %s changes',
-  (name) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async (name) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const nodes = await startNodes(world, 'producerNode', 'readerNode');
       const acceptIf = vi.fn(() => false);
       await nodes.producerNode.store.retain(Numbers, { storage: memory(), acceptIf });
@@ -71,7 +72,8 @@ it.each(['producerNode', 'readerNode'] as const)(
       nodes[name].discovery.addTags('changed');
       await world.sleep(1_000);
       expect(replay.why().facts['answered']).toBe(1);
-    }),
+    });
+  },
 );
 
 it('an idle replay finds a new log within seconds, even if only a mirror serves it', () =>

@@ -39,21 +39,23 @@ describe('a consumer that stays refused', () => {
 
   it.each(['producerNode', 'consumerNode'] as const)(
     'tries again at once when the entry of %s changes',
-    (name) =>
-      inWorld({ seed: 1 }, async (world) => {
+    async (name) => {
+      await inWorld({ seed: 1 }, async (world) => {
         const scene = await refused(world);
         scene[name].discovery.addTags('changed');
         expect(await scene.isAcceptedWithin(1_000)).toBe(true);
-      }),
+      });
+    },
   );
 
   it.each([{ backoff: { baseMs: 100, maxMs: 5_000 } }, { maxProducers: 1 }])(
     'keeps its backoff with %j',
-    (options) =>
-      inWorld({ seed: 1 }, async (world) => {
+    async (options) => {
+      await inWorld({ seed: 1 }, async (world) => {
         const { isAcceptedWithin } = await refused(world, options);
         expect(await isAcceptedWithin(5_000)).toBe(true);
-      }),
+      });
+    },
   );
 
   it('sends its entry again if the producer lacks it', () =>

@@ -91,8 +91,9 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       replacement: this.replacement,
       isBusy: () => this.session.length > 0 || this.reads.length > 0 || (this.#needsReview && !this.isLeader),
       review: () => {
-        this.#needsReview = true;
-        if (this.current?.works !== undefined) this.#maintain(this.current, this.current.works);
+        const { current, works } = this;
+        this.#needsReview ||= this.isLeader;
+        if (current !== undefined && works !== undefined) this.#guard(() => this.#maintain(current, works));
       },
     });
     this.#router = new Router(this, {

@@ -22,7 +22,7 @@ interface QuiescenceParts {
   readonly replacement: LogReplacement;
   /** Whether commands, reads or the review of a change are pending, which need ticks. */
   readonly isBusy: () => boolean;
-  /** Does the periodic work of a leader, for which an early rest leaves no time. */
+  /** Does the periodic work of a member, for which an early rest leaves no time. */
   readonly review: () => void;
 }
 
@@ -109,6 +109,8 @@ export class Quiescence {
   /** Handles the leader's message to rest. Earlier messages in the same frame are processed first. */
   asked(from: MemberId, term: Term, index: LogIndex): void {
     queueMicrotask(() => {
+      // A follower may have been awake for less than a tick each time, and would then never send the keep-alives of its session.
+      if (this.#mayFollow(from, term, index)) this.#parts.review();
       if (this.#mayFollow(from, term, index)) this.#rest('following', [from]);
       else this.#send(from, { kind: 'awake' });
     });

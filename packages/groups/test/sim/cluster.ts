@@ -34,6 +34,7 @@ export interface NodeOptions {
   readonly bootstrap?: readonly string[];
   readonly consensus?: ConsensusOptions;
   readonly bonds?: BondOptions;
+  readonly tickMs?: number;
   /** Default: that of the host. */
   readonly secretKey?: string;
   readonly storage?: Storage;
@@ -62,10 +63,10 @@ export function slowToRestore(wait: () => Promise<void>): ReturnType<typeof keyV
 export async function startNode(world: World, name: string, options: NodeOptions = {}): Promise<Node> {
   const host = world.hosts.find((known) => known.name === name) ?? world.host(name);
   const { bootstrap = [], consensus, storage, leadership, join, rules, watchCore } = options;
-  const { secretKey, bonds } = options;
+  const { secretKey, bonds, tickMs } = options;
   const transport = secretKey === undefined ? {} : { transport: host.transport({ secretKey }) };
   const base = await startBase(host, bootstrap, transport);
-  const groups = createGroupsWith({ ...base, ...(rules === undefined ? {} : { rules }), watchCore, bonds });
+  const groups = createGroupsWith({ ...base, ...(rules && { rules }), watchCore, bonds, tickMs });
   const group = await groups.join({
     key: 'sim',
     machine: { ...keyValue<number>(), leadership },

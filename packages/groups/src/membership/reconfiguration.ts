@@ -204,7 +204,8 @@ export type VoterState = Pick<MemberView, 'isLeaving' | 'isEphemeral' | 'prefere
 
 /**
  * Whether the group is about to stop because voters with logs on disk leave, and these could not restart it without the ephemeral voters. A
- * stopped group cannot remove an ephemeral voter that ends, so their votes have to go first. This costs no availability.
+ * stopped group cannot remove an ephemeral voter that ends, so their votes have to go first. Learners are not considered, so the group may
+ * wait for the restart although ephemeral learners could have continued it.
  */
 export function endangersRestart(voters: readonly VoterState[]): boolean {
   const isMajority = (test: (voter: VoterState) => boolean): boolean =>

@@ -32,6 +32,7 @@ import {
 import { type DecodeOptions, type DecodeSettings, limitsOf } from './limits.ts';
 import type { FieldDecoder } from './record-code.ts';
 import type { KeyRecords } from './records.ts';
+import { prepareKey } from './sparse-keys.ts';
 import { bigintOf, dateOf, isDateHead, isTypedArrayTag, RECORD_TAG, Tag, typedArrayOf } from './tags.ts';
 import { readKeyText, readText } from './text.ts';
 import { decodeWtf8 } from './wtf8.ts';
@@ -148,7 +149,7 @@ function* readInSlices(slice: { endsAt: number }): Sliced<unknown> {
   const count = open(head & 31, isArray ? 1 : 2);
   for (let index = 0; index !== count; index++) {
     if (count < 0 && isAtBreak()) break;
-    const key = isArray ? index : readKey(container);
+    const key = isArray ? index : prepareKey(container, readKey(container), index);
     container[key] = isContainerAt(bytes, at) ? yield* readInSlices(slice) : readItem();
     if (at < slice.endsAt) continue;
     slice.endsAt = at + SLICE_BYTES;
@@ -281,7 +282,7 @@ function readObject(low: number): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   for (let left = count; left !== 0; left--) {
     if (left < 0 && isAtBreak()) break;
-    object[readKey(object)] = readItem();
+    object[prepareKey(object, readKey(object), count - left)] = readItem();
   }
   depth--;
   return object;
@@ -307,7 +308,8 @@ function readRecord(): Record<string, unknown> {
 
 function readFields(keys: readonly string[]): Record<string, unknown> {
   const object: Record<string, unknown> = {};
-  for (const key of keys) object[key] = fields.read();
+  let count = 0;
+  for (const key of keys) object[prepareKey(object, key, count++)] = fields.read();
   return object;
 }
 

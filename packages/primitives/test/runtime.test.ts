@@ -68,6 +68,22 @@ describe('the system runtime', () => {
     expect(fired).toEqual([...timers.keys()].filter((index) => index !== 198));
   });
 
+  it('runs an urgent timer in the turn in which it is due, although earlier timers wait', async () => {
+    let fired = 0;
+    const work = (): void => {
+      fired++;
+      if (fired >= 100 && fired < 103) workFor(11);
+    };
+    const timers = Array.from({ length: 200 }, () => sleep(systemRuntime, 0).then(work));
+    const firedBeforeUrgent = new Promise((resolve) => {
+      systemRuntime.setTimer(0, () => resolve(fired), { isUrgent: true });
+    });
+    workFor(2);
+
+    expect(await firedBeforeUrgent).toBeLessThanOrEqual(100);
+    await Promise.all(timers);
+  });
+
   it('refuses an invalid delay', () => {
     expect(() => systemRuntime.setTimer(Number.NaN, () => {})).toThrow(InvalidArgumentError);
     expect(() => systemRuntime.setTimer(-1, () => {})).toThrow(InvalidArgumentError);

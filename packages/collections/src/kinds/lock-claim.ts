@@ -191,7 +191,7 @@ export class LockClaim implements HeldLock {
       this.#lose();
       return;
     }
-    this.#expiry = runtime.setTimer(leftMs, () => this.#lose());
+    this.#expiry = runtime.setTimer(leftMs, () => this.#lose(), { isUrgent: true });
     const nowMs = runtime.now();
     const intervalMs = this.#leaseMs / RENEWALS;
     const earlyMs = (nowMs + intervalMs) % Math.ceil(GRID_SHARE * this.#leaseMs);

@@ -175,6 +175,19 @@ describe('a lock', () => {
       expect(held.signal.reason).toMatchObject({ message: expect.stringContaining('was lost') });
     }));
 
+  it('notifies a disconnected holder in time although its timers wait behind many others', () =>
+    inWorld({ seed: 4 }, async (world) => {
+      const { nodes, locks } = await openThree(world);
+      const { runtime } = nodes[1]!.host;
+      const setTimer = runtime.setTimer.bind(runtime);
+      runtime.setTimer = (delayMs, callback, options) =>
+        setTimer(options?.isUrgent === true ? delayMs : delayMs + leaseMs, callback);
+      const held = await locks[1]!.acquire({ leaseMs });
+      world.faults.isolate(nodes[1]!.host);
+      await world.sleep(leaseMs);
+      expect(held.signal.aborted).toBe(true);
+    }));
+
   it('has a token by which a resource can reject a holder that was suspended', () =>
     inWorld({ seed: 5 }, async (world) => {
       const { nodes, locks } = await openThree(world);

@@ -3,6 +3,15 @@ export interface Timer {
   cancel(): void;
 }
 
+/** Options of {@link Runtime.setTimer}. */
+export interface TimerOptions {
+  /**
+   * Whether the timer runs as soon as it is due. Otherwise it may wait for later turns of the event loop, behind many other timers. Use it
+   * where a delay is unsafe, such as for the end of a lease. Default false.
+   */
+  readonly isUrgent?: boolean | undefined;
+}
+
 /**
  * Source of time and randomness for all of mosaik.
  *
@@ -19,7 +28,7 @@ export interface Runtime {
    *
    * @param delayMs 0 or more. Delays that exceed the platform's maximum are split by the implementation.
    */
-  setTimer(delayMs: number, callback: () => void): Timer;
+  setTimer(delayMs: number, callback: () => void, options?: TimerOptions): Timer;
   /** Calls `callback` after all events that are ready now. Long-running work uses it to let other events run. */
   yieldTo(callback: () => void): void;
   /** Returns a uniform random number in [0, 1). Use it for jitter and sampling, not for secrets. */

@@ -1,5 +1,5 @@
 import { requireAtLeast } from '../options.ts';
-import type { Runtime, Timer } from './runtime.ts';
+import type { Runtime, Timer, TimerOptions } from './runtime.ts';
 import { TimerPacer } from './timer-pacer.ts';
 
 /** The longest delay of a platform timer: Node and browsers use a signed 32-bit number, and fire at once beyond it. */
@@ -15,12 +15,14 @@ const pacer = new TimerPacer({ now, yieldTo });
 class SystemTimer implements Timer {
   /** Undefined after the timer was cancelled. */
   #callback: (() => void) | undefined;
+  readonly #isUrgent: boolean;
   #remainingMs: number;
   #handle: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(delayMs: number, callback: () => void) {
+  constructor(delayMs: number, callback: () => void, options: TimerOptions | undefined) {
     requireAtLeast('delayMs', 0, delayMs);
     this.#callback = callback;
+    this.#isUrgent = options?.isUrgent === true;
     this.#remainingMs = delayMs;
     this.#arm();
   }
@@ -37,7 +39,7 @@ class SystemTimer implements Timer {
   }
 
   #onDue(): void {
-    const admitted = pacer.admit();
+    const admitted = this.#isUrgent ? undefined : pacer.admit();
     if (admitted === undefined) this.#callback?.();
     else void admitted.then(() => this.#callback?.());
   }
@@ -68,7 +70,7 @@ function chooseYield(): (callback: () => void) => void {
 export const systemRuntime: Runtime = {
   now,
   wallNow: () => Date.now(),
-  setTimer: (delayMs, callback) => new SystemTimer(delayMs, callback),
+  setTimer: (delayMs, callback, options) => new SystemTimer(delayMs, callback, options),
   yieldTo,
   random: () => Math.random(),
   randomBytes,

@@ -190,7 +190,7 @@ export class WorkerLease {
     if (this.#active === 0 || this.signal.aborted) return;
     const { runtime } = this.#writer;
     const leftMs = Math.max(0, this.#validUntilMs - runtime.now());
-    this.#expiry = runtime.setTimer(leftMs, () => this.lose());
+    this.#expiry = runtime.setTimer(leftMs, () => this.lose(), { isUrgent: true });
     const renewInMs = Math.min(this.#options.leaseMs / RENEWALS, leftMs / 2);
     this.#renewal = runtime.setTimer(renewInMs, () => void this.renew());
   }

@@ -146,3 +146,23 @@ describe('the token of a job', () => {
       expect(tokens).toEqual([...new Set(tokens)].sort((x, y) => x - y));
     }));
 });
+
+it('a disconnected worker aborts its jobs in time although its timers wait behind many others', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const { nodes, open } = await openThree(world);
+    const started = Promise.withResolvers<AbortSignal>();
+    const { runtime } = nodes[1]!.host;
+    const setTimer = runtime.setTimer.bind(runtime);
+    runtime.setTimer = (delayMs, callback, options) =>
+      setTimer(options?.isUrgent === true ? delayMs : delayMs + leaseMs, callback);
+    const handler = (_: unknown, { signal }: { readonly signal: AbortSignal }): Promise<string> => {
+      started.resolve(signal);
+      return new Promise(() => {});
+    };
+    await open[0]!.jobs.add('x');
+    open[1]!.jobs.work(handler, { leaseMs });
+    const signal = await started.promise;
+    world.faults.isolate(nodes[1]!.host);
+    await world.sleep(leaseMs);
+    expect(signal.aborted).toBe(true);
+  }));

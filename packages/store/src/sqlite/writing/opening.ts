@@ -14,6 +14,7 @@ import {
   FailureError,
   failureOfValidDatabase,
   isNewDatabase,
+  numberOf,
   readMarker,
   syncFile,
 } from '@mosaik/sqlite';
@@ -26,7 +27,9 @@ import { CHUNK_TABLE } from '../snapshot-table.ts';
 /** SQLite's `application_id`: "mosS". */
 const APPLICATION_ID = 0x6d6f7353;
 /** Version of the file format, stored in SQLite's `user_version`. */
-const FORMAT_VERSION = 4;
+const FORMAT_VERSION = 5;
+/** Differs only in that its blocks have no definitions with more than 22 keys. Releases with this format would skip such data as invalid. */
+const PREVIOUS_VERSION = 4;
 /** Time to wait for readers before the write-ahead log is restarted, in ms. A reader releases it after each read. */
 const BUSY_TIMEOUT_MS = 200;
 /**
@@ -98,6 +101,7 @@ function connectOurs(
     const { head } = records;
     requireMarked(head, marked);
     requireTables(database, records);
+    if (isPrevious(database, marked)) database.exec(`PRAGMA user_version = ${FORMAT_VERSION}`);
     return { database, records, head };
   } catch (thrown) {
     database?.close();
@@ -130,7 +134,7 @@ function connect(work: OpenStoreOptions, marked: CommitMarkerContent | undefined
     const isNew = isNewDatabase(database, {
       what: 'store',
       applicationId: APPLICATION_ID,
-      version: FORMAT_VERSION,
+      version: isPrevious(database, marked) ? PREVIOUS_VERSION : FORMAT_VERSION,
       markedVersion: marked?.format,
     });
     if (isNew && marked !== undefined) throw lost('empty', work.path);
@@ -151,6 +155,12 @@ function connect(work: OpenStoreOptions, marked: CommitMarkerContent | undefined
       detail: `this is not a store of mosaik (${failure.detail}). Use another file`,
     });
   }
+}
+
+/** Whether a store still has the previous format. An upgrade changes the header first, and then the marker. */
+function isPrevious(database: DatabaseSync, marked: CommitMarkerContent | undefined): boolean {
+  const version = numberOf(database, 'PRAGMA user_version');
+  return version !== FORMAT_VERSION && (marked?.format ?? version) === PREVIOUS_VERSION;
 }
 
 function create(database: DatabaseSync, store: string): void {

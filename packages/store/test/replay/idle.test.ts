@@ -76,6 +76,24 @@ it.each(['producerNode', 'readerNode'] as const)(
   },
 );
 
+it('a replay that was refused earlier does not ask again for each new entry of the replica', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    const acceptIf = vi.fn(() => false);
+    await producerNode.store.retain(Numbers, { storage: memory(), acceptIf });
+    const replay = readerNode.store.replay(Numbers) as ReplayNode<number>;
+    await world.sleep(300_000);
+    acceptIf.mockReturnValue(true);
+    await takeToMark(replay);
+    let answers = 0;
+    replay.replicas.changes.subscribe(() => answers++);
+    for (let change = 0; change < 10; change++) {
+      producerNode.discovery.addTags(`tag${change}`);
+      await world.sleep(1_000);
+    }
+    expect(answers).toBe(0);
+  }));
+
 it('an idle replay finds a new log within seconds, even if only a mirror serves it', () =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes = await startNodes(world, 'producerNode', 'mirrorNode', 'readerNode');

@@ -25,7 +25,7 @@ export class Refusals {
   /** Monotonic time of the first refusal since the last reset. */
   #sinceMs: number | undefined;
   #peer: PeerInfo | undefined;
-  /** Whether the last delay was longer than the backoff. */
+  /** Whether the last delay since the last reset was longer than the backoff. */
   #isSlowed = false;
 
   constructor(runtime: Runtime) {
@@ -39,6 +39,7 @@ export class Refusals {
   /** Call this after any other outcome, and when the entry of this node has changed. */
   reset(): void {
     this.#sinceMs = undefined;
+    this.#isSlowed = false;
   }
 
   /** Resets if the entry or the round trip of the peer has changed. Returns whether the current delay should therefore end. */
@@ -46,8 +47,9 @@ export class Refusals {
     const before = this.#peer;
     this.#peer = peer;
     if (before === undefined || isSame(before, peer)) return false;
+    const wasSlowed = this.#isSlowed;
     this.reset();
-    return this.#isSlowed;
+    return wasSlowed;
   }
 
   /** Returns the delay before the next attempt, which is at least `backoffMs`. */

@@ -34,7 +34,7 @@ export interface NodeOptions {
   readonly bootstrap?: readonly string[];
   readonly consensus?: ConsensusOptions;
   readonly bonds?: BondOptions;
-  readonly tickMs?: number;
+  readonly tickMs?: number | undefined;
   /** Default: that of the host. */
   readonly secretKey?: string;
   readonly storage?: Storage;

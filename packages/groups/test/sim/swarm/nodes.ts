@@ -184,6 +184,7 @@ export class Nodes {
     this.#nodes[index] = await startNode(this.world, `n${index}`, {
       bootstrap: others.filter((_, other) => other !== index),
       storage: this.#storageOf(index),
+      tickMs: this.plan.tickMs,
       rules: { ...rules, placement: MOVING, quiescence: { restMs: this.plan.restMs, ...rules?.quiescence } },
       watchCore: (raft, began) => watch.core(raft, began),
       consensus: {

@@ -59,6 +59,8 @@ export interface Plan {
   readonly hushes: number;
   /** Interval at which an idle group is checked. Usually never, so that only events wake it up. */
   readonly restMs: number;
+  /** Duration of a tick, in ms. Default: that of the package. */
+  readonly tickMs?: number;
 }
 
 const USUAL: Weights = {

@@ -11,8 +11,9 @@ const INTERVALS_MAX = 64;
 export class SnapshotHistory {
   #heads: readonly SnapshotHead[] = [];
   #served: readonly ViewSnapshot[] = [];
-  /** Number of comparison intervals since the newest snapshot. */
+  /** Number of comparison intervals since the newest snapshot or peer. */
   #intervals = 0;
+  #peers = 0;
 
   /** The heads, newest first. */
   get heads(): readonly SnapshotHead[] {
@@ -28,8 +29,12 @@ export class SnapshotHistory {
   /**
    * Counts an interval, and returns whether to compare with other nodes. Without a new snapshot, the pause doubles after each comparison: a node
    * that makes the same snapshot later compares it itself.
+   *
+   * @param peers Number of nodes with this view. The pauses start again if it grows, such as after a partition.
    */
-  countInterval(): boolean {
+  countInterval(peers: number): boolean {
+    if (peers > this.#peers) this.#intervals = 0;
+    this.#peers = peers;
     this.#intervals++;
     return INTERVALS_MAX % this.#intervals === 0 || this.#intervals % INTERVALS_MAX === 0;
   }

@@ -191,7 +191,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
       scope.every(COMPARE_EVERY_MS, () => {
-        if (this.#history.countInterval()) scope.spawn('compare', (ended) => this.#compare(ended));
+        const peers = context.discovery.catalog.offering(this.id).length;
+        if (this.#history.countInterval(peers)) scope.spawn('compare', (ended) => this.#compare(ended));
       });
       while (!signal.aborted && !this.isClosing) await this.#follow(signal);
     } catch (thrown) {

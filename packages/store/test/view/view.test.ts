@@ -242,6 +242,27 @@ describe('a view', () => {
     });
   });
 
+  it('reports a divergence within 30 s after a long partition', async () => {
+    await inWorld({ seed: 6 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      await producerNode.store.retain(Deposits, { storage: memory() });
+      const one = producerNode.store.view(Deposits, balances);
+      const other = consumerNode.store.view(Deposits, { ...balances, apply: (state) => state });
+      await Promise.all([one.when().caughtUp(), other.when().caughtUp()]);
+      await deposit(producerNode, 200);
+      await Promise.all([one.when().reaches(200), other.when().reaches(200)]);
+      const cut = world.faults.partition([producerNode.host], [consumerNode.host]);
+      await world.sleep(500_000);
+      cut.heal();
+      await world.until(
+        () => producerNode.discovery.catalog.get(consumerNode.transport.local.peerId) !== undefined,
+      );
+      expect(one.stats.divergences).toBe(0);
+      await world.sleep(30_000);
+      expect(one.stats.divergences).toBeGreaterThan(0);
+    });
+  });
+
   it('compares an unchanged snapshot less and less often, and a new one within 30 s', async () => {
     await inWorld({ seed: 6 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

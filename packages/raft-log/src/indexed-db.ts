@@ -90,7 +90,7 @@ async function open(place: LogAddress, { group, runtime }: OpenOptions): Promise
 }
 
 function openDatabase({ name, where, waitMs }: LogAddress): Promise<IndexedDatabase> {
-  return IndexedDatabase.open(name, { waitMs }).catch(failAt(where));
+  return IndexedDatabase.open(name, { waitMs, version: 1 }).catch(failAt(where));
 }
 
 /** Copies the log to another database, then removes it. */

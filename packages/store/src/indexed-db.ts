@@ -18,6 +18,9 @@ import type { LogListing, LogStore, RetainedBlock } from './log/log-storage.ts';
 import { MemoryLogStore, type StoreContent } from './memory/memory.ts';
 import { type MemoryLogJournal, MemoryLogState } from './memory/memory-log.ts';
 
+/** Releases with version 1 would skip blocks whose definitions have more than 22 keys. */
+const FORMAT_VERSION = 2;
+
 const LOG = 'log';
 const BLOCK = 'block';
 const SNAPSHOT = 'snapshot';
@@ -46,7 +49,10 @@ export function indexedDb(name: string, options: IndexedDbOptions = {}): LogStor
 
 async function load(name: string, waitMs: number | undefined): Promise<StoreContent> {
   const fail = failAt(`IndexedDB "${name}"`);
-  const database = await IndexedDatabase.open(`mosaik-store ${name}`, { waitMs }).catch(fail);
+  const database = await IndexedDatabase.open(`mosaik-store ${name}`, {
+    waitMs,
+    version: FORMAT_VERSION,
+  }).catch(fail);
   try {
     return new DatabaseContent(database, await readLogs(database), fail);
   } catch (thrown) {

@@ -10,8 +10,6 @@ import {
 import { RecordWriter } from './record-writer.ts';
 import { type KeyedRecord, type KeyRange, RECORDS } from './records.ts';
 
-const SCHEMA_VERSION = 1;
-
 const DEFAULT_WAIT_MS = 3_000;
 
 /** Options of storage in a browser. */
@@ -20,6 +18,11 @@ export interface IndexedDbOptions {
    * How long to wait while another tab uses the database, in ms. A page that is loaded again may overlap with its predecessor. Default 3000.
    */
   readonly waitMs?: number | undefined;
+}
+
+interface OpenOptions extends IndexedDbOptions {
+  /** Version of the format of the records. It must include all earlier formats, because their records are not converted. */
+  readonly version: number;
 }
 
 /** A database of the browser with records of any type. A single tab uses it at a time. */
@@ -35,15 +38,17 @@ export class IndexedDatabase {
   /**
    * Opens a database. Creates it if it does not exist.
    *
-   * @throws {DatabaseError} when it cannot be opened, or another tab uses it for longer than `waitMs`.
+   * @throws {DatabaseError} when it cannot be opened, has a higher version, or another tab uses it for longer than `waitMs`.
    */
-  static async open(name: string, { waitMs = DEFAULT_WAIT_MS }: IndexedDbOptions): Promise<IndexedDatabase> {
+  static async open(name: string, options: OpenOptions): Promise<IndexedDatabase> {
+    const { waitMs = DEFAULT_WAIT_MS, version } = options;
     const { indexedDB } = platform;
     if (indexedDB === undefined) throw new DatabaseError('io', 'IndexedDB exists only in browsers');
     const unlock = await lock(name, waitMs);
     try {
-      const request = indexedDB.open(name, SCHEMA_VERSION);
-      request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
+      const request = indexedDB.open(name, version);
+      request.onupgradeneeded = ({ oldVersion }) =>
+        oldVersion === 0 && request.result.createObjectStore(RECORDS);
       return new IndexedDatabase(await resultOf(request), unlock);
     } catch (thrown) {
       unlock();

@@ -18,6 +18,10 @@ export class DatabaseError extends Error {
 
   /** Converts an error of IndexedDB. */
   static of(error: Error | null): DatabaseError {
+    if (error?.name === 'VersionError')
+      return new DatabaseError('io', 'a newer release has written this database. Load the page again', {
+        cause: error,
+      });
     const reason = error?.name === 'QuotaExceededError' ? 'full' : 'io';
     return new DatabaseError(reason, error?.message || 'the browser has closed the database', {
       cause: error,

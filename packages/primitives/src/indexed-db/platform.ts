@@ -9,7 +9,7 @@ interface Eventful {
   oncomplete?: () => void;
   onerror?: () => void;
   onabort?: () => void;
-  onupgradeneeded?: () => void;
+  onupgradeneeded?: (event: { readonly oldVersion: number }) => void;
   readonly error: Error | null;
 }
 

@@ -1,4 +1,6 @@
 import 'fake-indexeddb/auto';
+import { IndexedDatabase } from '@mosaik/primitives/indexed-db';
+import { expect, it } from 'vitest';
 import type { LogStore } from '../../src/index.ts';
 import { indexedDb } from '../../src/indexed-db.ts';
 import { logStoreCompliance } from '../compliance/index.ts';
@@ -19,3 +21,14 @@ logStoreCompliance('indexedDb(name)', () => ({
     await Promise.all(Array.from(names.keys(), (store) => store.close()));
   },
 }));
+
+it('upgrades a database of the previous format, which older releases then refuse', async () => {
+  const openAsBefore = () => IndexedDatabase.open('mosaik-store previous', { waitMs: 1_000, version: 1 });
+  const previous = await openAsBefore();
+  await previous.writer().write({ put: [[['snapshot', 'a'], Uint8Array.of(7)]] });
+  previous.close();
+  const store = indexedDb('previous');
+  expect(await store.loadSnapshot('a')).toEqual(Uint8Array.of(7));
+  await store.close();
+  await expect(openAsBefore()).rejects.toThrow('a newer release');
+});

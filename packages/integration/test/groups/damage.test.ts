@@ -51,7 +51,8 @@ it('a log with a damaged chunk is quarantined when its group is joined, and its 
   others.push(await (await start('second')).join(undefined, SNAPSHOTS));
   const third = await start('third');
   const group = await third.join(sqlite(path), SNAPSHOTS);
-  await group.when().online();
+  // If this member founded the group and closed as its only voter, the others could not continue without its log.
+  await group.log().until(() => group.stats.voters.length === 3);
   for (let put = 0; put < 30; put++) await group.execute({ put: `${put}`, value: 'v'.repeat(50_000) });
   const { member } = group.stats;
   await group.close();

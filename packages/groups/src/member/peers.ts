@@ -107,9 +107,14 @@ export class Peers {
 
   /** Returns the last status of a member, whether or not it is connected. Undefined if the member is unknown. */
   lastStatusOf(member: MemberId): MemberStatus | undefined {
-    const peer = this.peerOf(member);
-    const status = this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
+    const status = this.lastStatusOfNode(member);
     return status?.member === member ? status : undefined;
+  }
+
+  /** Returns the last status from the node of a member. It belongs to another member if the node has lost its log. */
+  lastStatusOfNode(member: MemberId): MemberStatus | undefined {
+    const peer = this.peerOf(member);
+    return this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
   }
 
   /** Returns the last status of each member whose connection was lost after a monotonic time, and that has no new bond. */

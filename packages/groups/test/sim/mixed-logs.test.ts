@@ -1,4 +1,5 @@
 import { simulated } from '@mosaik/raft-log/simulated';
+import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
@@ -74,6 +75,20 @@ it('a member in memory votes again when the voter on disk has restarted', () =>
       await waiting;
       await world.until(() => isFormed([restarted, ...inMemory], 2), { withinMs: 5_000 });
       await expectState(world, restarted, 3);
+    }),
+  ));
+
+it('voters in memory do not wait for a voter whose node has joined again without its log and closes with them', () =>
+  eachSeed(SEEDS, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { onDisk, inMemory } = await startGroup(world, 3, 'in memory');
+      await onDisk.group.close();
+      const replaced = await onDisk.groups.join({ key: 'sim', machine: keyValue<number>() });
+      await replaced.query({ from: '' }, 'strong');
+      expect(replaced.stats.voters).toHaveLength(3);
+      const sinceMs = world.now;
+      await Promise.all([onDisk, ...inMemory].map((node) => node.close()));
+      expect(world.now - sinceMs).toBeLessThan(2_000);
     }),
   ));
 

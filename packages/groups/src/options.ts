@@ -133,7 +133,7 @@ export interface ConsensusOptions {
    */
   readonly compareStateEvery?: number | undefined;
   /**
-   * Clocks, randomness and I/O throw inside `apply`, with an error that names the alternative. Costs a few microseconds per batch of
+   * Clocks, randomness and I/O throw inside `apply`, with an error that names the alternative. Costs up to 50 µs per batch of
    * commands. Default `true`, or `false` if `NODE_ENV` is `production` when the package is loaded.
    */
   readonly guardDeterminism?: boolean | undefined;

@@ -12,7 +12,7 @@ import process, { hrtime, nextTick } from 'node:process';
 import { setImmediate as soon } from 'node:timers';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { machine } from '../src/define.ts';
 import { NondeterminismError } from '../src/errors.ts';
@@ -143,6 +143,25 @@ describe('the determinism guard', () => {
     const worker = new Worker('', { eval: true });
     expect(worker).toBeInstanceOf(Worker);
     await worker.terminate();
+  });
+
+  it('finds and restores a clock that fake timers have replaced', () => {
+    applying(() => {}).apply();
+    vi.useFakeTimers({ now: 7 });
+    onTestFinished(() => void vi.useRealTimers());
+    expect(applying(() => Date.now()).apply).toThrow(NondeterminismError);
+    expect(applying(() => performance.now()).apply).toThrow(NondeterminismError);
+    expect(Date.now()).toBe(7);
+  });
+
+  it('finds and restores a global that has only a getter', () => {
+    const request = (): void => {};
+    const descriptor = { configurable: true, get: () => request };
+    Object.defineProperty(globalThis, 'requestAnimationFrame', descriptor);
+    onTestFinished(() => void Reflect.deleteProperty(globalThis, 'requestAnimationFrame'));
+    const { apply } = applying(() => Reflect.get(globalThis, 'requestAnimationFrame')());
+    expect(apply).toThrow('requestAnimationFrame() inside apply');
+    expect(Object.getOwnPropertyDescriptor(globalThis, 'requestAnimationFrame')).toMatchObject(descriptor);
   });
 
   it('allows everything that is equal on all members', () => {

@@ -1,59 +1,50 @@
 import { CHANCE, LATER, OUTSIDE, reported, TIME } from './violation.ts';
 
-type GuardedGlobal = readonly [target: object, name: string, what: string, instead: string];
+/** The object that has the global, the name, the source notation, and the alternative. Fake timers may replace the object at any time. */
+type GuardedGlobal = readonly [owner: () => object, name: string, what: string, instead: string];
+type Undo = () => void;
 
-/** Functions and constructors to replace: the object that has them, the name, the source notation, and the alternative. */
-function guardedFunctions(): readonly GuardedGlobal[] {
-  return [
-    [Date, 'now', 'Date.now()', TIME],
-    [performance, 'now', 'performance.now()', TIME],
-    [Math, 'random', 'Math.random()', CHANCE],
-    [crypto, 'getRandomValues', 'crypto.getRandomValues()', CHANCE],
-    [crypto, 'randomUUID', 'crypto.randomUUID()', CHANCE],
-    ...ofGlobal(LATER, ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask']),
-    ...ofGlobal(LATER, ['requestAnimationFrame', 'requestIdleCallback']),
-    // A callback runs after the current batch of commands, and batches differ between members.
-    [Promise.prototype, 'then', 'Promise.then()', LATER],
-    [AbortSignal, 'timeout', 'AbortSignal.timeout()', LATER],
-    ...ofGlobal(OUTSIDE, ['fetch']),
-    ...['WebSocket', 'XMLHttpRequest', 'EventSource', 'BroadcastChannel', 'Worker'].map(
-      (name): GuardedGlobal => [globalThis, name, name, OUTSIDE],
-    ),
-  ];
-}
-
-function ofGlobal(instead: string, names: readonly string[]): readonly GuardedGlobal[] {
-  return names.map((name) => [globalThis, name, `${name}()`, instead]);
-}
+/** Functions and constructors to replace. */
+const FUNCTIONS: readonly GuardedGlobal[] = [
+  [() => Date, 'now', 'Date.now()', TIME],
+  [() => performance, 'now', 'performance.now()', TIME],
+  [() => Math, 'random', 'Math.random()', CHANCE],
+  [() => crypto, 'getRandomValues', 'crypto.getRandomValues()', CHANCE],
+  [() => crypto, 'randomUUID', 'crypto.randomUUID()', CHANCE],
+  ...ofGlobal(LATER, '()', ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask']),
+  ...ofGlobal(LATER, '()', ['requestAnimationFrame', 'requestIdleCallback']),
+  // A callback runs after the current batch of commands, and batches differ between members.
+  [() => Promise.prototype, 'then', 'Promise.then()', LATER],
+  [() => AbortSignal, 'timeout', 'AbortSignal.timeout()', LATER],
+  ...ofGlobal(OUTSIDE, '()', ['fetch']),
+  ...ofGlobal(OUTSIDE, '', ['WebSocket', 'XMLHttpRequest', 'EventSource', 'BroadcastChannel', 'Worker']),
+];
 
 /** Properties to replace. Their values are not read here, because some platforms print a warning on access. */
-function guardedValues(): readonly GuardedGlobal[] {
-  return [
-    [performance, 'timeOrigin', 'performance.timeOrigin', TIME],
-    ...['localStorage', 'sessionStorage', 'indexedDB'].map(
-      (name): GuardedGlobal => [globalThis, name, name, OUTSIDE],
-    ),
-  ];
+const VALUES: readonly GuardedGlobal[] = [
+  [() => performance, 'timeOrigin', 'performance.timeOrigin', TIME],
+  ...ofGlobal(OUTSIDE, '', ['localStorage', 'sessionStorage', 'indexedDB']),
+];
+
+function ofGlobal(instead: string, suffix: '()' | '', names: readonly string[]): readonly GuardedGlobal[] {
+  return names.map((name) => [() => globalThis, name, `${name}${suffix}`, instead]);
 }
 
-/** Makes nondeterministic globals report their use. The returned function restores them. */
-export function replaceGlobals(): () => void {
-  const undo = [
-    ...guardedFunctions()
-      .filter(([target, name]) => typeof Reflect.get(target, name) === 'function')
-      .map(replaceFunction),
-    ...guardedValues()
-      .filter(([target, name]) => name in target)
-      .map(replaceValue),
-    replaceDate(),
-  ].reverse();
+/** Makes nondeterministic globals report their use. The returned function restores them. This runs for each batch of commands. */
+export function replaceGlobals(): Undo {
+  const undo: (Undo | undefined)[] = [];
+  for (const guarded of FUNCTIONS) undo.push(replaceFunction(guarded));
+  for (const guarded of VALUES) undo.push(replaceValue(guarded));
+  undo.push(replaceDate());
   return () => {
-    for (const step of undo) step();
+    while (undo.length > 0) undo.pop()?.();
   };
 }
 
-function replaceFunction([target, name, what, instead]: GuardedGlobal): () => void {
+function replaceFunction([owner, name, what, instead]: GuardedGlobal): Undo | undefined {
+  const target = owner();
   const original = Reflect.get(target, name) as (...values: unknown[]) => unknown;
+  if (typeof original !== 'function') return undefined;
   // A function expression supports `new`, unlike an arrow function.
   function replacement(this: unknown, ...values: unknown[]): unknown {
     reported({ what, instead, replacement });
@@ -61,10 +52,22 @@ function replaceFunction([target, name, what, instead]: GuardedGlobal): () => vo
       ? Reflect.apply(original, this, values)
       : Reflect.construct(original, values);
   }
-  return define(target, name, { writable: true, value: replacement });
+  return assign(target, name, replacement) ?? define(target, name, { writable: true, value: replacement });
 }
 
-function replaceValue([target, name, what, instead]: GuardedGlobal): () => void {
+/** Replaces a writable property, also an inherited one, in half the time of `define`. Returns undefined for other properties. */
+function assign(target: object | null, name: string, value: unknown): Undo | undefined {
+  if (target === null) return undefined;
+  const own = Object.getOwnPropertyDescriptor(target, name);
+  if (own === undefined) return assign(Object.getPrototypeOf(target), name, value);
+  if (own.writable !== true) return undefined;
+  Reflect.set(target, name, value);
+  return () => Reflect.set(target, name, own.value);
+}
+
+function replaceValue([owner, name, what, instead]: GuardedGlobal): Undo | undefined {
+  const target = owner();
+  if (!(name in target)) return undefined;
   const own = Object.getOwnPropertyDescriptor(target, name);
   const holder = own === undefined ? Object.getPrototypeOf(target) : undefined;
   function get(): unknown {
@@ -74,9 +77,9 @@ function replaceValue([target, name, what, instead]: GuardedGlobal): () => void 
   return define(target, name, { get });
 }
 
-function define(target: object, name: string, descriptor: PropertyDescriptor): () => void {
+function define(target: object, name: string, descriptor: PropertyDescriptor): Undo | undefined {
   const own = Object.getOwnPropertyDescriptor(target, name);
-  if (own?.configurable === false) return () => {};
+  if (own?.configurable === false) return undefined;
   Object.defineProperty(target, name, {
     configurable: true,
     enumerable: own?.enumerable ?? false,
@@ -89,7 +92,7 @@ function define(target: object, name: string, descriptor: PropertyDescriptor): (
 }
 
 /** `new Date()` and `Date()` read the clock. `new Date(value)` does not, and remains allowed. */
-function replaceDate(): () => void {
+function replaceDate(): Undo {
   const RealDate = globalThis.Date;
   const handler: Required<Pick<ProxyHandler<DateConstructor>, 'construct' | 'apply'>> = {
     construct(target, values, newTarget) {

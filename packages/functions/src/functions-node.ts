@@ -13,6 +13,7 @@ import {
   type PeerId,
   type Scope,
   shortId,
+  TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { createLoopback } from '@mosaik/streams';
@@ -48,6 +49,7 @@ export class FunctionsNode extends Closable implements Functions {
   /** Links for calls with streams. Busy streams fill the buffers of a link with thousands of messages, for which other calls would wait. */
   readonly #streamLinks: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
+  readonly #aborts: TurnBudget;
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
   readonly #callerChecks: CallerChecks;
@@ -57,6 +59,7 @@ export class FunctionsNode extends Closable implements Functions {
     super();
     const { transport, discovery } = options;
     this.#options = options;
+    this.#aborts = new TurnBudget(transport.runtime, FAILURES_PER_TURN);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'functions',
@@ -158,6 +161,7 @@ export class FunctionsNode extends Closable implements Functions {
       handlers: () => this.#handlersOf(definition.id),
       changes: this.#changes,
       pending: this.#pending,
+      aborts: this.#aborts,
     });
     const call = isStreamed(definition, 'response') ? node.stream.bind(node) : node.call.bind(node);
     return Object.assign(call, {

@@ -10,6 +10,7 @@ import {
   requirePositive,
   type Scope,
   startSpan,
+  type TurnBudget,
   toError,
   traced,
   type WatchSource,
@@ -27,6 +28,7 @@ import { HandlerRecord } from './handler-record.ts';
 import { HedgedCall } from './hedged-call.ts';
 import type { CallLinks } from './links.ts';
 import { type CallOutput, type CallRoute, PendingCall, type RequestSender } from './pending-call.ts';
+import { SingleResponse } from './single-response.ts';
 import type { HandlerTickets } from './ticket-checks.ts';
 
 /** Default timeout of a call with a single response. */
@@ -53,6 +55,8 @@ interface CallerNodeOptions {
   readonly changes: WatchSource<number>;
   /** The pending calls of all callers of this node. */
   readonly pending: InFlightSet<PendingCall>;
+  /** Shared by all callers of this node, see `CallRoute`. */
+  readonly aborts: TurnBudget;
 }
 
 interface CallStart {
@@ -199,6 +203,7 @@ export class CallerNode {
       const trace = span?.context;
       call = this.#start(payload, { options, defaultMs: Number.POSITIVE_INFINITY, output, trace });
       for (let next = await responses.take(); next !== undefined; next = await responses.take()) {
+        if (options.signal?.aborted) throw this.#unreadError(responses, options.signal);
         call.consumed(next);
         yield await this.#decode(next);
       }
@@ -256,7 +261,7 @@ export class CallerNode {
   }
 
   #createRoute(): CallRoute {
-    const { definition, scope, links, inFlight, changes, metrics, tickets } = this.#options;
+    const { definition, scope, links, inFlight, changes, metrics, tickets, aborts } = this.#options;
     const { runtime } = scope;
     const load = {
       inFlight,
@@ -283,6 +288,7 @@ export class CallerNode {
         ? (handler) => tickets.refusalOf(this.known.find(({ peer }) => peer === handler.peer) ?? handler)
         : undefined,
       subscribe: (listener) => changes.subscribe(listener),
+      aborts,
       countFailure: (code) => metrics.failed(code),
       restore: (failure) => this.#restore(failure),
     };
@@ -342,42 +348,15 @@ export class CallerNode {
     }
   }
 
+  /** The error of a stream whose signal was aborted before its received responses were read. */
+  #unreadError({ isComplete }: ReceivedMessages, { reason }: AbortSignal): CallError {
+    const message = `the call of "${this.definition.name}" was aborted`;
+    return new CallError('ERR_CALL_ABORTED', message, isComplete ? 'ran' : 'unknown', { cause: reason });
+  }
+
   #error(code: CallError['code'], what: string, cause?: Error): CallError {
     const message = `the call of "${this.definition.name}" ${what}`;
     return new CallError(code, message, 'notStarted', cause === undefined ? {} : { cause });
-  }
-}
-
-/** Settles the promise of a call with a single response. */
-class SingleResponse implements CallOutput {
-  /** The call, which is cancelled if further responses follow. */
-  call: PendingCall | undefined;
-  readonly #decode: (response: Uint8Array) => unknown;
-  readonly #resolve: (response: unknown) => void;
-  readonly #reject: (error: unknown) => void;
-
-  constructor(
-    decode: (response: Uint8Array) => unknown,
-    resolve: (response: unknown) => void,
-    reject: (error: unknown) => void,
-  ) {
-    this.#decode = decode;
-    this.#resolve = resolve;
-    this.#reject = reject;
-  }
-
-  onResponse(response: Uint8Array | undefined, isLast: boolean): void {
-    // Only a faulty handler sends further responses.
-    if (!isLast) this.call?.cancel();
-    try {
-      this.#resolve(this.#decode(response as Uint8Array));
-    } catch (thrown) {
-      this.#reject(thrown);
-    }
-  }
-
-  async onError(error: CallError | Promise<Error>): Promise<void> {
-    this.#reject(await error);
   }
 }
 

@@ -9,6 +9,7 @@ import {
   type PeerId,
   type Runtime,
   type Timer,
+  type TurnBudget,
   toError,
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
@@ -46,6 +47,8 @@ export interface CallRoute {
   readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
   /** Calls `listener` when the known handlers may have changed. */
   readonly subscribe: (listener: () => void) => () => void;
+  /** Limits the aborted calls of this node that are reported in one turn of the event loop. */
+  readonly aborts: TurnBudget;
   /** Counts a call without a result. */
   readonly countFailure: (code: CallErrorCode) => void;
   /** Restores an error that the function declares. */
@@ -62,6 +65,11 @@ export interface CallOutput {
 
 /** Sends a stream of requests to the handler that has accepted it. Rejects when the source fails or a request is invalid. */
 export type RequestSender = (handler: OutgoingCall) => Promise<void>;
+
+interface ErrorDetails {
+  readonly outcome?: CallError['outcome'];
+  readonly cause?: unknown;
+}
 
 interface PendingCallOptions {
   readonly route: CallRoute;
@@ -100,8 +108,8 @@ export class PendingCall implements ResponseListener {
   #timer: Timer | undefined;
   /** Ends the wait for a handler. */
   #stopWaiting: (() => void) | undefined;
-  /** Ends the review of the handler's tickets. */
   #ignoreSignal: (() => void) | undefined;
+  /** Ends the review of the handler's tickets. */
   #endReview: (() => void) | undefined;
 
   constructor(options: PendingCallOptions) {
@@ -308,8 +316,14 @@ export class PendingCall implements ResponseListener {
     this.#next();
   }
 
+  /** One signal may abort thousands of calls. They all end at once, but their errors, which take most of the time, are created in turns. */
   #onAborted(): void {
-    this.#fail('ERR_CALL_ABORTED', 'was aborted', { cause: this.#options.signal?.reason });
+    const { route, signal, output } = this.#options;
+    const details = { outcome: this.#outcome, cause: signal?.reason };
+    const report = (): void => output.onError(this.#error('ERR_CALL_ABORTED', 'was aborted', details));
+    this.cancel();
+    if (route.aborts.spendItems() === undefined) report();
+    else void route.aborts.admit().then(report);
   }
 
   #onTimeout(): void {
@@ -319,20 +333,22 @@ export class PendingCall implements ResponseListener {
     this.#fail('ERR_CALL_TIMEOUT', `has not ended within ${Math.round(timeoutMs)} ms${reason}`);
   }
 
-  #fail(
-    code: CallErrorCode,
-    what: string,
-    {
-      outcome = this.#outcome,
-      cause,
-    }: { readonly outcome?: CallError['outcome']; readonly cause?: unknown } = {},
-  ): void {
+  #fail(code: CallErrorCode, what: string, details: ErrorDetails = {}): void {
     if (this.#isOver) return;
+    const error = this.#error(code, what, details);
     this.#attempt?.cancel();
+    this.#endWith(error);
+  }
+
+  #error(code: CallErrorCode, what: string, { outcome = this.#outcome, cause }: ErrorDetails): CallError {
     const { name, countFailure } = this.#options.route;
     countFailure(code);
-    const message = `the call of "${name}" ${what}`;
-    this.#endWith(new CallError(code, message, outcome, cause === undefined ? {} : { cause }));
+    return new CallError(
+      code,
+      `the call of "${name}" ${what}`,
+      outcome,
+      cause === undefined ? {} : { cause },
+    );
   }
 
   get #outcome(): CallError['outcome'] {

@@ -6,6 +6,11 @@ export class ReceivedMessages {
   #error: Error | Promise<Error> | undefined;
   #wake: (() => void) | undefined;
 
+  /** Whether the end of the stream has arrived. */
+  get isComplete(): boolean {
+    return this.#isEnded;
+  }
+
   /** Adds a message, or only reports the end of the stream. */
   readonly add = (message: Uint8Array | undefined, isLast: boolean): void => {
     if (message !== undefined) this.#messages.push(message);

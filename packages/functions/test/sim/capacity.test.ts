@@ -168,6 +168,49 @@ it('a node ends thousands of calls over several turns when it closes, and refuse
     expect(new Set(codes)).toEqual(new Set(['ERR_CALL_ABORTED']));
   }));
 
+it('a signal cancels thousands of calls at once, and they are rejected over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const work = node.functions.caller(Work);
+    const abort = new AbortController();
+    const errors: unknown[] = [];
+    const calls = Array.from({ length: 2_000 }, () =>
+      work('first', { signal: abort.signal }).catch((error: unknown) => errors.push(error)),
+    );
+    await world.until(() => node.functions.waiting[0]?.count === calls.length);
+    abort.abort('enough');
+    expect(node.functions.waiting).toEqual([]);
+    await calls[0];
+    expect(errors.length).toBeLessThan(calls.length);
+    await Promise.all(calls);
+    const expected = { code: 'ERR_CALL_ABORTED', outcome: 'notStarted', cause: 'enough' };
+    expect(errors).toMatchObject(calls.map(() => expected));
+  }));
+
+it.each([
+  { count: 100, outcome: 'ran' },
+  { count: Number.POSITIVE_INFINITY, outcome: 'unknown' },
+])('a signal ends a stream of $count responses although further ones have arrived', ({ count, outcome }) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, node } = await startNodes(world, 'caller', 'node');
+    node.functions.handler(Watch, async function* (text) {
+      for (let index = 0; index < count; index++) yield text;
+    });
+    const abort = new AbortController();
+    const responses = caller.functions
+      .caller(Watch)('busy', { signal: abort.signal })
+      [Symbol.asyncIterator]();
+    await responses.next();
+    await world.sleep(1_000);
+    abort.abort('enough');
+    await expect(responses.next()).rejects.toMatchObject({
+      code: 'ERR_CALL_ABORTED',
+      outcome,
+      cause: 'enough',
+    });
+  }),
+);
+
 it('leaving a stream of responses cancels its call although a read is pending', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { caller, node } = await startNodes(world, 'caller', 'node');

@@ -1,0 +1,35 @@
+import type { CallError } from '../errors.ts';
+import type { CallOutput, PendingCall } from './pending-call.ts';
+
+/** Settles the promise of a call with a single response. */
+export class SingleResponse implements CallOutput {
+  /** The call, which is cancelled if further responses follow. */
+  call: PendingCall | undefined;
+  readonly #decode: (response: Uint8Array) => unknown;
+  readonly #resolve: (response: unknown) => void;
+  readonly #reject: (error: unknown) => void;
+
+  constructor(
+    decode: (response: Uint8Array) => unknown,
+    resolve: (response: unknown) => void,
+    reject: (error: unknown) => void,
+  ) {
+    this.#decode = decode;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  onResponse(response: Uint8Array | undefined, isLast: boolean): void {
+    // Only a faulty handler sends further responses.
+    if (!isLast) this.call?.cancel();
+    try {
+      this.#resolve(this.#decode(response as Uint8Array));
+    } catch (thrown) {
+      this.#reject(thrown);
+    }
+  }
+
+  async onError(error: CallError | Promise<Error>): Promise<void> {
+    this.#reject(await error);
+  }
+}

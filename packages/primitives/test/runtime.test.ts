@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { AbortedError, InvalidArgumentError, TimeoutError } from '../src/errors.ts';
 import {
@@ -82,6 +83,18 @@ describe('the system runtime', () => {
 
     expect(await firedBeforeUrgent).toBeLessThanOrEqual(100);
     await Promise.all(timers);
+  });
+
+  it('reports the error of a timer as uncaught, also if the timer had to wait for a later turn', () => {
+    const program = `
+      import { systemRuntime } from '${new URL('../src/runtime/system.ts', import.meta.url)}';
+      process.on('uncaughtException', (error, origin) => console.log(origin, error.message));
+      const workFor = (durationMs) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
+      for (let index = 0; index < 100; index++) systemRuntime.setTimer(0, () => index === 90 && workFor(11));
+      systemRuntime.setTimer(0, () => { throw new Error('late'); });
+      workFor(2);`;
+    const output = execFileSync(process.execPath, ['--input-type=module', '--eval', program]);
+    expect(String(output)).toBe('uncaughtException late\n');
   });
 
   it('refuses an invalid delay', () => {

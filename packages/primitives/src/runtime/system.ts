@@ -41,8 +41,15 @@ class SystemTimer implements Timer {
   #onDue(): void {
     const admitted = this.#isUrgent ? undefined : pacer.admit();
     if (admitted === undefined) this.#callback?.();
-    else void admitted.then(() => this.#callback?.());
+    else admitted.then(() => this.#callback?.()).catch(throwUncaught);
   }
+}
+
+/** Reports an error as that of any other timer. Many programs only log unhandled rejections, and would continue after a bug. */
+function throwUncaught(thrown: unknown): void {
+  queueMicrotask(() => {
+    throw thrown;
+  });
 }
 
 function randomBytes(count: number): Uint8Array {

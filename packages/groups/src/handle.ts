@@ -1,5 +1,4 @@
 import {
-  abortable,
   type Condition,
   createWatch,
   type GroupId,
@@ -313,7 +312,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
 
   #untilFresh({ signal }: WaitOptions): Promise<void> {
     const { reads, changes } = this.#member;
-    const fresh = waitFor<void>('a strong query', signal, (resolve, reject) => {
+    return waitFor<void>('a strong query', signal, (resolve, reject) => {
       const read = reads.begin(resolve);
       const unsubscribe = changes.subscribe(() => {
         try {
@@ -329,7 +328,6 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
         read.cancel();
       };
     });
-    return abortable(fresh, 'a strong query', { signal });
   }
 
   #untilReadable(options: WaitOptions): Promise<void> {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { AbortedError, InvalidArgumentError, TimeoutError } from '../src/errors.ts';
 import {
+  abortable,
   jitter,
   randomInt,
   sample,
@@ -174,4 +175,11 @@ describe('random numbers', () => {
     expect(sample(systemRuntime, [], 3)).toEqual([]);
     expect(sample(systemRuntime, items, -1)).toEqual([]);
   });
+});
+
+it('a wait with an aborted signal handles the rejection of its promise', async () => {
+  const work = Promise.reject(new Error('too late'));
+  await expect(abortable(work, 'work', { signal: AbortSignal.abort() })).rejects.toBeInstanceOf(AbortedError);
+  // The test run fails if an unhandled rejection is reported at the end of this turn.
+  await yieldNow(systemRuntime);
 });

@@ -263,6 +263,9 @@ describe('queries', () => {
       await world.sleep(3_000);
       limit.abort();
       await expect(strong).rejects.toThrow(/aborted/);
+      await expect(leader.group.query({ get: 'x' }, 'strong', { signal: limit.signal })).rejects.toThrow(
+        /aborted/,
+      );
       const waiting = valueAt(leader, 'x');
       world.faults.clear();
       expect(await waiting).toBe(2);

@@ -65,6 +65,8 @@ export function yieldNow(runtime: Runtime): Promise<void> {
 /** Waits for `promise` until `signal` is aborted. The work behind the promise continues. */
 export function abortable<T>(promise: Promise<T>, what: string, options: WaitOptions = {}): Promise<T> {
   if (options.signal === undefined) return promise;
+  // The wait does not begin, so a rejection would be unhandled.
+  if (options.signal.aborted) promise.catch(() => {});
   return waitFor<T>(what, options.signal, (resolve, reject) => {
     promise.then(resolve, (thrown) => reject(toError(thrown)));
     return () => {};

@@ -1,5 +1,5 @@
 import { AbortedError } from './errors.ts';
-import type { WaitOptions } from './runtime/wait.ts';
+import { type WaitOptions, waitFor } from './runtime/wait.ts';
 
 /** The result that ends an iteration. All iterators share it. */
 export const DONE: IteratorReturnResult<void> = Object.freeze({ done: true, value: undefined });
@@ -74,6 +74,36 @@ export function interruptible<T>(
     return finish(value);
   };
   return generator;
+}
+
+/** The state of a generator that waits for changes. */
+export interface Iteration {
+  /** Whether `return()` was called. The generator must then end instead of waiting. */
+  isReturned: boolean;
+  /** Ends the current wait, see {@link woken}. */
+  wake: (() => void) | undefined;
+}
+
+/** Creates a generator whose `return()` wakes it. */
+export function wakeable<T>(
+  generate: (iteration: Iteration) => AsyncGenerator<T, void, void>,
+): AsyncGenerator<T, void, void> {
+  const iteration: Iteration = { isReturned: false, wake: undefined };
+  return interruptible(generate(iteration), () => {
+    iteration.isReturned = true;
+    iteration.wake?.();
+  });
+}
+
+/** Resolves when the iteration is woken or `signal` is aborted. */
+export function woken(iteration: Iteration, signal: AbortSignal | undefined): Promise<void> {
+  const change = waitFor<void>('waiting for a change', signal, (resolve) => {
+    iteration.wake = resolve;
+    return () => {
+      iteration.wake = undefined;
+    };
+  });
+  return endedBy(signal, change, undefined);
 }
 
 /** Converts the items of a generator. Passes `return()` on at once. */

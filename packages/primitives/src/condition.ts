@@ -1,4 +1,4 @@
-import { endedBy } from './async-iterator.ts';
+import { type Iteration, wakeable, woken } from './async-iterator.ts';
 import { ClosedError } from './errors.ts';
 import { requireWaitOptions } from './options.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
@@ -163,7 +163,10 @@ class ConditionNode implements Condition {
 
   #combine(other: Condition, { word, check, ended }: Combination): Condition {
     const subscribe = (listener: () => void): (() => void) => {
-      const ends = [this.#source.subscribe(listener), other.subscribe(listener)];
+      // Only the source also reports the end of a condition.
+      const ends = [this.#source, #source in other ? other.#source : other].map((one) =>
+        one.subscribe(listener),
+      );
       return () => {
         for (const end of ends) end();
       };
@@ -187,9 +190,12 @@ class ConditionNode implements Condition {
     });
   }
 
-  async *transitions(options: WaitOptions = {}): AsyncGenerator<boolean, void, void> {
-    let wake: (() => void) | undefined;
-    const unsubscribe = this.#source.subscribe(() => wake?.());
+  transitions(options: WaitOptions = {}): AsyncGenerator<boolean, void, void> {
+    return wakeable((iteration) => this.#transitions(iteration, options));
+  }
+
+  async *#transitions(iteration: Iteration, options: WaitOptions): AsyncGenerator<boolean, void, void> {
+    const unsubscribe = this.#source.subscribe(() => iteration.wake?.());
     try {
       let last: boolean | undefined;
       while (!options.signal?.aborted) {
@@ -199,14 +205,8 @@ class ConditionNode implements Condition {
           yield isMet;
           continue;
         }
-        if (this.ended !== undefined) return;
-        const change = waitFor<void>(`waiting until ${this.description}`, options.signal, (resolve) => {
-          wake = resolve;
-          return () => {
-            wake = undefined;
-          };
-        });
-        await endedBy(options.signal, change, undefined);
+        if (this.ended !== undefined || iteration.isReturned) return;
+        await woken(iteration, options.signal);
       }
     } finally {
       unsubscribe();

@@ -1,4 +1,4 @@
-import { endedBy, interruptible } from './async-iterator.ts';
+import { type Iteration, wakeable, woken } from './async-iterator.ts';
 import { ClosedError, toError } from './errors.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 import { safeListener } from './safe-listener.ts';
@@ -42,13 +42,6 @@ export function createWatch<T>(
   options: { readonly equals?: (a: T, b: T) => boolean } = {},
 ): WatchSource<T> {
   return new WatchNode(initial, options.equals ?? Object.is);
-}
-
-/** One iteration over the values of a watch. */
-interface Iteration {
-  isReturned: boolean;
-  /** Ends the wait for a change. */
-  wake: (() => void) | undefined;
 }
 
 class WatchNode<T> implements WatchSource<T> {
@@ -137,11 +130,7 @@ class WatchNode<T> implements WatchSource<T> {
   }
 
   values(options: WaitOptions = {}): AsyncGenerator<T, void, void> {
-    const iteration: Iteration = { isReturned: false, wake: undefined };
-    return interruptible(this.#values(iteration, options), () => {
-      iteration.isReturned = true;
-      iteration.wake?.();
-    });
+    return wakeable((iteration) => this.#values(iteration, options));
   }
 
   async *#values(iteration: Iteration, options: WaitOptions): AsyncGenerator<T, void, void> {
@@ -161,13 +150,7 @@ class WatchNode<T> implements WatchSource<T> {
         } else if (this.#closed || iteration.isReturned) {
           return;
         } else {
-          const change = waitFor<void>('watching', options.signal, (resolve) => {
-            iteration.wake = resolve;
-            return () => {
-              iteration.wake = undefined;
-            };
-          });
-          await endedBy(options.signal, change, undefined);
+          await woken(iteration, options.signal);
         }
       }
     } finally {

@@ -244,6 +244,24 @@ describe('a condition', () => {
     });
   });
 
+  it('ends a pending wait for one of two conditions when the second one ends last', async () => {
+    const watches = [createWatch(0), createWatch(0)] as const;
+    const over = (watch: WatchSource<number>) =>
+      watchCondition({ watch, check: () => watch.value > 1, description: 'over 1', closed: 'closed' });
+    const waiting = over(watches[0]).or(over(watches[1])).wait();
+    for (const watch of watches) watch.close();
+    await expect(waiting).rejects.toBeInstanceOf(ClosedError);
+  });
+
+  it('ends a pending read when its iteration is left', async () => {
+    const states = over(createWatch(0), 1).transitions();
+    await states.next();
+    const pending = states.next();
+    await settle();
+    await states.return();
+    expect(await pending).toMatchObject({ done: true });
+  });
+
   it('notifies listeners only of changes', () => {
     const watch = createWatch(0);
     const seen: boolean[] = [];

@@ -1,4 +1,4 @@
-import { createLog, type Runtime } from '@mosaik/primitives';
+import { createLog, type MosaikError, type Runtime } from '@mosaik/primitives';
 
 /** Codes of errors that only report that a node was closed, or that the program has aborted a call. */
 const ENDED: ReadonlySet<unknown> = new Set([
@@ -37,8 +37,9 @@ export function ignoreClosedErrors(runtime: Pick<Runtime, 'now'>): void {
 /** Handles uncaught exceptions and unhandled rejections. Rethrows all errors that it does not ignore. */
 function onUncaught(error: unknown): void {
   if (process.listenerCount('uncaughtException') > 1) return;
-  const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
-  if (ENDED.has(code) && !isOver()) {
+  const { code, message, cause } = (error ?? {}) as Partial<MosaikError>;
+  const reason = code === 'ERR_SEND_MANY' ? (cause as MosaikError).code : code;
+  if (ENDED.has(reason) && !isOver()) {
     const report = (): void =>
       log.alert(
         'this part of the program has ended, because a node was closed and it did not catch the error: %s',

@@ -10,6 +10,7 @@ export type ProgressParts = SpaceParts & { readonly cursor: CellDefinition<Curso
 
 /** The part of the space that this file uses. The types of a generic space cannot be resolved here. */
 type ProgressSpace = Space<{ readonly cursor: CellDefinition<Cursor> }>;
+type Apply<Out> = (record: ReplayedDatum<Out> | ReplayGap, transaction: unknown) => void;
 
 /**
  * Applies each datum of a retained stream exactly once to a space, even if processes crash. The position in the stream is stored in the same
@@ -17,7 +18,7 @@ type ProgressSpace = Space<{ readonly cursor: CellDefinition<Cursor> }>;
  *
  * If a log has been replaced and no node retains it, `apply` receives a gap without an end, and the other logs continue.
  *
- * Runs until `signal` is aborted. Rejects when `apply` throws, the replay fails or the space is closed; a further call then continues with the same record.
+ * Runs until `signal` is aborted, and then resolves. Rejects when `apply` throws, the replay fails or the space is closed; a further call then continues with the same record.
  *
  * @param replay starts a replay, such as `(from) => node.store.replay(Payments, { from })`.
  * @param apply changes the collections of the transaction. It can run several times for a record, so it must have no other effects.
@@ -28,7 +29,21 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   apply: (record: ReplayedDatum<Out> | ReplayGap, transaction: Transaction<Parts>) => void,
   { signal }: WaitOptions = {},
 ): Promise<void> {
-  const progress = space as unknown as ProgressSpace;
+  try {
+    await applyRecords(replay, space as unknown as ProgressSpace, apply as Apply<Out>, { signal });
+  } catch (thrown) {
+    // An aborted transaction may still take effect. Its position is then stored, too.
+    const code = (thrown as MosaikError | undefined)?.code;
+    if (!signal?.aborted || (code !== 'ERR_ABORTED' && code !== 'ERR_COMMAND_ABORTED')) throw thrown;
+  }
+}
+
+async function applyRecords<Out>(
+  replay: (from: ReplayFrom) => Replay<Out>,
+  progress: ProgressSpace,
+  apply: Apply<Out>,
+  { signal }: WaitOptions,
+): Promise<void> {
   let maxRecords = BATCH_RECORDS;
   while (signal?.aborted !== true) {
     if (progress.why().code === 'closed') throw new ClosedError('the space is closed');
@@ -42,7 +57,7 @@ export async function processOnce<Out, Parts extends ProgressParts>(
         .transact(
           (transaction) => {
             if (transaction.cursor.entry()?.version !== position) return false;
-            for (const record of news) apply(record, transaction as unknown as Transaction<Parts>);
+            for (const record of news) apply(record, transaction);
             transaction.cursor.set(cursor);
             return true;
           },

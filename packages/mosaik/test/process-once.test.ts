@@ -106,6 +106,32 @@ describe('processOnce', () => {
     });
   });
 
+  it('resolves if its signal is aborted during a transaction, and a further call applies the rest', async () => {
+    const Numbers = stream<number>('numbers');
+    const Sums = space('sums', { sum: cell<number>('sum'), cursor: cell<Cursor>('cursor') });
+    const world = createWorld({ seed: 2, networkName: 'demo' });
+    await world.run(async () => {
+      const host = world.host('node');
+      const { streams, store, collections } = await Network.create('demo', { transport: host.transport() });
+      await store.retain(Numbers, { storage: new LogDisk().mount(host.runtime) });
+      await streams.producer(Numbers).sendMany(Array.from({ length: 200 }, () => 1));
+      const sums = await collections.open(Sums);
+      const add = (stop: AbortController, last: number): Promise<void> =>
+        processOnce(
+          (from) => store.replay(Numbers, { from }),
+          sums,
+          (_, { sum }) => {
+            sum.set((sum.get() ?? 0) + 1);
+            if (sum.get() === last) stop.abort();
+          },
+          { signal: stop.signal },
+        );
+      await add(new AbortController(), 100);
+      await Promise.race([add(new AbortController(), 201), world.until(() => sums.sum.get() === 200)]);
+      expect(sums.sum.get()).toBe(200);
+    });
+  });
+
   it('applies one gap for a log that was replaced while it did not run, and continues with the new log', async () => {
     const Words = stream<string>('words');
     const Journal = space('journal', { seen: map<number>('seen'), cursor: cell<Cursor>('cursor') });

@@ -1,3 +1,4 @@
+import { CommandAbortedError } from '@mosaik/groups';
 import {
   AbortedError,
   ClosedError,
@@ -107,6 +108,7 @@ export class LockClaim implements HeldLock {
     } catch (thrown) {
       // The group may still add the position. It would block all other processes until its lease ends.
       if ((thrown as { readonly effect?: string }).effect === 'unknown') void leave(writer, { key, leaseMs });
+      if (thrown instanceof CommandAbortedError) throwIfAborted(signal, 'waiting until the lock is free');
       throw thrown;
     }
     // Without an entry, the position is already lost, and the token is not used.

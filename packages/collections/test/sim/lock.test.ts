@@ -265,7 +265,7 @@ it('an acquire that is aborted after its command was sent does not block the loc
       const aborted = own.acquire({ leaseMs: 60_000, signal: stop.signal });
       await world.sleep(0);
       stop.abort();
-      await expect(aborted).rejects.toMatchObject({ effect: 'unknown' });
+      await expect(aborted).rejects.toMatchObject({ code: 'ERR_ABORTED', cause: stop.signal.reason });
       const startedAtMs = world.now;
       await using _ = await own.acquire();
       expect(world.now - startedAtMs).toBeLessThan(1_000);

@@ -21,6 +21,10 @@ if (work === 'send' || work === 'own') {
     await sleep(10);
   }
 }
+if (work === 'sendMany') {
+  const producer = node.streams.producer(Readings);
+  while (true) await producer.sendMany([20, 21]).then(() => sleep(10));
+}
 if (work === 'receive') {
   for await (const celsius of node.streams.consumer(Readings)) console.log(celsius);
   console.log('the loop has ended');

@@ -44,6 +44,7 @@ it('a program that closes its node on SIGTERM need not catch the error with whic
 describe('a program with handleSignals', () => {
   it.each([
     ['send', 'SIGTERM'],
+    ['sendMany', 'SIGTERM'],
     ['receive', 'SIGTERM'],
     ['lead', 'SIGTERM'],
     ['wait', 'SIGINT'],

@@ -8,6 +8,7 @@ import {
   shortId,
   type Timer,
   type TurnBudget,
+  throwIfAborted,
   type WaitOptions,
   type WatchSource,
   yieldNow,
@@ -141,6 +142,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   async receive(options: WaitOptions = {}): Promise<Out> {
     requireWaitOptions(options);
+    throwIfAborted(options.signal, 'waiting for a datum');
     const { done, value } = await this.next(options);
     if (done === true) throw new ClosedError(`the consumer of ${this.name} is closed`);
     return value;

@@ -63,6 +63,21 @@ describe('a consumer', () => {
     });
   });
 
+  it('takes no buffered datum with a signal that is aborted', async () => {
+    await inWorld({ seed: 2 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items);
+      const consumer = consumerNode.streams.consumer(Items);
+      await producer.when().subscribed();
+      await producer.send({ n: 1, weight: KILOBYTE });
+      await world.until(() => consumer.stats.unread === 1);
+      await expect(consumer.receive({ signal: AbortSignal.abort() })).rejects.toMatchObject({
+        code: 'ERR_ABORTED',
+      });
+      expect(consumer.stats.unread).toBe(1);
+    });
+  });
+
   it('buffers no more unread data than configured, here and at the producer', async () => {
     await inWorld({ seed: 3, network: { bytesPerSecond: 5e6 } }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

@@ -241,7 +241,7 @@ function isLast(member: MemberContext, incarnation: LogIncarnation, leaving: Gra
     isServed(status, incarnation, upTo);
   return (
     peers.all().every(({ status }) => status.isLeaving || isBystander(status)) &&
-    (!losesVote || others.every((id) => peers.lastStatusOfNode(id)?.isLeaving))
+    (!losesVote || others.every((id) => peers.isLeaving(id)))
   );
 }
 

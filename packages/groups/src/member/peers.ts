@@ -43,6 +43,8 @@ export class Peers {
   readonly #byPeer = new Map<PeerId, BondedPeer>();
   /** The peer as which a member was last seen. A member whose node got a new key returns as another peer. */
   readonly #peerOf = new Map<MemberId, PeerId>();
+  /** Whether a member was leaving when it was last seen. */
+  readonly #isLeaving = new Map<MemberId, boolean>();
   /** Peers whose bond has ended, in the order in which the bonds ended. */
   readonly #gone = new Map<PeerId, GonePeer>();
   /** This member itself, once its log is open. */
@@ -66,6 +68,7 @@ export class Peers {
     if (status.member === this.self?.member) throw new DuplicateMemberError(bond.peer);
     const before = this.#byPeer.get(bond.peer);
     setNewest(this.#peerOf, status.member, bond.peer, GONE_MAX);
+    setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const cutOffSinceMs = status.isCutOff ? (before?.cutOffSinceMs ?? nowMs) : undefined;
     const isSame = before?.status.member === status.member;
     const predecessorGoneAtMs = isSame
@@ -86,6 +89,7 @@ export class Peers {
     this.#sorted = undefined;
     // A member that leaves at once does not report this in its status before.
     const status = { ...known.status, isLeaving: known.status.isLeaving || kind === 'left' };
+    setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const atMs = bond.isSilent ? nowMs - bond.silentMs : nowMs;
     setNewest(this.#gone, bond.peer, { atMs, status, isLost: kind === 'lost' }, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
@@ -107,14 +111,14 @@ export class Peers {
 
   /** Returns the last status of a member, whether or not it is connected. Undefined if the member is unknown. */
   lastStatusOf(member: MemberId): MemberStatus | undefined {
-    const status = this.lastStatusOfNode(member);
+    const peer = this.peerOf(member);
+    const status = this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
     return status?.member === member ? status : undefined;
   }
 
-  /** Returns the last status from the node of a member. It belongs to another member if the node has lost its log. */
-  lastStatusOfNode(member: MemberId): MemberStatus | undefined {
-    const peer = this.peerOf(member);
-    return this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
+  /** Whether a member is leaving or has left, also if its node now runs another member. */
+  isLeaving(member: MemberId): boolean {
+    return this.#isLeaving.get(member) === true;
   }
 
   /** Returns the last status of each member whose connection was lost after a monotonic time, and that has no new bond. */

@@ -13,9 +13,9 @@ async function startGroup(world: World, count: number, leaderLog: 'on disk' | 'i
   const disk = createDisk(world.host('disk'), { runtime: world.runtime });
   const names = ['disk', 'memory1', 'memory2'].slice(0, count);
   if (leaderLog === 'in memory') names.reverse();
-  const start = (name: string): Promise<Node> => {
+  const start = (name: string, known = names[0]): Promise<Node> => {
     const options: NodeOptions = name === 'disk' ? { storage: simulated(disk) } : {};
-    return startNode(world, name, { ...options, bootstrap: [`sim://${names[0]}`] });
+    return startNode(world, name, { ...options, bootstrap: [`sim://${known}`] });
   };
   const nodes: Node[] = [];
   for (const name of names) {
@@ -24,7 +24,7 @@ async function startGroup(world: World, count: number, leaderLog: 'on disk' | 'i
   }
   await world.until(() => isFormed(nodes, count), { withinMs: 10_000 });
   const [onDisk, ...inMemory] = (leaderLog === 'on disk' ? nodes : nodes.toReversed()) as [Node, ...Node[]];
-  return { onDisk, inMemory, restart: () => start('disk') };
+  return { onDisk, inMemory, restart: (known?: string) => start('disk', known) };
 }
 
 async function expectState(world: World, { group }: Node, keys: number): Promise<void> {
@@ -89,6 +89,23 @@ it('voters in memory do not wait for a voter whose node has joined again without
       const sinceMs = world.now;
       await Promise.all([onDisk, ...inMemory].map((node) => node.close()));
       expect(world.now - sinceMs).toBeLessThan(2_000);
+    }),
+  ));
+
+it('voters in memory wait for a voter that has crashed, although its node has joined without its log and closes with them', () =>
+  eachSeed(SEEDS, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { onDisk, inMemory, restart } = await startGroup(world, 3, 'on disk');
+      await world.sleep(2_000);
+      onDisk.host.crash({ mode: 'kill' });
+      onDisk.host.restart();
+      const withoutLog = await startNode(world, 'disk', { bootstrap: ['sim://memory1'] });
+      await world.sleep(100);
+      const closed = Promise.all([withoutLog, ...inMemory].map((node) => node.close()));
+      await world.sleep(1_000);
+      const restarted = await restart('memory1');
+      await closed;
+      await expectState(world, restarted, 3);
     }),
   ));
 

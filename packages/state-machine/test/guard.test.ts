@@ -16,6 +16,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { machine } from '../src/define.ts';
 import { NondeterminismError } from '../src/errors.ts';
+import { createGuard } from '../src/guard.ts';
 import { Counter } from '../src/index.ts';
 import { commandEntry, open, run } from './support.ts';
 
@@ -162,6 +163,17 @@ describe('the determinism guard', () => {
     const { apply } = applying(() => Reflect.get(globalThis, 'requestAnimationFrame')());
     expect(apply).toThrow('requestAnimationFrame() inside apply');
     expect(Object.getOwnPropertyDescriptor(globalThis, 'requestAnimationFrame')).toMatchObject(descriptor);
+  });
+
+  it('replaces no global if reading one of them throws', () => {
+    const get = (): never => {
+      throw new Error('not supported');
+    };
+    const before = Math.random;
+    Object.defineProperty(globalThis, 'Worker', { configurable: true, get });
+    onTestFinished(() => void Reflect.deleteProperty(globalThis, 'Worker'));
+    expect(() => createGuard().around(() => {})).toThrow('not supported');
+    expect(Math.random).toBe(before);
   });
 
   it('allows everything that is equal on all members', () => {

@@ -33,18 +33,26 @@ function ofGlobal(instead: string, suffix: '()' | '', names: readonly string[]):
 /** Makes nondeterministic globals report their use. The returned function restores them. This runs for each batch of commands. */
 export function replaceGlobals(): Undo {
   const undo: (Undo | undefined)[] = [];
-  for (const guarded of FUNCTIONS) undo.push(replaceFunction(guarded));
-  for (const guarded of VALUES) undo.push(replaceValue(guarded));
-  undo.push(replaceDate());
-  return () => {
+  const restore = (): void => {
     while (undo.length > 0) undo.pop()?.();
   };
+  try {
+    // A getter may load a polyfill, which must not find and keep a replacement.
+    const originals = FUNCTIONS.map(([owner, name]): unknown => Reflect.get(owner(), name));
+    for (const [index, guarded] of FUNCTIONS.entries()) undo.push(replaceFunction(guarded, originals[index]));
+    for (const guarded of VALUES) undo.push(replaceValue(guarded));
+    undo.push(replaceDate());
+    return restore;
+  } catch (thrown) {
+    restore();
+    throw thrown;
+  }
 }
 
-function replaceFunction([owner, name, what, instead]: GuardedGlobal): Undo | undefined {
+function replaceFunction([owner, name, what, instead]: GuardedGlobal, found: unknown): Undo | undefined {
+  if (typeof found !== 'function') return undefined;
   const target = owner();
-  const original = Reflect.get(target, name) as (...values: unknown[]) => unknown;
-  if (typeof original !== 'function') return undefined;
+  const original = found;
   // A function expression supports `new`, unlike an arrow function.
   function replacement(this: unknown, ...values: unknown[]): unknown {
     reported({ what, instead, replacement });
@@ -79,7 +87,7 @@ function replaceValue([owner, name, what, instead]: GuardedGlobal): Undo | undef
 
 function define(target: object, name: string, descriptor: PropertyDescriptor): Undo | undefined {
   const own = Object.getOwnPropertyDescriptor(target, name);
-  if (own?.configurable === false) return undefined;
+  if (!(own?.configurable ?? Object.isExtensible(target))) return undefined;
   Object.defineProperty(target, name, {
     configurable: true,
     enumerable: own?.enumerable ?? false,

@@ -1,4 +1,4 @@
-import { type Codec, checkedSchema, InvalidArgumentError } from '@mosaik/primitives';
+import { type Codec, checkedSchema, InvalidArgumentError, requireSynchronous } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { Kind, ReaderDefinition } from './definition.ts';
 import type { Conversions } from './state/conversion.ts';
@@ -49,7 +49,7 @@ export function kindWithValues<Value, Reads, Writes, Change>(
   requireMigration(version, migrate);
   const unchecked = valuesOf<unknown>({ codec: codec as Codec<unknown> | undefined });
   const convert = (bytes: Uint8Array, from: number): Uint8Array =>
-    unchecked.encode(migrate(unchecked.decode(bytes), from));
+    unchecked.encode(requireSynchronous('migrate', migrate(unchecked.decode(bytes), from)));
   /** Values as they are stored in the version that the source has at the time of a read. */
   const storedIn = (source: { readonly dataVersion: number }): Values<Value> => {
     const newest = (bytes: Uint8Array): Uint8Array =>

@@ -48,6 +48,12 @@ export {
  */
 export async function createDiscovery(options: DiscoveryOptions): Promise<Discovery> {
   const node = new DiscoveryNode(options);
-  await node.start();
+  try {
+    await node.start();
+  } catch (thrown) {
+    // The caller has nothing to close, and the timers of the node would keep the process alive.
+    await node.close();
+    throw thrown;
+  }
   return node;
 }

@@ -1,5 +1,5 @@
 import type { CellDefinition, Space, SpaceParts, Transaction } from '@mosaik/collections';
-import { ClosedError, type MosaikError, type WaitOptions } from '@mosaik/primitives';
+import { ClosedError, type MosaikError, requireSynchronous, type WaitOptions } from '@mosaik/primitives';
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
 
 /** Maximum number of records in a transaction. Fewer if their changes exceed the size of a command. */
@@ -21,7 +21,8 @@ type Apply<Out> = (record: ReplayedDatum<Out> | ReplayGap, transaction: unknown)
  * Runs until `signal` is aborted, and then resolves. Rejects when `apply` throws, the replay fails or the space is closed; a further call then continues with the same record.
  *
  * @param replay starts a replay, such as `(from) => node.store.replay(Payments, { from })`.
- * @param apply changes the collections of the transaction. It can run several times for a record, so it must have no other effects.
+ * @param apply changes the collections of the transaction. It must be synchronous. It can run several times for a record, so it must have no other
+ * effects.
  */
 export async function processOnce<Out, Parts extends ProgressParts>(
   replay: (from: ReplayFrom) => Replay<Out>,
@@ -57,14 +58,14 @@ async function applyRecords<Out>(
         .transact(
           (transaction) => {
             if (transaction.cursor.entry()?.version !== position) return false;
-            for (const record of news) apply(record, transaction);
+            for (const record of news) requireSynchronous('apply', apply(record, transaction));
             transaction.cursor.set(cursor);
             return true;
           },
           { signal },
         )
-        .catch((thrown: MosaikError) => {
-          if (thrown.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
+        .catch((thrown: MosaikError | undefined) => {
+          if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
           maxRecords = Math.ceil(news.length / 2);
           return undefined;
         });

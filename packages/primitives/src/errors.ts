@@ -125,5 +125,11 @@ function withoutSecret(this: Record<string, unknown>, name: string, value: unkno
 
 /** Converts a thrown value to an `Error`, as JavaScript can throw any value. */
 export function toError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
+  if (thrown instanceof Error) return thrown;
+  try {
+    return new Error(String(thrown), { cause: thrown });
+  } catch {
+    // An object without a prototype cannot be converted to a string.
+    return new Error(`${typeText(thrown)} was thrown`, { cause: thrown });
+  }
 }

@@ -3,7 +3,7 @@
  * randomness, the {@link Scope} tree that owns all running work, and reactive types such as {@link Watch} and {@link Queue}. It runs on any
  * platform and imports no platform modules.
  */
-export { DONE, iteratorOf, mapGenerator, readableOf } from './async-iterator.ts';
+export { DONE, interruptible, iteratorOf, mapGenerator, readableOf } from './async-iterator.ts';
 export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from './backoff.ts';
 export { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';
 export { ByteReader, ByteWriter } from './bytes.ts';
@@ -68,6 +68,7 @@ export { createScope, type ErrorHandler, type Scope, type Task } from './scope.t
 export { SingleFlight } from './single-flight.ts';
 export { SlabAllocator } from './slab-allocator.ts';
 export { concatInSlices, runAtOnce, runInSlices, type Sliced } from './slices.ts';
+export * from './thenable.ts';
 export { TokenBuckets, type TokenBucketsOptions } from './token-buckets.ts';
 export {
   activeTrace,

@@ -1,6 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { InvalidArgumentError, typeText } from './errors.ts';
 import type { WaitOptions } from './runtime/wait.ts';
+import { onRejection } from './thenable.ts';
 
 /** An object with a property for each option. A value may be an object with further options, to suggest them. A missing option is a compile error. */
 export type AllOptions<Options> = { readonly [Name in keyof Options]-?: unknown };
@@ -104,8 +105,7 @@ export function checkedPredicate<T>(
 export function requireBoolean(name: string, result: unknown): boolean {
   if (typeof result === 'boolean') return result;
   const isPromise = result instanceof Promise;
-  // A rejection would end the process.
-  if (isPromise) result.catch(() => {});
+  onRejection(result);
   throw new InvalidArgumentError(name, 'must return true or false', isPromise ? 'a promise' : result, {
     ...(isPromise ? { remedy: 'It cannot be asynchronous' } : {}),
   });

@@ -1,6 +1,7 @@
 import { toError } from './errors.ts';
 import { InvariantError } from './invariant.ts';
 import { createLog } from './log.ts';
+import { onRejection } from './thenable.ts';
 
 const log = createLog('callbacks');
 
@@ -12,15 +13,18 @@ export function safeListener<Args extends readonly unknown[]>(
   listener: (...args: Args) => void,
 ): (...args: Args) => void {
   let hasThrown = false;
+  const report = (thrown: unknown): void => {
+    if (thrown instanceof InvariantError) throw thrown;
+    const { message, stack = message } = toError(thrown);
+    const write = hasThrown ? log.error : log.alert;
+    hasThrown = true;
+    write('a listener has thrown: %s', stack);
+  };
   return (...args) => {
     try {
-      listener(...args);
+      onRejection(listener(...args), report);
     } catch (thrown) {
-      if (thrown instanceof InvariantError) throw thrown;
-      const { message, stack = message } = toError(thrown);
-      const write = hasThrown ? log.error : log.alert;
-      hasThrown = true;
-      write('a listener has thrown: %s', stack);
+      report(thrown);
     }
   };
 }

@@ -2,6 +2,7 @@ import { type Iteration, wakeable, woken } from './async-iterator.ts';
 import { ClosedError, toError } from './errors.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 import { safeListener } from './safe-listener.ts';
+import { requireSynchronous } from './thenable.ts';
 
 /** A value that changes over time. It can be read, subscribed to, iterated, or awaited until it meets a condition. */
 export interface Watch<T> extends AsyncIterable<T> {
@@ -103,7 +104,11 @@ class WatchNode<T> implements WatchSource<T> {
   }
 
   until(predicate: (value: T) => boolean, options: WaitOptions = {}): Promise<T> {
-    return this.#wait('waiting for a value', predicate, options.signal);
+    return this.#wait(
+      'waiting for a value',
+      (value) => requireSynchronous('predicate', predicate(value)),
+      options.signal,
+    );
   }
 
   #wait(what: string, predicate: (value: T) => boolean, signal: AbortSignal | undefined): Promise<T> {

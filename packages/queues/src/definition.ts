@@ -4,6 +4,7 @@ import {
   checkedSchema,
   createLog,
   InvalidArgumentError,
+  onRejection,
   requireInteger,
   requireKnownOptions,
   toError,
@@ -182,8 +183,7 @@ function checkedBackoff(
     try {
       const delayMs: unknown = backoff(failures, error);
       if (typeof delayMs === 'number' && delayMs >= 0 && delayMs <= DELAY_MAX_MS) return delayMs;
-      // The rejection of an asynchronous function would end the process.
-      if (delayMs instanceof Promise) delayMs.catch(() => {});
+      onRejection(delayMs);
       report('returned', delayMs instanceof Promise ? 'a promise' : delayMs);
     } catch (thrown) {
       report('failed:', toError(thrown).message);

@@ -1,4 +1,4 @@
-import { type ByteSpan, InvalidArgumentError } from '@mosaik/primitives';
+import { type ByteSpan, InvalidArgumentError, requireSynchronous } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { commandCodec, losslessCodec } from './default-codec.ts';
 import type {
@@ -156,12 +156,15 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
         'must be left out for a machine without query()',
         `a query to ${signature}`,
       );
-    return ask(this.#state, query, context);
+    return requireSynchronous('query', ask(this.#state, query, context));
   }
 
   snapshot(): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
     const { snapshot } = this.#definition;
-    return snapshot?.(this.#state) ?? (this.#stateCheck as StateCheck).encode(this.#state);
+    return (
+      requireSynchronous('snapshot', snapshot?.(this.#state)) ??
+      (this.#stateCheck as StateCheck).encode(this.#state)
+    );
   }
 
   async restore(chunks: StateChunks): Promise<void> {

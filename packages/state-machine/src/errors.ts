@@ -1,4 +1,4 @@
-import { type EncodeError, MosaikError, toError } from '@mosaik/primitives';
+import { type EncodeError, InvalidArgumentError, MosaikError, toError } from '@mosaik/primitives';
 
 /** Whether a command took effect. `unknown`: it may have taken effect, fully or partly. Check the group's state before sending it again. */
 export type CommandEffect = 'applied' | 'notApplied' | 'unknown';
@@ -24,7 +24,9 @@ export class CommandRejectedError extends CommandError {
   /** The reason, as chosen by the state machine, such as `insufficient-funds`. */
   readonly reason: string;
 
+  /** @throws {InvalidArgumentError} when `reason` is not a string. The command then fails, as after any other bug of `apply`. */
   constructor(reason: string, message?: string) {
+    if (typeof reason !== 'string') throw new InvalidArgumentError('reason', 'must be a string', reason);
     super('ERR_COMMAND_REJECTED', message ?? reason);
     this.reason = reason;
   }

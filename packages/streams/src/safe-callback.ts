@@ -1,4 +1,4 @@
-import { createLog, type Scope, toError } from '@mosaik/primitives';
+import { createLog, onRejection, type Scope, toError } from '@mosaik/primitives';
 
 const log = createLog('callbacks');
 
@@ -11,15 +11,18 @@ const thrownIn = new WeakMap<Scope, Set<string>>();
  */
 export function safeCall<T>(scope: Scope, name: string, { call, otherwise }: UserCall<T>): T {
   try {
-    return call();
+    const result = call();
+    onRejection(result, (thrown) => report(scope, name, toError(thrown)));
+    return result;
   } catch (thrown) {
-    if (!scope.isClosing) report(scope, name, toError(thrown));
+    report(scope, name, toError(thrown));
     return otherwise;
   }
 }
 
 /** Writes the first error of a callback to standard error. A predicate runs for each peer, so further errors only appear in the log. */
 function report(scope: Scope, name: string, { message, stack = message }: Error): void {
+  if (scope.isClosing) return;
   const names = thrownIn.get(scope) ?? new Set();
   const write = names.has(name) ? log.error : log.alert;
   thrownIn.set(scope, names.add(name));

@@ -1,4 +1,3 @@
-import { CommandAbortedError } from '@mosaik/groups';
 import {
   AbortedError,
   ClosedError,
@@ -106,9 +105,10 @@ export class LockClaim implements HeldLock {
     try {
       await writer.run([operation], { signal });
     } catch (thrown) {
+      const { code, effect } = thrown as { readonly code?: string; readonly effect?: string };
       // The group may still add the position. It would block all other processes until its lease ends.
-      if ((thrown as { readonly effect?: string }).effect === 'unknown') void leave(writer, { key, leaseMs });
-      if (thrown instanceof CommandAbortedError) throwIfAborted(signal, 'waiting until the lock is free');
+      if (effect === 'unknown') void leave(writer, { key, leaseMs });
+      if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, 'waiting until the lock is free');
       throw thrown;
     }
     // Without an entry, the position is already lost, and the token is not used.

@@ -1,4 +1,9 @@
-import { type AllOptions, InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
+import {
+  type AllOptions,
+  InvalidArgumentError,
+  requireSynchronous,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
@@ -129,6 +134,7 @@ export function mapWrites<Key extends CollectionKey, Value>(
       const attempt = async () => {
         const entry = tableOf(writer).get(key);
         const changed = change(entry === undefined ? undefined : values.decode(entry.value), REMOVE);
+        requireSynchronous('change', changed);
         if (changed === undefined)
           throw new InvalidArgumentError('change', 'must return the new value', changed, {
             remedy: 'To remove the value, return the second argument: (value, remove) => remove',

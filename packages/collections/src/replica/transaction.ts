@@ -1,5 +1,11 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { ClosedError, InvalidArgumentError, requireWaitOptions, type WaitOptions } from '@mosaik/primitives';
+import {
+  ClosedError,
+  InvalidArgumentError,
+  requireSynchronous,
+  requireWaitOptions,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { WriteResult } from '../kinds/results.ts';
 import type { SpaceParts } from '../space.ts';
@@ -116,14 +122,7 @@ class TransactionAttempt {
 
   run<Value>(parts: SpaceParts, change: (transaction: Readonly<Record<string, object>>) => Value): Value {
     try {
-      const value = change(lazyParts(parts, (part) => this.#handleOf(part)));
-      if (typeof (value as { then?: unknown } | undefined)?.then === 'function')
-        throw new InvalidArgumentError(
-          'change',
-          'must be a synchronous function',
-          'one that returns a promise',
-        );
-      return value;
+      return requireSynchronous('change', change(lazyParts(parts, (part) => this.#handleOf(part))));
     } catch (thrown) {
       // `request` will not await the writes, so their rejections would be unhandled.
       void Promise.allSettled(this.#pending);
@@ -146,9 +145,8 @@ class TransactionAttempt {
     const part = new PartWriter(this, name);
     const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
       const start = (...options: unknown[]): void => {
-        const written = (run as (...options: unknown[]) => Promise<unknown>)(...options);
-        if (this.isOver) written.catch(() => {});
-        else this.#pending.push(written);
+        if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
+        this.#pending.push((run as (...options: unknown[]) => Promise<unknown>)(...options));
       };
       return [write, start] as const;
     });

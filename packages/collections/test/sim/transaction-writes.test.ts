@@ -96,7 +96,7 @@ describe('a transaction', () => {
       expect(bank.accounts.size).toBe(0);
     }));
 
-  it('that throws leaves no unhandled rejections, and ignores later writes', () =>
+  it('that throws leaves no unhandled rejections, and refuses later writes', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { collections } = await startNode(world, 'node');
       const bank = await collections.open(Bank);
@@ -107,7 +107,7 @@ describe('a transaction', () => {
         throw new Error('no funds');
       });
       await expect(transaction).rejects.toThrow('no funds');
-      writeLater();
+      expect(writeLater).toThrow('the transaction is over');
       // The world fails if a rejection is unhandled.
       await world.sleep(100);
       expect(bank.accounts.size).toBe(0);

@@ -2,6 +2,7 @@ import {
   createLog,
   jitter,
   type PeerId,
+  requireSynchronous,
   type Scope,
   safeText,
   type Timer,
@@ -84,7 +85,11 @@ export class Search {
     const { finder, rendezvous, transport, state } = this.#options;
     const { runtime, local } = transport;
     const isAnnounced = state.size < ALL_ANNOUNCE_BELOW || runtime.random() < ANNOUNCING_NODES / state.size;
-    if (isAnnounced) this.#announcement ??= finder.announce?.(rendezvous, local.addresses, { runtime });
+    if (isAnnounced)
+      this.#announcement ??= requireSynchronous(
+        'announce',
+        finder.announce?.(rendezvous, local.addresses, { runtime }),
+      );
     else {
       this.#announcement?.[Symbol.dispose]();
       this.#announcement = undefined;

@@ -5,6 +5,7 @@ import {
   type InFlightSet,
   InvalidArgumentError,
   idToBytes,
+  interruptible,
   type PeerId,
   requireKnownOptions,
   requirePositive,
@@ -179,14 +180,7 @@ export class CallerNode {
   /** Makes a call with a stream of responses. */
   stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
     const responses = new ReceivedMessages();
-    const generator = this.#stream(request, options, responses);
-    const finish = generator.return.bind(generator);
-    // A generator only returns after a pending `next`, which waits as long as the handler sends nothing.
-    generator.return = (value) => {
-      responses.add(undefined, true);
-      return finish(value);
-    };
-    return generator;
+    return interruptible(this.#stream(request, options, responses), () => responses.add(undefined, true));
   }
 
   async *#stream(

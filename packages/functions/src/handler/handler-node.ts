@@ -4,6 +4,7 @@ import {
   ClosedError,
   EncodeError,
   InFlightMap,
+  isThenable,
   type Log,
   type PeerId,
   randomId,
@@ -333,10 +334,6 @@ export class HandlerNode extends Closable implements Handler {
     else
       safeCall(scope, 'onError', { call: () => onError(error, { caller, reference }), otherwise: undefined });
   }
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as PromiseLike<unknown> | null | undefined)?.then === 'function';
 }
 
 async function* requestsOf(

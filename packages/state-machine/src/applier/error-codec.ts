@@ -14,6 +14,8 @@ const MALFORMED = 2;
 export function encodeError(error: Error): Uint8Array {
   if (error instanceof CommandMalformedError) return Uint8Array.of(MALFORMED);
   if (!(error instanceof CommandRejectedError)) return Uint8Array.of(FAILED);
+  // An error here would stop all members, also after a restart. JavaScript can assign anything to these fields.
+  if (typeof error.reason !== 'string' || typeof error.message !== 'string') return Uint8Array.of(FAILED);
   const writer = new ByteWriter(64);
   writer.byte(REJECTED);
   writer.sized(textCodec.encode(error.reason.toWellFormed()));

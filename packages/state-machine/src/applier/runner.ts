@@ -1,4 +1,13 @@
-import { type ByteSpan, copyingCodec, DecodeError, inPlaceOf, invariant, toError } from '@mosaik/primitives';
+import {
+  type ByteSpan,
+  copyingCodec,
+  DecodeError,
+  inPlaceOf,
+  invariant,
+  isThenable,
+  onRejection,
+  toError,
+} from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { encodeResult } from '../default-codec.ts';
 import type { EncodedCommands } from '../encoded-commands.ts';
@@ -119,13 +128,8 @@ function failed(thrown: unknown): StoredError {
 }
 
 function requireAtOnce(result: unknown): void {
-  if (
-    typeof result !== 'object' ||
-    result === null ||
-    !('then' in result) ||
-    typeof result.then !== 'function'
-  )
-    return;
+  if (!isThenable(result)) return;
+  onRejection(result);
   throw new NondeterminismError('a promise', 'apply must be synchronous, and its result the value itself');
 }
 

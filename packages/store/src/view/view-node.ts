@@ -9,6 +9,7 @@ import {
   equalBytes,
   mapGenerator,
   type PeerId,
+  requireSynchronous,
   runInSlices,
   type Scope,
   type StoreId,
@@ -335,7 +336,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
-    this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
+    const state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
+    this.#state = requireSynchronous('apply', state);
     this.#position({ producer, log, next: offset + 1, isOver: false });
     this.#stats.applied++;
   }

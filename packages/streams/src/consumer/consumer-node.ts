@@ -3,6 +3,7 @@ import {
   ClosedError,
   createWatch,
   type PeerId,
+  requireSynchronous,
   requireWaitOptions,
   type Scope,
   shortId,
@@ -90,7 +91,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     const compare =
       prefer &&
       ((a: PeerInfo, b: PeerInfo): number =>
-        safeCall(scope, 'prefer', { call: () => prefer(a, b), otherwise: 0 }));
+        safeCall(scope, 'prefer', { call: () => requireSynchronous('prefer', prefer(a, b)), otherwise: 0 }));
     this.#selection = new Selection(settings.maxProducers, compare);
     this.#when = createWhen(
       peerCondition(
@@ -197,6 +198,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     await this.#options.evaluations.admit();
     this.#inbox.onArrival();
     await Promise.all(this.subscriptions.map((subscription) => subscription.close()));
+    for (const [peer, subscription] of this.#subscriptions) this.#forget(peer, subscription);
     await this.#options.scope.close();
     this.#changes.close();
   }
@@ -282,10 +284,14 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     this.#subscriptions.set(info.peer, subscription);
   }
 
-  #end(peer: PeerId, subscription: Subscription, isCandidate: boolean): void {
+  #forget(peer: PeerId, subscription: Subscription): void {
     this.#subscriptions.delete(peer);
     this.#datums += subscription.datums;
     this.#bytes += subscription.bytes;
+  }
+
+  #end(peer: PeerId, subscription: Subscription, isCandidate: boolean): void {
+    this.#forget(peer, subscription);
     const refusal = this.#ticketRefusals.get(peer);
     const reason = isCandidate ? 'another producer is preferred' : 'not wanted by subscribeIf';
     void subscription.close(

@@ -3,6 +3,8 @@ import {
   type BackoffOptions,
   checkedBackoff,
   checkedPredicate,
+  decodeCbor,
+  encodeCbor,
   InvalidArgumentError,
   requireAtLeast,
   requireKnownOptions,
@@ -38,7 +40,8 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
   const settings = {
     subscribeIf: checkedPredicate('subscribeIf', options.subscribeIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', options.ticketRules),
-    criteria: options.criteria,
+    // Each subscription encodes them again, and the program may change its object until then.
+    criteria: options.criteria && decodeCbor(encodeCbor(options.criteria)),
     onlineWhen: options.onlineWhen,
     backoff: checkedBackoff(options.backoff ?? { baseMs: 100, maxMs: 5_000 }),
     maxProducers: requireAtLeast('maxProducers', 1, options.maxProducers ?? Number.POSITIVE_INFINITY),

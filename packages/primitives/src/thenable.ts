@@ -1,0 +1,30 @@
+import { InvalidArgumentError } from './errors.ts';
+
+/** Whether `await` would wait for a value. */
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof value === 'object' && typeof (value as PromiseLike<unknown> | null)?.then === 'function';
+}
+
+/**
+ * If a result that nothing waits for is a promise, handles its rejection, which would end the process. Other thenables are left alone, because
+ * `then` may start their work.
+ */
+export function onRejection(result: unknown, report?: (thrown: unknown) => void): void {
+  if (result instanceof Promise) void observe(result, report);
+}
+
+/** Uses `await`, because the determinism guard refuses `then`. */
+async function observe(promise: Promise<unknown>, report?: (thrown: unknown) => void): Promise<void> {
+  try {
+    await promise;
+  } catch (thrown) {
+    report?.(thrown);
+  }
+}
+
+/** Returns the result of a function that the user provided. @throws {InvalidArgumentError} when it is a promise. */
+export function requireSynchronous<T>(name: string, result: T): T {
+  if (!isThenable(result)) return result;
+  onRejection(result);
+  throw new InvalidArgumentError(name, 'must be a synchronous function', 'one that returns a promise');
+}

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from './errors.ts';
-import { requireKnownOptions } from './options.ts';
+import { requireAtLeast, requireKnownOptions, requirePositive } from './options.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
 /** Options of {@link createBackoff}. */
@@ -26,9 +26,9 @@ export interface Backoff {
 export function checkedBackoff(options: BackoffOptions): BackoffOptions {
   const { baseMs, maxMs, factor = 2 } = options;
   requireKnownOptions(options, { baseMs, maxMs, factor }, 'backoff');
-  if (!(baseMs > 0 && baseMs <= maxMs))
-    throw new InvalidArgumentError('baseMs', `must be above 0 and at most maxMs (${maxMs})`, baseMs);
-  if (!(factor >= 1)) throw new InvalidArgumentError('factor', 'must be 1 or more', factor);
+  if (requirePositive('baseMs', baseMs) > requirePositive('maxMs', maxMs))
+    throw new InvalidArgumentError('baseMs', `must be at most maxMs (${maxMs})`, baseMs);
+  requireAtLeast('factor', 1, factor);
   return options;
 }
 

@@ -5,6 +5,7 @@ import {
   createLog,
   InvalidArgumentError,
   onRejection,
+  requireAtLeast,
   requireInteger,
   requireKnownOptions,
   toError,
@@ -158,14 +159,14 @@ function backoffOf(
   if (typeof backoff === 'function') return checkedBackoff(backoff);
   const { baseMs = 1_000, maxMs = 60_000 } = backoff;
   requireKnownOptions(backoff, { baseMs, maxMs }, 'backoff');
-  if (!(maxMs <= DELAY_MAX_MS))
+  if (requireAtLeast('backoff.maxMs', 0, maxMs) > DELAY_MAX_MS)
     throw new InvalidArgumentError('backoff.maxMs', `must be at most ${DELAY_MAX_MS}`, maxMs);
-  if (!(baseMs >= 0 && baseMs <= maxMs))
+  if (requireAtLeast('backoff.baseMs', 0, baseMs) > maxMs)
     throw new InvalidArgumentError('backoff.baseMs', `must be between 0 and maxMs (${maxMs})`, baseMs);
-  // At least half of the limit, so that a failing service gets time to recover.
+  // At least half of the limit, so that a failing service gets time to recover. The power must stay finite, because baseMs may be 0.
   return ({ runtime }: Writer) =>
     (failures) =>
-      Math.min(maxMs, baseMs * 2 ** (failures - 1)) * (0.5 + 0.5 * runtime.random());
+      Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 1_023)) * (0.5 + 0.5 * runtime.random());
 }
 
 /** Uses the default delay if the function throws or returns no valid delay. Otherwise its job could never be tried again. */

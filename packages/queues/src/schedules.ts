@@ -21,6 +21,7 @@ export function requireCron(cron: string, timeZone: string | undefined): void {
     throw new InvalidArgumentError('timeZone', 'must be an IANA time zone such as Europe/Berlin', timeZone);
   }
   try {
+    if (typeof cron !== 'string') throw new Error('For a single run, add a job with delayMs');
     if (nextRun({ cron, timeZone: timeZone ?? null, afterMs: 0 }) === null)
       throw new Error('No date matches the expression');
   } catch (thrown) {

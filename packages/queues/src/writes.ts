@@ -215,6 +215,7 @@ function producerWrites<Data, Result>(
       ),
     result,
     async schedule(id, cron, data, { timeZone, ...options } = {}) {
+      requireText('id', id);
       requireCron(cron, timeZone);
       const job = newJob(newId, policy, data, { ...options, id });
       await changed(sender, { type: 'setSchedule', job, cron, timeZone: timeZone ?? null }, options);

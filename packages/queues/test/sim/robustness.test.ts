@@ -47,6 +47,31 @@ describe('a backoff function', () => {
   );
 });
 
+it('a job without a backoff is tried more than a thousand times', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(
+      queue<string, number>('tasks', { attempts: 2_000, backoff: { baseMs: 0 } }),
+    );
+    tasks.work((_job, { attempt }) => {
+      if (attempt < 1_100) throw new Error('not yet');
+      return attempt;
+    });
+    const job = await tasks.add('x');
+    await world.until(() => tasks.get(job.id)?.state === 'completed', { withinMs: 600_000 });
+  }));
+
+it('a queue refuses arguments of the wrong type', () =>
+  onNode(async ({ queues }) => {
+    expect(() => queue('tasks', { backoff: { baseMs: 5n as never } })).toThrow('must be a number');
+    const tasks = await queues.open(Tasks);
+    await expect(tasks.schedule(undefined as never, '* * * * *', 'x')).rejects.toMatchObject({
+      argument: 'id',
+    });
+    await expect(tasks.schedule('once', new Date(1e12) as never, 'x')).rejects.toMatchObject({
+      argument: 'cron',
+    });
+  }));
+
 describe('a wait for a result', () => {
   it('ends if the queue is already closed', () =>
     onNode(async ({ queues }, world) => {

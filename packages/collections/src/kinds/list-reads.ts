@@ -67,9 +67,9 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
     first: () => get(0),
     last: () => get(-1),
     slice(from = 0, until = Number.POSITIVE_INFINITY) {
-      const [first, end] = [from, until].map((index) =>
-        Math.max(0, index < 0 ? store().size + index : index),
-      );
+      const [first, end] = [from, until]
+        .map((index) => Math.trunc(index) || 0)
+        .map((index) => Math.max(0, index < 0 ? store().size + index : index));
       const count = Math.max(0, Math.min(end as number, store().size) - (first as number));
       return store().elements(first).take(count).map(decode).toArray();
     },

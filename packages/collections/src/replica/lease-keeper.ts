@@ -1,5 +1,5 @@
 import type { Discovery } from '@mosaik/discovery';
-import type { Timer } from '@mosaik/primitives';
+import { createLog, type MosaikError, type Timer } from '@mosaik/primitives';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import { LEASES_AT_ONCE, type LeaseRow } from '../state/lease.ts';
@@ -8,6 +8,8 @@ import type { SortKey } from '../state/sort-key.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
 import type { CollectionsReplica } from './replica.ts';
+
+const log = createLog('collections');
 
 /** Shortest interval between two checks, in ms. Checking 100,000 leases takes a second. */
 const SLICE_MS = 10;
@@ -38,6 +40,7 @@ export class LeaseKeeper {
   #needsScan = false;
   #hasCatalogChanged = false;
   #isEnding = false;
+  #hasReported = false;
   #isClosed = false;
 
   constructor(replica: CollectionsReplica, discovery: Discovery) {
@@ -114,9 +117,16 @@ export class LeaseKeeper {
     const replica = this.#replica;
     if (ended.length === 0 || replica.group.stats.role !== 'leader') return;
     this.#isEnding = true;
-    await replica.executeEach(ended).catch(() => {});
+    await replica.executeEach(ended).catch((error: MosaikError) => this.#report(error));
     this.#isEnding = false;
     this.#setTimer();
+  }
+
+  /** Other errors end by themselves, such as those of a change of the leader. */
+  #report({ code, message }: MosaikError): void {
+    if (code !== 'ERR_COMMAND_TOO_LARGE' || this.#hasReported) return;
+    this.#hasReported = true;
+    log.alert('an expired entry cannot be removed, because its key is too long: %s', message);
   }
 
   /** Checks a slice of the leases, and schedules them again. Returns the operations for those that have ended. */

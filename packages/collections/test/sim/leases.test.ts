@@ -1,5 +1,6 @@
+import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type MapWrites, map, priorityQueue, set, space } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
@@ -273,6 +274,21 @@ describe('leases whose keys together exceed maxCommandBytes', () => {
       expect(online.size).toBe(0);
     }));
 });
+
+it('reports once that a key is too long for the command that ends its lease', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const alerts: string[] = [];
+    onTestFinished(setLogSink(({ level, message }) => void (level === 'error' && alerts.push(message))));
+    const leader = await startNode(world, 'a');
+    await (await leader.collections.open(Online, { consensus: { maxCommandBytes: 8_192 } })).set(
+      'first',
+      'here',
+    );
+    const online = await (await startNode(world, 'b')).collections.open(Online);
+    await online.set('x'.repeat(20_000), 'here', { forMs: 100 });
+    await world.sleep(10_000);
+    expect(alerts).toEqual([expect.stringContaining('an expired entry cannot be removed')]);
+  }));
 
 it('refuses a lease on a key that may be too long for the command that ends it', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -17,6 +17,7 @@ describe('a list', () => {
         undefined,
       ]);
       expect(tasks.slice(1)).toEqual(['b', 'c']);
+      expect([tasks.slice(1.5), tasks.slice(Number.NaN, 1)]).toEqual([['b', 'c'], ['a']]);
       expect(tasks.slice(-2, -1)).toEqual(['b']);
       expect(tasks.entry(ids[0]!)).toMatchObject({ index: 1, value: 'b' });
       expect([...tasks.ids()].slice(1)).toEqual(ids);

@@ -24,7 +24,10 @@ const KEY_LENGTH_MAX = 4_096;
 /** Default and maximum number of keys in the answer to a range query. */
 const RANGE_LIMIT = 1_000;
 
-/** Changes one key. Values can have any type that CBOR supports. Two values are equal if their canonical encodings are. */
+/**
+ * Changes one key. Values can have any type that CBOR supports, with fewer than 64 levels and a million items. Two values are equal if their
+ * canonical encodings are. A comparison is rejected with `bad-value` if a value contains a `Date`, a `Set` or a typed array other than bytes.
+ */
 export type MapCommand<Value> =
   | { readonly put: string; readonly value: Value }
   | { readonly delete: string }

@@ -31,6 +31,7 @@ export function viewSettings<State, Out>(
   options: ViewOptions<State, Out>,
 ): ViewSettings<State, Out> {
   const { name, version, initial, apply, snapshotEvery = 100_000, storage, codec, acceptIf } = options;
+  if (typeof name !== 'string') throw new InvalidArgumentError('name', 'must be a string', name);
   if (name === '') throw new InvalidArgumentError('name', 'must not be an empty string', '""');
   if (!(snapshotEvery >= 1))
     throw new InvalidArgumentError('snapshotEvery', 'must be 1 or more', snapshotEvery);

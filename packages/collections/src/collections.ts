@@ -37,7 +37,7 @@ import {
   WITHOUT_VALUES,
 } from './space.ts';
 import type { Conversions } from './state/conversion.ts';
-import { workersOf } from './workers.ts';
+import { afterWorkers, workersOf } from './workers.ts';
 
 /** Reason of the signals of closed handles. `abort()` would create an error with a stack trace for each of them. */
 const HANDLE_CLOSED = new DOMException('The handle was closed', 'AbortError');
@@ -255,7 +255,10 @@ class CollectionsNode implements Collections {
       report.cancel();
     }
     const { replica } = group;
-    if (options.signal !== undefined) closeWith(options.signal, close, [closing.signal, replica.closed]);
+    const closeAfterWorkers = (cause?: unknown): Promise<void> =>
+      afterWorkers(this, process, () => close(cause));
+    if (options.signal !== undefined)
+      closeWith(options.signal, closeAfterWorkers, [closing.signal, replica.closed]);
     return {
       replica,
       isWriter,
@@ -266,7 +269,7 @@ class CollectionsNode implements Collections {
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),
       recover: (writeKey) => group.recover(writeKey),
-      close: () => close(),
+      close: () => closeAfterWorkers(),
     };
   }
 

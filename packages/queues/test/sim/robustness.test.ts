@@ -91,6 +91,18 @@ describe('a worker', () => {
       expect(() => tasks.work(() => {})).toThrow('the queue is closed');
     }));
 
+  it('finishes its job when its handle of the queue is closed, and workers of other handles continue', () =>
+    onNode(async ({ queues }, world) => {
+      const [closed, tasks] = [await queues.open(Tasks), await queues.open(Tasks)];
+      const job = await tasks.add('x');
+      const worker = closed.work(() => world.sleep(200).then(() => 'first worker'));
+      await world.until(() => worker.active === 1);
+      tasks.work(() => 'second worker');
+      await closed.close();
+      expect(await job.result()).toBe('first worker');
+      expect(await (await tasks.add('y')).result()).toBe('second worker');
+    }));
+
   it('registers only once if it does not learn that it was registered', () =>
     onNode(async ({ queues }, world) => {
       let isFirst = true;

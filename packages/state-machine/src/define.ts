@@ -16,6 +16,7 @@ import { decodeState } from './state-pieces.ts';
 import {
   type AnyDefined,
   type DefinedMachine,
+  requireState,
   type UntypedUpgrade,
   type UpgradeDefinition,
   versionUpgrade,
@@ -129,8 +130,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
 
   constructor(definition: MachineDefinition<State, Command, Result, Query, Answer>, state?: State) {
     this.#definition = definition;
-    this.#state = state ?? definition.initial();
-    requireObject(this.#state);
+    this.#state = state ?? requireState('initial', definition.initial());
     const { hash, applyEncoded, snapshot } = definition;
     if (snapshot === undefined) this.#stateCheck = new StateCheck(definition.signature);
     if (hash !== undefined) this.hash = () => hash(this.#state);
@@ -171,12 +171,4 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
     const { restore } = this.#definition;
     this.#state = restore === undefined ? ((await decodeState(chunks)) as State) : await restore(chunks);
   }
-}
-
-/** Rejects a state such as a number, which `apply` cannot change in place. The type forbids it, but not every program checks its types. */
-function requireObject(state: unknown): void {
-  if (typeof state === 'object' && state !== null) return;
-  throw new InvalidArgumentError('initial', 'must return an object', state, {
-    remedy: 'apply changes the state in place, so put the value into a field: initial: () => ({ count: 0 })',
-  });
 }

@@ -1,4 +1,4 @@
-import { InvalidArgumentError, requireInteger } from '@mosaik/primitives';
+import { InvalidArgumentError, requireInteger, requireSynchronous } from '@mosaik/primitives';
 import type { MachineInstance, StateMachine, VersionUpgrade } from './machine.ts';
 
 /** An instance whose state the next version can migrate. */
@@ -121,10 +121,21 @@ export function versionUpgrade(
     throw new InvalidArgumentError('version', `must be one above that of upgrade.from, ${expected}`, version);
   return {
     from: from as unknown as StateMachine,
-    migrate: (previous) => create(upgrade.migrate((previous as unknown as WithState<object>).state)),
+    migrate: (previous) =>
+      create(requireState('migrate', upgrade.migrate((previous as unknown as WithState<object>).state))),
     command,
     query,
   };
+}
+
+/** Returns the result of `initial` or `migrate`. The types forbid anything but an object, but not every program checks its types. */
+export function requireState<State>(name: 'initial' | 'migrate', state: State): State {
+  if (typeof state === 'object' && state !== null) return requireSynchronous(name, state);
+  const remedy =
+    name === 'migrate'
+      ? 'Return the state, also if it was changed in place'
+      : 'apply changes the state in place, so put the value into a field: initial: () => ({ count: 0 })';
+  throw new InvalidArgumentError(name, 'must return an object', state, { remedy });
 }
 
 function unchanged<T>(call: T): T {

@@ -1,4 +1,4 @@
-import { copyingCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
+import { copyingCodec, requireSynchronous, runAtOnce, type Sliced } from '@mosaik/primitives';
 import { type CommandError, MachineVersionError, MigrationError, VersionNotActiveError } from './errors.ts';
 import type { MachineInstance, StateMachine } from './machine.ts';
 
@@ -74,6 +74,7 @@ export function translate(
   while (versionOf(definition) > version && definition.upgrade !== undefined) {
     const { upgrade } = definition;
     translated = kind === 'command' ? upgrade.command(translated) : upgrade.query(translated);
+    requireSynchronous(`upgrade.${kind}`, translated);
     if (translated === undefined)
       throw new VersionNotActiveError(machine.signature, { kind, active: version, own: versionOf(machine) });
     definition = upgrade.from;

@@ -1,8 +1,9 @@
 /** Functions of a program that throw unusual values, are asynchronous, or change their arguments. An unhandled rejection fails the test run. */
 import { createWatch, setLogSink } from '@mosaik/primitives';
+import { simulated } from '@mosaik/raft-log/simulated';
 import { LogDisk } from '@mosaik/store/simulated';
-import { createWorld, type World } from '@mosaik/testing';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { createDisk, createWorld, type Host, type World } from '@mosaik/testing';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   CommandRejectedError,
   type Cursor,
@@ -72,6 +73,50 @@ describe('an asynchronous function', () => {
     }));
 });
 
+it.each([
+  ['throws', () => JSON.parse('{')],
+  ['rejects', rejecting],
+])('a log sink that %s does not stop a group, and its lines go to standard error', (_, sink) =>
+  withNode(async ({ collections }, world) => {
+    const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => printed.mockRestore());
+    onTestFinished(setLogSink(sink));
+    const counts = await collections.open(map<number>('counts'));
+    counts
+      .when()
+      .changed()
+      .subscribe(() => JSON.parse('{'));
+    for (const count of [1, 2]) await counts.set('a', count);
+    await world.until(() => printed.mock.calls.length > 0);
+    expect(printed.mock.calls).toEqual([
+      [expect.stringMatching(/a listener has thrown.*the log sink has failed/s)],
+    ]);
+  }),
+);
+
+it('a migration that returns nothing keeps the previous version and its state', () =>
+  withNode(async ({ groups }, world) => {
+    const counter = {
+      signature: 'counter',
+      initial: () => ({ count: 0 }),
+      apply: (state: { count: number }, added: number) => (state.count += added),
+    };
+    const first = machine(counter);
+    const second = machine({
+      ...counter,
+      version: 2,
+      upgrade: { from: first, migrate: () => undefined as never },
+    });
+    const storage = simulated(createDisk(world.hosts[0] as Host, { runtime: world.runtime }));
+    const before = await groups.join({ key: 'counter', machine: first, storage, consensus: { founders: 1 } });
+    await before.execute(5);
+    await before.close();
+    const after = await groups.join({ key: 'counter', machine: second, storage, consensus: { founders: 1 } });
+    await world.sleep(30_000);
+    expect(after.when().upgraded().isMet).toBe(false);
+    expect(await after.execute(1)).toMatchObject({ result: 6 });
+  }));
+
 it('a write to a transaction that is over throws', () =>
   withNode(async ({ collections }) => {
     const sums = await collections.open(Sums);
@@ -81,6 +126,7 @@ it('a write to a transaction that is over throws', () =>
 
 it.each([
   ['an object without a prototype', () => Object.create(null)],
+  ['an error whose message is an object', () => Object.assign(new Error('no'), { message: { toString: 1 } })],
   ['a rejection with a number as its reason', () => new CommandRejectedError(404 as never)],
   [
     'a rejection whose message was removed',

@@ -125,11 +125,11 @@ function withoutSecret(this: Record<string, unknown>, name: string, value: unkno
 
 /** Converts a thrown value to an `Error`, as JavaScript can throw any value. */
 export function toError(thrown: unknown): Error {
-  if (thrown instanceof Error) return thrown;
+  if (thrown instanceof Error && typeof thrown.message === 'string') return thrown;
   try {
     return new Error(String(thrown), { cause: thrown });
   } catch {
-    // An object without a prototype cannot be converted to a string.
+    // Some objects cannot be converted to a string, such as those without a prototype.
     return new Error(`${typeText(thrown)} was thrown`, { cause: thrown });
   }
 }

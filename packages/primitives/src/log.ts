@@ -1,5 +1,7 @@
 import weald from 'weald';
 import { format } from 'weald/format';
+import { toError } from './errors.ts';
+import { onRejection } from './thenable.ts';
 
 const ROOT = 'mosaik';
 
@@ -14,7 +16,7 @@ export interface LogEntry {
   readonly message: string;
 }
 
-/** Receives log lines instead of standard error. */
+/** Receives log lines instead of standard error. If it throws or rejects, the line is written to standard error. */
 export type LogSink = (entry: LogEntry) => void;
 
 /**
@@ -84,9 +86,25 @@ export function createLog(namespace: string): Log {
 }
 
 function alert(namespace: string, message: string): void {
+  const entry = { namespace, level: 'error', message } as const;
+  if (sink === undefined) print(entry);
+  else pass(sink, entry);
+}
+
+function print({ namespace, message }: LogEntry): void {
   // biome-ignore lint/suspicious/noConsole: standard error, on every platform
-  if (sink === undefined) console.error(`${namespace}: ${message}`);
-  else sink({ namespace, level: 'error', message });
+  console.error(`${namespace}: ${message}`);
+}
+
+/** Lines are written in the middle of changes, which a failure of the sink must not interrupt. */
+function pass(target: LogSink, entry: LogEntry): void {
+  const report = (thrown: unknown): void =>
+    print({ ...entry, message: `${entry.message} (the log sink has failed: ${toError(thrown).message})` });
+  try {
+    onRejection(target(entry), report);
+  } catch (thrown) {
+    report(thrown);
+  }
 }
 
 interface LineOutput {
@@ -102,7 +120,7 @@ function createWriter(namespace: string, level: LogLevel, channel: string): Line
     write(text, args) {
       if (!isEnabled()) return;
       if (sink === undefined) debug(text, ...args);
-      else sink({ namespace, level, message: formatLine(text, args) });
+      else pass(sink, { namespace, level, message: formatLine(text, args) });
     },
   };
 }

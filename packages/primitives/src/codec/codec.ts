@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { onRejection, requireSynchronous } from '../thenable.ts';
 import { cborDecoder } from './decode.ts';
 import { cborEncoder } from './encode.ts';
 import { DecodeError, EncodeError } from './errors.ts';
@@ -51,7 +52,7 @@ export function copyingCodec<T>(codec: Codec<T>): Codec<T> {
     name: codec.name,
     // Not `slice`, which does not copy the bytes of a `Buffer`.
     encode: (value) => new Uint8Array(requireEncoded(codec.encode(value))),
-    decode: (bytes) => codec.decode(new Uint8Array(bytes)),
+    decode: (bytes) => requireSynchronous('decode', codec.decode(new Uint8Array(bytes))),
   };
 }
 
@@ -86,6 +87,7 @@ export function cborCodec<T>(options: CborCodecOptions<T> = {}): Codec<T> {
 /** Returns the result of a codec's `encode`. @throws {EncodeError} when it is not a `Uint8Array`. */
 export function requireEncoded(encoded: Uint8Array): Uint8Array {
   if (encoded instanceof Uint8Array) return encoded;
+  onRejection(encoded);
   throw new EncodeError(
     `the encode function of a codec must return a Uint8Array, got ${typeNameOf(encoded)}`,
   );

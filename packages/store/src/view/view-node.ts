@@ -85,7 +85,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.id = viewIdOf(definition.id, settings.name, settings.version);
     const key = deriveId(definition.id, 'saved view', settings.name);
     this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
-    this.#state = settings.initial();
+    this.#state = requireSynchronous('initial', settings.initial());
     this.#nextSnapshotAt = settings.snapshotEvery;
     this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
     scope.onClose(() => this.#tickets[Symbol.dispose]());

@@ -108,7 +108,10 @@ export interface View<State> extends AsyncDisposable {
    * @throws the error with which the view has failed, because `apply` may have changed only a part of the state.
    */
   snapshot(): Promise<void>;
-  /** Closes the view. With a storage, it stores a last snapshot first. */
+  /**
+   * Closes the view. With a storage, it stores a last snapshot first. A view that has failed must be closed, too. Wait for this before you open
+   * another view with its name or its storage.
+   */
   close(): Promise<void>;
 }
 

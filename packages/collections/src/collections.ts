@@ -37,7 +37,7 @@ import {
   WITHOUT_VALUES,
 } from './space.ts';
 import type { Conversions } from './state/conversion.ts';
-import { afterWorkers, workersOf } from './workers.ts';
+import { Workers } from './workers.ts';
 
 /** Reason of the signals of closed handles. `abort()` would create an error with a stack trace for each of them. */
 const HANDLE_CLOSED = new DOMException('The handle was closed', 'AbortError');
@@ -255,21 +255,19 @@ class CollectionsNode implements Collections {
       report.cancel();
     }
     const { replica } = group;
-    const closeAfterWorkers = (cause?: unknown): Promise<void> =>
-      afterWorkers(this, process, () => close(cause));
-    if (options.signal !== undefined)
-      closeWith(options.signal, closeAfterWorkers, [closing.signal, replica.closed]);
+    const workers = new Workers(this);
+    if (options.signal !== undefined) closeWith(options.signal, close, [closing.signal, replica.closed]);
     return {
       replica,
       isWriter,
       process,
       commandLimits: group.commandLimits,
-      workers: workersOf(this),
+      workers,
       closed: closing.signal,
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),
       recover: (writeKey) => group.recover(writeKey),
-      close: () => closeAfterWorkers(),
+      close: () => workers.closeBefore(close),
     };
   }
 

@@ -1,26 +1,45 @@
-/** The running workers of a node's queues, including those in spaces. The node closes them before anything that their jobs may use. */
-export type Workers = Set<{
-  /** The `process` of the writer that has started the worker, which identifies its handle. */
-  readonly process: object;
+interface Worker {
   close(): Promise<void>;
-}>;
+}
 
-const workers = new WeakMap<object, Workers>();
+const workers = new WeakMap<object, Set<Worker>>();
 
-/** Returns the workers that use these collections of a node. */
-export function workersOf(collections: object): Workers {
+/** Returns the running workers of a node's queues, including those in spaces. The node closes them before anything that their jobs may use. */
+export function workersOf(collections: object): Set<Worker> {
   const known = workers.get(collections) ?? new Set();
   workers.set(collections, known);
   return known;
 }
 
-/** Closes the workers of a handle, and then calls `close`. Otherwise their jobs would wait until their leases end, and then run again. */
-export async function afterWorkers(
-  collections: object,
-  process: object,
-  close: () => Promise<void>,
-): Promise<void> {
-  const own = [...workersOf(collections)].filter((worker) => worker.process === process);
-  if (own.length > 0) await Promise.all(own.map((worker) => worker.close()));
-  await close();
+/** The running workers of one handle. */
+export class Workers {
+  readonly #ofNode: Set<Worker>;
+  /** Most handles have none. */
+  #own: Set<Worker> | undefined;
+  #isClosing = false;
+
+  constructor(collections: object) {
+    this.#ofNode = workersOf(collections);
+  }
+
+  /** Whether no further worker may start. */
+  get isClosing(): boolean {
+    return this.#isClosing;
+  }
+
+  add(worker: Worker): void {
+    this.#own ??= new Set();
+    for (const set of [this.#own, this.#ofNode]) set.add(worker);
+  }
+
+  delete(worker: Worker): void {
+    for (const set of [this.#own, this.#ofNode]) set?.delete(worker);
+  }
+
+  /** Closes the workers, and then their handle. Otherwise their jobs would wait until their leases end, and then run again. */
+  async closeBefore(closeHandle: () => Promise<void>): Promise<void> {
+    this.#isClosing = true;
+    if (this.#own?.size) await Promise.all([...this.#own].map((worker) => worker.close()));
+    await closeHandle();
+  }
 }

@@ -280,7 +280,7 @@ function workerWrites<Data, Result>(
         throw new InvalidArgumentError('concurrency', `must be at most ${CONCURRENCY_MAX}`, concurrency);
       if (writer.live === undefined)
         throw new InvalidArgumentError('change', 'must not start workers', 'one that does');
-      if (writer.live.closed.aborted) throw closedError();
+      if (writer.live.closed.aborted || writer.live.workers.isClosing) throw closedError();
       const settings = { concurrency, leaseMs, closeTimeoutMs };
       shared ??= sharedByWorkers(writer.runtime, writer.live);
       return new WorkerNode({

@@ -113,10 +113,6 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     void this.#join();
   }
 
-  get process(): Writer['process'] {
-    return this.#options.writer.process;
-  }
-
   get active(): number {
     let count = 0;
     for (const { attempt } of this.#running.values()) if (!attempt.hasEnded) count++;

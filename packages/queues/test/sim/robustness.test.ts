@@ -98,7 +98,9 @@ describe('a worker', () => {
       const worker = closed.work(() => world.sleep(200).then(() => 'first worker'));
       await world.until(() => worker.active === 1);
       tasks.work(() => 'second worker');
-      await closed.close();
+      const closing = closed.close();
+      expect(() => closed.work(() => 'late worker')).toThrow('the queue is closed');
+      await closing;
       expect(await job.result()).toBe('first worker');
       expect(await (await tasks.add('y')).result()).toBe('second worker');
     }));

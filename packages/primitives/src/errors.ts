@@ -125,7 +125,7 @@ function withoutSecret(this: Record<string, unknown>, name: string, value: unkno
 
 /** Converts a thrown value to an `Error`, as JavaScript can throw any value. */
 export function toError(thrown: unknown): Error {
-  if (thrown instanceof Error && typeof thrown.message === 'string') return thrown;
+  if (thrown instanceof Error) return thrown;
   try {
     return new Error(String(thrown), { cause: thrown });
   } catch {

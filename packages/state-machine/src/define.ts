@@ -11,6 +11,7 @@ import type {
   StateChunks,
   StateMachine,
 } from './machine.ts';
+import { chunksOf, requireSnapshotFunction, stateFrom } from './own-snapshot.ts';
 import { StateCheck } from './state-check.ts';
 import { decodeState } from './state-pieces.ts';
 import {
@@ -27,9 +28,9 @@ import {
 export interface MachineDefinition<State extends object, Command, Result, Query, Answer> {
   /** Name of the state machine, such as `shop.stock`. Part of the group's id. See {@link StateMachine}. */
   readonly signature: string;
-  /** Version of the rules. Increase it by one whenever `apply` or the type of the state changes, and define `upgrade`. Default 1. */
+  /** Version of the rules. Increase it by one whenever `apply`, the type of the state, or the schema or codec of commands changes, and define `upgrade`. Default 1. */
   readonly version?: number | undefined;
-  /** Returns an empty state. */
+  /** Returns an empty state. Must return a new object each time, because `apply` changes it. */
   readonly initial: () => State;
   /**
    * Schema for commands, checked before they are sent and when they are applied. Any Standard Schema that validates synchronously works.
@@ -45,9 +46,12 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
    * Returns the state in chunks, see `MachineInstance.snapshot`. Default: the whole state as CBOR, which takes about 10 ms per MiB. A large
    * state is encoded in steps of a few milliseconds. Other events run in between, but commands wait until the last step.
    * Collections of strings and numbers are only copied in these steps, and encoded later.
+   *
+   * If this is a generator function, it may read the state between its chunks, and commands wait until it has ended. Any other function must
+   * encode or copy the state before it returns. An async generator function is refused.
    */
   snapshot?(state: State): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** Restores the state from the chunks of `snapshot`. Required if `snapshot` is defined. */
+  /** Restores the state from the chunks of `snapshot`, and must read all of them. Required if `snapshot` is defined. */
   restore?(chunks: StateChunks): Promise<State>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
   hash?(state: State): Uint8Array;
@@ -99,6 +103,7 @@ export function machine<
       definition.snapshot === undefined ? 'only restore' : 'only snapshot',
     );
   }
+  requireSnapshotFunction(definition.snapshot);
   const create = (state?: State) => new DefinedInstance(definition, state);
   const upgrade = definition.upgrade as UntypedUpgrade | undefined;
   return {
@@ -161,14 +166,14 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
 
   snapshot(): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
     const { snapshot } = this.#definition;
-    return (
-      requireSynchronous('snapshot', snapshot?.(this.#state)) ??
-      (this.#stateCheck as StateCheck).encode(this.#state)
-    );
+    return snapshot === undefined
+      ? (this.#stateCheck as StateCheck).encode(this.#state)
+      : chunksOf(snapshot, this.#state);
   }
 
   async restore(chunks: StateChunks): Promise<void> {
     const { restore } = this.#definition;
-    this.#state = restore === undefined ? ((await decodeState(chunks)) as State) : await restore(chunks);
+    this.#state =
+      restore === undefined ? ((await decodeState(chunks)) as State) : await stateFrom(restore, chunks);
   }
 }

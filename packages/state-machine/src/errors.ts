@@ -42,7 +42,11 @@ export class CommandFailedError extends CommandError {
 
   constructor(cause?: Error) {
     const message = 'the machine failed on this command';
-    super('ERR_COMMAND_FAILED', cause === undefined ? message : `${message}: ${cause.message}`, { cause });
+    super(
+      'ERR_COMMAND_FAILED',
+      typeof cause?.message === 'string' ? `${message}: ${cause.message}` : message,
+      { cause },
+    );
   }
 }
 

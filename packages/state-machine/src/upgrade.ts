@@ -128,11 +128,11 @@ export function versionUpgrade(
   };
 }
 
-/** Returns the result of `initial` or `migrate`. The types forbid anything but an object, but not every program checks its types. */
-export function requireState<State>(name: 'initial' | 'migrate', state: State): State {
+/** Returns the result of a function that creates a state. The types forbid anything but an object, but not every program checks its types. */
+export function requireState<State>(name: 'initial' | 'migrate' | 'restore', state: State): State {
   if (typeof state === 'object' && state !== null) return requireSynchronous(name, state);
   const remedy =
-    name === 'migrate'
+    name !== 'initial'
       ? 'Return the state, also if it was changed in place'
       : 'apply changes the state in place, so put the value into a field: initial: () => ({ count: 0 })';
   throw new InvalidArgumentError(name, 'must return an object', state, { remedy });

@@ -1,4 +1,5 @@
 import { createLog, shortId } from '@mosaik/primitives';
+import { CommandMalformedError } from '@mosaik/state-machine';
 import type { ApplyObserver } from '@mosaik/state-machine/applier';
 import type { CommandSession } from '../client/session.ts';
 import type { MemberContext } from './context.ts';
@@ -6,6 +7,9 @@ import type { GracefulLeave } from './graceful-leave.ts';
 import { StateHashes } from './state-hashes.ts';
 
 const log = createLog('groups:member');
+
+const MALFORMED =
+  '%s: a command in entry %d was skipped: %s. If the schema or codec of commands has changed, restore it and increase the version of the state machine instead';
 
 interface ObserverParts {
   readonly hashes: StateHashes;
@@ -18,6 +22,7 @@ export function createApplyObserver(
   member: MemberContext,
   { hashes, session: own, leaving }: ObserverParts,
 ): ApplyObserver<unknown> {
+  let hasAlerted = false;
   return {
     opened: (nonce, session) => {
       own.opened(nonce, session);
@@ -28,7 +33,13 @@ export function createApplyObserver(
       if (session === own.number) own.outcome(sequence, outcome);
     },
     hashed: (index, hash) => hashes.own(index, hash),
-    fault: (index, error) => log.error('%s: entry %d: %s', shortId(member.id), index, error.message),
+    fault: (index, error) => {
+      log.error('%s: entry %d: %s', shortId(member.id), index, error.message);
+      // After a restart, no caller waits for this error, and the command may once have been applied.
+      if (hasAlerted || !(error instanceof CommandMalformedError)) return;
+      hasAlerted = true;
+      log.alert(MALFORMED, shortId(member.id), index, error.message);
+    },
   };
 }
 

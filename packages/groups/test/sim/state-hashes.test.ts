@@ -78,19 +78,20 @@ describe('members that compare their states', () => {
     inWorld({ seed: 2 }, async (world) => {
       let runtime: Runtime | undefined;
       const turns: number[] = [];
+      function* chunks(): Generator<Uint8Array> {
+        let turn = 0;
+        const count = (): void => {
+          turn++;
+          if (turns.length < 8) runtime?.yieldTo(count);
+        };
+        count();
+        for (let chunk = 0; chunk < 8; chunk++) {
+          turns.push(turn);
+          yield new Uint8Array(256 * 1_024);
+        }
+      }
       const large = adding({
-        *snapshot() {
-          let turn = 0;
-          const count = (): void => {
-            turn++;
-            if (turns.length < 8) runtime?.yieldTo(count);
-          };
-          count();
-          for (let chunk = 0; chunk < 8; chunk++) {
-            turns.push(turn);
-            yield new Uint8Array(256 * 1_024);
-          }
-        },
+        snapshot: () => chunks(),
         restore: () => Promise.resolve({ value: 0 }),
       });
       const base = await startBase(world.host('n0'), []);
@@ -110,12 +111,12 @@ describe('members that compare their states', () => {
         release = resolve;
       });
       let taken = 0;
+      async function* slowly(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+        if (taken++ === 0) await released;
+        yield bytes;
+      }
       const slow = adding({
-        async *snapshot({ value }) {
-          const bytes = Uint8Array.of(value);
-          if (taken++ === 0) await released;
-          yield bytes;
-        },
+        snapshot: ({ value }) => slowly(Uint8Array.of(value)),
         restore: async (chunks) => ({ value: (await Array.fromAsync(chunks))[0]?.[0] ?? 0 }),
       });
       const quick = adding({

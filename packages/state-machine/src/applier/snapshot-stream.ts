@@ -1,4 +1,13 @@
-import { ByteReader, ByteWriter, DecodeError, type Runtime, toError, yieldNow } from '@mosaik/primitives';
+import {
+  ByteReader,
+  ByteWriter,
+  DecodeError,
+  InvalidArgumentError,
+  type Runtime,
+  toError,
+  typeText,
+  yieldNow,
+} from '@mosaik/primitives';
 import { SnapshotFormatError } from '../errors.ts';
 
 /** Maximum size of a chunk that a state machine returns, in bytes. Creating a snapshot with a larger chunk fails. */
@@ -27,6 +36,16 @@ export async function* writeStream(
   yield* splitter.push(lengthBytes(header.length));
   yield* splitter.push(header);
   for await (const chunk of chunks) {
+    // Anything else would replace the log by a snapshot that cannot be read.
+    if (!(chunk instanceof Uint8Array))
+      throw new InvalidArgumentError(
+        'snapshot',
+        'must return chunks of the type Uint8Array',
+        typeText(chunk),
+        {
+          remedy: 'For a single chunk, return [bytes]',
+        },
+      );
     if (chunk.length > MACHINE_CHUNK_BYTES_MAX) {
       throw new SnapshotFormatError(
         `the machine returned a chunk of ${chunk.length} bytes: return several smaller ones`,

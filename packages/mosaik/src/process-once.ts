@@ -1,5 +1,11 @@
 import type { CellDefinition, Space, SpaceParts, Transaction } from '@mosaik/collections';
-import { ClosedError, type MosaikError, requireSynchronous, type WaitOptions } from '@mosaik/primitives';
+import {
+  ClosedError,
+  InvalidArgumentError,
+  type MosaikError,
+  requireSynchronous,
+  type WaitOptions,
+} from '@mosaik/primitives';
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
 
 /** Maximum number of records in a transaction. Fewer if their changes exceed the size of a command. */
@@ -51,6 +57,13 @@ async function applyRecords<Out>(
     await progress.fresh({ signal });
     const saved = progress.cursor.entry();
     await using records = replay(saved?.value ?? 'start');
+    if (saved?.value?.positions.length && records.cursor.positions.length === 0)
+      throw new InvalidArgumentError(
+        'replay',
+        'must begin at the cursor that it receives',
+        'a replay from elsewhere',
+        { remedy: 'Pass it on: (from) => node.store.replay(stream, { from })' },
+      );
     using _watch = closeWithSpace(records, progress);
     let position = saved?.version;
     for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {

@@ -191,7 +191,13 @@ describe('processOnce', () => {
     'would apply data twice if it did not continue at the stored position',
     async () => {
       let mistakes = 6;
-      await expect(run(1, (from) => (mistakes-- > 0 ? 'start' : from))).rejects.toThrow(/to deeply equal/);
+      const rewound = (from: ReplayFrom): ReplayFrom =>
+        typeof from === 'object' && 'positions' in from
+          ? { ...from, positions: from.positions.map((position) => ({ ...position, next: 0 })) }
+          : from;
+      await expect(run(1, (from) => (mistakes-- > 0 ? rewound(from) : from))).rejects.toThrow(
+        /to deeply equal/,
+      );
     },
     60_000,
   );

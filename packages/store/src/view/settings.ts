@@ -1,5 +1,10 @@
 import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discovery';
-import { checkedPredicate, InvalidArgumentError, requireKnownOptions } from '@mosaik/primitives';
+import {
+  checkedPredicate,
+  InvalidArgumentError,
+  requireKnownOptions,
+  requireSynchronous,
+} from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore } from '../log/log-storage.ts';
 import { checkedMaxBusyMs } from '../replay/settings.ts';
@@ -38,8 +43,8 @@ export function viewSettings<State, Out>(
   const settings = {
     name,
     version: String(version),
-    initial,
-    apply,
+    initial: () => requireSynchronous('initial', initial()),
+    apply: checkedApply({ initial, apply }),
     snapshotEvery,
     maxBusyMs: checkedMaxBusyMs(options.maxBusyMs),
     storage,
@@ -49,4 +54,18 @@ export function viewSettings<State, Out>(
   };
   requireKnownOptions(options, { ...settings, signal: options.signal });
   return settings;
+}
+
+/** Without this check, a missing `return` would reset the state, and other nodes would get it in snapshots. */
+function checkedApply<State, Out>({
+  initial,
+  apply,
+}: Pick<ViewOptions<State, Out>, 'initial' | 'apply'>): typeof apply {
+  return (state, datum, context) => {
+    const next = requireSynchronous('apply', apply(state, datum, context));
+    if (next !== undefined || initial() === undefined) return next;
+    throw new InvalidArgumentError('apply', 'must return the state', next, {
+      remedy: 'Return it for each datum, also if it was changed in place or not at all',
+    });
+  };
 }

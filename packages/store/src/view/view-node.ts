@@ -9,7 +9,6 @@ import {
   equalBytes,
   mapGenerator,
   type PeerId,
-  requireSynchronous,
   runInSlices,
   type Scope,
   type StoreId,
@@ -85,7 +84,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.id = viewIdOf(definition.id, settings.name, settings.version);
     const key = deriveId(definition.id, 'saved view', settings.name);
     this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
-    this.#state = requireSynchronous('initial', settings.initial());
+    this.#state = settings.initial();
     this.#nextSnapshotAt = settings.snapshotEvery;
     this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
     scope.onClose(() => this.#tickets[Symbol.dispose]());
@@ -336,8 +335,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
-    const state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
-    this.#state = requireSynchronous('apply', state);
+    this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
     this.#position({ producer, log, next: offset + 1, isOver: false });
     this.#stats.applied++;
   }

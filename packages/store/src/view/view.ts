@@ -25,7 +25,8 @@ export interface ViewOptions<State, Out> {
   /**
    * Returns the state after a datum. It may modify and return the given state. It must be deterministic, so that the same data gives the
    * same state on all nodes: do not use clocks, randomness or external data. With several producers, the result must not depend on the
-   * order of data of different producers, because nodes may apply it in different orders.
+   * order of data of different producers, because nodes may apply it in different orders. The view fails if the result is undefined,
+   * unless that of `initial` is, too.
    */
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
   /** Number of datums after which a snapshot is made. Another one is made when the view is caught up. Default 100,000. */

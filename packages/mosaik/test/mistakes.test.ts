@@ -1,0 +1,144 @@
+/** Mistakes of a program that would lose or change stored data without an error. */
+import { setLogSink } from '@mosaik/primitives';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { LogDisk } from '@mosaik/store/simulated';
+import { createDisk, createWorld, type World } from '@mosaik/testing';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type Cursor, cell, machine, Network, processOnce, space, stream } from '../src/index.ts';
+
+interface Count {
+  count: number;
+}
+
+const Numbers = stream<number>('numbers');
+
+const bytesOf = ({ count }: Count): Uint8Array => Uint8Array.of(count);
+const plain = {
+  signature: 'counter',
+  initial: (): Count => ({ count: 0 }),
+  apply: (state: Count, added: number) => (state.count += added),
+  snapshot: (state: Count): Iterable<Uint8Array> => [bytesOf(state)],
+  restore: async (chunks: AsyncIterable<Uint8Array>) => ({
+    count: (await Array.fromAsync(chunks)).at(-1)?.[0] ?? 0,
+  }),
+};
+
+/** Returns a node, and a function that joins a counter on its disk with a changed definition. */
+async function start(world: World, snapshotEvery: number) {
+  const host = world.host('node');
+  const storage = simulated(createDisk(host, { runtime: world.runtime }));
+  const node = await Network.create('demo', { transport: host.transport() });
+  const consensus = { founders: 1, snapshotEvery, retainEntries: 1 };
+  const join = (changes: object = {}) =>
+    node.groups.join({ key: 'counter', machine: machine({ ...plain, ...changes }), storage, consensus });
+  return { node, join };
+}
+
+function run(
+  test: (started: Awaited<ReturnType<typeof start>>, world: World) => Promise<void>,
+  snapshotEvery = 5,
+): Promise<void> {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  return world.run(async () => test(await start(world, snapshotEvery), world));
+}
+
+describe('the snapshot of a state machine', () => {
+  it('contains no later command if a generator function reads the state between its chunks', () =>
+    run(async ({ join }) => {
+      const group = await join({
+        *snapshot(state: Count) {
+          for (let index = 0; index < 8; index++) yield new Uint8Array(1024 * 1024);
+          yield bytesOf(state);
+        },
+      });
+      for (let index = 0; index < 22; index++) await group.execute(1);
+      await group.close();
+      expect(await (await join()).execute(0)).toMatchObject({ result: 22 });
+    }));
+
+  it('is refused if it is an async generator function', () => {
+    async function* snapshot(state: Count): AsyncGenerator<Uint8Array> {
+      yield bytesOf(state);
+    }
+    expect(() => machine({ ...plain, snapshot })).toThrow('snapshot must read the state when it is called');
+  });
+
+  it.each([
+    ['bytes instead of chunks', bytesOf],
+    ['nothing', () => {}],
+    [
+      'its chunks from a generator',
+      function* (state: Count) {
+        yield* [];
+        return [bytesOf(state)];
+      },
+    ],
+  ])('does not replace the log if it returns %s', (_, snapshot) =>
+    run(async ({ join }, world) => {
+      const group = await join({ snapshot });
+      await expect(async () => {
+        for (let index = 0; index < 20; index++) await group.execute(1).then(() => world.sleep(100));
+      }).rejects.toThrow('snapshot must');
+      await group.close();
+      expect((await (await join()).execute(0)).result).toBeGreaterThan(0);
+    }),
+  );
+
+  it.each([
+    ['returns nothing', async (chunks: AsyncIterable<Uint8Array>) => void (await Array.fromAsync(chunks))],
+    ['does not read it', async () => plain.initial()],
+  ])('is kept if restore %s', (_, restore) =>
+    run(async ({ join }, world) => {
+      const group = await join();
+      for (let index = 0; index < 12; index++) await group.execute(1).then(() => world.sleep(100));
+      await group.close();
+      await expect(join({ restore })).rejects.toThrow('restore must');
+      expect(await (await join()).execute(0)).toMatchObject({ result: 12 });
+    }),
+  );
+});
+
+it('a member reports once that a stricter schema refuses commands of its log', () =>
+  run(async ({ join }) => {
+    const alerts: string[] = [];
+    onTestFinished(setLogSink(({ message }) => void alerts.push(message)));
+    const group = await join();
+    for (const added of [1, 2]) await group.execute(added);
+    await group.close();
+    const validate = (value: number) => (value >= 3 ? { value } : { issues: [{ message: 'too small' }] });
+    await (await join({ command: { '~standard': { version: 1, vendor: 'test', validate } } })).execute(3);
+    expect(alerts).toEqual([expect.stringContaining('was skipped')]);
+  }, 1_000));
+
+it('a view fails if apply returns nothing', () =>
+  run(async ({ node: { store, streams } }, world) => {
+    await store.retain(Numbers, { storage: new LogDisk().mount(world.runtime) });
+    await streams.producer(Numbers).send(1);
+    const view = store.view(Numbers, {
+      name: 'sum',
+      version: 1,
+      initial: () => 0,
+      apply: () => undefined as never,
+    });
+    await expect(view.when().caughtUp().wait()).rejects.toThrow('apply must return the state');
+  }));
+
+it('processOnce refuses a replay that ignores the cursor', () =>
+  run(async ({ node: { store, streams, collections } }, world) => {
+    await store.retain(Numbers, { storage: new LogDisk().mount(world.runtime) });
+    await streams.producer(Numbers).send(1);
+    const sums = await collections.open(
+      space('sums', { sum: cell<number>('sum'), cursor: cell<Cursor>('cursor') }),
+    );
+    const add = (signal?: AbortSignal): Promise<void> =>
+      processOnce(
+        () => store.replay(Numbers),
+        sums,
+        (_, { sum }) => sum.set((sum.get() ?? 0) + 1),
+        { signal },
+      );
+    const stop = new AbortController();
+    await Promise.all([add(stop.signal), world.until(() => sums.sum.get() === 1).then(() => stop.abort())]);
+    await expect(add()).rejects.toMatchObject({ argument: 'replay' });
+    expect(sums.sum.get()).toBe(1);
+  }));

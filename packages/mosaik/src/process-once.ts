@@ -61,7 +61,7 @@ async function applyRecords<Out>(
       throw new InvalidArgumentError(
         'replay',
         'must begin at the cursor that it receives',
-        'a replay from elsewhere',
+        'a replay without a position',
         { remedy: 'Pass it on: (from) => node.store.replay(stream, { from })' },
       );
     using _watch = closeWithSpace(records, progress);

@@ -163,7 +163,7 @@ class ConditionNode implements Condition {
 
   #combine(other: Condition, { word, check, ended }: Combination): Condition {
     const subscribe = (listener: () => void): (() => void) => {
-      // Only the source also reports the end of a condition.
+      // The public `subscribe` does not report the end of a condition, but its source does.
       const ends = [this.#source, #source in other ? other.#source : other].map((one) =>
         one.subscribe(listener),
       );

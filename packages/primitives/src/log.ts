@@ -96,7 +96,7 @@ function print({ namespace, message }: LogEntry): void {
   console.error(`${namespace}: ${message}`);
 }
 
-/** Lines are written in the middle of changes, which a failure of the sink must not interrupt. */
+/** Calls the sink and contains its errors. Otherwise they would interrupt the code that logs the line. */
 function pass(target: LogSink, entry: LogEntry): void {
   const report = (thrown: unknown): void =>
     print({ ...entry, message: `${entry.message} (the log sink has failed: ${toError(thrown).message})` });

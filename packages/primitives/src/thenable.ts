@@ -6,8 +6,8 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
 }
 
 /**
- * If a result that nothing waits for is a promise, handles its rejection, which would end the process. Other thenables are left alone, because
- * `then` may start their work.
+ * Handles the rejection of `result` if it is a promise. An unhandled rejection would end the process. Ignores other thenables, because
+ * calling `then` may start their work.
  */
 export function onRejection(result: unknown, report?: (thrown: unknown) => void): void {
   if (result instanceof Promise) void observe(result, report);

@@ -1,10 +1,8 @@
 /** Runs the functions `snapshot` and `restore` of a definition. A mistake in them would otherwise lose the state without an error. */
 import { InvalidArgumentError, requireSynchronous, typeText } from '@mosaik/primitives';
 import type { StateChunks } from './machine.ts';
-import { type CapturedPiece, LiveChunks } from './state-pieces.ts';
+import { type CapturedPiece, type Chunks, LiveChunks } from './state-pieces.ts';
 import { requireState } from './upgrade.ts';
-
-type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Size of the chunks of a generator after which other events run. */
 const STEP_BYTES = 256 * 1024;
@@ -51,7 +49,12 @@ export async function stateFrom<State>(
   const own = { ...chunks, [Symbol.asyncIterator]: () => ({ next: () => source.next() }) };
   const state = requireState('restore', await restore(own));
   if ((await source.next()).done === true) return state;
-  throw new InvalidArgumentError('restore', 'must read all chunks', 'a function that has left some', {
-    remedy: 'Read them with for await, or with await Array.fromAsync(chunks)',
-  });
+  throw new InvalidArgumentError(
+    'restore',
+    'must read all chunks',
+    'a function that returned before the last one',
+    {
+      remedy: 'Read them with for await, or with await Array.fromAsync(chunks)',
+    },
+  );
 }

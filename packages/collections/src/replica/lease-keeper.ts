@@ -122,7 +122,7 @@ export class LeaseKeeper {
     this.#setTimer();
   }
 
-  /** Other errors end by themselves, such as those of a change of the leader. */
+  /** Reports the first command that is too large. Other errors are temporary, such as those during an election. */
   #report({ code, message }: MosaikError): void {
     if (code !== 'ERR_COMMAND_TOO_LARGE' || this.#hasReported) return;
     this.#hasReported = true;

@@ -1,4 +1,5 @@
 import { AbortedError, TimeoutError, toError } from '../errors.ts';
+import { onRejection } from '../thenable.ts';
 import { onAbort } from './on-abort.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -66,7 +67,7 @@ export function yieldNow(runtime: Runtime): Promise<void> {
 export function abortable<T>(promise: Promise<T>, what: string, options: WaitOptions = {}): Promise<T> {
   if (options.signal === undefined) return promise;
   // The wait does not begin, so a rejection would be unhandled.
-  if (options.signal.aborted) promise.catch(() => {});
+  if (options.signal.aborted) onRejection(promise);
   return waitFor<T>(what, options.signal, (resolve, reject) => {
     promise.then(resolve, (thrown) => reject(toError(thrown)));
     return () => {};

@@ -1,7 +1,5 @@
 import { type Runtime, yieldNow } from '@mosaik/primitives';
-import { type CapturedPiece, LiveChunks } from '../state-pieces.ts';
-
-type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+import { type CapturedPiece, type Chunks, LiveChunks } from '../state-pieces.ts';
 
 /** Reads large states in steps, between which other events run. */
 export class Captures {

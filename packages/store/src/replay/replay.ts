@@ -35,8 +35,9 @@ export interface ReplayOptions {
   /** Closes the replay when aborted. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Delay between requests for data to a replica that has failed. Default: 100 ms, doubled up to 5 s, with full jitter. It does not apply to a
-   * replica that refuses this node, which is asked again when the entry of either node changes, and otherwise at least once a minute.
+   * Delay between requests for data to a replica that has failed. Default: 100 ms, doubled up to 5 s, with full jitter.
+   *
+   * Refusals have a separate delay of up to a minute. The replay retries earlier if the catalog entry of either node changes.
    */
   readonly backoff?: BackoffOptions | undefined;
   /** Size of the buffer for unread data of each log, in bytes. When it is full, further data waits at the replica. Default 4 MiB. */

@@ -47,8 +47,9 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
    * state is encoded in steps of a few milliseconds. Other events run in between, but commands wait until the last step.
    * Collections of strings and numbers are only copied in these steps, and encoded later.
    *
-   * If this is a generator function, it may read the state between its chunks, and commands wait until it has ended. Any other function must
-   * encode or copy the state before it returns. An async generator function is refused.
+   * A generator or another synchronous iterator may read the state between its chunks, and commands wait until it has ended. Commands do not
+   * wait for any other iterable, such as `{ [Symbol.iterator]: () => encode(copy) }` or an async one. It must read only a copy that was made
+   * during the call. An async generator function is therefore refused.
    */
   snapshot?(state: State): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Restores the state from the chunks of `snapshot`, and must read all of them. Required if `snapshot` is defined. */

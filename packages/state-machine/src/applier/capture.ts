@@ -27,12 +27,10 @@ export class Captures {
     // The reader of the chunks gets the error.
     reading.catch(() => {});
     return (async function* () {
-      const pieces = await reading;
-      for (let piece = pieces.shift(); piece !== undefined; piece = pieces.shift()) {
-        for (const chunk of piece.chunks) {
-          yield chunk;
-          await yieldNow(runtime);
-        }
+      const pieces = (await reading).reverse();
+      for (let piece = pieces.pop(); piece !== undefined; piece = pieces.pop()) {
+        yield* piece.chunks;
+        await yieldNow(runtime);
       }
     })();
   }

@@ -71,7 +71,9 @@ export class MapState {
   /** Captures the state. The chunks may be read while it changes. Equal states have equal chunks, however their pages are divided. */
   snapshot(): Iterable<Uint8Array> {
     for (const page of this.#pages) page.readers++;
-    return chunksOf(this.#pages.toReversed());
+    const chunks = chunksOf(this.#pages.toReversed());
+    // Commands would wait for an iterator.
+    return { [Symbol.iterator]: () => chunks };
   }
 
   /** @throws {DecodeError} */

@@ -29,4 +29,4 @@ export type * from './state/tree.ts';
 export type * from './values.ts';
 export { valuesOf } from './values.ts';
 export type * from './version.ts';
-export { type Workers, workersOf } from './workers.ts';
+export { closeWorkers, type Workers } from './workers.ts';

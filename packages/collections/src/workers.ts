@@ -2,18 +2,35 @@ interface Worker {
   close(): Promise<void>;
 }
 
-const workers = new WeakMap<object, Set<Worker>>();
+/** The running workers of a node's queues, including those in spaces. */
+interface NodeWorkers {
+  readonly all: Set<Worker>;
+  /** Number of running calls of {@link closeWorkers}. */
+  closing: number;
+}
 
-/** Returns the running workers of a node's queues, including those in spaces. The node closes them before anything that their jobs may use. */
-export function workersOf(collections: object): Set<Worker> {
-  const known = workers.get(collections) ?? new Set();
+const workers = new WeakMap<object, NodeWorkers>();
+
+function workersOf(collections: object): NodeWorkers {
+  const known = workers.get(collections) ?? { all: new Set(), closing: 0 };
   workers.set(collections, known);
   return known;
 }
 
+/** Closes all workers of a node, and refuses new ones in the meantime. The node calls it before it closes anything that their jobs may use. */
+export async function closeWorkers(collections: object): Promise<void> {
+  const ofNode = workersOf(collections);
+  ofNode.closing++;
+  try {
+    await Promise.all([...ofNode.all].map((worker) => worker.close()));
+  } finally {
+    ofNode.closing--;
+  }
+}
+
 /** The running workers of one handle. */
 export class Workers {
-  readonly #ofNode: Set<Worker>;
+  readonly #ofNode: NodeWorkers;
   /** Most handles have none. */
   #own: Set<Worker> | undefined;
   #isClosing = false;
@@ -24,16 +41,16 @@ export class Workers {
 
   /** Whether no further worker may start. */
   get isClosing(): boolean {
-    return this.#isClosing;
+    return this.#isClosing || this.#ofNode.closing > 0;
   }
 
   add(worker: Worker): void {
     this.#own ??= new Set();
-    for (const set of [this.#own, this.#ofNode]) set.add(worker);
+    for (const set of [this.#own, this.#ofNode.all]) set.add(worker);
   }
 
   delete(worker: Worker): void {
-    for (const set of [this.#own, this.#ofNode]) set?.delete(worker);
+    for (const set of [this.#own, this.#ofNode.all]) set?.delete(worker);
   }
 
   /** Closes the workers, and then their handle. Otherwise their jobs would wait until their leases end, and then run again. */

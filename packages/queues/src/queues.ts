@@ -1,5 +1,5 @@
 import type { Collection, Collections, Notice, OpenCollectionOptions } from '@mosaik/collections';
-import { workersOf } from '@mosaik/collections/extension';
+import { closeWorkers } from '@mosaik/collections/extension';
 import type { QueueDefinition } from './definition.ts';
 import type { JobEvent } from './events.ts';
 import type { JobReads } from './reads.ts';
@@ -27,15 +27,13 @@ export interface Queues extends AsyncDisposable {
     definition: QueueDefinition<Data, Result>,
     options?: OpenQueueOptions,
   ): Promise<JobQueue<Data, Result>>;
-  /** Closes the workers of this node, including those of queues in spaces. The queues stay open. */
+  /** Closes the workers of this node, including those of queues in spaces. `work` throws until they have closed. The queues stay open. */
   close(): Promise<void>;
 }
 
 /** Creates the job queues of a node. */
 export function createQueues({ collections }: { readonly collections: Collections }): Queues {
-  const close = async (): Promise<void> => {
-    await Promise.all([...workersOf(collections)].map((worker) => worker.close()));
-  };
+  const close = (): Promise<void> => closeWorkers(collections);
   return {
     open: (definition, options) => collections.open(definition, options),
     close,

@@ -105,6 +105,17 @@ describe('a worker', () => {
       expect(await (await tasks.add('y')).result()).toBe('second worker');
     }));
 
+  it('cannot be started while the workers of its node close', () =>
+    onNode(async ({ queues }, world) => {
+      const tasks = await queues.open(Tasks);
+      await tasks.add('x');
+      const worker = tasks.work(() => world.sleep(200).then(() => 'first worker'));
+      await world.until(() => worker.active === 1);
+      const closing = queues.close();
+      expect(() => tasks.work(() => 'late worker')).toThrow('the queue is closed');
+      await closing;
+    }));
+
   it('registers only once if it does not learn that it was registered', () =>
     onNode(async ({ queues }, world) => {
       let isFirst = true;

@@ -57,13 +57,7 @@ async function applyRecords<Out>(
     await progress.fresh({ signal });
     const saved = progress.cursor.entry();
     await using records = replay(saved?.value ?? 'start');
-    if (saved?.value?.positions.length && records.cursor.positions.length === 0)
-      throw new InvalidArgumentError(
-        'replay',
-        'must begin at the cursor that it receives',
-        'a replay without a position',
-        { remedy: 'Pass it on: (from) => node.store.replay(stream, { from })' },
-      );
+    if (saved?.value !== undefined) requireSameStart(records.cursor, saved.value);
     using _watch = closeWithSpace(records, progress);
     let position = saved?.version;
     for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
@@ -87,6 +81,26 @@ async function applyRecords<Out>(
       position = applied.version;
     }
   }
+}
+
+/** @throws {InvalidArgumentError} when a replay would deliver data before the saved cursor. */
+function requireSameStart(start: Cursor, saved: Cursor): void {
+  const nextOf = new Map(start.positions.map(({ producer, log, next }) => [`${producer}/${log}`, next]));
+  const isIgnored = saved.positions.length > 0 && nextOf.size === 0;
+  if (
+    !isIgnored &&
+    saved.positions.every(({ producer, log, next }) => (nextOf.get(`${producer}/${log}`) ?? next) >= next)
+  )
+    return;
+  throw new InvalidArgumentError(
+    'replay',
+    'must begin at the cursor that it receives',
+    'a replay that begins earlier',
+    {
+      remedy:
+        'Pass it on: (from) => node.store.replay(stream, { from }). To begin elsewhere, change the cell "cursor" of the space',
+    },
+  );
 }
 
 /** Records that are applied in one transaction. */

@@ -23,6 +23,12 @@ const plain = {
   }),
 };
 
+/** Reads the state after several turns of the event loop. */
+function* lateChunks(state: Count): Generator<Uint8Array> {
+  for (let index = 0; index < 8; index++) yield new Uint8Array(1024 * 1024);
+  yield bytesOf(state);
+}
+
 /** Returns a node, and a function that joins a counter on its disk with a changed definition. */
 async function start(world: World, snapshotEvery: number) {
   const host = world.host('node');
@@ -43,17 +49,31 @@ function run(
 }
 
 describe('the snapshot of a state machine', () => {
-  it('contains no later command if a generator function reads the state between its chunks', () =>
+  it.each([
+    ['is a generator function', lateChunks],
+    ['returns a generator', (state: Count) => lateChunks(state)],
+    ['returns another iterator', (state: Count) => lateChunks(state).map((chunk) => chunk)],
+  ])('contains no later command if the function %s', (_, snapshot) =>
     run(async ({ join }) => {
-      const group = await join({
-        *snapshot(state: Count) {
-          for (let index = 0; index < 8; index++) yield new Uint8Array(1024 * 1024);
-          yield bytesOf(state);
-        },
-      });
+      const group = await join({ snapshot });
       for (let index = 0; index < 22; index++) await group.execute(1);
       await group.close();
       expect(await (await join()).execute(0)).toMatchObject({ result: 22 });
+    }),
+  );
+
+  it('may end with an empty chunk that restore does not read', () =>
+    run(async ({ join }, world) => {
+      const functions = {
+        snapshot: (state: Count) => [bytesOf(state), new Uint8Array(0)],
+        async restore(chunks: AsyncIterable<Uint8Array>) {
+          for await (const [count] of chunks) return { count };
+        },
+      };
+      const group = await join(functions);
+      for (let index = 0; index < 12; index++) await group.execute(1).then(() => world.sleep(100));
+      await group.close();
+      expect(await (await join(functions)).execute(0)).toMatchObject({ result: 12 });
     }));
 
   it('is refused if it is an async generator function', () => {
@@ -123,16 +143,37 @@ it('a view fails if apply returns nothing', () =>
     await expect(view.when().caughtUp().wait()).rejects.toThrow('apply must return the state');
   }));
 
-it('processOnce refuses a replay that ignores the cursor', () =>
-  run(async ({ node: { store, streams, collections } }, world) => {
+it('a view calls apply as a method of its options', () =>
+  run(async ({ node: { store, streams } }, world) => {
     await store.retain(Numbers, { storage: new LogDisk().mount(world.runtime) });
     await streams.producer(Numbers).send(1);
+    const view = store.view(Numbers, {
+      name: 'sum',
+      version: 1,
+      initial: () => 10,
+      apply(_, added) {
+        return this.initial() + added;
+      },
+    });
+    await view.when().caughtUp();
+    expect(view.state).toBe(11);
+  }));
+
+it.each(['the start', 'an old cursor'])('processOnce refuses a replay that always begins at %s', (start) =>
+  run(async ({ node: { store, streams, collections } }, world) => {
+    await store.retain(Numbers, { storage: new LogDisk().mount(world.runtime) });
+    const producer = streams.producer(Numbers);
+    await producer.send(1);
+    await using first = store.replay(Numbers);
+    await first.batches().next();
+    const from = start === 'the start' ? 'start' : first.cursor;
+    if (from !== 'start') await producer.send(1);
     const sums = await collections.open(
       space('sums', { sum: cell<number>('sum'), cursor: cell<Cursor>('cursor') }),
     );
     const add = (signal?: AbortSignal): Promise<void> =>
       processOnce(
-        () => store.replay(Numbers),
+        () => store.replay(Numbers, { from }),
         sums,
         (_, { sum }) => sum.set((sum.get() ?? 0) + 1),
         { signal },
@@ -141,4 +182,5 @@ it('processOnce refuses a replay that ignores the cursor', () =>
     await Promise.all([add(stop.signal), world.until(() => sums.sum.get() === 1).then(() => stop.abort())]);
     await expect(add()).rejects.toMatchObject({ argument: 'replay' });
     expect(sums.sum.get()).toBe(1);
-  }));
+  }),
+);

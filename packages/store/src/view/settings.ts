@@ -4,6 +4,7 @@ import {
   InvalidArgumentError,
   requireKnownOptions,
   requireSynchronous,
+  typeText,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore } from '../log/log-storage.ts';
@@ -35,7 +36,11 @@ export function viewSettings<State, Out>(
   { consumersNeed }: Pick<StreamDefinition<never, unknown>, 'consumersNeed'>,
   options: ViewOptions<State, Out>,
 ): ViewSettings<State, Out> {
-  const { name, version, initial, apply, snapshotEvery = 100_000, storage, codec, acceptIf } = options;
+  const { name, version, snapshotEvery = 100_000, storage, codec, acceptIf } = options;
+  for (const key of ['initial', 'apply'] as const)
+    if (typeof options[key] !== 'function')
+      throw new InvalidArgumentError(key, 'must be a function', typeText(options[key]));
+  const [initial, apply] = [options.initial.bind(options), options.apply.bind(options)];
   if (typeof name !== 'string') throw new InvalidArgumentError('name', 'must be a string', name);
   if (name === '') throw new InvalidArgumentError('name', 'must not be an empty string', '""');
   if (!(snapshotEvery >= 1))

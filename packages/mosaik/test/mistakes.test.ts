@@ -67,7 +67,8 @@ describe('the snapshot of a state machine', () => {
       const functions = {
         snapshot: (state: Count) => [bytesOf(state), new Uint8Array(0)],
         async restore(chunks: AsyncIterable<Uint8Array>) {
-          for await (const [count] of chunks) return { count };
+          const { value } = await chunks[Symbol.asyncIterator]().next();
+          return { count: value[0] };
         },
       };
       const group = await join(functions);
@@ -151,7 +152,7 @@ it('a view calls apply as a method of its options', () =>
       name: 'sum',
       version: 1,
       initial: () => 10,
-      apply(_, added) {
+      apply(_: number, added): number {
         return this.initial() + added;
       },
     });

@@ -34,7 +34,7 @@ export class LogReplacedError extends MosaikError {
   constructor(identity: LogIdentity, offset: Sequence, present: Epoch) {
     super(
       'ERR_LOG_REPLACED',
-      `the log ${identity.log} of ${shortId(identity.producer)} was replaced by ${present}, and no node retains its data. Replay from 'start' to continue`,
+      `the log ${identity.log} of ${shortId(identity.producer)} was replaced by ${present}, and no node retains its data. Remove its position from the cursor to continue without its end`,
     );
     this.identity = identity;
     this.offset = offset;

@@ -16,7 +16,7 @@ export interface StoreOptions {
   readonly streams: Streams;
   /** Number of links to one peer that are not shared, which suits large transfers. A replay has one for each replica and for each log. Default 16, at most 32. */
   readonly ownLinksPerPeer?: number | undefined;
-  /** Receives errors of background tasks, with the name of the task. They are always logged. */
+  /** Receives errors that end a background task, with its name. They are always logged. Failures that the store retries only cause an alert. */
   readonly onError?: ErrorHandler | undefined;
 }
 

@@ -79,7 +79,7 @@ export class LogSource {
     return this.#isCaughtUp;
   }
 
-  /** Whether the log has ended. */
+  /** Whether the log has ended. It may continue later: see {@link Replicas.continues}. */
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -100,7 +100,7 @@ export class LogSource {
 
   async #run(signal: AbortSignal): Promise<void> {
     try {
-      while (!signal.aborted && !this.#isOver) await this.#step(signal);
+      while (!signal.aborted) await (this.#isOver ? this.#untilContinued(signal) : this.#step(signal));
     } catch (thrown) {
       if (signal.aborted) return;
       this.#isOver = true;
@@ -109,6 +109,12 @@ export class LogSource {
     } finally {
       this.#from = undefined;
     }
+  }
+
+  async #untilContinued(signal: AbortSignal): Promise<void> {
+    const { replicas, identity } = this.#options;
+    await replicas.changes.until(() => replicas.continues(identity, this.#position), { signal });
+    this.#isOver = false;
   }
 
   #plan(): Plan {
@@ -186,7 +192,8 @@ export class LogSource {
       this.#position = again.to;
       await sink.gap(from, again.to);
     } else if (again.kind === 'over') {
-      if (this.#options.isResumed && !this.#hasMoved && !this.#isCaughtUp)
+      const isRetained = replicas.offersOf(identity.producer, identity.log).length > 0;
+      if (this.#options.isResumed && !isRetained && !this.#hasMoved && !this.#isCaughtUp)
         throw new LogReplacedError(identity, this.#position, again.present);
       await sink.gap(this.#position, undefined);
       await this.#caughtUp();

@@ -9,7 +9,7 @@ import {
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
-import type { Epoch } from '@mosaik/streams';
+import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
@@ -137,6 +137,15 @@ export class Replicas {
     const own = replica.offers.find(({ isOwn }) => isOwn);
     if (own === undefined) return { kind: 'absent' };
     return own.log === log ? { kind: 'writes' } : { kind: 'writesAnother', present: own.log };
+  }
+
+  /**
+   * Whether a log that had ended at `position` continues: its producer has returned to its old storage, or a mirror with more of it has
+   * become reachable.
+   */
+  continues({ producer, log }: Pick<LogOffer, 'producer' | 'log'>, position: Sequence): boolean {
+    if (this.producerStateOf(producer, log).kind === 'writes') return true;
+    return this.offersOf(producer, log).some(({ offer }) => offer.next > position);
   }
 
   /** Asks all replicas again. Resolves when each has answered, failed or disconnected. */

@@ -89,7 +89,7 @@ function fromMirrors(mirrors: readonly SourceCandidate[], { position, producer }
   const best = mirrors[0] as SourceCandidate;
   const isOwnerExpected = producer.kind === 'writes' || producer.kind === 'unanswered';
   if (!isOwnerExpected)
-    return { kind: 'follow', peer: best.peer, untilEnd: producer.kind === 'gone', isLast: true };
+    return { kind: 'follow', peer: best.peer, untilEnd: producer.kind !== 'absent', isLast: true };
   const useful = mirrors.filter((mirror) => bytesLeft(mirror, position) >= MIRROR_BYTES_MIN);
   const { peer } = useful.sort(byRoundTrip)[0] ?? best;
   return { kind: 'follow', peer, untilEnd: true, isLast: false };

@@ -3,7 +3,7 @@ import type { CursorPosition } from './cursor.ts';
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
 export const ENDED_LOGS_KEPT = 4_096;
 
-/** The positions in logs whose end a replay has reported. A replay does not read these logs again when a replica offers them. */
+/** The positions in logs whose end a replay has reported. A replay reads such a log again only if it continues after its position. */
 export class EndedLogs {
   /** By the key of the log, from the oldest to the newest. */
   readonly #positions = new Map<string, CursorPosition>();
@@ -14,6 +14,14 @@ export class EndedLogs {
 
   has(key: string): boolean {
     return this.#positions.has(key);
+  }
+
+  get(key: string): CursorPosition | undefined {
+    return this.#positions.get(key);
+  }
+
+  delete(key: string): void {
+    this.#positions.delete(key);
   }
 
   add(key: string, position: CursorPosition): void {

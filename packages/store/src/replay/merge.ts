@@ -136,6 +136,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       source.isCaughtUp = true;
       return this.#mark();
     }
+    source.isOver = false;
     this.#cursor = new BlockCursor(item.block);
     this.#timeMs = item.block.timeMs;
     this.#from = item.from;
@@ -144,8 +145,8 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
 }
 
 function skip(source: LogQueue, from: Sequence, to: Sequence | undefined): ReplayGap {
-  if (to === undefined) source.isOver = true;
-  else source.next = to;
+  source.isOver = to === undefined;
+  source.next = to ?? source.next;
   const { producer, log } = source.identity;
   return { type: 'gap', producer, log, from, to };
 }

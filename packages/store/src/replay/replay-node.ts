@@ -208,7 +208,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const offered = this.#offered();
     for (const [key, offers] of offered) {
       const offer = offers[0] as LogOffer;
+      const ended = this.#ended.get(key);
       if (!this.#isKnown(key)) this.#follow(offer.producer, offer.log, this.#laterStart(offers), false);
+      else if (ended !== undefined && this.replicas.continues(ended, ended.next)) {
+        this.#follow(ended.producer, ended.log, ended.next, false);
+        if (this.#followed.has(key)) this.#ended.delete(key);
+      }
     }
     if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
     // The last replica may have answered without offering anything new.
@@ -261,7 +266,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   /** Stops following the logs whose end the readers have received, so that they do not count towards {@link LOGS_MAX}. */
   #releaseEnded(): void {
     for (const [key, { queue, source }] of this.#followed) {
-      if (!queue.isOver || !queue.isCaughtUp) continue;
+      if (!queue.isOver || !queue.isCaughtUp || !source.isOver || queue.queuedBytes > 0) continue;
       this.#followed.delete(key);
       this.#ended.add(key, positionOf(queue));
       this.#options.scope.spawn('close a source', () => source.close());

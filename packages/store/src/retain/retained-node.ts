@@ -289,7 +289,8 @@ export class RetainedNode extends Closable implements Retained, Served {
       onMisbehaviour,
     });
     const listed = await storage.list(definition.id);
-    await this.#mirror.open(listed.filter(({ isOwn }) => !isOwn));
+    // A node that only mirrors may have a log that was created as an own one, such as in a copy of the producer's files.
+    await this.#mirror.open(listed.filter(({ isOwn }) => !isOwn || !settings.isOwn));
   }
 
   #onRetained({ count, bytes }: Pick<Block, 'count' | 'bytes'>): void {

@@ -74,6 +74,7 @@ export interface ViewStats {
   /** Number of datums applied here, not counting data that was covered by a restored snapshot. */
   readonly applied: number;
   readonly snapshots: number;
+  /** Number of gaps since this view was opened. Gaps before a restored snapshot do not count. */
   readonly gaps: number;
   readonly invalid: number;
   readonly divergences: number;

@@ -107,7 +107,12 @@ describe('a plan', () => {
   it('ends when the producer writes another log, and no node has more of this one', () => {
     expect(plan(5, another)).toMatchObject({ kind: 'over', present: '00000000000000bb' });
     expect(plan(5, another, { peer: one, next: 5 })).toMatchObject({ kind: 'over' });
-    expect(plan(5, another, { peer: one, next: 6 })).toEqual(follow(one, false));
+    expect(plan(5, another, { peer: one, next: 6 })).toEqual({
+      kind: 'follow',
+      peer: one,
+      untilEnd: true,
+      isLast: true,
+    });
     expect(plan(5, another, { peer: one, next: 6, isResting: true }).kind).toBe('wait');
   });
 

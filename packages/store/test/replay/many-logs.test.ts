@@ -71,9 +71,10 @@ it('a log that has ended makes room for the next log of its producer', () =>
 it('a cursor keeps the newest 4,096 ended logs, and older ones that a replica still has', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
-    const { own } = await node.store.retain(Numbers, { storage: memory() });
-    await node.streams.producer(Numbers).send(1);
-    const offered = { producer: own?.producer, log: own?.log, next: 1, isOver: true } as never;
+    const storage = memory();
+    const offered = { producer: 'cd'.repeat(32), log: '00'.repeat(8), next: 0, isOver: true } as never;
+    await (await storage.openMirror({ stream: Numbers.id, ...(offered as Cursor['positions'][0]) })).close();
+    await node.store.retain(Numbers, { storage, mirror: true, own: false });
     const ended = positionsOf(9_000, true);
     const replay = node.store.replay(Numbers, { from: cursorOf([offered, ...ended]) });
     expect(dataIn(await takeToMark(replay))).toEqual([]);

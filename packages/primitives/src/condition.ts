@@ -1,5 +1,5 @@
 import { type Iteration, wakeable, woken } from './async-iterator.ts';
-import { ClosedError } from './errors.ts';
+import { ClosedError, toError } from './errors.ts';
 import { requireWaitOptions } from './options.ts';
 import { type WaitOptions, waitFor } from './runtime/wait.ts';
 import { safeListener } from './safe-listener.ts';
@@ -124,11 +124,17 @@ class ConditionNode implements Condition {
     return waitFor<void>(`waiting until ${this.description}`, options.signal, (resolve, reject) => {
       requireWaitOptions(options);
       const look = (): boolean => {
-        const isMet = this.isMet;
-        const ended = isMet ? undefined : this.ended;
-        if (isMet) resolve();
-        else if (ended !== undefined) reject(ended);
-        return isMet || ended !== undefined;
+        try {
+          const isMet = this.isMet;
+          const ended = isMet ? undefined : this.ended;
+          if (isMet) resolve();
+          else if (ended !== undefined) reject(ended);
+          return isMet || ended !== undefined;
+        } catch (thrown) {
+          // Otherwise the error would interrupt the code that reports the change.
+          reject(toError(thrown));
+          return true;
+        }
       };
       return look() ? () => {} : this.#source.subscribe(look);
     });

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, it } from 'vitest';
-import { map } from '../../src/index.ts';
+import { map, once } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
@@ -42,4 +42,13 @@ it('closing the collections of a node removes their listeners from the signal of
     await collections.open(Scores, { waitForState: false, signal });
     await collections.close();
     expect(getEventListeners(signal, 'abort')).toEqual([]);
+  }));
+
+it('closing a once rejects the wait for its value, and leaves the group', () =>
+  onNode(async ({ collections, groups }) => {
+    const secret = await collections.open(once<string>('secret'));
+    const waiting = secret.value().catch((thrown: unknown) => thrown);
+    await secret.close();
+    expect(await waiting).toMatchObject({ code: 'ERR_CLOSED' });
+    expect(groups.joined.size).toBe(0);
   }));

@@ -1,4 +1,4 @@
-import { AbortedError } from '@mosaik/primitives';
+import { AbortedError, abortable } from '@mosaik/primitives';
 import {
   type CollectionDefinition,
   type CollectionRights,
@@ -71,13 +71,22 @@ function leaderWrites(writer: Writer): LeaderWrites {
   return {
     async whileLeading(task, options = {}) {
       while (true) {
-        await using held = await acquire(options);
+        const held = await acquire(options);
+        await using _release = releasing(held, options);
         const run = await runTask(task, held, options.signal);
         if (run.isDone) return run.result;
         if (options.signal?.aborted === true)
           throw new AbortedError('the leadership was given up', { cause: options.signal.reason });
       }
     },
+  };
+}
+
+/** Releases a lock at its disposal. This takes a whole lease without a quorum, so it continues in the background after an abort. */
+function releasing(held: HeldLock, { signal }: AcquireOptions): AsyncDisposable {
+  return {
+    [Symbol.asyncDispose]: () =>
+      abortable(held.release(), 'giving up the leadership', { signal }).catch(() => {}),
   };
 }
 

@@ -27,7 +27,8 @@ export interface HeldLock extends AsyncDisposable {
    * reject tokens smaller than the largest one it has seen. This protects the resource from a holder that was suspended and has not noticed
    * that its lease has expired.
    *
-   * If the lock is in memory and all nodes have closed it, the next token is larger only if the clock was not set back in between.
+   * If the lock is in memory and all nodes have closed it, or after a recovery, tokens depend on the clock. They are then smaller if the clock
+   * was set back, or if that of the next leader is behind.
    */
   readonly token: number;
   /** Fires when the lock is released or lost; `reason` distinguishes them. If it is lost, fires before another node can acquire it. */
@@ -138,7 +139,7 @@ export class LockClaim implements HeldLock {
       using turn = turns.begin([ended]);
       await turn.take({ in: 'lock' });
       throwIfAborted(ended, 'waiting until the lock is free');
-      this.#renewWithOthers();
+      this.watchState();
       await this.#writer.until('the lock is free', isOver, { signal: ended });
     } catch (thrown) {
       void this.release();
@@ -202,14 +203,18 @@ export class LockClaim implements HeldLock {
   }
 
   /**
-   * Renews the lease early if the state changes in the second half of an interval. The renewals of all nodes then move to the same moment and
+   * Reports the loss of the position at once if the log is discarded.
+   *
+   * Also renews the lease early if the state changes in the second half of an interval. The renewals of all nodes then move to the same moment and
    * share a few log entries. Otherwise each of n waiting nodes would send an entry of its own to all n.
    */
-  #renewWithOthers(): void {
-    const { live, runtime } = this.#writer;
+  watchState(): void {
+    const { live, runtime, lineage } = this.#writer;
     if (live === undefined || this.signal.aborted) return;
     const unsubscribe = live.subscribe(() => {
-      if (runtime.now() >= this.#renewableAtMs) void this.#renew();
+      if (this.#writer.lineage !== lineage && !this.#isInLine)
+        this.#lose(new AbortedError('the lock was lost, because its group has continued with another log'));
+      else if (runtime.now() >= this.#renewableAtMs) void this.#renew();
     });
     onAbort(this.signal, unsubscribe);
   }

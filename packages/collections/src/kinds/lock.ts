@@ -129,10 +129,17 @@ export function lockWrites(writer: Writer): LockWrites {
       }
     },
     async tryAcquire(options = {}) {
-      const own = await claim(options);
-      if (own.isFirst) return own;
-      await own.release();
-      return undefined;
+      while (true) {
+        const own = await claim(options);
+        if (own.isFirst) {
+          own.watchState();
+          return own;
+        }
+        // The lease may have expired while the group had no quorum. This does not show that another process holds the lock.
+        const isExpired = own.signal.aborted;
+        await own.release();
+        if (!isExpired) return undefined;
+      }
     },
   };
 }

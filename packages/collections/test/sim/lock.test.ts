@@ -30,6 +30,30 @@ class Resource {
 }
 
 describe('a lock', () => {
+  it.each(['acquire', 'tryAcquire'] as const)(
+    'from %s is lost before the next call gets it in an older log',
+    (method) =>
+      inWorld({ seed: 1 }, async (world) => {
+        await (await startNode(world, 'old')).collections.open(Migration);
+        await world.sleep(100);
+        const { collections, discovery } = await startNode(world, 'young', []);
+        const young = await collections.open(Migration);
+        const first = await young[method]({ leaseMs: 60_000 });
+        const second = young.acquire();
+        await discovery.dial('sim://old');
+        await second;
+        expect(first?.signal.reason).toMatchObject({ message: expect.stringContaining('another log') });
+      }),
+  );
+
+  it('that is free is acquired by tryAcquire after a pause that is longer than the lease', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, locks } = await openThree(world);
+      const trying = locks[2]?.tryAcquire({ leaseMs });
+      nodes[2]?.host.stall(2 * leaseMs);
+      expect(await trying).toBeDefined();
+    }));
+
   it('needs few log entries for the renewals of 12 waiting nodes', () =>
     inWorld({ seed: 6 }, async (world) => {
       const open = async (name: string) => (await startNode(world, name)).collections.open(Migration);

@@ -258,10 +258,11 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
   /** The current configuration, as far as this member knows. */
   readonly configuration: Configuration;
   /**
-   * Transfers leadership to another voter: to the node `to`, or to the one with the best chances.
+   * Transfers leadership to another voter: to the node `to`, or to the one with the best chances. Resolves when that voter leads. A signal does
+   * not stop a transfer that has begun.
    *
-   * @throws {LeadershipError} when this member is not the leader, `to` is not a voter, or the transfer took longer than two election
-   * timeouts. In the last case this member stays leader.
+   * @throws {LeadershipError} when this member is not the leader, `to` is not a voter, another voter has won, or the transfer took longer
+   * than two election timeouts. In the last case, a slow target may still take over later.
    */
   transferLeadership(to?: PeerId, options?: WaitOptions): Promise<void>;
   /**

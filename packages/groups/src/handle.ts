@@ -8,6 +8,7 @@ import {
   requireWaitOptions,
   type SpanOptions,
   shortId,
+  throwIfAborted,
   traced,
   type WaitOptions,
   type Watch,
@@ -53,6 +54,12 @@ interface HandleOptions {
   /** Releases the resources that serve the member. */
   readonly onClosed: () => void;
 }
+
+const TRANSFER_REFUSALS = {
+  notLeader: 'this member does not lead',
+  notVoter: 'the target is not a voter',
+  transferring: 'a transfer to another member is in progress',
+} as const;
 
 /** The public handle of a member. It adds types to the member, which works on encoded commands. */
 export class GroupHandle<Command, Result, Query, Answer> implements Group<Command, Result, Query, Answer> {
@@ -232,22 +239,26 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
 
   async transferLeadership(to?: PeerId, options: WaitOptions = {}): Promise<void> {
     requireWaitOptions(options);
+    throwIfAborted(options.signal, 'transferring the leadership');
     const member = this.#member;
     const works = member.works;
     if (works === undefined || !member.isLeader) throw new LeadershipError('this member does not lead');
+    if (to !== undefined && this.when().leaderIs(to).isMet) return;
     if (to === undefined) {
       if (!works.manager.transferLeadership()) throw new LeadershipError('no other member can lead now');
     } else {
       const successor = this.configuration.voters.find((id) => member.peers.peerOf(id) === to);
       if (successor === undefined) throw new LeadershipError(`${shortId(to)} is not a voter`);
       const result = works.replica.transferLeadership(successor);
-      if (!result.ok) throw new LeadershipError(result.reason);
+      if (!result.ok) throw new LeadershipError(TRANSFER_REFUSALS[result.reason]);
     }
     await this.#untilHandedOver(options);
+    if (to !== undefined && !this.when().leaderIs(to).isMet)
+      throw new LeadershipError(`a member other than ${shortId(to)} has taken over`);
   }
 
   /**
-   * Waits until this member is no longer the leader. The core gives up on a transfer target after one election timeout. A target that
+   * Waits until another member is the leader. The core gives up on a transfer target after one election timeout. A target that
    * started its election in time may need a second one to win.
    */
   async #untilHandedOver({ signal }: WaitOptions): Promise<void> {
@@ -256,7 +267,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const timer = runtime.setTimer(2 * settings.electionTimeoutMs, () => limit.abort());
     const either = signal === undefined ? limit.signal : AbortSignal.any([signal, limit.signal]);
     try {
-      await this.when().isLeader().unmet().wait({ signal: either });
+      await this.when().isFollower().wait({ signal: either });
     } catch (thrown) {
       if (limit.signal.aborted && signal?.aborted !== true)
         throw new LeadershipError('the other member did not take over in time');

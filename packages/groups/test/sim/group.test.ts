@@ -289,6 +289,23 @@ describe('leadership', () => {
       await expect(target.group.transferLeadership('00'.repeat(32) as never)).rejects.toThrow(/not a voter/);
     }));
 
+  it('stays with the leader if it is the target, or if the signal of the transfer is aborted', () =>
+    inWorld({ seed: 7 }, async (world) => {
+      const { leader } = split(await formed(world, 3));
+      await leader.group.transferLeadership(leader.peer);
+      const aborted = leader.group.transferLeadership(undefined, { signal: AbortSignal.abort() });
+      await expect(aborted).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+      await world.sleep(2_000);
+      expect(leader.group.when().isLeader().isMet).toBe(true);
+    }));
+
+  it('does not count as transferred if the leader only loses its quorum', () =>
+    inWorld({ seed: 7 }, async (world) => {
+      const { leader, followers } = split(await formed(world, 3));
+      for (const { host } of followers) host.crash();
+      await expect(leader.group.transferLeadership(followers[0]?.peer)).rejects.toThrow(LeadershipError);
+    }));
+
   it('is kept if the target does not take over', () =>
     inWorld({ seed: 7 }, async (world) => {
       const nodes = await formed(world, 3);

@@ -1,5 +1,6 @@
 import { AbortedError, CriteriaError, InvalidArgumentError, MosaikError, TimeoutError } from 'mosaik';
 import { ExitCode } from './exit-code.ts';
+import type { ProcessIo } from './io.ts';
 
 /** An error that is reported to the user as one sentence, without a stack trace. */
 export class Failure extends Error {
@@ -31,6 +32,12 @@ export function explain(thrown: unknown): Failure | undefined {
   if (thrown instanceof MosaikError) return new Failure(ExitCode.Failed, thrown.message, { cause: thrown });
   if (isSystemError(thrown)) return new Failure(ExitCode.Failed, thrown.message, { cause: thrown });
   return undefined;
+}
+
+/** Returns the exit code of a command that was interrupted. @throws the error of standard output, if that has interrupted it. */
+export function interruptedCode({ interrupted }: Pick<ProcessIo, 'interrupted'>): ExitCode {
+  if (isSystemError(interrupted.reason)) throw interrupted.reason;
+  return ExitCode.Interrupted;
 }
 
 /** Whether an error comes from the operating system, such as a missing file or a port in use. Node sets `code` and `syscall` on these. */

@@ -36,6 +36,14 @@ describe('lines of input', () => {
 });
 
 describe('a line of NDJSON', () => {
+  it('keeps the digits of large integers, and is refused if a number is infinite', () => {
+    const datum = { id: 9_007_199_254_740_993n, share: 0.1234567890123456, large: 1e100 };
+    expect(parseLine('{"id":9007199254740993,"share":0.1234567890123456,"large":1e100}', 'ndjson')).toEqual({
+      datum,
+    });
+    expect(parseLine('[1e999]', 'ndjson')).toEqual({ problem: 'the number 1e999 is too large' });
+  });
+
   it('is a value, nothing if it is blank, or a problem', () => {
     expect(parseLine('{"a":1}', 'ndjson')).toEqual({ datum: { a: 1 } });
     expect(parseLine('  ', 'ndjson')).toBeUndefined();

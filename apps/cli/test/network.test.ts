@@ -274,6 +274,16 @@ describe('a network on the command line', () => {
     await end(terminal, subscribing, bootstrap);
   });
 
+  it('sub ends with 130 if it is interrupted before its --count', async () => {
+    const { terminal, bootstrap } = await network('cli interrupt sub');
+    const subscribing = terminal.start(['sub', 'log', '--count', '2']);
+    await terminal.run(['pub', 'log'], Readable.from([Buffer.from('a\n')]));
+    await subscribing.until('stdout', 'a\n');
+    subscribing.interrupt();
+    expect(await subscribing.code).toBe(130);
+    await end(terminal, bootstrap);
+  });
+
   it('an interrupted pub ends with 130, and prints how much it has sent', async () => {
     const { terminal, bootstrap } = await network('cli interrupt');
     const publishing = terminal.start(['pub', 'log', '--json'], Readable.from([Buffer.from('a\n')]));

@@ -2,12 +2,13 @@ import { CallError, FunctionError, fn, type Network, type PeerInfo, TimeoutError
 import { withTimeout } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
-import { Failure, usage } from '../failure.ts';
+import { Failure, interruptedCode, usage } from '../failure.ts';
 import type { ProcessIo } from '../io.ts';
+import { jsonText, parseJson } from '../json.ts';
 import { joinToInspect } from '../node/join.ts';
 import { lineRuns } from '../pub/lines.ts';
 import { parseLine } from '../pub/parse.ts';
-import { DatumPrinter, jsonText } from '../sub/print.ts';
+import { DatumPrinter } from '../sub/print.ts';
 
 export interface CallOptions {
   /** Name of the function. */
@@ -39,7 +40,7 @@ export async function call(context: Context, options: CallOptions): Promise<Exit
       if (next.value !== undefined) await printer.value(next.value);
     await printer.flush();
   } catch (thrown) {
-    if (io.interrupted.aborted) return ExitCode.Interrupted;
+    if (io.interrupted.aborted) return interruptedCode(io);
     if (!(thrown instanceof TimeoutError)) throw explained(thrown, options);
     const text = `"${name}" has not answered within ${settings.timeoutMs / 1000} s: ${callers.single.why().text}`;
     throw new Failure(ExitCode.TimedOut, text, { cause: thrown });
@@ -96,7 +97,7 @@ function explained(thrown: unknown, { name, stdin }: CallOptions): unknown {
 
 function requestIn(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch (cause) {
     throw usage(
       `the request is not JSON: ${(cause as Error).message}`,

@@ -13,6 +13,7 @@ import { withTimeout } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
 import { Failure, usage } from '../failure.ts';
+import { parseJson } from '../json.ts';
 import { joinToInspect } from '../node/join.ts';
 import { valueText } from '../output/format.ts';
 import { readSecret } from '../settings/secret.ts';
@@ -136,7 +137,7 @@ export function parseValue(
   { parse = false }: { readonly parse?: boolean },
 ): unknown {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = parseJson(text);
     if (parse) return value;
     console.warn('the value looks like JSON, but is stored as a string; to store it as JSON, add --parse');
     return text;

@@ -2,7 +2,7 @@ import { type Consumer, type Criteria, type Network, type Replay, stream, type W
 import { type Runtime, sleep } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
-import { usage } from '../failure.ts';
+import { interruptedCode, usage } from '../failure.ts';
 import { joinToUse } from '../node/join.ts';
 import { isOutputClosed } from '../output/console.ts';
 import { replayFrom } from '../sub/from.ts';
@@ -62,6 +62,13 @@ export async function sub(context: Context, options: SubOptions): Promise<ExitCo
   } finally {
     await network.close();
   }
+  return exitCodeOf(reading);
+}
+
+function exitCodeOf({ context: { io }, options, printer, signal }: Reading): ExitCode {
+  const hasEnd = options.count !== undefined || options.untilEnd === true;
+  // The reason is that of the signal which fired first.
+  if (hasEnd && io.interrupted.aborted && signal.reason === io.interrupted.reason) return interruptedCode(io);
   return printer.gaps > 0 ? ExitCode.Incomplete : ExitCode.Ok;
 }
 
@@ -129,8 +136,22 @@ const LOOK_EVERY_MS = 50;
 /** Ends reading when all producers have closed and all received data is printed. */
 async function endWithProducers(consumer: Consumer<unknown>, reading: Reading): Promise<void> {
   const { network, signal, end } = reading;
+  void reportCrashes(consumer, reading);
   await unlessAborted(signal, untilOver(consumer, reading, network.runtime));
   end();
+}
+
+/** Reports each producer that disappears without closing. A consumer reports a gap only if the producer returns. */
+async function reportCrashes(
+  consumer: Consumer<unknown>,
+  { network, options, printer, signal }: Reading,
+): Promise<void> {
+  for await (const event of network.discovery.events().subscribe({ signal })) {
+    if (event.type !== 'departed' || event.reason === 'left') continue;
+    const { peer } = event;
+    if (peer.streams.includes(consumer.id) && (options.withTag === undefined || peer.hasTag(options.withTag)))
+      printer.crash(peer.peer);
+  }
 }
 
 async function untilOver(

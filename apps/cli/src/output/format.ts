@@ -1,4 +1,5 @@
 /** Human-readable numbers and times. */
+import { jsonText } from '../json.ts';
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
@@ -34,5 +35,5 @@ export function plural(count: number, noun: string): string {
 
 /** Returns a string unchanged, and any other value as JSON. */
 export function valueText(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? value : jsonText(value);
 }

@@ -131,7 +131,7 @@ function addList(program: Command, run: Runner): void {
         async run(values, _, { console }) {
           const { value } = await values.shift();
           if (value === undefined) return ExitCode.NotFound;
-          return void (await console.show(value, () => valueText(value)));
+          return await showRemoved(console, value, value);
         },
       },
       show: {
@@ -163,7 +163,7 @@ function addPriorityQueue(program: Command, run: Runner): void {
           const [entry] = (await entries.takeMin()).entries;
           if (entry === undefined) return ExitCode.NotFound;
           const { key, priority, value } = entry;
-          return void (await console.show({ key, priority, value }, () => valueText(value)));
+          return await showRemoved(console, { key, priority, value }, value);
         },
       },
       show: {
@@ -176,6 +176,17 @@ function addPriorityQueue(program: Command, run: Runner): void {
       },
     },
   );
+}
+
+/** Prints a value that no longer exists in its collection. If standard output fails, prints it to standard error. */
+async function showRemoved(console: Context['console'], entry: unknown, value: unknown): Promise<ExitCode> {
+  try {
+    await console.show(entry, () => valueText(value));
+    return ExitCode.Ok;
+  } catch {
+    console.error(`standard output has failed, and this value was removed: ${valueText(value)}`);
+    return ExitCode.Failed;
+  }
 }
 
 async function printAll(values: Iterable<unknown>, { console }: Context): Promise<void> {

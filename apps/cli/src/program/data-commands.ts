@@ -61,7 +61,7 @@ function addPub(program: Command, run: Runner): void {
       'send only while at least this many consumers are connected (default: 1)',
       wholeNumber(0),
     )
-    .option('--drop-slow', 'disconnect a consumer that is too slow instead of waiting for it')
+    .option('--drop-slow', 'disconnect a consumer that slows down the others instead of waiting for it')
     .option('--retain <file>', 'store the data for late consumers, in a file or in "memory"')
     .option('--stay', 'with --retain: serve the data after the end of the input, until Ctrl-C')
     .addHelpText('after', PUB_EXAMPLES)

@@ -1,3 +1,4 @@
+import { parseJson } from '../json.ts';
 import type { Line } from './lines.ts';
 
 /** Input format: lines of text or newline-delimited JSON. */
@@ -11,7 +12,7 @@ export function parseLine(line: Line, format: Format): Parsed {
   if (typeof line !== 'string') return { problem: 'not UTF-8' };
   if (line.trim() === '') return undefined;
   try {
-    return { datum: JSON.parse(line) };
+    return { datum: parseJson(line) };
   } catch (thrown) {
     return { problem: (thrown as Error).message };
   }

@@ -89,6 +89,8 @@ function parse(path: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw usage(`${path} is not JSON: ${(cause as Error).message}`);
+    // The rest of the message may quote the file, which may contain a secret.
+    const place = / at position .*/.exec((cause as Error).message)?.[0] ?? '';
+    throw usage(`${path} is not JSON${place}`);
   }
 }

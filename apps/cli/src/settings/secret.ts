@@ -1,5 +1,5 @@
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { idToBytes, isUniqueId } from 'mosaik/primitives';
 import { SecretKey } from 'mosaik/transport';
 import { usage } from '../failure.ts';
@@ -40,6 +40,7 @@ export function readSecret(path: string, source: SecretSource): string {
       warn(`other users can read ${path}: chmod 600 ${path}`);
     if (size <= bytesMax) return readFileSync(path, 'utf8').trim();
   } catch (cause) {
+    if (isUniqueId(basename(path))) throw usage('a secret was given instead of the path of its file', hint);
     throw usage(`cannot read ${path}: ${(cause as Error).message}`, hint);
   }
   throw usage(`${path} is too large for a secret`);
@@ -62,7 +63,9 @@ export function writeSecret(path: string, text: string, { replaces = false }: Wr
 }
 
 /** Replaces a file atomically, or creates it. A process that reads it never sees an incomplete one. */
-export function replaceFile(path: string, text: string, mode: number): void {
+export function replaceFile(given: string, text: string, mode: number): void {
+  // Renaming would replace a symbolic link instead of its target.
+  const path = existsSync(given) ? realpathSync(given) : given;
   const next = `${path}.new`;
   // An earlier process may have ended between writing and renaming.
   rmSync(next, { force: true });

@@ -1,6 +1,7 @@
-import type { DatumRecord, Gap, ReplayedDatum } from 'mosaik';
+import type { DatumRecord, Gap, PeerId, ReplayedDatum } from 'mosaik';
 import { shortId } from 'mosaik/primitives';
 import type { ReplayGap } from 'mosaik/store';
+import { jsonText } from '../json.ts';
 import type { Console } from '../output/console.ts';
 import { countText } from '../output/format.ts';
 import { LineWriter } from '../output/line-writer.ts';
@@ -39,6 +40,13 @@ export class DatumPrinter {
     this.#console.warn(gapText(gap));
   }
 
+  crash(producer: PeerId): void {
+    this.gaps++;
+    this.#console.warn(
+      `the producer ${shortId(producer)} has disappeared without closing, so its last data may be missing`,
+    );
+  }
+
   async mark(type: 'caughtUp'): Promise<void> {
     if (this.#console.isJson) await this.#lines.line(JSON.stringify({ type }));
     else this.#console.note('caught up; live data follows');
@@ -61,18 +69,4 @@ function gapText({ producer, from, to }: Gap | ReplayGap): string {
   return to === undefined
     ? `${place}: from ${from} to an unknown end`
     : `${place}: ${countText(to - from)} (${from} to ${to - 1})`;
-}
-
-/** Returns a value as JSON, even if it contains types that JSON does not have. */
-export function jsonText(value: unknown): string {
-  return JSON.stringify(value, jsonValue) ?? 'null';
-}
-
-/** Converts values that CBOR supports and JSON does not: big integers to decimal strings, bytes to Base64, maps to objects, sets to arrays. */
-function jsonValue(_key: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return value.toString();
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
-  if (value instanceof Map) return Object.fromEntries(value);
-  if (value instanceof Set) return [...value];
-  return value;
 }

@@ -1,10 +1,11 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { formatInvite, Network } from 'mosaik';
 import { networkSecret } from 'mosaik/transport';
 import { describe, expect, it } from 'vitest';
 import { finderOf } from '../src/node/finders.ts';
+import { replaceFile } from '../src/settings/secret.ts';
 import { type CommonFlags, type Settings, settingsOf } from '../src/settings/settings.ts';
 import { Terminal } from './support/terminal.ts';
 
@@ -145,6 +146,15 @@ describe('settings', () => {
     expect(warnings).toEqual([]);
   });
 
+  it('do not repeat a key that is given instead of its file, or a file that is not JSON', () => {
+    using terminal = new Terminal();
+    expect(() => settings(terminal, { key: KEY })).toThrow(
+      /^a secret was given instead of the path of its file$/,
+    );
+    writeFileSync(join(terminal.folder, 'mosaik.json'), KEY);
+    expect(() => settings(terminal)).toThrow(/mosaik\.json is not JSON$/);
+  });
+
   it('warn of a key file that others can read', () => {
     using terminal = new Terminal();
     writeFileSync(join(terminal.folder, 'node.key'), KEY, { mode: 0o644 });
@@ -159,4 +169,13 @@ describe('settings', () => {
     expect(read.secretKey?.toHex()).toBe(KEY);
     expect(warnings).toEqual([]);
   });
+});
+
+it('replacing a file through a symbolic link replaces its target', () => {
+  using terminal = new Terminal();
+  const [target, link] = [join(terminal.folder, 'target'), join(terminal.folder, 'link')];
+  writeFileSync(target, 'old');
+  symlinkSync(target, link);
+  replaceFile(link, 'new', 0o600);
+  expect(readFileSync(target, 'utf8')).toBe('new\n');
 });

@@ -97,6 +97,18 @@ it.concurrent('with --drop-slow a slow consumer is dropped with a message, and r
   expect(await slow.code).toBe(5);
 });
 
+it.concurrent('sub --until-end reports a producer that was killed', async () => {
+  await using network = new CliNetwork('crash');
+  await network.bootstrap();
+  const reading = network.start('sub', 'access-log', '--until-end');
+  const publishing = network.start('pub', 'access-log');
+  publishing.stdin.write(line(0));
+  await once(reading.stdout, 'data');
+  publishing.signal('SIGKILL');
+  expect(await within('it has ended', 30_000, reading.code)).toBe(5);
+  expect(reading.stderr).toContain('has disappeared without closing');
+});
+
 it.concurrent('Ctrl-C ends every running command cleanly and at once', async () => {
   await using network = new CliNetwork('interrupt');
   const node = await network.bootstrap();

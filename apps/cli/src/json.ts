@@ -1,14 +1,17 @@
 /** JSON for the data of users, which may contain all types of CBOR. */
 
+/** Node 22 has this function, but the types of TypeScript lack it. */
+const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
+
 /** Returns a value as JSON, even if it contains types that JSON does not have. */
 export function jsonText(value: unknown): string {
   return JSON.stringify(value, jsonValue) ?? 'null';
 }
 
-/** Converts values that CBOR supports and JSON does not: big integers and infinities to strings, bytes to Base64, maps to objects, sets to arrays. */
+/** Converts values that CBOR supports and JSON does not: infinities to strings, bytes to Base64, maps to objects, sets to arrays. */
 function jsonValue(_key: string, value: unknown): unknown {
-  if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)))
-    return String(value);
+  if (typeof value === 'bigint') return rawJSON(String(value));
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   if (value instanceof Map) return Object.fromEntries(value);
   if (value instanceof Set) return [...value];

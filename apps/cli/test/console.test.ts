@@ -24,7 +24,7 @@ it.each([false, true])('prints values that JSON lacks, with --json %s', async (i
     Uint8Array.of(255),
     Number.POSITIVE_INFINITY,
   ];
-  expect(await printed(value, { isJson })).toBe('["18446744073709551616",["x"],{"k":1},"/w==","Infinity"]\n');
+  expect(await printed(value, { isJson })).toBe('[18446744073709551616,["x"],{"k":1},"/w==","Infinity"]\n');
 });
 
 it('replaces control characters for a terminal, and keeps them for a pipe', async () => {

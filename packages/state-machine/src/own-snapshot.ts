@@ -39,7 +39,7 @@ function* piecesOf(iterator: Iterator<Uint8Array, unknown>): Generator<CapturedP
     yield piece;
     piece = { chunks: [], effort: 0 };
   }
-  if (typeof next.value === 'object')
+  if (typeof next.value === 'object' && next.value !== null)
     throw new InvalidArgumentError('snapshot', 'must yield its chunks', 'a generator that returns them');
   yield piece;
 }

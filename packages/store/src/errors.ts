@@ -34,7 +34,7 @@ export class LogReplacedError extends MosaikError {
   constructor(identity: LogIdentity, offset: Sequence, present: Epoch) {
     super(
       'ERR_LOG_REPLACED',
-      `the log ${identity.log} of ${shortId(identity.producer)} was replaced by ${present}, and no node retains its data. Remove its position from the cursor to continue without its end`,
+      `the log ${identity.log} of ${shortId(identity.producer)} was replaced by ${present}, and no node retains its data. Set isOver in its position of the cursor to continue without its end`,
     );
     this.identity = identity;
     this.offset = offset;

@@ -144,8 +144,9 @@ export class Replicas {
    * become reachable.
    */
   continues({ producer, log }: Pick<LogOffer, 'producer' | 'log'>, position: Sequence): boolean {
-    if (this.producerStateOf(producer, log).kind === 'writes') return true;
-    return this.offersOf(producer, log).some(({ offer }) => offer.next > position);
+    return this.offersOf(producer, log).some(({ offer: { next, isOwn } }) =>
+      isOwn ? next >= position : next > position,
+    );
   }
 
   /** Asks all replicas again. Resolves when each has answered, failed or disconnected. */

@@ -3,6 +3,7 @@ import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { beforeEach, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
+import { MemoryLogState } from '../../src/memory/memory-log.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import {
   dataIn,
@@ -82,3 +83,35 @@ it('a mirror serves a log that was created as an own one in its storage', () =>
     await node.store.retain(Numbers, { storage, mirror: true });
     expect(dataIn(await takeToMark(node.store.replay(Numbers)))).toEqual([1, 2]);
   }));
+
+it('an ended log stays ended when its producer returns to a shorter copy of it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { reader, producer, disk } = await replaceLog(world);
+    const replay = reader.store.replay(Numbers);
+    await takeUntil(replay, ({ type }) => type === 'gap');
+    const backup = new LogDisk();
+    for (const [key, { identity }] of disk.logs) backup.logs.set(key, new MemoryLogState(identity, true));
+    const restored = await produce(await restart(producer, reader), backup, []);
+    await world.sleep(20_000);
+    await produce(await restart(restored, reader), new LogDisk(), [7]);
+    expect(await takeData(replay, 1)).toEqual([7]);
+  }));
+
+it.each([true, false])(
+  'a position that is marked as over continues without duplicates (replaced: %s)',
+  (isReplaced) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { reader, producer } = await startNodes(world, 'reader', 'producer');
+      const disk = new LogDisk();
+      await produce(producer, disk, [1, 2]);
+      const first = reader.store.replay(Numbers);
+      await takeData(first, 2);
+      const restarted = await restart(producer, reader);
+      await produce(isReplaced ? restarted : reader, new LogDisk(), []);
+      const positions = first.cursor.positions.map((position) => ({ ...position, isOver: true }));
+      const replay = reader.store.replay(Numbers, { from: { ...first.cursor, positions } });
+      expect(dataIn(await takeToMark(replay))).toEqual([]);
+      await produce(await restart(restarted, reader), disk, [3, 4]);
+      expect(await takeData(replay, 2)).toEqual([3, 4]);
+    }),
+);

@@ -99,8 +99,8 @@ it('an ended log stays ended when its producer returns to a shorter copy of it',
 
 it.each([true, false])(
   'a position that is marked as over continues without duplicates (replaced: %s)',
-  (isReplaced) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async (isReplaced) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const { reader, producer } = await startNodes(world, 'reader', 'producer');
       const disk = new LogDisk();
       await produce(producer, disk, [1, 2]);
@@ -113,5 +113,6 @@ it.each([true, false])(
       expect(dataIn(await takeToMark(replay))).toEqual([]);
       await produce(await restart(restarted, reader), disk, [3, 4]);
       expect(await takeData(replay, 2)).toEqual([3, 4]);
-    }),
+    });
+  },
 );

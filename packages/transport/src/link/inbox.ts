@@ -46,6 +46,8 @@ export class Inbox {
   #bytes = 0;
   #partial: Uint8Array = EMPTY;
   #partialBytes = 0;
+  /** Length of the last record that spanned several chunks. */
+  #lastLength = 0;
 
   /** @param unfinished shared limit for the incomplete frames of this and other links. */
   constructor(
@@ -142,13 +144,14 @@ export class Inbox {
 
   /**
    * Copies into a buffer that grows by a factor of {@link GROWTH} up to the announced length, so that announcing a large frame does not
-   * allocate much memory.
+   * allocate much memory. The previous record counts as received, so that a series of large ones is copied only once.
    */
   #keepPartial(bytes: Uint8Array): void {
     const needed = this.#partialBytes + bytes.length;
     if (needed > this.#partial.length) {
-      const known = this.#partialBytes >= HEADER_BYTES ? this.#partialLength() : needed;
-      const grownBytes = capacityFor(needed, known);
+      const head = this.#partialBytes === 0 ? bytes : this.#partial;
+      const known = head.length >= HEADER_BYTES ? HEADER_BYTES + lengthOf(readHeader(head, 0)) : HEADER_BYTES;
+      const grownBytes = capacityFor(Math.max(needed, this.#lastLength), known);
       if (this.#unfinished?.take(grownBytes - this.#partial.length) === false) {
         const message = `unfinished frames of one peer over the limit of ${this.#unfinished.maxBytes} bytes`;
         throw new FramingError(CloseCode.TooMany, message);
@@ -174,6 +177,7 @@ export class Inbox {
 
   #finishPartial(): void {
     const record = this.#partial.subarray(0, this.#partialBytes);
+    this.#lastLength = record.length;
     this.dropPartial();
     if (isControl(readHeader(record, 0))) this.#onControl(record.subarray(HEADER_BYTES));
     else this.#addSegment(record, 0, record.length);
@@ -207,8 +211,8 @@ export class Inbox {
 }
 
 /** Returns the size of the next buffer for a record. Sizes are counted down from its length, so that all copies together are a third of it. */
-function capacityFor(needed: number, length: number): number {
+function capacityFor(received: number, length: number): number {
   let capacity = length;
-  while (capacity > GROWTH * needed) capacity = Math.ceil(capacity / GROWTH);
-  return Math.max(capacity, needed, Math.min(length, FIRST_PARTIAL_BYTES));
+  while (capacity > GROWTH * received) capacity = Math.ceil(capacity / GROWTH);
+  return Math.max(capacity, Math.min(length, FIRST_PARTIAL_BYTES));
 }

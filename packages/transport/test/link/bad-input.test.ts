@@ -49,6 +49,20 @@ describe('incomplete frames', () => {
     expect(budget.usedBytes).toBeLessThanOrEqual(1_000_000);
   });
 
+  it('get their whole memory at once only after a frame of a similar size', () => {
+    const budget = new ByteBudget(20_000_000);
+    const inbox = new Inbox(16_000_000, () => {}, budget);
+    const memoryFor = (length: number): number => {
+      inbox.push(unfinished(length, 1));
+      const { usedBytes } = budget;
+      inbox.push(new Uint8Array(length - 1));
+      return usedBytes;
+    };
+    expect(memoryFor(1_000_000)).toBe(128 * 1024);
+    expect(memoryFor(1_000_000)).toBe(HEADER_BYTES + 1_000_000);
+    expect(memoryFor(16_000_000)).toBeLessThan(4_100_000);
+  });
+
   it('release their memory when the link or the frame ends', () => {
     const budget = new ByteBudget(1_000_000);
     const inbox = new Inbox(1_000_000, () => {}, budget);

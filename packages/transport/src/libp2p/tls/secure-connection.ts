@@ -4,6 +4,7 @@ import { type AbortOptions, type MessageStream, StreamMessageEvent } from '@libp
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
+import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { ownBuffer } from '../buffer-release.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
@@ -62,11 +63,18 @@ export class SecureConnection extends AbstractMessageStream {
   /** Corks the socket, so that all pieces are sent together. */
   #write(data: Uint8ArrayList): boolean {
     if (data.byteLength <= JOINED_BYTES_MAX) return this.#socket.write(data.subarray(), returning(data));
+    if (data.byteLength >= FRAME_BYTES - SPARE_BYTES && this.#socket.writableCorked === 0) this.#gather();
     this.#socket.cork();
     let canSendMore = true;
     for (const piece of data) canSendMore = this.#socket.write(piece, returning([piece]));
     this.#socket.uncork();
     return canSendMore;
+  }
+
+  /** Delays writing until the current task ends. A full frame is usually followed by others, and each write costs a system call at both ends. */
+  #gather(): void {
+    this.#socket.cork();
+    process.nextTick(() => this.#socket.uncork());
   }
 
   override async close(options: AbortOptions = {}): Promise<void> {

@@ -55,6 +55,7 @@ export interface SpaceMembers<Parts extends SpaceParts> extends AsyncDisposable 
    * changes in the meantime, the function runs again. Resolves with its return value.
    *
    * @throws {CommandRejectedError} when one of the writes is rejected.
+   * @throws {InvalidArgumentError} when the function is asynchronous, or uses the space instead of its parameter.
    */
   transact<Value>(
     change: (transaction: Transaction<Parts>) => Value,

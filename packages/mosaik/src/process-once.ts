@@ -3,7 +3,7 @@ import {
   ClosedError,
   InvalidArgumentError,
   type MosaikError,
-  requireSynchronous,
+  requireFinished,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
@@ -65,7 +65,7 @@ async function applyRecords<Out>(
         .transact(
           (transaction) => {
             if (transaction.cursor.entry()?.version !== position) return false;
-            for (const record of news) requireSynchronous('apply', apply(record, transaction));
+            for (const record of news) requireFinished('apply', apply(record, transaction));
             transaction.cursor.set(cursor);
             return true;
           },

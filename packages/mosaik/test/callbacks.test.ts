@@ -36,6 +36,22 @@ function withNode(
   });
 }
 
+it('processOnce refuses a generator function, and keeps its position', () =>
+  withNode(async ({ streams, store, collections }, world) => {
+    await store.retain(Numbers, { storage: new LogDisk().mount(world.runtime) });
+    await streams.producer(Numbers).send({ n: 1 });
+    const sums = await collections.open(Sums);
+    const processing = processOnce(
+      (from) => store.replay(Numbers, { from }),
+      sums,
+      function* (_, { sum }) {
+        yield sum.set(1);
+      },
+    );
+    await expect(processing).rejects.toThrow('one that returns a generator');
+    expect(sums.cursor.get()).toBeUndefined();
+  }));
+
 describe('an asynchronous function', () => {
   it('is refused by processOnce, which keeps its position', () =>
     withNode(async ({ streams, store, collections }, world) => {

@@ -28,3 +28,14 @@ export function requireSynchronous<T>(name: string, result: T): T {
   onRejection(result);
   throw new InvalidArgumentError(name, 'must be a synchronous function', 'one that returns a promise');
 }
+
+/**
+ * Returns the result of a function that the user provided for its effects.
+ *
+ * @throws {InvalidArgumentError} when it is a promise, or a generator, whose body has not run yet.
+ */
+export function requireFinished<T>(name: string, result: T): T {
+  const tag = (result as Partial<Record<symbol, unknown>> | undefined)?.[Symbol.toStringTag];
+  if (tag !== 'Generator' && tag !== 'AsyncGenerator') return requireSynchronous(name, result);
+  throw new InvalidArgumentError(name, 'must be a plain function', 'one that returns a generator');
+}

@@ -18,6 +18,7 @@ import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './change-subscription.ts';
 import { conditionEndingLater, endLater, rejectLater } from './end-later.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
+import type { TransactionGuard } from './transaction-guard.ts';
 
 /** Options for creating a handle. */
 export interface CollectionHandleOptions {
@@ -33,6 +34,8 @@ export interface CollectionHandleOptions {
   readonly closed: AbortSignal;
   /** Whether the handle is closed. Every read calls this, because `closed.aborted` would take longer. */
   readonly isClosed: () => boolean;
+  /** Set for the parts of a space. */
+  readonly guard?: TransactionGuard;
   readonly why: () => CollectionReason;
   readonly recover: Collection<unknown, unknown>['recover'];
   readonly close: () => Promise<void>;
@@ -172,6 +175,7 @@ class LiveSource implements Writer {
   readonly #name: string;
   readonly #closed: AbortSignal;
   readonly #isClosed: () => boolean;
+  readonly #guard: TransactionGuard | undefined;
   /** The state in which `#found` was looked up. */
   #state: GroupState | undefined;
   #found: StoredCollection | undefined;
@@ -187,7 +191,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, process, commandLimits, workers }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, guard, process, commandLimits, workers }: CollectionHandleOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -196,6 +200,7 @@ class LiveSource implements Writer {
     this.#name = name;
     this.#closed = closed;
     this.#isClosed = isClosed;
+    this.#guard = guard;
     this.#empty = createStore(kind.type);
     this.#kind = kind;
     this.#commandLimits = commandLimits;
@@ -262,6 +267,7 @@ class LiveSource implements Writer {
   }
 
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
+    this.#guard?.requireOutside();
     return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.#closed]);
   }
 
@@ -298,8 +304,9 @@ class LiveSource implements Writer {
     return { version: versionOf({ lineage, at }), failed, found, results };
   }
 
-  /** @throws {ClosedError} when the handle is closed. */
+  /** @throws {ClosedError} when the handle is closed, and an `InvalidArgumentError` inside a transaction. */
   requireOpen(): void {
+    this.#guard?.requireOutside();
     if (this.#isClosed()) throw closedError('the collection', this.#closed);
   }
 

@@ -2,7 +2,7 @@ import { CommandRejectedError } from '@mosaik/groups';
 import {
   ClosedError,
   InvalidArgumentError,
-  requireSynchronous,
+  requireFinished,
   requireWaitOptions,
   type WaitOptions,
 } from '@mosaik/primitives';
@@ -21,9 +21,11 @@ import { createTree } from '../state/tree.ts';
 import { type Version, versionOf } from '../version.ts';
 import { type CollectionHandleOptions, closedError, compose } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
+import { TransactionGuard } from './transaction-guard.ts';
 
 /** The transactions of a space. */
 export class Transactions {
+  readonly guard: TransactionGuard = new TransactionGuard();
   readonly #parts: SpaceParts;
   readonly #options: Pick<CollectionHandleOptions, 'replica' | 'process' | 'closed'>;
   /** The state that is known to have all collections of the space. */
@@ -39,6 +41,7 @@ export class Transactions {
     change: (transaction: Readonly<Record<string, object>>) => Value,
     { signal }: WaitOptions = {},
   ): Promise<WriteResult & { readonly value: Value }> {
+    this.guard.requireOutside();
     const { replica, process, closed } = this.#options;
     const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
     using turn = replica.conflicts.begin([signal, closed]);
@@ -50,7 +53,9 @@ export class Transactions {
       const failure = ended();
       if (failure !== undefined) throw failure;
       const attempt = new TransactionAttempt({ replica, process });
-      const value = attempt.run(this.#parts, change);
+      const value = attempt.run(this.#parts, (parts) =>
+        this.guard.run(() => requireFinished('change', change(parts))),
+      );
       const request = await attempt.request();
       if (request.do.length === 0) return { version: attempt.version, value };
       if (!replica.isMigrated) {
@@ -122,7 +127,7 @@ class TransactionAttempt {
 
   run<Value>(parts: SpaceParts, change: (transaction: Readonly<Record<string, object>>) => Value): Value {
     try {
-      return requireSynchronous('change', change(lazyParts(parts, (part) => this.#handleOf(part))));
+      return change(lazyParts(parts, (part) => this.#handleOf(part)));
     } catch (thrown) {
       // `request` will not await the writes, so their rejections would be unhandled.
       void Promise.allSettled(this.#pending);

@@ -13,6 +13,7 @@ describe('a space', () => {
       const shop = await collections.open(Shop);
       await shop.stock.set('lamp', 1);
       const changes = shop.orders.changes();
+      const writer = shop.stock.entry('lamp')?.writer;
       const order = () =>
         shop.transact((tx) => {
           const left = tx.stock.get('lamp') ?? 0;
@@ -20,7 +21,7 @@ describe('a space', () => {
           tx.stock.set('lamp', left - 1);
           tx.orders.push('lamp');
           expect([tx.stock.get('lamp'), [...tx.orders]]).toEqual([left - 1, ['lamp']]);
-          expect(tx.stock.entry('lamp')?.writer).toBe(shop.stock.entry('lamp')?.writer);
+          expect(tx.stock.entry('lamp')?.writer).toBe(writer);
           return true;
         });
       expect((await order()).value).toBe(true);

@@ -8,7 +8,7 @@ import { nowMs } from './journal.ts';
 import { type OrderFile, readOrders } from './orders.ts';
 import { printReport } from './report/print.ts';
 import { readRecords } from './report/records.ts';
-import { excuseLate, makeReport, type Report } from './report/report.ts';
+import { excuseLate, makeReport, ORDERS_CONTINUE, type Report } from './report/report.ts';
 import { Cluster } from './scenario/cluster.ts';
 import { TRADERS } from './scenario/processes.ts';
 import { runScenario } from './scenario/scenario.ts';
@@ -17,6 +17,8 @@ import { MAX_SLOWNESS, measureSlowness } from './scenario/slowness.ts';
 
 /** Time over which the orders are distributed. It covers all events of the demo. */
 const SPREAD_MS = 24_000;
+/** With fewer orders, seconds pass without one. */
+const STEADY_ORDERS = 30;
 /** Deadlines since the start. They keep the demo below a minute. On a slow machine, all of them are longer: see {@link measureSlowness}. */
 const LAST_EVENT_MS = 38_000;
 const LAST_ORDER_MS = 44_000;
@@ -66,8 +68,10 @@ export async function runDemo(options: DemoOptions): Promise<boolean> {
     if (slowness > 1)
       screen.event(`this machine is busy or slow: the demo may take ${slowness.toFixed(1)} times as long`);
     const surprises = await run({ options, input, folder, startMs, screen, slowness });
-    const report = await judged(makeReport(readRecords(folder), surprises), signal, measured);
     const { orders, malformed } = file;
+    const excused = orders.length < STEADY_ORDERS ? ORDERS_CONTINUE : [];
+    const found = makeReport(readRecords(folder), surprises);
+    const report = await judged(excuseLate(found, 'the file has too few orders', excused), signal, measured);
     const tookMs = Math.round(nowMs() - startMs);
     const output = { input: { file: input, orders: orders.length, malformed }, tookMs, slowness, ...report };
     stdout.write(isJson ? `${JSON.stringify(output, null, 2)}\n` : printReport(report, painterOf(stdout)));

@@ -4,7 +4,7 @@ import type { Check, Report } from './report.ts';
 /** Formats the report as text. */
 export function printReport({ ledger, timesMs, checks, holds }: Report, paint: Painter): string {
   const views = Object.entries(ledger.reported).map(([name, fills]) => `${name} ${fills}`);
-  const count = (name: string, value: number | string): string => `  ${name.padEnd(34)}${value}`;
+  const count = (name: string, value: number | string): string => `  ${name.padEnd(37)}${value}`;
   const time = (name: string, ms: number | undefined): string =>
     count(name, ms === undefined ? '–' : `${Math.round(ms)} ms`);
   return [

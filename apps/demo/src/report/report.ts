@@ -35,10 +35,22 @@ export function makeReport(records: Records, surprises: readonly string[]): Repo
   return { holds: haveHeld(checks), ledger, timesMs, checks };
 }
 
-/** Does not judge the promises for which there was too little time, for a reason other than the system itself. */
-export function excuseLate(report: Report, reason: string): Report {
+/** The promises that need orders throughout the demo. */
+export const ORDERS_CONTINUE = [
+  'orders continued after the leader was killed',
+  'orders continued without the beacon',
+] as const;
+
+/**
+ * Does not judge the promises for which there was too little time, for a reason other than the system itself.
+ *
+ * @param only limits this to some promises.
+ */
+export function excuseLate(report: Report, reason: string, only?: readonly string[]): Report {
   const checks = report.checks.map((check) =>
-    check.isLate ? { promise: check.promise, found: reason } : check,
+    check.isLate && (only?.includes(check.promise) ?? true)
+      ? { promise: check.promise, found: reason }
+      : check,
   );
   return { ...report, checks, holds: haveHeld(checks) };
 }
@@ -70,10 +82,10 @@ function checksOfTimes(times: Times): Check[] {
     inTime({ promise, holds: ms !== undefined });
   return [
     happened('all processes found each other', times.toForm),
-    happened('orders continued after the leader was killed', times.toRecover),
+    happened(ORDERS_CONTINUE[0], times.toRecover),
     happened('the killed matcher restarted from its disk and votes', times.toReturn),
     happened('the killed beacon disappeared from all catalogs', times.toNotice),
-    happened('orders continued without the beacon', times.pauseWithoutBeacon),
+    happened(ORDERS_CONTINUE[1], times.pauseWithoutBeacon),
     happened('a reporter joined late, without the beacon', times.toJoinLate),
   ];
 }

@@ -228,3 +228,18 @@ it('does not retry jobs unless changes are allowed', () =>
   observed({}, async ({ observer }) => {
     await expect(observer.retry('emails')).rejects.toThrow('--allow-changes');
   }));
+
+it('does not keep the only program of a queue in memory from starting again', () =>
+  observed({}, async ({ one, two, observer, until }) => {
+    const first = await one.queues.open(Emails);
+    await first.addAll([{ data: 'a' }, { data: 'b' }]);
+    let waiting: number | undefined;
+    using _ = observer.watchQueue('emails', (report) => {
+      waiting = 'problem' in report ? undefined : report.counts.waiting;
+    });
+    await until(() => waiting === 2);
+    await first.close();
+    await until(() => waiting === undefined);
+    await (await two.queues.open(Emails)).add('c');
+    await until(() => waiting === 1);
+  }));

@@ -100,15 +100,18 @@ export class Observer implements Source, AsyncDisposable {
 
   watchQueue(name: string, onReport: (report: QueueReport) => void): Disposable {
     return this.#task(`queue ${name}`, async (scope) => {
-      const jobs = await this.#openQueue(name);
-      scope.onClose(() => jobs.close());
       let reported: string | undefined;
-      scope.every(REPORT_INTERVAL_MS, () => {
-        const report = jobs.version === undefined ? { problem: jobs.why().text } : queueStateOf(jobs);
-        const text = JSON.stringify(jobs.version ?? report);
-        if (text !== reported) onReport(report);
-        reported = text;
-      });
+      while (true) {
+        await using jobs = await this.#openQueue(name);
+        // A copy without a quorum would keep programs that had the queue in memory from starting again.
+        while (jobs.version === undefined || jobs.why().code !== 'noQuorum') {
+          await sleep(this.#network.runtime, REPORT_INTERVAL_MS, { signal: scope.signal });
+          const report = jobs.version === undefined ? { problem: jobs.why().text } : queueStateOf(jobs);
+          const text = JSON.stringify(jobs.version ?? report);
+          if (text !== reported) onReport(report);
+          reported = text;
+        }
+      }
     });
   }
 

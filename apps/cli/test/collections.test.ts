@@ -115,3 +115,31 @@ describe('the commands for collections', () => {
     });
   });
 });
+
+it('watch does not keep a program with a map in memory from starting again, and quotes line breaks', async () => {
+  using terminal = new Terminal();
+  const options = { listen: ['127.0.0.1:0'], preset: 'local' } as const;
+  await using node = await Network.create('cli watch', options);
+  const [address = ''] = node.local.addresses.value;
+  const first = await node.collections.open(map<string>('m'));
+  const watching = terminal.start([
+    'map',
+    'watch',
+    'm',
+    '-n',
+    'cli watch',
+    '-b',
+    address,
+    '-l',
+    '127.0.0.1:0',
+  ]);
+  await watching.until('stderr', 'watching m');
+  await first.set('a\ndelete', 'old');
+  await watching.until('stdout', 'set\tkey="a\\ndelete"\tafter=old\n');
+  await first.close();
+  await watching.until('stderr', 'waiting for m');
+  await (await node.collections.open(map<string>('m'))).set('b', 'new');
+  await watching.until('stdout', 'set\tkey=b\tafter=new\n');
+  watching.interrupt();
+  expect(await watching.code).toBe(0);
+});

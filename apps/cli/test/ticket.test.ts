@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jwtTicket } from '@mosaik/tickets';
 import { Network } from 'mosaik';
@@ -59,4 +59,30 @@ it('doctor names the check that the ticket of a node fails', async () => {
   ]);
   expect(doctor.stdout).toContain('is refused: it is issued to another peer (sub)');
   expect(doctor.code).toBe(1);
+});
+
+it('ticket issue warns of a readable key and a long lifetime, and refuses what it cannot sign', async () => {
+  using terminal = new Terminal();
+  keysIn(terminal);
+  chmodSync(join(terminal.folder, 'key.pem'), 0o644);
+  const key = ['--signing-key', 'key.pem', '--network', 'shop'];
+  const issue = (...argv: string[]) => terminal.run(['ticket', 'issue', peer, ...key, ...argv]);
+  const long = await issue('--hours', '48');
+  expect(long.stderr).toMatch(/other users can read.*maxLifetimeMs/s);
+  writeFileSync(join(terminal.folder, 'long'), long.stdout);
+  const check = ['ticket', 'check', 'long', '--peer', peer, ...key];
+  expect((await terminal.run(check)).code).toBe(1);
+  expect((await terminal.run([...check, '--max-hours', '48'])).code).toBe(0);
+  expect((await issue('--hours', '9999999999')).code).toBe(2);
+  expect((await issue('--claim', 'uid=9007199254740993')).code).toBe(2);
+});
+
+it('ticket show prints the header and the claims of a forged token as they are', async () => {
+  using terminal = new Terminal();
+  const parts = [{ alg: 'HS256' }, { alg: 'EdDSA', exp: 1e18, role: 'user\nrole  admin' }, 'signature'];
+  const token = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  writeFileSync(join(terminal.folder, 'forged'), token);
+  const { stdout } = await terminal.run(['ticket', 'show', 'forged']);
+  expect(stdout).toMatch(/^alg +HS256\nalg +EdDSA\nexp +10{18}\nrole +"user\\nrole {2}admin"$/m);
+  expect((await terminal.run(['ticket', 'show', 'missing'])).code).toBe(2);
 });

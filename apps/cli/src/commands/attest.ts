@@ -1,10 +1,9 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { type Collateral, getQuote, readCollateral, verifyQuote } from '@mosaik/tickets/tdx';
 import { systemRuntime, toError } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
 import { usage } from '../failure.ts';
+import { readInput } from '../input-file.ts';
 import { table } from '../output/table.ts';
 
 export interface AttestOptions {
@@ -24,7 +23,7 @@ export async function verifyFile(
   context: Context,
   { file, ...options }: AttestOptions & { readonly file: string },
 ): Promise<ExitCode> {
-  const status = await report(context, await readFile(resolve(context.io.folder, file)), options);
+  const status = await report(context, await readInput(context, file), options);
   if (status === 'UpToDate') return ExitCode.Ok;
   return status === 'Unknown' ? ExitCode.Incomplete : ExitCode.Failed;
 }
@@ -34,7 +33,7 @@ async function report(
   quote: Uint8Array,
   { collateral: file, at = systemRuntime.wallNow() }: AttestOptions,
 ): Promise<string> {
-  const collateral = file === undefined ? undefined : await collateralIn(resolve(io.folder, file));
+  const collateral = file === undefined ? undefined : await collateralIn({ io }, file);
   const { measurements, status, advisories, validUntilMs } = verifyQuote(quote, { now: at, collateral });
   const validUntil = new Date(validUntilMs).toISOString();
   const rows = Object.entries({ ...measurements, status: [status, ...advisories].join(' '), validUntil });
@@ -48,8 +47,8 @@ async function report(
   return status;
 }
 
-async function collateralIn(path: string): Promise<Collateral> {
-  const text = await readFile(path, 'utf8');
+async function collateralIn(context: Pick<Context, 'io'>, path: string): Promise<Collateral> {
+  const text = String(await readInput(context, path));
   try {
     return readCollateral(JSON.parse(text));
   } catch (thrown) {

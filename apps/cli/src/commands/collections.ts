@@ -15,7 +15,6 @@ import { ExitCode } from '../exit-code.ts';
 import { Failure, usage } from '../failure.ts';
 import { parseJson } from '../json.ts';
 import { joinToInspect } from '../node/join.ts';
-import { valueText } from '../output/format.ts';
 import { readSecret } from '../settings/secret.ts';
 
 /** Selects a collection and the key to access it. */
@@ -39,12 +38,15 @@ export interface Use extends CollectionFlags {
   readonly mayCreate?: boolean | undefined;
 }
 
-/** Joins the network, opens a collection, and closes it after `body`. */
+/** Joins the network, opens a collection, and closes it after `body`. `open` returns a further handle, which closes with the node. */
 export async function withCollection<Reads, Writes, Change>(
   context: Context,
   definition: CollectionDefinition<Reads, Writes, Change>,
   use: Use,
-  body: (collection: Collection<Reads, Change> & Reads & Writes) => Promise<Outcome>,
+  body: (
+    collection: Collection<Reads, Change> & Reads & Writes,
+    open: () => Promise<Collection<unknown, unknown>>,
+  ) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { settings, io } = context;
   const key = keyOf(context, use);
@@ -59,10 +61,11 @@ export async function withCollection<Reads, Writes, Change>(
     waitForState: false,
   };
   const part = definition as CollectionDefinition<object, object, Change>;
-  await using collection =
+  const open = async () =>
     use.space === undefined
       ? await network.collections.open(part, options)
       : (await network.collections.open(space(use.space, { part }), options)).part;
+  await using collection = await open();
   if (use.mayCreate !== true) requireOpen(network, collection, { kind: definition.kind.type, ...use });
   try {
     await withTimeout(network.runtime, limit, (signal) => collection.fresh({ signal }));
@@ -75,7 +78,7 @@ export async function withCollection<Reads, Writes, Change>(
         })
       : thrown;
   }
-  return await body(collection as Collection<Reads, Change> & Reads & Writes);
+  return await body(collection as Collection<Reads, Change> & Reads & Writes, open);
 }
 
 /** @throws {Failure} when no other node has the collection open. */
@@ -111,23 +114,6 @@ export function keyOf(
     warn: (text) => console.warn(text),
   });
   return writers === undefined ? groupKey(secret) : writeKey(secret);
-}
-
-/** Prints each change of a collection until Ctrl-C. */
-export async function watch<Change>(
-  { io, console }: Context,
-  collection: Pick<Collection<unknown, Change>, 'changes' | 'name'>,
-): Promise<void> {
-  const changes = collection.changes({ signal: io.interrupted });
-  console.note(`watching ${collection.name}`);
-  for await (const change of changes) await console.show(change, () => changeText(change as object));
-}
-
-/** Returns the fields of a change, without its version. */
-function changeText(change: object): string {
-  const { type, version: _, ...fields } = change as Record<string, unknown>;
-  const shown = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return [type, ...shown.map(([name, value]) => `${name}=${valueText(value)}`)].join('\t');
 }
 
 /** Parses a value as JSON with `--parse`. Otherwise returns the string, and prints a warning if it looks like JSON. */

@@ -1,5 +1,3 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import type { Surveyed } from '@mosaik/dashboard';
 import { jwtRules } from '@mosaik/tickets';
 import { type ImageMeasurements, tdxRules } from '@mosaik/tickets/tdx';
@@ -8,6 +6,7 @@ import { explainTicket, type TicketRules } from 'mosaik/discovery';
 import { safeText, shortId, toError } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { usage } from '../failure.ts';
+import { readInput } from '../input-file.ts';
 import { type Finding, note, ok, wrong } from './finding.ts';
 
 const signature = 'mosaik doctor';
@@ -26,9 +25,9 @@ export async function ticketRulesOf(
 ): Promise<TicketRules[]> {
   const rules: TicketRules[] = [];
   if (ticketKey !== undefined)
-    rules.push(jwtRules({ signature, keys: await readFile(resolve(io.folder, ticketKey), 'utf8') }));
+    rules.push(jwtRules({ signature, keys: String(await readInput({ io }, ticketKey)) }));
   if (ticketImages !== undefined) {
-    const text = await readFile(resolve(io.folder, ticketImages), 'utf8');
+    const text = String(await readInput({ io }, ticketImages));
     rules.push(tdxRules({ signature, measurements: imagesIn(text, ticketImages) }));
   }
   return rules;

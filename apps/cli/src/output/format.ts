@@ -37,3 +37,8 @@ export function plural(count: number, noun: string): string {
 export function valueText(value: unknown): string {
   return typeof value === 'string' ? value : jsonText(value);
 }
+
+/** Like {@link valueText}, but quotes a string with control characters, which could imitate further fields or lines. */
+export function fieldText(value: unknown): string {
+  return typeof value === 'string' && /\p{Cc}/u.test(value) ? jsonText(value) : valueText(value);
+}

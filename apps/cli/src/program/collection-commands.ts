@@ -1,13 +1,8 @@
 import type { Command, Option } from 'commander';
 import { type Collection, type CollectionDefinition, list, map, priorityQueue, set } from 'mosaik';
 import type { MapChange, MapReads, MapWrites } from 'mosaik/collections';
-import {
-  type CollectionFlags,
-  type Outcome,
-  parseValue,
-  watch,
-  withCollection,
-} from '../commands/collections.ts';
+import { type CollectionFlags, type Outcome, parseValue, withCollection } from '../commands/collections.ts';
+import { watch } from '../commands/watch.ts';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
 import { valueText } from '../output/format.ts';
@@ -33,7 +28,12 @@ interface Action<Handle> {
   readonly options?: readonly Option[];
   readonly description: string;
   readonly isReader?: boolean;
-  run(collection: Handle, args: readonly string[], context: Context, flags: ActionFlags): Promise<Outcome>;
+  run(
+    collection: Handle,
+    args: readonly string[],
+    context: Context,
+    flags: ActionFlags & { readonly open: () => Promise<Collection<unknown, unknown>> },
+  ): Promise<Outcome>;
 }
 
 type HandleOf<Reads, Writes, Change> = Collection<Reads, Change> & Reads & Writes;
@@ -211,7 +211,7 @@ export function addActions<Reads, Writes, Change>(
     watch: {
       description: 'Print each change as it happens; runs until Ctrl-C',
       isReader: true,
-      run: (collection, _, context) => watch(context, collection),
+      run: (collection, _, context, { open }) => watch(context, collection, open),
     },
   };
   const group = program
@@ -237,8 +237,11 @@ export function addActions<Reads, Writes, Change>(
       return run(self, async (context) => {
         // Reports a malformed value before joining the network.
         const value = args.includes('<value>') ? parseValue(context, words.at(-1) ?? '', flags) : undefined;
-        return await withCollection(context, kind.define(collection), { ...flags, isReader }, (opened) =>
-          act(opened, words, context, { ...flags, value }),
+        return await withCollection(
+          context,
+          kind.define(collection),
+          { ...flags, isReader },
+          (opened, open) => act(opened, words, context, { ...flags, value, open }),
         );
       });
     });

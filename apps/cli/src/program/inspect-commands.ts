@@ -31,7 +31,7 @@ export function addInspectCommands(program: Command, run: Runner): void {
   const served = program
     .command('ui')
     .description('Show the network live in a browser on this machine; runs until Ctrl-C')
-    .option('--port <port>', 'port of the dashboard on this machine', wholeNumber(0), 0)
+    .option('--port <port>', 'port of the dashboard on this machine', wholeNumber(0, 65_535), 0)
     .option('--allow-changes', 'allow the dashboard to change the network, such as to retry jobs')
     .action((options: UiOptions, command: Command) => run(command, (context) => ui(context, options)));
   addNetworkOptions(served);

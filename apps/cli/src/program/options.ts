@@ -89,11 +89,13 @@ export function repeatable(flags: string, description: string): Option {
 }
 
 /** Parses an integer option. */
-export function wholeNumber(min: number): (text: string) => number {
+export function wholeNumber(min: number, max?: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
-    if (/^-?\d+$/.test(text) && Number.isSafeInteger(value) && value >= min) return value;
-    throw new InvalidArgumentError(`Expected an integer of at least ${min}.`);
+    if (/^-?\d+$/.test(text) && Number.isSafeInteger(value) && value >= min && value <= (max ?? value))
+      return value;
+    const range = max === undefined ? `of at least ${min}` : `from ${min} to ${max}`;
+    throw new InvalidArgumentError(`Expected an integer ${range}.`);
   };
 }
 

@@ -1,7 +1,10 @@
 import type { Command } from 'commander';
-import { checkTicket, issueTicket, showTicket, type TicketOptions } from '../commands/ticket.ts';
+import { checkTicket, DEFAULT_MAX_HOURS, issueTicket, showTicket } from '../commands/ticket.ts';
 import { addOutputOptions, repeatable, wholeNumber } from './options.ts';
 import type { Runner } from './runner.ts';
+
+/** A hundred years. */
+const MAX_HOURS = 876_000;
 
 const STEPS = `
 Tickets decide what a node may do in its network. To create a key for them:
@@ -18,7 +21,7 @@ export function addTicketCommands(program: Command, run: Runner): void {
     .command('issue')
     .description('Print a ticket for a node')
     .argument('<peer>', 'peer id of the node')
-    .option('--hours <hours>', 'lifetime', wholeNumber(1), 1)
+    .option('--hours <hours>', 'lifetime', wholeNumber(1, MAX_HOURS), 1)
     .addOption(repeatable('--claim <name=value>', 'further claim; repeatable'))
     .action((peer: string, options: Parameters<typeof issueTicket>[1], self: Command) =>
       run(self, (context) => issueTicket(context, { ...options, peer })),
@@ -37,7 +40,8 @@ export function addTicketCommands(program: Command, run: Runner): void {
     .description('Check a ticket, and name the check that fails')
     .argument('<file>', 'file with the ticket')
     .requiredOption('--peer <peer>', 'peer id of the node that carries it')
-    .action((file: string, options: TicketOptions, self: Command) =>
+    .option('--max-hours <hours>', 'longest lifetime that is accepted', wholeNumber(1), DEFAULT_MAX_HOURS)
+    .action((file: string, options: Parameters<typeof checkTicket>[1], self: Command) =>
       run(self, (context) => checkTicket(context, { ...options, file })),
     );
   addOutputOptions(addKey(checked));

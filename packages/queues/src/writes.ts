@@ -92,7 +92,7 @@ export interface JobWrites<Data, Result> {
   retry(id?: string, options?: WaitOptions): Promise<number>;
   /**
    * Ends a job that is not finished. It fails with the error `cancelled`, and the signal of its handler fires. Returns whether there was such a
-   * job.
+   * job. Does not wait for the handler, which may overlap with the next job of the same key.
    */
   cancel(id: string, options?: WaitOptions): Promise<boolean>;
   /** Deletes a job that is not being processed. Returns whether it existed. @throws {CommandRejectedError} `active` */

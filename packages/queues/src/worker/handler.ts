@@ -18,7 +18,8 @@ export interface ActiveJob<Data> extends HeldJob {
 export interface JobContext {
   /**
    * Fires when this attempt has to stop, before another worker can get the job. The reason is a `ClosedError` if the worker is closed, a
-   * {@link JobLostError} if its lease has ended, a {@link JobCancelledError}, or a `TimeoutError`.
+   * {@link JobLostError} if its lease has ended, a {@link JobCancelledError}, or a `TimeoutError`. A cancellation may arrive after another
+   * worker has started the next job of the same key, or a retry.
    */
   readonly signal: AbortSignal;
   /** Number of this attempt, from 1. */

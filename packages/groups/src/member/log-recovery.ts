@@ -74,7 +74,7 @@ export async function openLog({
     const isFounded = snapshot !== undefined && snapshot.configuration.voters.length > 0;
     const stored: StoredState = { hardState, entries, commit, ...(isFounded ? { snapshot } : {}) };
     const configurations = [snapshot?.configuration, ...configurationsIn(entries)];
-    const member = memberIn(configurations, opened.incarnation) ?? memberId(peer, opened.incarnation);
+    const member = memberIn(configurations, opened.incarnation) ?? (await firstId(opened, peer));
     return { opened: { log: opened, member, lineage, isEstablished: commit > 0 }, stored };
   } catch (thrown) {
     await opened.close();
@@ -111,6 +111,18 @@ function memberIn(
   return configurations
     .flatMap((each) => (each === undefined ? [] : membersOf(each)))
     .find((id) => incarnationOf(id) === incarnation);
+}
+
+/**
+ * Returns the id of a member that no configuration lists. A new log stores it as its vote in term 0, which has no election. Another member
+ * may make it one of the first voters as soon as it knows this id, so the id must survive a restart with another key.
+ */
+async function firstId(opened: LogStorage, peer: PeerId): Promise<MemberId> {
+  const { term, vote } = opened.recovered.hardState;
+  const member = memberId(peer, opened.incarnation);
+  if (term > 0) return member;
+  if (vote === undefined) await opened.append({ hardState: { term, vote: member } });
+  return vote ?? member;
 }
 
 function configurationsIn(entries: readonly Entry[]): readonly (Configuration | undefined)[] {

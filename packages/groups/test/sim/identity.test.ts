@@ -88,6 +88,17 @@ describe('a log whose node starts with another key', () => {
     }),
   );
 
+  it('stays one of the first voters if it restarts before it has heard of them', () =>
+    inWorld({ seed: 7, network: { latencyMs: 10 } }, async (world) => {
+      const group = new Keyless(world, 3);
+      for (const index of [0, 1, 2]) await group.start(index, { consensus: { founders: 3 } });
+      const founders = (): Node[] => group.nodes.filter(({ group }) => group.stats.voters.length > 0);
+      await world.until(() => founders().length > 0, { everyMs: 1 });
+      expect(founders()).toHaveLength(1);
+      await group.restart([0, 1, 2]);
+      await group.put(0, 'first');
+    }));
+
   it('keeps its vote while the others continue', () =>
     inWorld({ seed: 4 }, async (world) => {
       const group = new Keyless(world, 3);

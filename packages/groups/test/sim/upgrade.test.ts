@@ -158,6 +158,8 @@ describe('a member with an older program than its group', () => {
     inWorld({ seed: 6 }, async (world) => {
       const sites = await Sites.formed(world, [2, 2, 2]);
       await sites.group(0).execute({ mark: 1 });
+      // Without the snapshot after the switch, a member joins first, and fails when it applies the switch.
+      await world.until(() => sites.groups.every(({ stats }) => stats.snapshotsTaken > 0));
       for (const index of [0, 1, 2]) await expect(sites.restart(index, 1)).rejects.toMatchObject(ACTIVE_2);
       for (const index of [0, 1, 2]) await sites.restart(index, 2);
       expect(await itemsOf(sites.group(0))).toEqual(['2:1!']);

@@ -184,9 +184,10 @@ describe('a shared link', () => {
         producerNode.transport.local.peerId,
         sharedProtocolOf(streamProtocol),
       );
-      // A header that announces 200 KiB, and a part of them.
+      // A header that announces 200 KiB, and enough of them that memory for the whole frame is reserved.
+      const announced = 200 * 1_024;
       const part = new Uint8Array(60_000);
-      new DataView(part.buffer).setUint32(0, 200 * 1_024);
+      new DataView(part.buffer).setUint32(0, announced);
       for (let id = 1; id <= 400; id++) await link.sendEncoded(encodeShared(SharedKind.Data, id, [part]));
       await world.sleep(1_000);
       const refused = new Set<number>();
@@ -197,7 +198,7 @@ describe('a shared link', () => {
       await world.sleep(1_000);
       await link.close();
       await reading;
-      expect(refused.size).toBe(400 - Math.floor((16 * 1_024 * 1_024) / part.length));
+      expect(refused.size).toBe(400 - Math.floor((16 * 1_024 * 1_024) / announced));
     });
   });
 

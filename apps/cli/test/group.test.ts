@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Counter, Network } from 'mosaik';
 import { systemRuntime } from 'mosaik/primitives';
@@ -46,4 +47,14 @@ it('group forget allows a new start of a group without members, and refuses if i
     code: 1,
     stderr: expect.stringContaining('it still has members'),
   });
+});
+
+it('group inspect leaves an empty file unchanged, and recover refuses its input as the target', async () => {
+  using terminal = new Terminal();
+  writeFileSync(join(terminal.folder, 'empty'), '');
+  expect((await terminal.run(['group', 'inspect', 'empty'])).code).toBe(2);
+  expect(readFileSync(join(terminal.folder, 'empty'))).toHaveLength(0);
+  writeFileSync(join(terminal.folder, 'log'), 'content');
+  const same = await terminal.run(['group', 'recover', 'log', '--into', './log']);
+  expect(same).toMatchObject({ code: 2, stderr: expect.stringContaining('a new file') });
 });

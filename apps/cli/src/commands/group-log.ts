@@ -1,11 +1,11 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inspectSurvivor, recoverGroup, type SurvivingLog } from 'mosaik/groups';
 import { shortId, systemRuntime } from 'mosaik/primitives';
 import { sqlite } from 'mosaik/sqlite';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
-import { Failure } from '../failure.ts';
+import { Failure, usage } from '../failure.ts';
 
 /** Prints the last term and index in the log of a stopped member. */
 export async function inspectGroupLog({ io, console }: Context, file: string): Promise<void> {
@@ -23,9 +23,10 @@ export async function recoverGroupLog(
   { io, console }: Context,
   { file, into }: { readonly file: string; readonly into: string },
 ): Promise<void> {
-  const from = sqlite(requireFile(resolve(io.folder, file)));
+  const source = requireFile(resolve(io.folder, file));
   const target = resolve(io.folder, into);
-  const log = await recoverGroup({ from, to: sqlite(target), runtime: systemRuntime });
+  if (target === source) throw usage('--into must name a new file, got the log itself');
+  const log = await recoverGroup({ from: sqlite(source), to: sqlite(target), runtime: systemRuntime });
   await console.show({ ...log, file: target }, () => `${positionText(log)}, in ${into}`);
 }
 
@@ -33,8 +34,9 @@ function positionText({ epoch, last }: SurvivingLog): string {
   return `epoch ${epoch}, last entry ${last.index} in term ${last.term}`;
 }
 
-/** Checks that the file exists, as SQLite would create it. */
+/** Checks that the file exists and is not empty, as a new log would be created in it. */
 function requireFile(path: string): string {
   if (!existsSync(path)) throw new Failure(ExitCode.NotFound, `${path} does not exist`);
+  if (statSync(path).size === 0) throw usage(`${path} is empty`);
   return path;
 }

@@ -10,7 +10,7 @@ import {
   toError,
   waitFor,
 } from '@mosaik/primitives';
-import { type Epoch, isUnknownThere, Refusals } from '@mosaik/streams';
+import { isUnknownThere, Refusals } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
@@ -54,8 +54,6 @@ export class LogReplica {
   #wasEntryOmitted = false;
   #state: ReplicaState = 'unanswered';
   #offers: readonly LogOffer[] = [];
-  /** The same offers by their log. The source of each log looks up its own after each answer. */
-  #byLog = new Map<Epoch, LogOffer[]>();
   #error: Error | undefined;
   #failures = 0;
   #busySinceMs = 0;
@@ -98,11 +96,6 @@ export class LogReplica {
   /** The logs that it has. Empty while it does not answer. */
   get offers(): readonly LogOffer[] {
     return this.#offers;
-  }
-
-  /** Its offers for one log of a producer. */
-  offersOf(producer: PeerId, log: Epoch): readonly LogOffer[] {
-    return this.#byLog.get(log)?.filter((offer) => offer.producer === producer) ?? [];
   }
 
   /** Number of the last request that was answered or has failed. */
@@ -155,7 +148,6 @@ export class LogReplica {
     while (!signal.aborted && link.end === undefined) {
       const token = this.#wanted;
       this.#offers = await this.#ask(link, signal);
-      this.#byLog = Map.groupBy(this.#offers, ({ log }) => log);
       this.#state = 'answered';
       this.#error = undefined;
       this.#failures = 0;
@@ -207,7 +199,6 @@ export class LogReplica {
     else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
     if (cause !== 'full') this.#failures++;
     this.#offers = [];
-    this.#byLog.clear();
     const isOverloaded = (cause === 'full' && this.#busyMs >= BUSY_MS_MAX) || (wasBusy && !this.isBusy);
     if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';

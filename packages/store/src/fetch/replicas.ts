@@ -14,9 +14,6 @@ import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
 
-/** Maximum number of replicas of one stream to ask. Further ones are ignored. */
-const REPLICAS_MAX = 256;
-
 export interface ReplicasOptions {
   readonly scope: Scope;
   readonly reach: Reach;
@@ -51,6 +48,8 @@ export class Replicas {
   readonly #options: ReplicasOptions;
   readonly #replicas = new Map<PeerId, LogReplica>();
   readonly #tickets: TicketCheck;
+  /** The offers by their log, until the next change. The source of each log looks up its own after each answer. */
+  #byLog: Map<Epoch, Offered[]> | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
   readonly changes: WatchSource<number> = createWatch(0);
@@ -113,9 +112,8 @@ export class Replicas {
 
   /** The replicas that have a log of a producer. */
   offersOf(producer: PeerId, log: Epoch): Offered[] {
-    return this.all.flatMap((replica) =>
-      replica.offersOf(producer, log).map((offer) => ({ peer: replica.peer, offer })),
-    );
+    this.#byLog ??= Map.groupBy(this.offers, ({ offer }) => offer.log);
+    return this.#byLog.get(log)?.filter(({ offer }) => offer.producer === producer) ?? [];
   }
 
   /** The measured round trip to a replica. */
@@ -176,7 +174,7 @@ export class Replicas {
     const refusals = known.map((peer) => this.#tickets.refusalOf(peer));
     this.#ticketRefusal = refusals.find((reason) => reason !== undefined);
     const peers = known.filter((_, index) => refusals[index] === undefined).map(({ peer }) => peer);
-    const wanted = new Set(peers.slice(0, REPLICAS_MAX));
+    const wanted = new Set(peers);
     if (includesSelf()) wanted.add(reach.self);
     let isChanged = false;
     for (const [peer, replica] of this.#replicas) {
@@ -208,6 +206,7 @@ export class Replicas {
   }
 
   #changed(): void {
+    this.#byLog = undefined;
     if (!this.changes.isClosed) this.changes.update((count) => count + 1);
   }
 }

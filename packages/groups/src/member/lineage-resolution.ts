@@ -25,6 +25,8 @@ const UNCONFIRMED_WAIT_MS = 3_000;
 const UNESTABLISHED_WAIT_MS = 10_000;
 /** Time without a leader after which a member whose lineage has no commits and no working majority discards it, in ms. */
 const EMPTY_WAIT_MS = 5_000;
+/** The same for a member with a disk, if `founders` is not set and too few members are present to prove that the group is new. */
+const FOUNDER_WAIT_MS = 600_000;
 
 interface LineageParts {
   /** The claim to the right to found the group. */
@@ -176,6 +178,7 @@ export class LineageResolution {
     if (isRecent && !(voters.length === 0 && peers.hasLeft(incarnation.lineage))) return false;
     // A member only fetches what is committed. If it is cut off meanwhile, it keeps the chunks of its first snapshot until the fetch ends.
     if (peers.size === 0 && fetcher?.isActive === true) return false;
+    if (voters.length === 0 && this.#awaitsFounder(incarnation)) return false;
     // This member would adopt the same lineage again, and quarantine an empty log every few seconds. Members that know the voters must not
     // wait for each other in this way.
     const wouldAdopt = ({ status }: BondedPeer): boolean =>
@@ -183,6 +186,20 @@ export class LineageResolution {
       (status.isEstablished || (status.knowsVoters && voters.length === 0));
     if (peers.writers().some(wouldAdopt)) return false;
     return voters.filter((voter) => !peers.isReplaced(voter)).length <= voters.length / 2;
+  }
+
+  /**
+   * Whether too few members are present to found the group again. This member then keeps its log, because the bootstrap member may list it as a
+   * voter. With another log and another key, it could never elect that member.
+   */
+  #awaitsFounder({ preference, lineage }: LogIncarnation): boolean {
+    const { peers, settings, options } = this.#member;
+    if (this.#member.isEphemeral() || preference === 'observer') return false;
+    const present = 1 + peers.writers().filter(({ status }) => status.preference !== 'observer').length;
+    if (options.hasChosenFounders) return present < settings.founders;
+    // Fewer members can found the group if the network confirms that it does not exist.
+    const isRecent = this.#runtime.now() - this.#lineageSinceMs < FOUNDER_WAIT_MS;
+    return isRecent && !peers.hasLeft(lineage) && present < majority(settings.maxVoters);
   }
 
   #abandon(incarnation: LogIncarnation): void {

@@ -40,7 +40,7 @@ class Keyless {
 
   async restart(indices: readonly number[]): Promise<void> {
     const hosts = indices.map((index) => (this.nodes[index] as Node).host);
-    for (const host of hosts) host.crash({ mode: 'powerLoss' });
+    for (const host of hosts) if (host.isUp) host.crash({ mode: 'powerLoss' });
     for (const host of hosts) host.restart();
     await Promise.all(indices.map((index) => this.start(index)));
   }
@@ -98,6 +98,24 @@ describe('a log whose node starts with another key', () => {
       await group.restart([0, 1, 2]);
       await group.put(0, 'first');
     }));
+
+  it.each([{ founders: 3 }, {}])(
+    'stays one of the first voters while the founder is away (%o)',
+    (consensus) =>
+      inWorld({ seed: 7, network: { latencyMs: 10 } }, async (world) => {
+        const group = new Keyless(world, 3);
+        for (const index of [0, 1, 2]) await group.start(index, { consensus });
+        const findFounder = () => group.nodes.find(({ group }) => group.stats.voters.length > 0);
+        await world.until(() => findFounder() !== undefined, { everyMs: 1 });
+        // The others have then received its lineage, but not its first entry.
+        await world.sleep(15);
+        findFounder()?.host.crash();
+        await world.sleep(20_000);
+        expect(group.nodes.filter(({ group }) => group.stats.voters.length > 0)).toHaveLength(1);
+        await group.restart([0, 1, 2]);
+        await group.put(0, 'first');
+      }),
+  );
 
   it('keeps its vote while the others continue', () =>
     inWorld({ seed: 4 }, async (world) => {

@@ -243,3 +243,24 @@ it('does not keep the only program of a queue in memory from starting again', ()
     await (await two.queues.open(Emails)).add('c');
     await until(() => waiting === 1);
   }));
+
+it('does not keep a queue in memory from starting again if its programs end one after the other', () =>
+  observed({}, async ({ world, two, observer, until }) => {
+    const hosts = ['a', 'b', 'c'].map((name) => world.host(name));
+    for (const host of hosts) {
+      const node = await Network.create('demo', { transport: host.transport(), bootstrap: ['sim://one'] });
+      await (await node.queues.open(Emails)).add(host.name);
+    }
+    let waiting: number | undefined;
+    using _ = observer.watchQueue('emails', (report) => {
+      waiting = 'problem' in report ? undefined : report.counts.waiting;
+    });
+    await until(() => waiting === 3);
+    for (const host of hosts.toReversed()) {
+      await world.sleep(10_000);
+      host.crash();
+    }
+    await world.sleep(20_000);
+    void (await two.queues.open(Emails, { waitForState: false })).add('d').catch(() => {});
+    await until(() => waiting === 1);
+  }));

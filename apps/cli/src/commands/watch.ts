@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import type { Collection } from 'mosaik';
 import type { Version } from 'mosaik/collections';
 import type { Context } from '../context.ts';
@@ -8,6 +9,8 @@ type Watched = Pick<Collection<unknown, unknown>, 'changes' | 'close' | 'fresh' 
 
 /** Interval at which the quorum is checked, in ms. */
 const CHECK_MS = 250;
+/** Time after which a collection without a quorum is opened again, in ms. */
+const REOPEN_MS = 2_000;
 
 /**
  * Prints each change of a collection until Ctrl-C. Opens it again if it loses its quorum, because a remaining copy keeps programs that had
@@ -15,41 +18,40 @@ const CHECK_MS = 250;
  */
 export async function watch(context: Context, first: Watched, open: () => Promise<Watched>): Promise<void> {
   const { console, io } = context;
-  const follow = async (): Promise<void> => {
-    let collection = first;
-    let from = first.version;
-    while (true) {
-      from = await printChanges(context, collection, from);
-      if (io.interrupted.aborted) return;
-      const { code, text } = collection.why();
-      if (code === 'closed') return;
-      console.warn(`waiting for ${first.name}: ${text}`);
-      await collection.close();
-      collection = await open();
-      await collection.fresh({ signal: io.interrupted });
-    }
-  };
-  await unlessAborted(io.interrupted, follow());
+  const position = { last: first.version, isWatching: false };
+  for (let collection = first; ; collection = await open()) {
+    await whileQuorum(collection, io.interrupted, async (signal) => {
+      if (collection !== first) await collection.fresh({ signal });
+      const changes = collection.changes({ from: position.last, signal });
+      console.note(`watching ${collection.name}`);
+      position.isWatching = true;
+      for await (const change of changes) {
+        const { type, version, ...fields } = change as { type: string; version?: Version };
+        await console.show(change, () => changeText(type, fields));
+        position.last = version ?? position.last;
+      }
+    });
+    const { code, text } = collection.why();
+    if (io.interrupted.aborted || code === 'closed') return;
+    if (position.isWatching) console.warn(`waiting for ${first.name}: ${text}`);
+    position.isWatching = false;
+    await collection.close();
+    await setTimeout(REOPEN_MS, undefined, { signal: io.interrupted }).catch(() => {});
+    if (io.interrupted.aborted) return;
+  }
 }
 
-/** Prints changes while the collection has a quorum. Returns the version of the last one. */
-async function printChanges(
-  { console, io }: Context,
+/** Runs `work` with a signal that also fires when the collection has no quorum. */
+async function whileQuorum(
   collection: Watched,
-  from: Version | undefined,
-): Promise<Version | undefined> {
+  interrupted: AbortSignal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
   const lost = new AbortController();
+  const signal = AbortSignal.any([interrupted, lost.signal]);
   const checking = setInterval(() => collection.why().code === 'noQuorum' && lost.abort(), CHECK_MS);
-  let last = from;
   try {
-    const changes = collection.changes({ from, signal: AbortSignal.any([io.interrupted, lost.signal]) });
-    console.note(`watching ${collection.name}`);
-    for await (const change of changes) {
-      const { type, version, ...fields } = change as { type: string; version?: Version };
-      await console.show(change, () => changeText(type, fields));
-      last = version ?? last;
-    }
-    return last;
+    await unlessAborted(signal, work(signal));
   } finally {
     clearInterval(checking);
   }

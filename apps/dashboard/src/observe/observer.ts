@@ -14,6 +14,8 @@ const INTERVAL_MS = 1_000;
 const HISTORY_MS = 10 * 60_000;
 /** Minimum interval between two reports of live data, or of a queue. */
 const REPORT_INTERVAL_MS = 250;
+/** Time after which a queue without a quorum is opened again. */
+const REOPEN_MS = 2_000;
 const RETRY_TIMEOUT_MS = 10_000;
 /** Maximum number of datums in a report. Further ones are only counted. */
 const DATA_MAX = 25;
@@ -99,18 +101,24 @@ export class Observer implements Source, AsyncDisposable {
   }
 
   watchQueue(name: string, onReport: (report: QueueReport) => void): Disposable {
-    return this.#task(`queue ${name}`, async (scope) => {
-      let reported: string | undefined;
+    let reported: string | undefined;
+    const report = (jobs: JobQueue<unknown, unknown>): void => {
+      const { code, text: problem } = jobs.why();
+      const version = code === 'noQuorum' ? undefined : jobs.version;
+      const text = JSON.stringify(version ?? { problem });
+      if (text !== reported) onReport(version === undefined ? { problem } : queueStateOf(jobs));
+      reported = text;
+    };
+    return this.#task(`queue ${name}`, async ({ signal }) => {
       while (true) {
         await using jobs = await this.#openQueue(name);
+        do {
+          await sleep(this.#network.runtime, REPORT_INTERVAL_MS, { signal });
+          report(jobs);
+        } while (jobs.why().code !== 'noQuorum');
         // A copy without a quorum would keep programs that had the queue in memory from starting again.
-        while (jobs.version === undefined || jobs.why().code !== 'noQuorum') {
-          await sleep(this.#network.runtime, REPORT_INTERVAL_MS, { signal: scope.signal });
-          const report = jobs.version === undefined ? { problem: jobs.why().text } : queueStateOf(jobs);
-          const text = JSON.stringify(jobs.version ?? report);
-          if (text !== reported) onReport(report);
-          reported = text;
-        }
+        await jobs.close();
+        await sleep(this.#network.runtime, REOPEN_MS, { signal });
       }
     });
   }

@@ -22,6 +22,7 @@ import type { StoreOperation } from '../state/command.ts';
 import { type Convert, convertedStore } from '../state/conversion.ts';
 import { copyKey, isCollectionKey, type OpaqueKey, type SortKey, sortKeyOf } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
+import { createTree } from '../state/tree.ts';
 import { checkWith, readable } from '../values.ts';
 import type { Version } from '../version.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
@@ -196,6 +197,20 @@ function setReads<Value>(
   /** Returns the values of another set that this set does not contain. */
   const missing = <Other>(other: SetLike<Other>): Other[] =>
     [...iterate(other)].filter((value) => !has(value as unknown as Value));
+  /** Returns the values that another set also contains, in their order. Reads only the smaller of the two. */
+  const common = (other: SetLike<unknown>): IteratorObject<Value, undefined> => {
+    const candidates = other.size < source.store.size ? storedAmong(other).map(valueFrom) : values();
+    return candidates.filter((value) => other.has(value));
+  };
+  const storedAmong = (other: SetLike<unknown>): IteratorObject<SortKey, undefined> => {
+    const table = tableOf(source);
+    const keys = createTree<true>();
+    for (const value of iterate(other)) {
+      const key = keyIfPossible(value);
+      if (key !== undefined && table.get(key) !== undefined) keys.set(key, true);
+    }
+    return Iterator.from(keys.keys());
+  };
   return {
     get size() {
       return source.store.size;
@@ -205,15 +220,23 @@ function setReads<Value>(
     values,
     [Symbol.iterator]: values,
     union: (other) => new Set([...values(), ...missing(other)]),
-    intersection: <Other>(other: SetLike<Other>) =>
-      new Set(values().filter((value): value is Value & Other => other.has(value as never))),
+    intersection: <Other>(other: SetLike<Other>) => new Set(common(other)) as Set<Value & Other>,
     difference: (other) => new Set(values().filter((value) => !other.has(value))),
     symmetricDifference: (other) =>
       new Set([...values().filter((value) => !other.has(value as never)), ...missing(other)]),
     isSubsetOf: (other) => values().every((value) => other.has(value)),
-    isSupersetOf: (other) => missing(other).length === 0,
-    isDisjointFrom: (other) => !values().some((value) => other.has(value)),
+    isSupersetOf: (other) => iterate(other).every((value) => has(value as Value)),
+    isDisjointFrom: (other) => common(other).next().done === true,
   };
+}
+
+/** Returns undefined for a value that no set can contain. */
+function keyIfPossible(value: unknown): SortKey | undefined {
+  try {
+    return sortKeyOf(value);
+  } catch {
+    return undefined;
+  }
 }
 
 function* iterate<Value>(set: SetLike<Value>): Generator<Value, void, void> {

@@ -94,6 +94,8 @@ export interface Live {
   readonly workers: Workers;
   /** The metrics of this node. */
   readonly metrics: Metrics;
+  /** For writes that are sent later. @throws {InvalidArgumentError} while the function of a transaction of the same space runs. */
+  requireOutsideTransaction(): void;
   /** Calls `listener` after each change of the state. */
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */

@@ -49,6 +49,7 @@ export class Batch<Item, Result> {
 
   /** Sends an item of approximately this size. Resolves with the result of the command, and the index of the item in it. */
   async add(item: Item, bytes: number): Promise<readonly [result: Result, index: number]> {
+    this.#options.writer.live?.requireOutsideTransaction();
     if ((this.#next?.bytes ?? 0) + bytes > this.#maxBytes) this.flush();
     this.#next ??= this.#collect();
     const { items, result } = this.#next;

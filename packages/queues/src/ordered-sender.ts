@@ -65,6 +65,7 @@ export class OrderedSender implements Sender {
   #inTurn<Result>(call: () => Promise<Result>, { signal, operations }: CallOptions): Promise<Result> {
     if (!this.#isBlocked || signal?.aborted === true) return call();
     return new Promise((resolve) => {
+      this.#writer.live?.requireOutsideTransaction();
       requireWaitOptions({ signal });
       const pending = { length: this.#waiting.size, waitingBytes: this.#waitingBytes };
       requireRoom(pending, [operations], this.#writer.live?.maxPendingCommands);

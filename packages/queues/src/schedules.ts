@@ -66,7 +66,7 @@ export class SchedulePlanner {
   #update(minDelayMs = 0): void {
     const { live, runtime } = this.#writer;
     const { table } = this.#writer.store as JobStore;
-    if (live === undefined || live.closed.aborted || this.#timer !== undefined || !table.hasUnplanned) return;
+    if (!table.hasUnplanned || this.#timer !== undefined || live === undefined || live.closed.aborted) return;
     const delayMs = live.isLeader ? minDelayMs : jitter(runtime, FALLBACK_MS, 0.5);
     this.#timer = runtime.setTimer(delayMs, () => void this.#plan());
   }

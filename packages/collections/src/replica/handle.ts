@@ -218,6 +218,7 @@ class LiveSource implements Writer {
       ...this.#commandLimits,
       workers: this.#workers,
       metrics: replica.metrics,
+      requireOutsideTransaction: () => this.#guard?.requireOutside(),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };

@@ -36,6 +36,8 @@ export class JobKeeper {
   #names:
     | { readonly among: GroupState['collections']; readonly size: number; readonly queues: string[] }
     | undefined;
+  /** For each queue that the timer covers, the number of its operations and its rules at that time. */
+  #covered = new WeakMap<JobStore, { readonly operations: number; readonly rules: JobRules }>();
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -78,6 +80,10 @@ export class JobKeeper {
     if (this.#isClosed) return;
     let delayMs = Number.POSITIVE_INFINITY;
     for (const { store, rules } of this.#queues()) {
+      // A space can contain thousands of queues, and a write changes few of them.
+      const covered = this.#covered.get(store);
+      if (covered?.operations === store.operations && covered.rules === rules) continue;
+      this.#covered.set(store, { operations: store.operations, rules });
       const wallNow = this.#discovery.wallNow();
       const dueInMs = store.nextDueMs(rules, wallNow) - wallNow;
       if (dueInMs < Number.POSITIVE_INFINITY)
@@ -94,6 +100,7 @@ export class JobKeeper {
     this.#timerAtMs = atMs;
     this.#timer = this.#runtime.setTimer(delayMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
+      this.#covered = new WeakMap();
       this.#check();
       this.#schedule();
     });

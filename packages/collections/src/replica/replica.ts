@@ -65,6 +65,8 @@ export class CollectionsReplica {
   readonly #closed = new AbortController();
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
+  /** One error for all waits, because creating thousands would block the event loop. */
+  #closedError: ClosedError | undefined;
   #isSuspended = false;
   #hasAnyVersion = false;
   #confirmedLineage: string | undefined;
@@ -270,9 +272,7 @@ export class CollectionsReplica {
       check,
       subscribe: (listener) => this.subscribe(listener),
       ended: () =>
-        ended?.() ??
-        this.#closedError() ??
-        (this.#isSuspended ? undefined : this.group.when().online().ended),
+        ended?.() ?? this.#closedError ?? (this.#isSuspended ? undefined : this.group.when().online().ended),
     });
     return conditionEndingLater(this.runtime, condition);
   }
@@ -311,13 +311,10 @@ export class CollectionsReplica {
   }
 
   close(): void {
+    this.#closedError ??= new ClosedError('the collections of this node are closed');
     this.#closed.abort();
     this.feed.close();
     this.notify();
-  }
-
-  #closedError(): ClosedError | undefined {
-    return this.closed.aborted ? new ClosedError('the collections of this node are closed') : undefined;
   }
 
   async #showNewest(): Promise<void> {

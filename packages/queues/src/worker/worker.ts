@@ -135,6 +135,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const unsubscribe = assignments.subscribe(lease.id, (jobs) => this.#update(jobs));
     lease.signal.addEventListener('abort', () => {
       unsubscribe();
+      // Closing has stopped all attempts.
+      if (this.closed.aborted) return;
       for (const { attempt } of this.#running.values())
         if (attempt.held.worker === lease.id) attempt.stop(new JobLostError(attempt.held.id));
     });

@@ -74,3 +74,12 @@ it('a drain ends although another handle adds more jobs during each command than
     expect(tasks.get('old')).toBeUndefined();
     await drained;
   }));
+
+it('a transaction that adds a job through the space itself fails, and adds none', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { tasks: queue('tasks') }));
+    const wrong = shop.transact(() => void shop.tasks.add('twice').catch(() => {}));
+    await expect(wrong).rejects.toThrow('must use the collections of its transaction');
+    await shop.tasks.add('once');
+    expect(shop.tasks.size).toBe(1);
+  }));

@@ -25,6 +25,8 @@ const SCHEDULES_MAX = 10_000;
 export class JobStore implements EntryStore {
   readonly table: JobTable;
   isPaused: boolean;
+  /** Number of operations that were applied to this object. Not part of the replicated state. */
+  operations = 0;
 
   constructor(table: JobTable = new JobTable(), isPaused = false) {
     this.table = table;
@@ -49,6 +51,7 @@ export class JobStore implements EntryStore {
     const { jobs: rules } = context.limits;
     if (rules === undefined)
       throw new CommandRejectedError('other-kind', 'the collection has no rules for jobs');
+    this.operations++;
     // The private state of a transaction gets no time.
     const now = context.now === 0 ? this.table.nowMs : context.now;
     const changes = new JobChanges(this.table, { ...context, now, rules });

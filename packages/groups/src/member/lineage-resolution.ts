@@ -25,7 +25,7 @@ const UNCONFIRMED_WAIT_MS = 3_000;
 const UNESTABLISHED_WAIT_MS = 10_000;
 /** Time without a leader after which a member whose lineage has no commits and no working majority discards it, in ms. */
 const EMPTY_WAIT_MS = 5_000;
-/** The same for a member with a disk, if `founders` is not set and too few members are present to prove that the group is new. */
+/** Age of a lineage up to which its first voters wait for the bootstrap member, if they are too few to found the group again, in ms. */
 const FOUNDER_WAIT_MS = 600_000;
 
 interface LineageParts {
@@ -51,6 +51,8 @@ export class LineageResolution {
   #lineageSinceMs: number;
   #decision: FoundingDecision | undefined;
   #hasReportedDecision = false;
+  /** Whether the lineage had commits when this member joined it. It is then none of the first voters. */
+  #hasJoinedLate = false;
 
   constructor(member: MemberContext, parts: LineageParts) {
     this.#member = member;
@@ -115,6 +117,7 @@ export class LineageResolution {
     };
     const decision = decideFounding(view);
     this.#decision = decision;
+    this.#hasJoinedLate = view.peers.some(({ isEstablished }) => isEstablished);
     if (decision.kind === 'wait') this.#seek(incarnation, decision, isNewGroup(view));
     if (decision.kind === 'adopt') this.#begin(incarnation, decision.lineage, []);
     if (decision.kind === 'found') this.#begin(incarnation, createLineage(this.#runtime), decision.voters);
@@ -194,12 +197,12 @@ export class LineageResolution {
    */
   #awaitsFounder({ preference, lineage }: LogIncarnation): boolean {
     const { peers, settings, options } = this.#member;
-    if (this.#member.isEphemeral() || preference === 'observer') return false;
+    if (this.#member.isEphemeral() || preference === 'observer' || this.#hasJoinedLate) return false;
+    // The wall clock limits the wait across restarts. A wrong one only shortens or shifts it.
+    if (Math.abs(this.#runtime.wallNow() - (lineage?.foundedAtMs ?? 0)) > FOUNDER_WAIT_MS) return false;
     const present = 1 + peers.writers().filter(({ status }) => status.preference !== 'observer').length;
     if (options.hasChosenFounders) return present < settings.founders;
-    // Fewer members can found the group if the network confirms that it does not exist.
-    const isRecent = this.#runtime.now() - this.#lineageSinceMs < FOUNDER_WAIT_MS;
-    return isRecent && !peers.hasLeft(lineage) && present < majority(settings.maxVoters);
+    return !peers.hasLeft(lineage) && present < majority(settings.maxVoters);
   }
 
   #abandon(incarnation: LogIncarnation): void {

@@ -117,6 +117,20 @@ describe('a log whose node starts with another key', () => {
       }),
   );
 
+  it('waits for no founder if it has joined a group with commits', () =>
+    inWorld({ seed: 7, network: { latencyMs: 10 } }, async (world) => {
+      const group = new Keyless(world, 2);
+      await group.start(0, { consensus: { founders: 1 }, bootstrap: ['sim://n0'] });
+      await group.put(0, 'first');
+      await group.start(1);
+      const [founder, joiner] = group.nodes as [Node, Node];
+      await world.until(() => joiner.group.why().code === 'electing', { everyMs: 1 });
+      const { member, voters } = joiner.group.stats;
+      expect(voters).toEqual([]);
+      founder.host.crash();
+      await world.until(() => joiner.group.stats.member !== member, { withinMs: 10_000 });
+    }));
+
   it('keeps its vote while the others continue', () =>
     inWorld({ seed: 4 }, async (world) => {
       const group = new Keyless(world, 3);

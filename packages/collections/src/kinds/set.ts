@@ -205,7 +205,8 @@ function setReads<Value>(
   const storedAmong = (other: SetLike<unknown>): IteratorObject<SortKey, undefined> => {
     const table = tableOf(source);
     const keys = createTree<true>();
-    for (const value of iterate(other)) {
+    // A `Set` contains -0 as 0.
+    for (const value of [...iterate(other), -0]) {
       const key = keyIfPossible(value);
       if (key !== undefined && table.get(key) !== undefined) keys.set(key, true);
     }

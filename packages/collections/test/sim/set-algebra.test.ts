@@ -14,6 +14,9 @@ it('a large set examines only the values of a small one, and returns them in its
     expect(large.isDisjointFrom(small)).toBe(false);
     expect(has).toHaveBeenCalledTimes(3);
     expect(large.isDisjointFrom(new Set([-1]))).toBe(true);
+    await large.delete(0);
+    await large.add(-0);
+    expect(large.isDisjointFrom(new Set([-0]))).toBe(false);
   }));
 
 it('a small set stops at the first value of a large one that it lacks', () =>

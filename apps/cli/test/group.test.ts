@@ -58,3 +58,19 @@ it('group inspect leaves an empty file unchanged, and recover refuses its input 
   const same = await terminal.run(['group', 'recover', 'log', '--into', './log']);
   expect(same).toMatchObject({ code: 2, stderr: expect.stringContaining('a new file') });
 });
+
+it('doctor and group forget find the one group that waits among hundreds', async () => {
+  using terminal = new Terminal();
+  await using node = await Network.create('cli many', { listen: ['127.0.0.1:0'] });
+  const join = (key: string, founders: number) =>
+    node.groups.join({ key, machine: Counter, consensus: { founders } });
+  const working = await Promise.all(Array.from({ length: 260 }, (_, index) => join(`group ${index}`, 1)));
+  await Promise.all(working.map((group) => group.when().online().wait()));
+  const id = (await join('waiting', 3)).id.slice(0, 10);
+  const network = ['-n', 'cli many', '-b', node.local.addresses.value[0] ?? '', '-l', '127.0.0.1:0'];
+  expect(await terminal.run(['doctor', ...network])).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(id),
+  });
+  expect((await terminal.run(['group', 'forget', id, ...network])).code).toBe(0);
+});

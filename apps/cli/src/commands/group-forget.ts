@@ -1,3 +1,4 @@
+import { survey, topologyOf } from '@mosaik/dashboard';
 import { forgetGroup } from 'mosaik/groups';
 import { shortId, withTimeout } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
@@ -13,7 +14,12 @@ export async function forget(context: Context, id: string): Promise<void> {
   const { settings, io, console } = context;
   await using network = await joinToInspect(context);
   const { discovery, runtime } = network;
-  const known = new Set([...discovery.catalog].flatMap(({ groups }) => [...groups]));
+  const peers = [...discovery.catalog];
+  // The catalog lists only the first ids of a node in full.
+  const reported = peers.every(({ listsAllOffers }) => listsAllOffers)
+    ? []
+    : topologyOf(await survey(network, io.interrupted)).groups;
+  const known = new Set([...peers.flatMap(({ groups }) => groups), ...reported.map(({ group }) => group)]);
   const [group, ...others] = [...known].filter((each) => each.startsWith(id.toLowerCase()));
   if (group === undefined)
     throw new Failure(ExitCode.NotFound, `no node has joined a group ${id}`, {

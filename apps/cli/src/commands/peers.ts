@@ -28,6 +28,10 @@ export async function peers(
   const events = network.discovery.events().subscribe({ signal: io.interrupted });
   const found = network.discovery.catalog.filter(wanted);
   await console.show(found.map(peerJson), () => peersText(found));
+  if (!found.every(({ listsAllOffers }) => listsAllOffers))
+    console.note(
+      'some nodes have more streams and groups than are shown: see mosaik streams and mosaik groups',
+    );
   if (watch) await unlessAborted(io.interrupted, follow(context, network, { events, wanted }));
 }
 

@@ -30,7 +30,7 @@ export interface Inspected {
 
 /**
  * Returns the current state of a node as CBOR, with up to 256 producers, consumers and groups, and as many channels of each. Lists fewer of
- * them if the result would have more than `maxBytes`.
+ * them if the result would have more than `maxBytes`. If it omits some, it prefers those that are offline.
  */
 export function encodeInspection(inspected: Inspected, maxBytes: number): Uint8Array {
   for (let itemsMax = ITEMS_MAX; ; itemsMax >>= 1) {
@@ -51,18 +51,38 @@ function inspectNode(
     wallMs: transport.runtime.wallNow(),
     reason: code,
     why: text,
-    producers: streams.producers.slice(0, itemsMax).map((one) => producerOf(one, itemsMax)),
-    consumers: streams.consumers.slice(0, itemsMax).map((one) => consumerOf(one, itemsMax)),
-    groups: [...groups.joined].slice(0, itemsMax).map(([id, group]) => ({
-      ...groupOf(id, group),
-      ...commits.get(shortId(id)),
-    })),
+    producers: mostUrgent(streams.producers, itemsMax, (one) => one.when().online().isMet).map((one) =>
+      producerOf(one, itemsMax),
+    ),
+    consumers: mostUrgent(streams.consumers, itemsMax, (one) => one.when().online().isMet).map((one) =>
+      consumerOf(one, itemsMax),
+    ),
+    groups: mostUrgent([...groups.joined], itemsMax, ([, one]) => one.when().online().isMet).map(
+      ([id, group]) => ({
+        ...groupOf(id, group),
+        ...commits.get(shortId(id)),
+      }),
+    ),
     functions: functions.handlers.slice(0, itemsMax).map((one) => ({
       ...functionOf(one, itemsMax),
       ...calls.get(one.name),
     })),
     waitingCalls: functions.waiting.slice(0, itemsMax),
   };
+}
+
+/** Returns up to `max` items. If there are more, those that are offline come first. `why()` would take eight times as long. */
+function mostUrgent<Item>(
+  items: readonly Item[],
+  max: number,
+  isOnline: (item: Item) => boolean,
+): readonly Item[] {
+  if (items.length <= max) return items;
+  const urgent = items
+    .values()
+    .filter((item) => !isOnline(item))
+    .take(max);
+  return [...new Set([...urgent, ...items.slice(0, max)])].slice(0, max);
 }
 
 /** Returns the buckets of a histogram by the value of a label, where something was measured. */

@@ -1,5 +1,4 @@
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface';
-import { Uint8ArrayList } from 'uint8arraylist';
 import type { FlowControl } from '../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../link/channel.ts';
 import { keptChunk } from '../link/channel.ts';
@@ -7,6 +6,7 @@ import type { Priority } from '../protocol.ts';
 import { releaseBuffer } from './buffer-release.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
 import { reportSent, type Traffic } from './traffic.ts';
+import { sendChunks } from './yamux/muxer.ts';
 
 /** State of the connection that its streams need. */
 export interface StreamContext {
@@ -46,7 +46,7 @@ class StreamChannel implements Channel, WaitingSender {
   readonly #context: StreamContext;
   readonly #events: ChannelEvents;
   /** A frame that waits for its turn. Nothing else is written before it. */
-  #held: Uint8ArrayList | undefined;
+  #held: readonly Uint8Array[] | undefined;
   #smallInARow = 0;
   #hasRemoteEnded = false;
   #hasFinished = false;
@@ -78,25 +78,25 @@ class StreamChannel implements Channel, WaitingSender {
   write(chunks: readonly Uint8Array[]): boolean {
     // A closing stream reports its end by an event. Data written until then is lost, as on any failing link.
     if (this.#stream.writeStatus !== 'writable') return true;
-    const frame = new Uint8ArrayList(...chunks);
+    const bytes = lengthOf(chunks);
     const { scheduler, priority, traffic } = this.#context;
     if (this.#isIdleBulk) traffic.onData();
     else reportSent(traffic);
     // Control frames do not count: with many connections heartbeats are frequent, but no caller waits for them.
     if (priority === 'control') {
       traffic.controlSent++;
-      return this.#stream.send(frame);
+      return sendChunks(this.#stream, chunks, bytes);
     }
-    if (frame.byteLength <= SMALL_BYTES) {
+    if (bytes <= SMALL_BYTES) {
       if (++this.#smallInARow > SMALL_AMONG_BULK) scheduler.small();
-      return this.#stream.send(frame);
+      return sendChunks(this.#stream, chunks, bytes);
     }
     this.#smallInARow = 0;
     if (scheduler.isFree && !this.#stream.writableNeedsDrain) {
-      scheduler.spend(frame.byteLength);
-      return this.#stream.send(frame);
+      scheduler.spend(bytes);
+      return sendChunks(this.#stream, chunks, bytes);
     }
-    this.#held = frame;
+    this.#held = chunks;
     // If the connection or the window is full, the `drain` event continues instead.
     if (!this.#stream.writableNeedsDrain) scheduler.join(this);
     return false;
@@ -104,7 +104,7 @@ class StreamChannel implements Channel, WaitingSender {
 
   go(): number {
     if (!this.#isOpen || this.#stream.writableNeedsDrain) return 0;
-    const bytes = this.#held?.byteLength ?? 0;
+    const bytes = lengthOf(this.#held ?? []);
     this.#guard(() => this.#sendHeld() && this.#events.drain());
     return bytes;
   }
@@ -113,7 +113,8 @@ class StreamChannel implements Channel, WaitingSender {
   #sendHeld(): boolean {
     const frame = this.#held;
     this.#held = undefined;
-    return frame === undefined || this.#stream.writeStatus !== 'writable' || this.#stream.send(frame);
+    if (frame === undefined || this.#stream.writeStatus !== 'writable') return true;
+    return sendChunks(this.#stream, frame, lengthOf(frame));
   }
 
   /**
@@ -167,8 +168,12 @@ class StreamChannel implements Channel, WaitingSender {
   #onMessage(event: StreamMessageEvent): void {
     if (this.#isIdleBulk) this.#context.traffic.onData();
     this.#context.traffic.received++;
-    const chunks = event.data instanceof Uint8Array ? [event.data] : event.data;
-    for (const chunk of chunks) if (this.#events.data(keptChunk(chunk))) releaseBuffer(chunk);
+    if (event.data instanceof Uint8Array) this.#onChunk(event.data);
+    else for (const chunk of event.data) this.#onChunk(chunk);
+  }
+
+  #onChunk(chunk: Uint8Array): void {
+    if (this.#events.data(keptChunk(chunk))) releaseBuffer(chunk);
   }
 
   #onDrain(): void {
@@ -223,4 +228,10 @@ class StreamChannel implements Channel, WaitingSender {
       this.abort('internal error');
     }
   }
+}
+
+function lengthOf(chunks: readonly Uint8Array[]): number {
+  let length = 0;
+  for (const chunk of chunks) length += chunk.length;
+  return length;
 }

@@ -1,5 +1,4 @@
 import type { Libp2p, ServiceMap } from '@libp2p/interface';
-import { yamux } from '@libp2p/yamux';
 import { type PeerId, systemRuntime } from '@mosaik/primitives';
 import { createLibp2p, type Libp2pOptions } from 'libp2p';
 import { LOGGER } from '#platform/logger';
@@ -11,6 +10,7 @@ import { HandshakeLimiter } from './handshake-limits.ts';
 import { toLibp2pKey } from './keys.ts';
 import type { Libp2pTransportOptions, TransportLimits } from './options.ts';
 import { parseAddress, parseListenAddress } from './parse-address.ts';
+import { createMuxers } from './yamux/muxer.ts';
 
 interface Services extends ServiceMap {
   readonly addresses: AddressService;
@@ -50,7 +50,7 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
     transports: await transportsOf({ runtime, isOpen, listen, certificate }),
     ...admissionSettings(options),
     streamMuxers: [
-      yamux({
+      createMuxers({
         maxInboundStreams: MAX_STREAMS_PER_PROTOCOL,
         maxOutboundStreams: MAX_STREAMS_PER_PROTOCOL,
         // With the default of 10, the connection of a peer that opens many links at once is reset.

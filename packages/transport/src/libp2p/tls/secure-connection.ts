@@ -43,8 +43,8 @@ export class SecureConnection extends AbstractMessageStream {
   /** Bypasses the write buffer while it is empty. libp2p would copy the list of pieces three times, and dispatch an event that nothing waits for. */
   override send(data: Uint8Array | Uint8ArrayList): boolean {
     const isQueued = this.writableNeedsDrain || this.writeBufferLength > 0 || this.writeStatus !== 'writable';
-    if (isQueued || data instanceof Uint8Array) return super.send(data);
-    this.writableNeedsDrain = !this.#write(data);
+    if (isQueued) return super.send(data);
+    this.writableNeedsDrain = !(data instanceof Uint8Array ? this.#socket.write(data) : this.#write(data));
     return !this.writableNeedsDrain;
   }
 

@@ -1,0 +1,87 @@
+import {
+  type Stream,
+  StreamMessageEvent,
+  type StreamMuxer,
+  type StreamMuxerFactory,
+} from '@libp2p/interface';
+import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
+import { Uint8ArrayList } from 'uint8arraylist';
+import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
+
+/** State of a stream that has no flags left to send. */
+const ESTABLISHED = 3;
+
+/** The members of a muxer of Yamux 8.0.3 that this module uses. */
+interface YamuxMuxer {
+  readonly streams: readonly YamuxStream[];
+  onData(data: Uint8Array | Uint8ArrayList): void;
+  handleFrame(frame: { readonly header: FrameHeader; readonly data: Uint8Array | undefined }): void;
+  sendFrame(header: FrameHeader, data?: FrameData): boolean;
+  send(frame: Uint8Array | Uint8ArrayList): boolean;
+}
+
+/** The same for its streams. */
+interface YamuxStream extends Stream, Pick<YamuxMuxer, 'sendFrame'> {
+  readonly streamId: number;
+  readonly state: number;
+  sendWindowCapacity: number;
+  recvWindowCapacity: number;
+  sendWindowUpdate(): void;
+}
+
+/**
+ * Creates libp2p's Yamux with a shorter path for data. Yamux still opens and closes the streams, and handles all data that has to wait.
+ *
+ * On its own path, each frame passes through two buffers in each direction, and waits until it has arrived completely.
+ */
+export function createMuxers(init: YamuxMuxerInit): () => StreamMuxerFactory {
+  return () => {
+    const factory: StreamMuxerFactory = yamux(init)();
+    const create = factory.createStreamMuxer.bind(factory);
+    factory.createStreamMuxer = (connection) => withOwnFrames(create(connection));
+    return factory;
+  };
+}
+
+function withOwnFrames(created: StreamMuxer): StreamMuxer {
+  const muxer = created as unknown as YamuxMuxer;
+  const reader = new FrameReader((header, data) => {
+    if (data === undefined || !deliver(muxer, header, data)) muxer.handleFrame({ header, data });
+  });
+  muxer.onData = (data) => {
+    if (data instanceof Uint8Array) reader.push(data);
+    else for (const chunk of data) reader.push(chunk);
+  };
+  muxer.sendFrame = (header, data) => muxer.send(encodeFrame(header, data));
+  return created;
+}
+
+/** Passes data to the listeners of its stream. Returns false, and does nothing, if the frame needs more than that. */
+function deliver(muxer: YamuxMuxer, { flag, streamID, length }: FrameHeader, data: Uint8Array): boolean {
+  const stream = flag === 0 && length > 0 ? streamOf(muxer, streamID) : undefined;
+  if (stream === undefined || !isRead(stream) || stream.recvWindowCapacity < length) return false;
+  stream.recvWindowCapacity -= length;
+  stream.dispatchEvent(new StreamMessageEvent(data));
+  stream.sendWindowUpdate();
+  return true;
+}
+
+function streamOf({ streams }: YamuxMuxer, id: number): YamuxStream | undefined {
+  for (const stream of streams) if (stream.streamId === id) return stream;
+  return undefined;
+}
+
+function isRead(stream: Stream): boolean {
+  const isOpen = stream.readStatus === 'readable' && stream.remoteWriteStatus === 'writable';
+  return isOpen && stream.readBufferLength === 0 && stream.listenerCount('message') > 0;
+}
+
+/** Like `send` of a writable stream from {@link createMuxers}. `length` is the number of bytes in all chunks. */
+export function sendChunks(writable: Stream, chunks: readonly Uint8Array[], length: number): boolean {
+  const stream = writable as YamuxStream;
+  const isQueued = stream.writableNeedsDrain || stream.writeBufferLength > 0;
+  if (isQueued || stream.state !== ESTABLISHED || stream.sendWindowCapacity < length)
+    return stream.send(new Uint8ArrayList(...chunks));
+  stream.sendWindowCapacity -= length;
+  return stream.sendFrame({ type: DATA, flag: 0, streamID: stream.streamId, length }, chunks);
+}

@@ -1,0 +1,106 @@
+import type { Stream, StreamMuxer } from '@libp2p/interface';
+import { multiaddrConnectionPair } from '@libp2p/utils';
+import { yamux } from '@libp2p/yamux';
+import { Uint8ArrayList } from 'uint8arraylist';
+import { describe, expect, it } from 'vitest';
+import { DATA, encodeFrame } from '../../../src/libp2p/yamux/frames.ts';
+import { createMuxers, sendChunks } from '../../../src/libp2p/yamux/muxer.ts';
+import { freeWhenSent } from '../../../src/link/buffer-lease.ts';
+
+const WINDOW_BYTES = 256 * 1024;
+const OPTIONS = { enableKeepAlive: false, streamOptions: { maxStreamWindowSize: WINDOW_BYTES } };
+
+function next<T extends Event>(target: EventTarget, type: string): Promise<T> {
+  return new Promise((resolve) =>
+    target.addEventListener(type, (event) => resolve(event as T), { once: true }),
+  );
+}
+
+/** Connects a stream of our muxer with one of libp2p's unchanged Yamux. Both have exchanged their opening flags. */
+async function connect() {
+  const [ourConnection, theirConnection] = multiaddrConnectionPair({ delay: 0 });
+  const muxer = createMuxers(OPTIONS)().createStreamMuxer(ourConnection);
+  const other: StreamMuxer = yamux(OPTIONS)().createStreamMuxer(theirConnection);
+  const accepted = next<CustomEvent<Stream>>(other, 'stream');
+  const ours = await muxer.createStream();
+  const theirs = (await accepted).detail;
+  const greeted = next(ours, 'message');
+  theirs.send(Uint8Array.of(0));
+  await greeted;
+  return { ours, theirs, ourConnection, theirConnection };
+}
+
+/** Resolves with all data when the stream has ended. */
+async function readAll(stream: Stream): Promise<Buffer> {
+  const received = new Uint8ArrayList();
+  stream.addEventListener('message', ({ data }) => received.append(data));
+  await next(stream, 'end');
+  return Buffer.from(received.subarray());
+}
+
+function bytesOf(length: number, seed: number): Uint8Array {
+  return Uint8Array.from({ length }, (_, index) => (index + seed) % 251);
+}
+
+describe('the muxer', () => {
+  const LENGTHS = [1, 4_084, 4_085, 65_507, 100, 3 * WINDOW_BYTES, 17, 65_507, 1];
+  const parts = LENGTHS.map(bytesOf);
+
+  it('sends data of all sizes in order, also beyond the window', async () => {
+    const { ours, theirs } = await connect();
+    const received = readAll(theirs);
+    for (const part of parts) sendChunks(ours, [part.subarray(0, 1), part.subarray(1)], part.length);
+    await ours.close();
+    expect((await received).equals(Buffer.concat(parts))).toBe(true);
+  });
+
+  it('keeps the order of data that arrives before, during and after a pause', async () => {
+    const { ours, theirs } = await connect();
+    const received = readAll(ours);
+    ours.addEventListener('message', () => ours.pause(), { once: true });
+    for (const part of parts) theirs.send(part);
+    await expect.poll(() => ours.readBufferLength).toBeGreaterThan(0);
+    ours.resume();
+    await theirs.close();
+    expect((await received).equals(Buffer.concat(parts))).toBe(true);
+  });
+
+  it('releases the memory of a small frame that it has copied', async () => {
+    const { ours, theirs } = await connect();
+    const received = readAll(theirs);
+    const leased = bytesOf(100, 1);
+    freeWhenSent(leased);
+    sendChunks(ours, [leased], leased.length);
+    expect(leased).toHaveLength(0);
+    await ours.close();
+    expect((await received).equals(bytesOf(100, 1))).toBe(true);
+  });
+
+  it('sends leased data correctly if the window ends shortly after it', async () => {
+    const { ours, theirs } = await connect();
+    const received = readAll(theirs);
+    const all = [bytesOf(WINDOW_BYTES - 200, 1), bytesOf(100, 2), bytesOf(5_000, 3)] as const;
+    const expected = Buffer.concat(all);
+    freeWhenSent(all[1]);
+    theirs.pause();
+    sendChunks(ours, all.slice(0, 1), all[0].length);
+    await expect.poll(() => theirs.readBufferLength).toBe(all[0].length);
+    sendChunks(ours, all.slice(1), 5_100);
+    await expect.poll(() => theirs.readBufferLength).toBe(WINDOW_BYTES);
+    theirs.resume();
+    await ours.close();
+    expect((await received).equals(expected)).toBe(true);
+  });
+
+  it('ends the connection of a peer that exceeds the window', async () => {
+    const { ours, ourConnection, theirConnection } = await connect();
+    ours.pause();
+    const length = WINDOW_BYTES + 1;
+    const closed = next(ourConnection, 'close');
+    theirConnection.send(
+      encodeFrame({ type: DATA, flag: 0, streamID: Number(ours.id), length }, [bytesOf(length, 0)]),
+    );
+    await closed;
+    expect(ourConnection.status).toBe('aborted');
+  });
+});

@@ -48,13 +48,14 @@ export class ProducerInbox extends SourceQueue<InboxItem> {
   }
 
   override put(item: InboxItem, options: WaitOptions): Promise<void> | undefined {
-    const count = (): void => {
-      this.#datums += countOf(item);
-    };
     const waiting = super.put(item, options);
-    if (waiting !== undefined) return waiting.then(count);
-    count();
+    if (waiting !== undefined) return waiting.then(this.#count.bind(this, item));
+    this.#count(item);
     return undefined;
+  }
+
+  #count(item: InboxItem): void {
+    this.#datums += countOf(item);
   }
 
   override take(): InboxItem | undefined {

@@ -66,6 +66,8 @@ export class Fanout {
   #dispatchedTo: Sequence;
   /** Whether the consumers are on more than one node. Undefined after they have changed. */
   #hasSeveralPeers: boolean | undefined;
+  /** The consumers as an array, which is never modified. Undefined after they have changed. */
+  #all: readonly Subscriber[] | undefined;
   #isHeld = false;
   #isReadingDatum = false;
   #isSealPending = false;
@@ -237,6 +239,7 @@ export class Fanout {
 
   #channelsChanged(): void {
     this.#hasSeveralPeers = undefined;
+    this.#all = undefined;
     this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
   }
 
@@ -309,19 +312,15 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
-    const channels: Subscriber[] = [];
-    for (const channel of this.#channels) {
-      if (channel.covers(block)) channels.push(channel);
-      // It was added while the journal was writing, and begins after this block.
-      else channel.begin(block.next);
-    }
+    const channels = this.#consumersOf(block);
     this.deliveries?.open(block, channels.length);
     // The calls below may accept more data. That data must not reach a consumer before this block does.
     this.#isDispatching = true;
     // Leases for all readers are taken at once, plus one for this loop: an accepted datum may end the writer's lease while the block is
     // still read here.
-    const readers = channels.filter((channel) => channel.selector === undefined).length;
-    block.lease?.give((readers + 1) * block.bytes.length);
+    block.lease?.give(
+      (channels.filter(({ selector }) => selector === undefined).length + 1) * block.bytes.length,
+    );
     try {
       this.#matches.distribute(block);
       for (const channel of channels) channel.offer(block);
@@ -332,6 +331,22 @@ export class Fanout {
     const isDue = this.#isAssessmentDue || this.#backpressure.hasFull;
     this.#isAssessmentDue = false;
     if (isDue) this.#backpressure.assess();
+  }
+
+  /** Returns the consumers that receive a block. Most blocks go to all of them, and share one array. */
+  #consumersOf(block: Block): readonly Subscriber[] {
+    this.#all ??= [...this.#channels];
+    const all = this.#all;
+    let later = 0;
+    for (const channel of all) if (!channel.covers(block)) later++;
+    return later === 0 ? all : this.#withoutLater(all, block);
+  }
+
+  /** Leaves out the consumers that were added while the journal was writing the block. They begin after it. */
+  #withoutLater(channels: readonly Subscriber[], block: Block): readonly Subscriber[] {
+    const covering = channels.filter((channel) => channel.covers(block));
+    for (const channel of channels) if (!channel.covers(block)) channel.begin(block.next);
+    return covering;
   }
 
   #scheduleSeal(): void {

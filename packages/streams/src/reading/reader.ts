@@ -11,21 +11,17 @@ import {
   toError,
   traceParent,
   type WaitOptions,
-  waitFor,
 } from '@mosaik/primitives';
 import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { BlockCursor } from '../wire/block-reader.ts';
 import type { ReadBudget } from './read-budget.ts';
-import { WaitingReads } from './waiting-reads.ts';
+import { NONE, type Take, WaitingReads } from './waiting-reads.ts';
 
 const log = createLog('streams');
 
 const BATCH_MAX = 256;
 /** Number of datums and gaps between two readings of the clock. Each KiB counts as one more datum. */
 const CLOCK_EVERY = 64;
-
-/** Marks the absence of a datum. A datum may be any value, including undefined. */
-const NONE: unique symbol = Symbol('none');
 
 /** The received data, in the order in which it is read. */
 interface ReadableQueue<Place, Gap, Mark> {
@@ -88,18 +84,17 @@ export abstract class Reader<
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
   #hasAlerted = false;
-  readonly #waiting = new WaitingReads();
+  readonly #waiting: WaitingReads;
   /** Pending while waiting reads are being answered. */
   #answering: Promise<void> | undefined;
   /** Pending while other events and readers have their turn. */
   #pause: Promise<void> | undefined;
-  /** Number of waiting reads that have ended without data. They count like datums, because their errors take time. */
-  #endedReads = 0;
   #readsClockAt = CLOCK_EVERY;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
     this.#options = options;
+    this.#waiting = new WaitingReads(options.queue);
     options.queue.onArrival = () => this.#answerSoon();
     this.#decodeDatum = datumDecoder(options.definition as unknown as StreamDefinition<unknown, Out>);
   }
@@ -188,48 +183,19 @@ export abstract class Reader<
     this.invalid.close();
   }
 
-  #read<T>(take: () => T | typeof NONE, options: WaitOptions): Promise<IteratorResult<T, void>> {
+  #read<T>(take: Take<T>, options: WaitOptions): Promise<IteratorResult<T, void>> {
     this.#options.queue.acknowledge?.();
     if (this.#waiting.size > 0 || this.#isPaused()) {
-      const waiting = this.#wait(take, options);
+      const waiting = this.#waiting.add(take, options);
       this.#answerSoon();
       return waiting;
     }
     try {
-      const result = this.#resultOf(take);
-      return result === undefined ? this.#wait(take, options) : Promise.resolve(result);
+      const result = this.#waiting.resultOf(take);
+      return result === undefined ? this.#waiting.add(take, options) : Promise.resolve(result);
     } catch (thrown) {
       return Promise.reject(toError(thrown));
     }
-  }
-
-  /** Returns undefined if the read has to wait. */
-  #resultOf<T>(take: () => T | typeof NONE): IteratorResult<T, void> | undefined {
-    const value = take();
-    if (value !== NONE) return { done: false, value };
-    return this.#options.queue.isClosed ? DONE : undefined;
-  }
-
-  #wait<T>(take: () => T | typeof NONE, options: WaitOptions): Promise<IteratorResult<T, void>> {
-    return new Promise((resolve, reject) => {
-      const answer = (end: () => void, isCancelled: boolean): boolean => {
-        try {
-          const result = isCancelled ? DONE : this.#resultOf(take);
-          if (result === undefined) return false;
-          if (result.done === true) this.#endedReads++;
-          resolve(result);
-        } catch (thrown) {
-          this.#endedReads++;
-          reject(toError(thrown));
-        }
-        end();
-        return true;
-      };
-      // `take` runs user code, which may abort the signal. The abort rejects a microtask later, so that the data taken is returned.
-      waitFor<void>('waiting for a datum', options.signal, (end) =>
-        this.#waiting.add((isCancelled) => answer(end, isCancelled), options),
-      ).catch(reject);
-    });
   }
 
   #answerSoon(): void {
@@ -247,7 +213,8 @@ export abstract class Reader<
   /** Begins a pause when the turn is over. Otherwise a loop over data that is always available would block the event loop. */
   #isPaused(): boolean {
     const { datums, gaps, bytes } = this.counts;
-    const read = datums + gaps + bytes / 1024 + this.#endedReads;
+    // Reads without data count like datums, because their errors take time.
+    const read = datums + gaps + bytes / 1024 + this.#waiting.withoutData;
     if (read >= this.#readsClockAt) {
       this.#readsClockAt = read + CLOCK_EVERY;
       this.#pause ??= this.#options.budget.check()?.then(() => {

@@ -106,23 +106,25 @@ export class Receiver<M> {
       isListening = false;
       return { done: true, value: undefined };
     };
+    // Not an async function, whose suspended state would be half of what a waiting call allocates.
+    const read = (): IteratorResult<M[], void> | Promise<IteratorResult<M[], void>> => {
+      try {
+        if (isWaiting) throwIfAborted(signal, RECEIVING);
+        isWaiting = !this.#isReady();
+        if (!isWaiting) return this.#hasDecoded ? { done: false, value: this.#takeBatch() } : end();
+        throwIfAborted(signal, RECEIVING);
+        return this.#arrival(undefined).then(read);
+      } catch (error) {
+        isWaiting = false;
+        end();
+        return Promise.reject(error);
+      }
+    };
     const iterator: AsyncIterableIterator<M[], void, void> = {
-      next: async () => {
+      next: () => {
         if (!isListening) signal?.addEventListener('abort', onAbort);
         isListening = true;
-        try {
-          while (!this.#isReady()) {
-            throwIfAborted(signal, RECEIVING);
-            isWaiting = true;
-            await this.#arrival(undefined);
-            isWaiting = false;
-            throwIfAborted(signal, RECEIVING);
-          }
-        } catch (error) {
-          end();
-          throw error;
-        }
-        return this.#hasDecoded ? { done: false, value: this.#takeBatch() } : end();
+        return Promise.resolve(read());
       },
       return: () => Promise.resolve(end()),
       [Symbol.asyncIterator]: () => iterator,

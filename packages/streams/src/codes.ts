@@ -44,8 +44,10 @@ export function describeStreamCode(code: number): string | undefined {
 
 /** Describes why a subscription ended, with the text of its {@link StreamCode} if it has one. */
 export function describeEnd(end: LinkEnd): string {
-  // Ticket rules give a reason of their own.
-  if ('code' in end && end.code === StreamCode.NotAllowed && end.reason !== '') return end.reason;
+  // Ticket rules and limits give a reason of their own.
+  const hasReason =
+    'code' in end && (end.code === StreamCode.NotAllowed || end.code === StreamCode.NoCapacity);
+  if (hasReason && end.reason !== '') return end.reason;
   const text = 'code' in end ? describeStreamCode(end.code) : undefined;
   return text ?? describeLinkEnd(end);
 }

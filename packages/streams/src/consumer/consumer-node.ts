@@ -1,6 +1,7 @@
 import { type Discovery, explainIsolation, type PeerInfo, type TicketCheck } from '@mosaik/discovery';
 import {
   ClosedError,
+  createLog,
   createWatch,
   type PeerId,
   requireSynchronous,
@@ -19,6 +20,7 @@ import { StreamCode } from '../codes.ts';
 import { peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { StreamDefinition } from '../definition.ts';
+import { forgetOldest } from '../forget-oldest.ts';
 import type { StreamMetrics } from '../metrics.ts';
 import type { ReadBudget } from '../reading/read-budget.ts';
 import { Reader } from '../reading/reader.ts';
@@ -60,6 +62,8 @@ interface KnownProducer {
 /** Maximum number of producers to remember. A gap is only detected for a remembered producer. */
 const KNOWN_MAX = 4_096;
 
+const log = createLog('streams');
+
 /** One consumer: finds the producers that qualify, subscribes to them, and merges their data. */
 export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements Consumer<Out> {
   readonly #inbox: ConsumerInbox;
@@ -80,6 +84,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   #datums = 0;
   #bytes = 0;
   #isEvaluationDue = false;
+  #hasForgotten = false;
 
   constructor(options: ConsumerNodeOptions<Out>) {
     const { definition, settings, scope, discovery, metrics, budget } = options;
@@ -326,16 +331,20 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     };
     this.#known.delete(peer);
     this.#known.set(peer, known);
-    this.#forgetOldest();
+    this.#forgetOldest(peer);
     return known;
   }
 
-  #forgetOldest(): void {
+  #forgetOldest(newest: PeerId): void {
     if (this.#known.size <= KNOWN_MAX) return;
-    for (const peer of this.#known.keys()) {
-      if (this.#subscriptions.has(peer)) continue;
-      this.#known.delete(peer);
-      return;
-    }
+    const forgotten = forgetOldest(this.#known, ({ position }, peer) =>
+      peer === newest || this.#subscriptions.has(peer) ? undefined : !position.isInterrupted,
+    );
+    if (forgotten?.position.isInterrupted !== true || this.#hasForgotten) return;
+    this.#hasForgotten = true;
+    log.alert(
+      'a consumer of "%s" has lost thousands of producers, and reports no gap if the oldest return. Close producers, or give their nodes fixed keys',
+      this.name,
+    );
   }
 }

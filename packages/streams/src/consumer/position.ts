@@ -25,6 +25,11 @@ export class Position {
     return this.#epoch;
   }
 
+  /** Whether an epoch has begun, and its end was not received. */
+  get isInterrupted(): boolean {
+    return this.#epoch !== undefined && !this.#isFinished;
+  }
+
   /** The first sequence number that has not been received. */
   get next(): Sequence {
     return this.#next;

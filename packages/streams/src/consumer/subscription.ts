@@ -37,7 +37,7 @@ import { isUnknownThere, Refusals } from './refusals.ts';
 /** Time that a producer has for answering, including the time to connect. */
 const ANSWER_MS = 10_000;
 
-/** A subscription that ends sooner counts as a failed attempt, so that a consumer that is disconnected repeatedly comes back more slowly. */
+/** A subscription that is interrupted sooner counts as a failed attempt, so that a consumer that is disconnected repeatedly comes back more slowly. */
 const STEADY_MS = 5_000;
 
 const NO_ENTRY = new Uint8Array();
@@ -184,7 +184,8 @@ export class Subscription {
     } catch (thrown) {
       if (!signal.aborted) this.#failed(toError(thrown));
     } finally {
-      if (this.#state === 'live' && this.#liveMs >= STEADY_MS) this.#backoff.reset();
+      const hasWorked = this.#liveMs >= STEADY_MS || !this.#options.position.isInterrupted;
+      if (this.#state === 'live' && hasWorked) this.#backoff.reset();
       if (this.#link?.end === undefined) void this.#link?.close();
       this.#link = undefined;
     }

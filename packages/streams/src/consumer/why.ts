@@ -52,6 +52,9 @@ function reasons(facts: Record<string, number>, node: ConsumerState): string[] {
     .filter(({ lastCode }) => lastCode === StreamCode.NotAllowed)
     .map((refusing) => refusing.view().stats.lastError)
     .find((reason) => reason !== describeStreamCode(StreamCode.NotAllowed));
+  const criteria = node.subscriptions
+    .map((each) => (each.lastCode === StreamCode.NoCapacity ? each.view().stats.lastError : undefined))
+    .find((reason) => reason?.startsWith('criteria'));
   const parts: readonly (readonly [boolean, string])[] = [
     [
       known === 0,
@@ -62,7 +65,7 @@ function reasons(facts: Record<string, number>, node: ConsumerState): string[] {
     [unwanted > 0, `${unwanted} excluded by subscribeIf of this consumer`],
     [connecting > 0, `${connecting} being subscribed to`],
     [refused > 0, `${refused} refused this consumer: ${refusal ?? 'see acceptIf there'}`],
-    [noCapacity > 0, `${noCapacity} had no capacity: raise maxConsumers there`],
+    [noCapacity > 0, `${noCapacity} had no capacity: ${criteria ?? 'raise maxConsumers there'}`],
     [others > 0, `${others} failing: ${error ?? 'unknown'}`],
   ];
   return parts.filter(([isSo]) => isSo).map(([, text]) => text);

@@ -1,6 +1,6 @@
 import type { Runtime, Scope, Timer } from '@mosaik/primitives';
 import type { Subscriber } from './subscriber.ts';
-import { BURST_MS, type TimeAccount } from './time-account.ts';
+import type { TimeAccount } from './time-account.ts';
 
 /**
  * A consumer that takes no data for this time while senders wait is disconnected, even if it is the only one. A link may have to wait until two
@@ -91,8 +91,10 @@ export class Backpressure {
   #dropLagging(full: readonly Subscriber[], isHeld: boolean): boolean {
     const { channels, drop } = this.#options;
     const nowMs = this.#runtime.now();
+    // The members of a share may take long for each datum. Their links show whether they are alive.
     const isTooSlow = (channel: Subscriber): boolean =>
-      (!isHeld && channel.isOverfull) || (this.#isWanted && channel.stalledMs(nowMs) >= STALL_MS);
+      (!isHeld && channel.isOverfull) ||
+      (this.#isWanted && !channel.isShare && channel.stalledMs(nowMs) >= STALL_MS);
     let hasDropped = false;
     for (const channel of full) {
       // Evaluated one after the other: the subscriptions of one peer share a limit, so dropping one may be enough.
@@ -109,9 +111,9 @@ export class Backpressure {
     this.#timer = undefined;
     if (!isHeld || !this.#isWanted || !this.#options.disconnectLagging) return;
     const waits = full.map((channel) => {
+      const budgetMs = delaysOthers ? channel.account.waiting.leftMs(nowMs) : 0;
       const stallMs = STALL_MS - channel.stalledMs(nowMs);
-      const budgetMs = channel.account.waiting.leftMs(nowMs);
-      return delaysOthers && budgetMs > 0 ? Math.min(stallMs, budgetMs) : stallMs;
+      return Math.min(STALL_MS, ...[budgetMs, stallMs].filter((ms) => ms > 0));
     });
     this.#timer = this.#options.scope.after(Math.max(1, Math.min(...waits)), () => this.assess());
   }
@@ -122,7 +124,7 @@ export class Backpressure {
  * with it, so an empty queue does not mean that the peer could receive more.
  */
 function busyPeers(full: readonly Subscriber[], nowMs: number): ReadonlySet<TimeAccount> {
-  const moving = full.filter((channel) => channel.stalledMs(nowMs) < BURST_MS);
+  const moving = full.filter((channel) => channel.stalledMs(nowMs) < STALL_MS);
   return new Set(moving.map(({ account }) => account.waiting));
 }
 

@@ -1,4 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
+import { plural } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StreamCode } from '../codes.ts';
 import type { Selector } from '../criteria/filter.ts';
@@ -35,7 +36,10 @@ export function refusalOfNumber(
   maxConsumers: number,
 ): SubscriptionRefusal | undefined {
   if (consumers.length >= maxConsumers)
-    return { code: StreamCode.NoCapacity, reason: `no capacity: ${maxConsumers} consumers at most` };
+    return {
+      code: StreamCode.NoCapacity,
+      reason: `no capacity: ${plural(maxConsumers, 'consumer')} at most`,
+    };
   const perPeerMax = Math.max(CHANNELS_PER_PEER_MIN, Math.floor(maxConsumers / 2));
   if (consumers.filter(({ info }) => info.peer === peer).length < perPeerMax) return undefined;
   const reason = `no capacity: ${perPeerMax} consumers of one peer at most, half of maxConsumers`;

@@ -246,12 +246,13 @@ export class ProducerNode<In> {
       name: this.definition.name,
       scope: this.#scope,
       epoch: this.#epoch,
-      subscribe: (candidate) => {
+      subscribe: (candidate, stalledMs) => {
         const { outbound, inbound } = this.#loopback();
-        this.#open({ ...candidate, link: inbound });
+        this.#open({ ...candidate, link: inbound }, stalledMs);
         return { source: outbound, first: this.next };
       },
       onChange: () => this.#changed(),
+      onEmpty: () => this.#fanout.levelChanged(),
     });
   }
 
@@ -351,13 +352,13 @@ export class ProducerNode<In> {
     return refusalOfNumber(this.consumers, info, maxConsumers);
   }
 
-  #open({ link, info, selector, share }: SubscriptionRequest): void {
+  #open({ link, info, selector }: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {
     const fanout = this.#fanout;
     fanout.sealAll();
     const channel: Subscriber = new Subscriber({
       runtime: this.#scope.runtime,
       link,
-      isShare: share !== undefined,
+      shareStalledMs,
       info,
       selector,
       bounds: this.settings.bounds,

@@ -64,6 +64,7 @@ export class Share {
   /** Data that no further member gets. The members have not received a gap for it yet. */
   readonly #abandoned: Sequence[] = [];
   #lostFrom: Sequence | undefined;
+  #sentAtMs: number;
   #isOver = false;
   #timer: Timer | undefined;
   #wake: (() => void) | undefined;
@@ -71,6 +72,7 @@ export class Share {
   constructor(options: ShareOptions) {
     this.#options = options;
     this.#next = options.first;
+    this.#sentAtMs = options.scope.runtime.now();
     this.#lostFrom = options.lostFrom;
     this.ended = new Promise((resolve) => {
       options.scope.spawn('share', (closing) => this.#run(closing).finally(resolve));
@@ -90,6 +92,11 @@ export class Share {
     onChange();
     this.#reportAbandoned();
     this.#distribute();
+  }
+
+  /** Time in ms since a member was last given data. Infinite while the share has no members. */
+  stalledMs(nowMs: number): number {
+    return this.members.size === 0 ? Number.POSITIVE_INFINITY : nowMs - this.#sentAtMs;
   }
 
   /** Ends the share although its members have not processed all data. */
@@ -142,6 +149,7 @@ export class Share {
         continue;
       }
       const block = this.#write(count);
+      this.#sentAtMs = this.#options.scope.runtime.now();
       member.send(this.#waiting.splice(0, block.count), block);
     }
     this.#wake?.();

@@ -1,13 +1,14 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, type Scope, setNewest } from '@mosaik/primitives';
+import { createLog, type Scope } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { Selector } from '../criteria/filter.ts';
+import { forgetOldest } from '../forget-oldest.ts';
 import type { Epoch, Sequence } from '../wire/messages.ts';
 import { Share, type ShareEnd } from './share.ts';
 import { ShareMember } from './share-member.ts';
 
-/** Maximum number of shares to remember after they have lost data. */
-const LOST_MAX = 1_024;
+/** Maximum number of shares to remember after they have ended. */
+const ENDS_MAX = 1_024;
 const log = createLog('streams');
 
 /** A consumer that wants to join a share. */
@@ -25,12 +26,17 @@ interface SharesOptions {
   readonly scope: Scope;
   readonly epoch: Epoch;
   /** Subscribes a share like a single consumer. */
-  readonly subscribe: (first: ShareCandidate) => {
+  readonly subscribe: (
+    first: ShareCandidate,
+    stalledMs: (nowMs: number) => number,
+  ) => {
     readonly source: Link<Uint8Array>;
     readonly first: Sequence;
   };
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
+  /** Called when the last member of a share has left. */
+  readonly onEmpty: () => void;
 }
 
 /** The shares of one epoch of a producer. Consumers with the same name and the same criteria belong to the same share. */
@@ -39,6 +45,7 @@ export class Shares {
   readonly #shares = new Map<string, Share>();
   /** The ends of shares that no consumer has joined since. The next one receives a gap. */
   readonly #ends = new Map<string, ShareEnd>();
+  #hasAlerted = false;
 
   constructor(options: SharesOptions) {
     this.#options = options;
@@ -67,17 +74,33 @@ export class Shares {
     for (const share of [...this.#shares.values()]) share.abandon();
   }
 
+  #remember(key: string, end: ShareEnd): void {
+    this.#ends.set(key, end);
+    if (this.#ends.size <= ENDS_MAX) return;
+    const forgotten = forgetOldest(this.#ends, ({ isComplete }) => isComplete);
+    if (forgotten?.isComplete !== false || this.#hasAlerted) return;
+    this.#hasAlerted = true;
+    log.alert(
+      'more than %d shares of "%s" have ended before they had processed all data. The oldest get no gap if they return. Reuse the names of shares',
+      ENDS_MAX / 2,
+      this.#options.name,
+    );
+  }
+
   #create(key: string, candidate: ShareCandidate): Share {
-    const { scope, epoch, subscribe, onChange } = this.#options;
+    const { scope, epoch, subscribe, onChange, onEmpty } = this.#options;
     const share = new Share({
-      ...subscribe(candidate),
+      ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,
       epoch,
       lostFrom: this.#ends.get(key)?.lostFrom,
-      onChange,
+      onChange: () => {
+        onChange();
+        if (share.members.size === 0) onEmpty();
+      },
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
-        setNewest(this.#ends, key, end, LOST_MAX);
+        this.#remember(key, end);
       },
     });
     this.#ends.delete(key);

@@ -24,8 +24,8 @@ export interface SubscriberLimits {
 export interface SubscriberOptions {
   readonly runtime: Runtime;
   readonly link: Link<Uint8Array>;
-  /** Whether the link leads to a share, whose members are the actual consumers. */
-  readonly isShare: boolean;
+  /** Set if the link leads to a share, whose members are the actual consumers. See `Share.stalledMs`. */
+  readonly shareStalledMs?: ((nowMs: number) => number) | undefined;
   readonly info: PeerInfo;
   readonly selector: Selector | undefined;
   readonly bounds: SubscriberLimits;
@@ -94,7 +94,7 @@ export class Subscriber implements LimitedSender {
   }
 
   get isShare(): boolean {
-    return this.#options.isShare;
+    return this.#options.shareStalledMs !== undefined;
   }
 
   get queuedBytes(): number {
@@ -134,9 +134,10 @@ export class Subscriber implements LimitedSender {
 
   /** Time in ms since the last block or a part of one was sent, or 0 if nothing is queued. */
   stalledMs(nowMs: number): number {
-    // The members of a share may take long for each datum. Their links show whether they are alive.
-    if (this.isIdle || this.isShare || this.#isWaitingForEgress) return 0;
-    return nowMs - Math.max(this.#movedAtMs, this.link.stats.sentAtMs);
+    if (this.isIdle || this.#isWaitingForEgress) return 0;
+    return (
+      this.#options.shareStalledMs?.(nowMs) ?? nowMs - Math.max(this.#movedAtMs, this.link.stats.sentAtMs)
+    );
   }
 
   view(): ChannelView {

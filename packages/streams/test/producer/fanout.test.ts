@@ -47,7 +47,6 @@ function subscribe(
   const subscriber = new Subscriber({
     runtime,
     link,
-    isShare: false,
     info: { peer } as never,
     selector: undefined,
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },

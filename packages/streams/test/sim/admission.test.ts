@@ -157,7 +157,7 @@ describe('capacity', () => {
       const first = firstConsumerNode.streams.consumer(Items);
       await first.when().subscribed();
       const second = secondConsumerNode.streams.consumer(Items);
-      await world.until(() => second.producers[0]?.stats.lastError === 'no capacity');
+      await world.until(() => second.producers[0]?.stats.lastError === 'no capacity: 1 consumer at most');
       expect(second.why().text).toContain('1 had no capacity: raise maxConsumers there');
       expect(second.why().facts).toMatchObject({ noCapacity: 1 });
       await first.close();
@@ -176,7 +176,9 @@ describe('capacity', () => {
       expect(producer.consumers).toHaveLength(40);
       const refused = consumers.filter(({ producers }) => producers[0]?.state !== 'live');
       expect(refused).toHaveLength(1);
-      expect(refused[0]?.producers[0]?.stats.lastError).toBe('no capacity');
+      expect(refused[0]?.producers[0]?.stats.lastError).toBe(
+        'no capacity: 40 consumers of one peer at most, half of maxConsumers',
+      );
     });
   });
 });
@@ -235,8 +237,9 @@ describe('criteria', () => {
       expect(producer.consumers).toHaveLength(3);
       const refused = greedy.filter(({ producers }) => producers[0]?.state !== 'live');
       expect(refused.map(({ producers }) => producers[0]?.stats.lastError)).toEqual(
-        Array(6).fill('no capacity'),
+        Array(6).fill(expect.stringContaining('criteria of one peer have 512 fields')),
       );
+      expect(refused[0]?.why().text).toContain('had no capacity: criteria of one peer have 512 fields');
     });
   });
 });

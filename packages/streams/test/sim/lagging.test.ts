@@ -139,6 +139,43 @@ describe('many consumers on one node', () => {
       for (const each of seen) expect(numbersOf(each)).toHaveLength(sent);
     });
   });
+
+  it('are not disconnected if one is a share, which takes its data in large steps', async () => {
+    await inWorld({ seed: 5, network }, async (world) => {
+      const { producerNode, slowNode } = await startNodes(world, 'producerNode', 'slowNode');
+      const producer = await startProducer(producerNode);
+      for (const options of [{}, { share: 'workers' }]) readAll(slowNode.streams.consumer(Items, options));
+      await producer.when().subscribed().minimumOf(2);
+      const flow = flood(producer);
+      await world.sleep(120_000);
+      await flow.stop();
+      expect(producer.stats.droppedTooSlow).toBe(0);
+    });
+  });
+
+  it.each([
+    ['that does not read for at most 7.25 s', false, 7_400],
+    ['without members for at most 0.25 s', true, 400],
+  ])('wait for a share %s', async (_, isClosed, limitMs) => {
+    await inWorld({ seed: 5, network }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = await startProducer(producerNode);
+      const healthy = consumerNode.streams.consumer(Items);
+      const stuck = consumerNode.streams.consumer(Items, { share: 'workers' });
+      await producer.when().subscribed().minimumOf(2);
+      if (isClosed) await stuck.close();
+      const flow = flood(producer);
+      let [lastMs, longestMs] = [world.now, 0];
+      for await (const { n } of healthy) {
+        longestMs = Math.max(longestMs, world.now - lastMs);
+        lastMs = world.now;
+        if (n === 8_000) break;
+      }
+      await flow.stop();
+      expect(longestMs).toBeLessThan(limitMs);
+      expect(healthy.stats.gaps).toBe(0);
+    });
+  });
 });
 
 describe('a producer with a fixed pace', () => {

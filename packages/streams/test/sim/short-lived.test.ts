@@ -31,3 +31,19 @@ describe('a producer that closes as soon as it has sent', () => {
     });
   }, 600_000);
 });
+
+describe('a producer that is opened again and again', () => {
+  it('does not wait longer each time for a consumer on its node', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { streams } = (await startNodes(world, 'node')).node;
+      const consumer = streams.consumer(Items);
+      for (let n = 0; n < 20; n++) {
+        const sinceMs = world.now;
+        await using producer = streams.producer(Items);
+        await producer.send({ n });
+        expect(await consumer.receive()).toEqual({ n });
+        expect(world.now - sinceMs).toBeLessThan(200);
+      }
+    });
+  });
+});

@@ -29,7 +29,6 @@ import { HandlerRecord } from './handler-record.ts';
 import { HedgedCall } from './hedged-call.ts';
 import type { CallLinks } from './links.ts';
 import { type CallOutput, type CallRoute, PendingCall, type RequestSender } from './pending-call.ts';
-import { RetryGate } from './retry-gate.ts';
 import { SingleResponse } from './single-response.ts';
 import type { HandlerTickets } from './ticket-checks.ts';
 
@@ -284,7 +283,6 @@ export class CallerNode {
         : undefined,
       subscribe: (listener) => changes.subscribe(listener),
       aborts,
-      retries: new RetryGate(runtime),
       countFailure: (code) => metrics.failed(code),
       restore: (failure) => this.#restore(failure),
     };

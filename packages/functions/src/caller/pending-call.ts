@@ -18,8 +18,6 @@ import type { CallFailure } from '../link/frame.ts';
 import type { Multiplexer } from '../link/multiplexer.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import { REQUEST_BYTES_MAX } from '../link/window.ts';
-import { describeHandlers, describeRefusal } from './refusals.ts';
-import type { RetryGate } from './retry-gate.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
@@ -51,7 +49,6 @@ export interface CallRoute {
   readonly subscribe: (listener: () => void) => () => void;
   /** Limits the aborted calls of this node that are reported in one turn of the event loop. */
   readonly aborts: TurnBudget;
-  readonly retries: RetryGate;
   /** Counts a call without a result. */
   readonly countFailure: (code: CallErrorCode) => void;
   /** Restores an error that the function declares. */
@@ -301,26 +298,14 @@ export class PendingCall implements ResponseListener {
 
   /** Tries all handlers again after a while, unless none of them accepts this node. */
   #onAllRefused(): void {
+    const { runtime } = this.#options.route;
     const codes = [...this.#refusedBy.values()];
     if (codes.every((code) => code === FunctionCode.NotAllowed)) {
       this.#fail('ERR_CALL_REFUSED', `was refused: ${describeRefusal(codes.length, this.#refusal)}`);
       return;
     }
-    this.#options.route.retries.refused(this.#requestBytes);
-    this.#tryLater();
-  }
-
-  get #requestBytes(): number {
-    const { request } = this.#options;
-    return typeof request === 'function' ? 0 : request.length;
-  }
-
-  #tryLater(): void {
-    const { runtime, retries } = this.#options.route;
     this.#backoff ??= createBackoff(runtime, RETRY);
-    const timer = runtime.setTimer(this.#backoff.next(), () =>
-      retries.isOpen(this.#requestBytes) ? this.#tryAgain() : this.#tryLater(),
-    );
+    const timer = runtime.setTimer(this.#backoff.next(), () => this.#tryAgain());
     this.#stopWaiting = () => timer.cancel();
   }
 
@@ -376,13 +361,26 @@ export class PendingCall implements ResponseListener {
   }
 
   #end(): void {
-    const { pending, route } = this.#options;
+    const { pending } = this.#options;
     this.#isOver = true;
-    if (this.#attempt !== undefined) route.retries.freed();
     this.#timer?.cancel();
     this.#stopWaiting?.();
     this.#endReview?.();
     this.#ignoreSignal?.();
     pending.delete(this);
   }
+}
+
+/** Describes handlers that all refuse this node. `reason` is that of one of them. */
+export function describeRefusal(count: number, reason: string): string {
+  return count === 1
+    ? `the only known handler does not accept this node: ${reason}`
+    : `none of the ${count} known handlers accepts this node: ${reason}`;
+}
+
+function describeHandlers(known: number): string {
+  if (known === 0) return 'No handler is known';
+  return known === 1
+    ? 'The only known handler had no capacity or could not be reached'
+    : `None of the ${known} known handlers had capacity and could be reached`;
 }

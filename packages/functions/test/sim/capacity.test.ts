@@ -225,26 +225,3 @@ it('leaving a stream of responses cancels its call although a read is pending', 
     expect(await pending).toMatchObject({ done: true });
     await world.until(() => handler.stats.running === 0, { withinMs: 100 });
   }));
-
-describe('thousands of calls that wait for long-running ones', () => {
-  it('rarely ask the handler, and all start within two seconds when another one has room', async () => {
-    await inWorld({ seed: 1 }, async (world) => {
-      const { caller, node, spare } = await startNodes(world, 'caller', 'node', 'spare');
-      const endless = (): Promise<string> => new Promise(() => {});
-      const full = node.functions.handler(Work, endless, { maxConcurrent: 1, maxQueued: 0 });
-      const work = caller.functions.caller(Work, { timeoutMs: 600_000 });
-      let ended = 0;
-      for (let index = 0; index <= 2_000; index++)
-        void work('job').then(
-          () => ended++,
-          () => {},
-        );
-      await world.sleep(10_000);
-      const before = full.stats.refused;
-      await world.sleep(10_000);
-      expect((full.stats.refused - before) / 10).toBeLessThan(200);
-      spare.functions.handler(Work, (text) => text);
-      await world.until(() => ended === 2_000, { withinMs: 2_000 });
-    });
-  });
-});

@@ -60,7 +60,7 @@ interface KnownProducer {
 }
 
 /** Maximum number of producers to remember. A gap is only detected for a remembered producer. */
-const KNOWN_MAX = 4_096;
+const KNOWN_MAX = 8_192;
 
 const log = createLog('streams');
 

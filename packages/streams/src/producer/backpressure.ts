@@ -1,12 +1,18 @@
 import type { Runtime, Scope, Timer } from '@mosaik/primitives';
 import type { Subscriber } from './subscriber.ts';
-import type { TimeAccount } from './time-account.ts';
+import { BURST_MS, type TimeAccount } from './time-account.ts';
 
 /**
  * A consumer that takes no data for this time while senders wait is disconnected, even if it is the only one. A link may have to wait until two
  * frames have arrived, which takes 6.6 s at 20 kB/s.
  */
 const STALL_MS = 7_000;
+
+/**
+ * Time for which the other subscriptions of a peer wait for a share that takes no data. A share is never disconnected for that alone: its members may
+ * take long for each datum, and their links show whether they are alive.
+ */
+const SHARE_STALL_MS = 60_000;
 
 interface BackpressureOptions {
   readonly scope: Scope;
@@ -91,7 +97,6 @@ export class Backpressure {
   #dropLagging(full: readonly Subscriber[], isHeld: boolean): boolean {
     const { channels, drop } = this.#options;
     const nowMs = this.#runtime.now();
-    // The members of a share may take long for each datum. Their links show whether they are alive.
     const isTooSlow = (channel: Subscriber): boolean =>
       (!isHeld && channel.isOverfull) ||
       (this.#isWanted && !channel.isShare && channel.stalledMs(nowMs) >= STALL_MS);
@@ -111,9 +116,9 @@ export class Backpressure {
     this.#timer = undefined;
     if (!isHeld || !this.#isWanted || !this.#options.disconnectLagging) return;
     const waits = full.map((channel) => {
-      const budgetMs = delaysOthers ? channel.account.waiting.leftMs(nowMs) : 0;
-      const stallMs = STALL_MS - channel.stalledMs(nowMs);
-      return Math.min(STALL_MS, ...[budgetMs, stallMs].filter((ms) => ms > 0));
+      const stallMs = channel.isShare ? STALL_MS : STALL_MS - channel.stalledMs(nowMs);
+      const budgetMs = channel.account.waiting.leftMs(nowMs);
+      return delaysOthers && budgetMs > 0 ? Math.min(stallMs, budgetMs) : stallMs;
     });
     this.#timer = this.#options.scope.after(Math.max(1, Math.min(...waits)), () => this.assess());
   }
@@ -124,7 +129,9 @@ export class Backpressure {
  * with it, so an empty queue does not mean that the peer could receive more.
  */
 function busyPeers(full: readonly Subscriber[], nowMs: number): ReadonlySet<TimeAccount> {
-  const moving = full.filter((channel) => channel.stalledMs(nowMs) < STALL_MS);
+  const moving = full.filter(
+    (channel) => channel.stalledMs(nowMs) < (channel.isShare ? SHARE_STALL_MS : BURST_MS),
+  );
   return new Set(moving.map(({ account }) => account.waiting));
 }
 

@@ -252,7 +252,6 @@ export class ProducerNode<In> {
         return { source: outbound, first: this.next };
       },
       onChange: () => this.#changed(),
-      onEmpty: () => this.#fanout.levelChanged(),
     });
   }
 

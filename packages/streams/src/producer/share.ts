@@ -94,9 +94,9 @@ export class Share {
     this.#distribute();
   }
 
-  /** Time in ms since a member was last given data. Infinite while the share has no members. */
+  /** Time in ms since a member was last given data. */
   stalledMs(nowMs: number): number {
-    return this.members.size === 0 ? Number.POSITIVE_INFINITY : nowMs - this.#sentAtMs;
+    return nowMs - this.#sentAtMs;
   }
 
   /** Ends the share although its members have not processed all data. */

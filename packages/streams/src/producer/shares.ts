@@ -8,7 +8,7 @@ import { Share, type ShareEnd } from './share.ts';
 import { ShareMember } from './share-member.ts';
 
 /** Maximum number of shares to remember after they have ended. */
-const ENDS_MAX = 1_024;
+const ENDS_MAX = 2_048;
 const log = createLog('streams');
 
 /** A consumer that wants to join a share. */
@@ -35,8 +35,6 @@ interface SharesOptions {
   };
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
-  /** Called when the last member of a share has left. */
-  readonly onEmpty: () => void;
 }
 
 /** The shares of one epoch of a producer. Consumers with the same name and the same criteria belong to the same share. */
@@ -88,16 +86,13 @@ export class Shares {
   }
 
   #create(key: string, candidate: ShareCandidate): Share {
-    const { scope, epoch, subscribe, onChange, onEmpty } = this.#options;
+    const { scope, epoch, subscribe, onChange } = this.#options;
     const share = new Share({
       ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,
       epoch,
       lostFrom: this.#ends.get(key)?.lostFrom,
-      onChange: () => {
-        onChange();
-        if (share.members.size === 0) onEmpty();
-      },
+      onChange,
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
         this.#remember(key, end);

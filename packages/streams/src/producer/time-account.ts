@@ -1,5 +1,5 @@
 /** Maximum time that one peer may take from the others at once, in ms. */
-const BURST_MS = 250;
+export const BURST_MS = 250;
 
 /**
  * The time that one peer may still take from the other consumers of a producer, as a token bucket that is refilled at a share of the elapsed

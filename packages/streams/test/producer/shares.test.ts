@@ -29,7 +29,6 @@ it('a consumer that returns as soon as its share has ended begins another share'
         return { source: outbound, first: 0 };
       },
       onChange: () => {},
-      onEmpty: () => {},
     });
     const join = (): Link<Uint8Array> => {
       const { inbound } = loopback();

@@ -154,8 +154,8 @@ describe('many consumers on one node', () => {
   });
 
   it.each([
-    ['that does not read for at most 7.25 s', false, 7_400],
-    ['without members for at most 0.25 s', true, 400],
+    ['that does not read for about a minute', false, 67_500],
+    ['without members until it ends', true, 10_000],
   ])('wait for a share %s', async (_, isClosed, limitMs) => {
     await inWorld({ seed: 5, network }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

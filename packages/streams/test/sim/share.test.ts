@@ -281,7 +281,7 @@ it('a producer alerts if a share without members loses data because its stream b
   expect(lines).toEqual([expect.stringContaining('began another epoch before its shares had processed')]);
 });
 
-describe('a share that has lost data, after more than a thousand others have ended', () => {
+describe('a share that has lost data, after more than two thousand others have ended', () => {
   it.each([
     ['receives its gap if they had processed all data', 0, 'gap', 0],
     ['causes an alert if they have lost data, too', 1, 'datum', 1],
@@ -290,7 +290,7 @@ describe('a share that has lost data, after more than a thousand others have end
     using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
     await inWorld({ seed: 1 }, async (world) => {
       const { streams } = (await startNodes(world, 'node')).node;
-      const producer = streams.producer(Items, { maxConsumers: 4_096 });
+      const producer = streams.producer(Items);
       const visit = async (names: readonly string[], count: number): Promise<void> => {
         const consumers = names.map((share) => streams.consumer(Items, { share }));
         await producer.when().subscribed().minimumOf(names.length);
@@ -299,7 +299,7 @@ describe('a share that has lost data, after more than a thousand others have end
         await world.sleep(20_000);
       };
       await visit(['workers'], 1);
-      await visit(range(0, 1_030).map(String), unread);
+      for (let from = 0; from < 2_100; from += 300) await visit(range(from, from + 300).map(String), unread);
       const returned = streams.consumer(Items, { share: 'workers' });
       await producer.send({ n: 0 });
       expect((await returned.records().next()).value).toMatchObject({ type });

@@ -67,6 +67,7 @@ export class Arbiter {
   /** Keys that the operator has released, see `ignoresAway`. */
   readonly #confirmed = new Set<UniqueId>();
   #hasSettled = false;
+  #hasAlerted = false;
 
   constructor(options: ArbiterOptions) {
     this.#options = options;
@@ -190,7 +191,7 @@ export class Arbiter {
     if (isBlocked) return { kind: 'away', by: others.map(({ peer }) => peer) };
     if (!mayArbitrate && !ignoresAway && bootstrap.others.length === 0) return { kind: 'undecided' };
     if (!isReady) return { kind: 'free' };
-    if (!this.#isNew(inquiry)) return { kind: 'unconfirmed' };
+    if (!this.#isNew(inquiry)) return this.#unconfirmed();
     for (const { peer } of others) holders.delete(key, peer);
     const addresses = state.get(claimant)?.entry.addresses ?? [];
     holders.grant(key, { peer: claimant, addresses, isDurable }, time);
@@ -212,6 +213,16 @@ export class Arbiter {
   #knowsRunningNodes(): boolean {
     const { recorder, transport } = this.#options;
     return recorder.isPersistent || transport.local.listensOnLoopback;
+  }
+
+  #unconfirmed(): ClaimAnswer {
+    if (this.#options.holders.hasForgotten && !this.#hasAlerted) {
+      this.#hasAlerted = true;
+      log.alert(
+        'this network has had more groups on disk than this node can record, and can no longer prove that a group is new. Start new groups with three members',
+      );
+    }
+    return { kind: 'unconfirmed' };
   }
 
   #unrecorded(): ClaimAnswer {

@@ -48,6 +48,8 @@ export interface NetworkOrigin extends Holder {
 export interface HoldersRecord {
   /** The node that wrote the record. */
   readonly by: PeerId;
+  /** See {@link Holders.hasForgotten}. */
+  readonly hasForgotten?: boolean;
   /**
    * For each peer: its addresses, and for each key its prefix, whether it is durable and when the right to it was granted. The time is 0 when
    * an entry has confirmed that the peer has it.
@@ -80,6 +82,7 @@ export class Holders {
   /** Number of keys of all peers. */
   #size = 0;
   #revision = 0;
+  #hasForgotten = false;
 
   constructor(isPresent: (peer: PeerId) => boolean, keysMax: number = KEYS_MAX) {
     this.#isPresent = isPresent;
@@ -89,6 +92,11 @@ export class Holders {
   /** Increases with each change of the result of {@link describe}. */
   get revision(): number {
     return this.#revision;
+  }
+
+  /** Whether a limit has removed the last peer that has something on disk. A key without holders may then exist. */
+  get hasForgotten(): boolean {
+    return this.#hasForgotten;
   }
 
   /** Returns the peers that have, or may have, what a key stands for. */
@@ -121,14 +129,16 @@ export class Holders {
         held.map(([key, { isDurable, isGranted, atMs }]) => [key, isDurable, isGranted ? atMs : 0] as const),
       ] as const;
     });
-    return { by, peers: peers.filter(([, , held]) => held.length > 0) };
+    const record = { by, peers: peers.filter(([, , held]) => held.length > 0) };
+    return this.#hasForgotten ? { ...record, hasForgotten: true } : record;
   }
 
   /**
    * Restores the data of this node's last process. It omits what that process itself held in memory, or under another identity, because that
    * has ended with the process.
    */
-  restore({ by, peers }: HoldersRecord, self: PeerId): void {
+  restore({ by, peers, hasForgotten = false }: HoldersRecord, self: PeerId): void {
+    this.#hasForgotten ||= hasForgotten;
     for (const [peer, addresses, keys] of peers)
       for (const [key, isDurable, atMs] of keys)
         if (peer !== by || (isDurable && by === self))
@@ -216,7 +226,7 @@ export class Holders {
     const peers = this.#byKey.get(key) ?? new Set();
     this.#byKey.set(key, peers.add(peer));
     if (known.keys.size > PEER_KEYS_MAX)
-      for (const oldest of [...known.keys.keys()].slice(0, -PEER_KEYS_KEPT)) this.#delete(oldest, peer);
+      for (const oldest of [...known.keys.keys()].slice(0, -PEER_KEYS_KEPT)) this.#forget(oldest, peer);
     if (this.#size > this.#keysMax) this.#forgetLargest();
     if (this.#peers.size > MAX_PEERS) this.#forgetOne();
   }
@@ -225,17 +235,31 @@ export class Holders {
     const largest = [...this.#peers].sort(([, a], [, b]) => b.keys.size - a.keys.size);
     for (const [peer, { keys }] of largest) {
       if (this.#size <= (7 / 8) * this.#keysMax) return;
-      for (const key of [...keys.keys()]) this.#delete(key, peer);
+      for (const key of [...keys.keys()]) this.#forget(key, peer);
     }
   }
 
-  /** Removes an absent peer, preferably one that has nothing on disk: what is on disk may still return. */
+  /** Removes an absent peer, preferably one that has nothing on disk, or only what others have there, too. What is on disk may still return. */
   #forgetOne(): void {
     const absent = [...this.#peers].filter(([peer]) => !this.#isPresent(peer));
-    const isDurable = ({ keys }: KnownPeer): boolean =>
-      [...keys.values()].some((holding) => holding.isDurable);
-    const [peer, known] = absent.find(([, each]) => !isDurable(each)) ?? absent[0] ?? [];
-    if (peer !== undefined) for (const key of [...(known?.keys.keys() ?? [])]) this.#delete(key, peer);
+    const [peer, known] =
+      absent.find(([, { keys }]) => !keys.values().some(({ isDurable }) => isDurable)) ??
+      absent.find(([each, { keys }]) => !keys.keys().some((key) => this.#isOnlyOnDiskOf(key, each))) ??
+      absent[0] ??
+      [];
+    if (peer !== undefined) for (const key of [...(known?.keys.keys() ?? [])]) this.#forget(key, peer);
+  }
+
+  /** Removes a holder because of a limit. */
+  #forget(key: string, peer: PeerId): void {
+    this.#hasForgotten ||= this.#isOnlyOnDiskOf(key, peer);
+    this.#delete(key, peer);
+  }
+
+  #isOnlyOnDiskOf(key: string, peer: PeerId): boolean {
+    const hasOnDisk = (holder: PeerId): boolean => this.#peers.get(holder)?.keys.get(key)?.isDurable === true;
+    const holders = this.#byKey.get(key) ?? new Set<PeerId>();
+    return hasOnDisk(peer) && !holders.values().some((other) => other !== peer && hasOnDisk(other));
   }
 }
 

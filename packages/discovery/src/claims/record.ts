@@ -45,7 +45,7 @@ export class Recorder {
 
   /** Whether this node knows of everything that was ever created in the network, because it has recorded it since the network began. */
   get isComplete(): boolean {
-    return this.#isComplete;
+    return this.#isComplete && !this.#options.holders.hasForgotten;
   }
 
   /** Whether the next process of this node will know what this one knows. */
@@ -122,7 +122,7 @@ export class Recorder {
 
   #text(): string {
     const { holders, self } = this.#options;
-    const stored: StoredRecord = { ...holders.describe(self), isComplete: this.#isComplete };
+    const stored: StoredRecord = { ...holders.describe(self), isComplete: this.isComplete };
     return JSON.stringify(stored);
   }
 }

@@ -1,6 +1,7 @@
 import type { PeerId, UniqueId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { Holders } from '../../src/claims/holders.ts';
+import { Recorder } from '../../src/claims/record.ts';
 import { prefixesOf } from '../../src/entry/id-prefixes.ts';
 import type { PeerEntry } from '../../src/entry/peer-entry.ts';
 import { entryOf, peerId } from '../support/entries.ts';
@@ -53,5 +54,41 @@ describe('the record of what peers have', () => {
     for (let peer = 0; peer < 20; peer++) holders.announced(entryWith(peerId(peer), { from: 1, count: 100 }));
     expect(countOf(holders)).toBeLessThan(1_001);
     expect(holders.of(keyOf(0)).map((holder) => holder.peer)).toEqual([founder]);
+  });
+});
+
+describe('a record that has reached its limits', () => {
+  const onDisk = (holders: Holders, peer: PeerId, index: number): void =>
+    holders.grant(keyOf(index), { peer, addresses: [], isDurable: true }, { process: 1, atMs: 1 });
+
+  it('no longer proves that something is new if it has forgotten a disk, also after a restart', async () => {
+    let text: string | undefined;
+    const write = async (written: string): Promise<void> => {
+      text = written;
+    };
+    const start = async () => {
+      const holders = new Holders(() => true);
+      const record = { read: async () => text, write };
+      const recorder = new Recorder({ record, holders, self: peerId('self'), isNewNetwork: true });
+      await recorder.load();
+      return { holders, recorder };
+    };
+    const { holders, recorder } = await start();
+    const owner = peerId('owner');
+    for (let index = 0; index < 20_000; index++) onDisk(holders, owner, index);
+    expect(recorder.isComplete).toBe(true);
+    onDisk(holders, owner, 20_000);
+    await recorder.save();
+    expect([recorder.isComplete, (await start()).recorder.isComplete]).toEqual([false, false]);
+  });
+
+  it('forgets the former keys of a restarting node before the only holder of something', () => {
+    const holders = new Holders(() => false);
+    const stopped = peerId('stopped');
+    onDisk(holders, stopped, 0);
+    for (let restart = 1; restart <= 10_020; restart++)
+      onDisk(holders, keyOf(restart) as string as PeerId, 1);
+    expect(holders.of(keyOf(0)).map(({ peer }) => peer)).toEqual([stopped]);
+    expect([holders.of(keyOf(1)).length, holders.hasForgotten]).toEqual([9_999, false]);
   });
 });

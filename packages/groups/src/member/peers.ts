@@ -67,7 +67,6 @@ export class Peers {
     const status = statusOf(bond);
     if (status.member === this.self?.member) throw new DuplicateMemberError(bond.peer);
     const before = this.#byPeer.get(bond.peer);
-    setNewest(this.#peerOf, status.member, bond.peer, GONE_MAX);
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const cutOffSinceMs = status.isCutOff ? (before?.cutOffSinceMs ?? nowMs) : undefined;
     const isSame = before?.status.member === status.member;
@@ -76,9 +75,19 @@ export class Peers {
       : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
     const now = { bond, status, cutOffSinceMs, predecessorGoneAtMs };
     this.#byPeer.set(bond.peer, now);
+    this.#remember(status.member, bond.peer);
     this.#gone.delete(bond.peer);
     this.#sorted = undefined;
     return { before, now };
+  }
+
+  /** Records the peer of a member. Members with a bond are never forgotten, however many others come and go. */
+  #remember(member: MemberId, peer: PeerId): void {
+    this.#peerOf.delete(member);
+    this.#peerOf.set(member, peer);
+    if (this.#peerOf.size <= GONE_MAX) return;
+    const oldest = this.#peerOf.keys().find((each) => this.of(each) === undefined);
+    if (oldest !== undefined) this.#peerOf.delete(oldest);
   }
 
   /** Removes a bond. Returns its member, or undefined if there is another bond with the same member. */

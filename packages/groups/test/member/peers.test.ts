@@ -1,0 +1,43 @@
+import type { PeerId } from '@mosaik/primitives';
+import type { Incarnation } from '@mosaik/raft-log';
+import { expect, it } from 'vitest';
+import type { Bond } from '../../src/bonds/bond.ts';
+import { Peers } from '../../src/member/peers.ts';
+import { memberId } from '../../src/wire/member.ts';
+import { encodeStatus } from '../../src/wire/status.ts';
+
+const peerAt = (index: number): PeerId => index.toString(16).padStart(64, '0') as PeerId;
+const memberAt = (index: number) => memberId(peerAt(index), '00'.repeat(16) as Incarnation);
+
+function bondWith(peer: PeerId, index: number): Bond {
+  const status = encodeStatus({
+    member: memberAt(index),
+    lineage: undefined,
+    isEstablished: false,
+    knowsVoters: false,
+    preference: 'voter',
+    isLeaving: false,
+    isEphemeral: false,
+    isCutOff: false,
+    isLeaderless: false,
+    reach: 0,
+    version: 1,
+    activeVersion: 1,
+    acknowledged: [],
+    ends: [],
+    maxVoters: 0,
+  });
+  return { peer, status, isWriter: true } as Bond;
+}
+
+it('a member whose node has a new key stays connected while thousands of others join and leave', () => {
+  const peers = new Peers();
+  const rekeyed = bondWith(peerAt(1), 0);
+  peers.reported(rekeyed, 0);
+  for (let index = 2; index < 2_000; index++) {
+    const guest = bondWith(peerAt(index), index);
+    peers.reported(guest, index);
+    peers.ended(guest, { kind: 'left' }, index);
+  }
+  expect(peers.of(memberAt(0))?.bond).toBe(rekeyed);
+});

@@ -219,7 +219,7 @@ export class Arbiter {
     if (this.#options.holders.hasForgotten && !this.#hasAlerted) {
       this.#hasAlerted = true;
       log.alert(
-        'this network has had more groups on disk than this node can record, and can no longer prove that a group is new. Start new groups with three members',
+        'this network has had more groups on disk, or members with new keys, than this node can record, and can no longer prove that a group is new. Start new groups with three members',
       );
     }
     return { kind: 'unconfirmed' };

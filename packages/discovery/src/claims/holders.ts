@@ -94,7 +94,7 @@ export class Holders {
     return this.#revision;
   }
 
-  /** Whether a limit has removed the last peer that has something on disk. A key without holders may then exist. */
+  /** Whether a limit has removed a peer that has something on disk. A key without holders may then exist. */
   get hasForgotten(): boolean {
     return this.#hasForgotten;
   }
@@ -239,27 +239,19 @@ export class Holders {
     }
   }
 
-  /** Removes an absent peer, preferably one that has nothing on disk, or only what others have there, too. What is on disk may still return. */
+  /** Removes an absent peer, preferably one that has nothing on disk: what is on disk may still return. */
   #forgetOne(): void {
     const absent = [...this.#peers].filter(([peer]) => !this.#isPresent(peer));
-    const [peer, known] =
-      absent.find(([, { keys }]) => !keys.values().some(({ isDurable }) => isDurable)) ??
-      absent.find(([each, { keys }]) => !keys.keys().some((key) => this.#isOnlyOnDiskOf(key, each))) ??
-      absent[0] ??
-      [];
+    const isDurable = ({ keys }: KnownPeer): boolean =>
+      [...keys.values()].some((holding) => holding.isDurable);
+    const [peer, known] = absent.find(([, each]) => !isDurable(each)) ?? absent[0] ?? [];
     if (peer !== undefined) for (const key of [...(known?.keys.keys() ?? [])]) this.#forget(key, peer);
   }
 
-  /** Removes a holder because of a limit. */
+  /** Removes a holder because of a limit. Other holders of the key do not make that harmless, because they may lose their disks. */
   #forget(key: string, peer: PeerId): void {
-    this.#hasForgotten ||= this.#isOnlyOnDiskOf(key, peer);
+    this.#hasForgotten ||= this.#peers.get(peer)?.keys.get(key)?.isDurable === true;
     this.#delete(key, peer);
-  }
-
-  #isOnlyOnDiskOf(key: string, peer: PeerId): boolean {
-    const hasOnDisk = (holder: PeerId): boolean => this.#peers.get(holder)?.keys.get(key)?.isDurable === true;
-    const holders = this.#byKey.get(key) ?? new Set<PeerId>();
-    return hasOnDisk(peer) && !holders.values().some((other) => other !== peer && hasOnDisk(other));
   }
 }
 

@@ -82,13 +82,16 @@ describe('a record that has reached its limits', () => {
     expect([recorder.isComplete, (await start()).recorder.isComplete]).toEqual([false, false]);
   });
 
-  it('forgets the former keys of a restarting node before the only holder of something', () => {
-    const holders = new Holders(() => false);
-    const stopped = peerId('stopped');
-    onDisk(holders, stopped, 0);
-    for (let restart = 1; restart <= 10_020; restart++)
-      onDisk(holders, keyOf(restart) as string as PeerId, 1);
-    expect(holders.of(keyOf(0)).map(({ peer }) => peer)).toEqual([stopped]);
-    expect([holders.of(keyOf(1)).length, holders.hasForgotten]).toEqual([9_999, false]);
-  });
+  it.each([true, false])(
+    'notices whether the peers that it forgets have something on disk: %s',
+    (isDurable) => {
+      const holders = new Holders(() => false);
+      onDisk(holders, peerId('stopped'), 0);
+      for (let restart = 1; restart <= 10_000; restart++) {
+        const peer = keyOf(restart) as string as PeerId;
+        holders.grant(keyOf(1), { peer, addresses: [], isDurable }, { process: 1, atMs: 1 });
+      }
+      expect([holders.hasForgotten, holders.of(keyOf(0)).length]).toEqual([isDurable, isDurable ? 0 : 1]);
+    },
+  );
 });

@@ -2,12 +2,10 @@ import type { CursorPosition } from './cursor.ts';
 
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
 export const ENDED_LOGS_KEPT = 4_096;
-/** Number of ended logs that are far from being dropped, because at least as many further ones have to end first. */
-export const RECENT_LOGS: number = ENDED_LOGS_KEPT / 2;
 
 /** The positions in logs whose end a replay has reported. A replay reads such a log again only if it continues after its position. */
 export class EndedLogs {
-  /** By the key of the log, in the order in which they ended or were last offered. */
+  /** By the key of the log, from the oldest to the newest. */
   readonly #positions = new Map<string, CursorPosition>();
 
   get positions(): Iterable<CursorPosition> {
@@ -32,10 +30,7 @@ export class EndedLogs {
 
   /** Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. */
   prune(offered: ReadonlyMap<string, unknown>): void {
-    if (this.#positions.size <= RECENT_LOGS) return;
-    // A mirror may have only the oldest logs. They must not be the first to go when it restarts.
-    for (const [key, position] of [...this.#positions])
-      if (offered.has(key) && this.#positions.delete(key)) this.#positions.set(key, position);
+    if (this.#positions.size <= ENDED_LOGS_KEPT) return;
     const unoffered = [...this.#positions.keys()].filter((key) => !offered.has(key));
     for (const key of unoffered.slice(0, -ENDED_LOGS_KEPT)) this.#positions.delete(key);
   }

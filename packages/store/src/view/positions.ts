@@ -1,13 +1,15 @@
 import type { PeerId } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import type { CursorPosition } from '../replay/cursor.ts';
-import { RECENT_LOGS } from '../replay/ended-logs.ts';
+import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayRecord } from '../replay/replay.ts';
 import type { ViewPosition } from '../wire/snapshots.ts';
 import { coveredBy, keyOf, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
 const DROPPED = { producer: '00'.repeat(32) as PeerId, log: '00'.repeat(8) as Epoch, isOver: true };
+/** Number of ended logs that are far from being dropped, because at least as many further ones have to end first. */
+const RECENT_LOGS = ENDED_LOGS_KEPT / 2;
 
 /** Whether a record is the end of a log or of the retained data. */
 export function isEnd(record: ReplayRecord<unknown>): boolean {
@@ -16,7 +18,7 @@ export function isEnd(record: ReplayRecord<unknown>): boolean {
 
 /** The positions that the state of a view covers. */
 export class ViewPositions {
-  /** By the key of the log. Ended logs are in the order in which they are dropped. */
+  /** By the key of the log. Ended logs are in the order in which they ended. */
   readonly #positions: Map<string, ViewPosition>;
   /** Sum of the next offsets of the dropped logs. */
   #dropped: number;
@@ -57,19 +59,15 @@ export class ViewPositions {
     this.#positions.set(key, position);
   }
 
-  /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. The others get the order of the replay. */
+  /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. */
   dropEnded(replay: { readonly cursor: { readonly positions: readonly CursorPosition[] } }): boolean {
     const { size } = this.#positions;
-    if (size <= RECENT_LOGS) return false;
+    if (size <= ENDED_LOGS_KEPT) return false;
     const kept = new Set(replay.cursor.positions.map(keyOf));
     for (const [key, { next, isOver }] of this.#positions) {
       if (!isOver || kept.has(key)) continue;
       this.#positions.delete(key);
       this.#dropped += next;
-    }
-    for (const key of kept) {
-      const position = this.#positions.get(key);
-      if (position !== undefined && this.#positions.delete(key)) this.#positions.set(key, position);
     }
     return this.#positions.size < size;
   }

@@ -93,11 +93,3 @@ it('snapshots are not compared if only one node has seen the end of a log, which
   const running = ended.map((position) => ({ ...position, isOver: false }));
   expect([isSamePlace(ended, ended), isSamePlace(ended, running)]).toEqual([true, false]);
 });
-
-it('a snapshot has the ended logs in the order in which the replay would drop them', () => {
-  const ended = endedLogs(3_000);
-  const positions = new ViewPositions(ended);
-  const reordered = [...ended.slice(10), ...ended.slice(0, 10)];
-  expect(positions.dropEnded({ cursor: { positions: reordered } })).toBe(false);
-  expect([positions.forSnapshot(), positions.offset]).toEqual([reordered, 6_000]);
-});

@@ -2,11 +2,17 @@ import type { CursorPosition } from './cursor.ts';
 
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
 export const ENDED_LOGS_KEPT = 4_096;
+/** A log counts as offered until this many further ones have ended. */
+const OFFERED_FOR_ENDS = 1_024;
 
 /** The positions in logs whose end a replay has reported. A replay reads such a log again only if it continues after its position. */
 export class EndedLogs {
   /** By the key of the log, from the oldest to the newest. */
   readonly #positions = new Map<string, CursorPosition>();
+  /** For the logs that a replica has offered since their end, the value of `#ends` at the last time. */
+  readonly #offeredAt = new Map<string, number>();
+  /** Number of logs that were added. */
+  #ends = 0;
 
   get positions(): Iterable<CursorPosition> {
     return this.#positions.values();
@@ -21,17 +27,24 @@ export class EndedLogs {
   }
 
   delete(key: string): void {
+    this.#offeredAt.delete(key);
     this.#positions.delete(key);
   }
 
   add(key: string, position: CursorPosition): void {
+    this.#ends++;
     this.#positions.set(key, position);
   }
 
-  /** Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. */
+  /**
+   * Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. So do those that
+   * were offered recently, because a full mirror has only the oldest logs.
+   */
   prune(offered: ReadonlyMap<string, unknown>): void {
+    for (const key of offered.keys()) if (this.#positions.has(key)) this.#offeredAt.set(key, this.#ends);
     if (this.#positions.size <= ENDED_LOGS_KEPT) return;
-    const unoffered = [...this.#positions.keys()].filter((key) => !offered.has(key));
-    for (const key of unoffered.slice(0, -ENDED_LOGS_KEPT)) this.#positions.delete(key);
+    const isOld = (key: string): boolean =>
+      this.#ends - (this.#offeredAt.get(key) ?? Number.NEGATIVE_INFINITY) > OFFERED_FOR_ENDS;
+    for (const key of [...this.#positions.keys()].filter(isOld).slice(0, -ENDED_LOGS_KEPT)) this.delete(key);
   }
 }

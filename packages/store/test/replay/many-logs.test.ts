@@ -68,15 +68,20 @@ it('a log that has ended makes room for the next log of its producer', () =>
     expect(records).toMatchObject([{ type: 'gap', to: undefined }, { datum: 2 }]);
   }));
 
-it('a cursor keeps the newest 4,096 ended logs, and older ones that a replica still has', () =>
+it('a cursor keeps the newest 4,096 ended logs, and older ones that a replica has, also while it restarts', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
     const storage = memory();
     const offered = { producer: 'cd'.repeat(32), log: '00'.repeat(8), next: 0, isOver: true } as never;
     await (await storage.openMirror({ stream: Numbers.id, ...(offered as Cursor['positions'][0]) })).close();
-    await node.store.retain(Numbers, { storage, mirror: true, own: false });
+    const mirror = await node.store.retain(Numbers, { storage, mirror: true, own: false });
     const ended = positionsOf(9_000, true);
     const replay = node.store.replay(Numbers, { from: cursorOf([offered, ...ended]) });
     expect(dataIn(await takeToMark(replay))).toEqual([]);
     expect(replay.cursor.positions).toEqual([offered, ...ended.slice(-4_096)]);
+    await mirror.close();
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).send(1);
+    await takeUntil(replay, ({ type }) => type === 'datum');
+    expect(replay.cursor.positions.slice(0, -1)).toEqual([offered, ...ended.slice(-4_096)]);
   }));

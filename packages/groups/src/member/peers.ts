@@ -94,6 +94,7 @@ export class Peers {
   ended(bond: Bond, { kind }: Pick<BondEnd, 'kind'>, nowMs: number): BondedPeer | undefined {
     const known = this.#byPeer.get(bond.peer);
     if (known?.bond !== bond) return undefined;
+    if (this.peerOf(known.status.member) === bond.peer) this.#remember(known.status.member, bond.peer);
     this.#byPeer.delete(bond.peer);
     this.#sorted = undefined;
     // A member that leaves at once does not report this in its status before.

@@ -15,7 +15,7 @@ function bondWith(peer: PeerId, index: number): Bond {
     lineage: undefined,
     isEstablished: false,
     knowsVoters: false,
-    preference: 'voter',
+    preference: 'normal',
     isLeaving: false,
     isEphemeral: false,
     isCutOff: false,
@@ -40,4 +40,7 @@ it('a member whose node has a new key stays connected while thousands of others 
     peers.ended(guest, { kind: 'left' }, index);
   }
   expect(peers.of(memberAt(0))?.bond).toBe(rekeyed);
+  peers.ended(rekeyed, { kind: 'lost' }, 5_000);
+  peers.reported(bondWith(peerAt(2_000), 2_000), 5_001);
+  expect(peers.goneAtMs(memberAt(0), 6_000)).toBe(5_000);
 });

@@ -1,5 +1,5 @@
 /**
- * Deletes the oldest entry of the kind that has more entries, and returns it. So many entries of one kind cannot displace those of the other.
+ * Deletes the oldest entry of the kind that has more entries, and returns it. Each kind therefore keeps at least half of the places.
  *
  * @param isFirstKind returns undefined for an entry that must stay.
  */

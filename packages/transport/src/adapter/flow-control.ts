@@ -36,7 +36,7 @@ const SAMPLE_MS = 2;
 const RATE_DECAY = 0.75;
 
 /** Yamux's state of an open stream. A stream that is still being opened has to send flags with its window updates. */
-const ESTABLISHED = 3;
+export const ESTABLISHED = 3;
 
 interface WindowsOptions {
   readonly runtime: Runtime;

@@ -106,7 +106,7 @@ export class Receiver<M> {
       isListening = false;
       return { done: true, value: undefined };
     };
-    // Not an async function, whose suspended state would be half of what a waiting call allocates.
+    // An async function would allocate about twice as much memory for each wait.
     const read = (): IteratorResult<M[], void> | Promise<IteratorResult<M[], void>> => {
       try {
         if (isWaiting) throwIfAborted(signal, RECEIVING);

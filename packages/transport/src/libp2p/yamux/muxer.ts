@@ -6,10 +6,8 @@ import {
 } from '@libp2p/interface';
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
+import { ESTABLISHED } from '../../adapter/flow-control.ts';
 import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
-
-/** State of a stream that has no flags left to send. */
-const ESTABLISHED = 3;
 
 /** The members of a muxer of Yamux 8.0.3 that this module uses. */
 interface YamuxMuxer {
@@ -20,7 +18,7 @@ interface YamuxMuxer {
   send(frame: Uint8Array | Uint8ArrayList): boolean;
 }
 
-/** The same for its streams. */
+/** The members of a Yamux stream that this module uses. */
 interface YamuxStream extends Stream, Pick<YamuxMuxer, 'sendFrame'> {
   readonly streamId: number;
   readonly state: number;

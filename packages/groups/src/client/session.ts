@@ -158,6 +158,8 @@ export class CommandSession {
 
   flush(): void {
     if (this.length === 0) return;
+    // The session may have expired while this member was offline. A command that is sent in it would have an unknown outcome.
+    if (this.#inFlight.length === 0 && this.#isExpired) this.#forgetSession();
     if (this.#session === undefined) {
       this.#open();
       return;
@@ -222,17 +224,16 @@ export class CommandSession {
 
   /** Processes the restore of a snapshot, which may have skipped the outcomes of commands. */
   restored(): void {
-    const session = this.#session;
-    if (session === undefined) {
-      // A skipped entry may have opened the session. Open another one; the first expires.
-      this.#nonce = undefined;
-      this.restart();
-      return;
-    }
-    const last = this.#first + this.#inFlight.length - 1;
-    if (!this.#settleUpTo(last + 1) && this.#options.outcomeOf(session, this.#first)?.kind === 'expired')
-      this.#expired();
+    // A skipped entry may have opened the session. Open another one; the first expires.
+    if (this.#session === undefined) this.#nonce = undefined;
+    else if (!this.#settleUpTo(this.#first + this.#inFlight.length) && this.#isExpired) this.#expired();
     this.restart();
+  }
+
+  /** Whether the applied state no longer contains the session. */
+  get #isExpired(): boolean {
+    const session = this.#session;
+    return session !== undefined && this.#options.outcomeOf(session, this.#first)?.kind === 'expired';
   }
 
   /**

@@ -60,6 +60,16 @@ describe('a read of many rows from sqlite(path)', { timeout: 30_000 }, () => {
       expect(database.run([rest])).toHaveProperty('0.value.length', ROWS);
     }));
 
+  it('takes large rows one at a time, unless large writes would outpace it', () =>
+    withDatabase((database) => {
+      const large = Array.from({ length: 20 }, (_, at) => entry(at + 1, 1, 100_000));
+      const read = { kind: 'read', ...ALL, maxBytes: 1e7 } as const;
+      appendRows(database, large);
+      expect(database.readSome(read)).toHaveProperty('rest.rows.length', 16);
+      appendRows(database, [entry(large.length + 1)]);
+      expect(database.readSome(read)).toHaveProperty('rest.rows.length', 1);
+    }));
+
   it.each([15, 16, 17, 32, 33, 99])('ends at maxBytes, after %d entries', (count) =>
     withRows(async (log) => {
       expect(await log.read({ ...ALL, maxBytes: count * 1_000 })).toEqual(ENTRIES.slice(0, count));

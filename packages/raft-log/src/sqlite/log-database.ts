@@ -35,6 +35,10 @@ const REMOVED_ROWS_MAX = 32;
 const REMOVED_BYTES = 1024 * 1024;
 /** Maximum number of rows that are read at once. Each may need its own access to the disk. */
 const READ_ROWS_MAX = 16;
+/** Size of the rows at which a step of a read ends if nothing is added. Reading 1 MiB from a cold disk delayed each command by 20 ms. */
+const READ_BYTES = 64 * 1024;
+/** Factor by which a read advances faster than the log grows, so that a member catches up under any load. */
+const READ_LEAD = 16;
 /** Maximum size of an entry in a row, without its data. */
 const ENTRY_HEAD_BYTES_MAX = 32;
 
@@ -265,6 +269,7 @@ export class LogDatabase {
     // The same step runs again if its transaction finds the disk full.
     const rows = [...earlier];
     let leftBytes = maxBytes;
+    let stepBytes = READ_BYTES + READ_LEAD * this.#addedBytes;
     for (const row of this.#open.statements.runsFrom.iterate(from, to)) {
       const { first, last, bytes } = row as unknown as RunRow;
       if (last < from) continue;
@@ -272,7 +277,8 @@ export class LogDatabase {
       // The first row may begin long before `from`, so it does not count.
       if (rows.length > 1) leftBytes -= bytes.length - (last - first + 1) * ENTRY_HEAD_BYTES_MAX;
       if (leftBytes < 0 || last >= to) break;
-      if (rows.length % READ_ROWS_MAX === 0)
+      stepBytes -= bytes.length;
+      if (stepBytes <= 0 || rows.length - earlier.length === READ_ROWS_MAX)
         return { rest: { kind: 'read', from: (last + 1) as LogIndex, to, maxBytes: leftBytes, rows } };
     }
     return { value: rows };

@@ -1,8 +1,10 @@
 import { toError } from './errors.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
-/** Maximum number of pending requests to one peer. The second one saves the round trip after each answer. */
-const REQUESTS_PER_PEER = 2;
+/** Number of pending requests to a peer that is near or slow. The second one saves the round trip after each answer. */
+const WINDOW_MIN = 2;
+/** Maximum number of pending requests to a distant peer. */
+const WINDOW_MAX = 12;
 /** A request is lost if the same peer has answered this number of later ones. */
 const OVERTAKEN_MAX = 2;
 /** Minimum time after which a piece is requested again, in ms. It is longer if answers take longer. */
@@ -60,6 +62,8 @@ export async function fetchInParallel<Peer, Held>(
 
 interface PieceRequest {
   readonly piece: number;
+  /** Number of requests to the peer that were pending when this one was sent, including itself. */
+  readonly place: number;
   /** Number of later requests to the same peer that were answered. */
   overtaken: number;
 }
@@ -68,6 +72,10 @@ interface PieceHolder<Held> {
   readonly held: Held;
   /** Pending requests, the oldest first. */
   readonly requests: Set<PieceRequest>;
+  /** Maximum number of pending requests. */
+  window: number;
+  /** Shortest time until an answer, in ms. */
+  fastestMs: number;
   /** Number of consecutive requests that could not be sent. */
   unreachable: number;
   isUnfit: boolean;
@@ -134,7 +142,15 @@ class ParallelFetch<Peer, Held> {
 
   #add(peer: Peer, held: Held): void {
     this.#asked.add(peer);
-    this.#holders.set(peer, { held, requests: new Set(), unreachable: 0, isUnfit: false, isPaused: false });
+    this.#holders.set(peer, {
+      held,
+      requests: new Set(),
+      window: WINDOW_MIN,
+      fastestMs: Number.POSITIVE_INFINITY,
+      unreachable: 0,
+      isUnfit: false,
+      isPaused: false,
+    });
   }
 
   #ask(peer: Peer): void {
@@ -150,10 +166,10 @@ class ParallelFetch<Peer, Held> {
   }
 
   #request(peer: Peer, holder: PieceHolder<Held>): void {
-    while (!holder.isUnfit && !holder.isPaused && holder.requests.size < REQUESTS_PER_PEER) {
+    while (!holder.isUnfit && !holder.isPaused && holder.requests.size < holder.window) {
       const piece = this.#next(holder.held);
       if (piece === undefined) return;
-      const request = { piece, overtaken: 0 };
+      const request = { piece, place: holder.requests.size + 1, overtaken: 0 };
       holder.requests.add(request);
       this.#requestedAtMs.set(piece, this.#options.runtime.now());
       void this.#fetch(peer, holder, request);
@@ -185,6 +201,7 @@ class ParallelFetch<Peer, Held> {
         this.#answeredAtMs = runtime.now();
         this.#slowestMs = Math.max(this.#slowestMs, this.#answeredAtMs - sentAtMs);
         holder.unreachable = 0;
+        adaptWindow(holder, request, this.#answeredAtMs - sentAtMs);
         this.#overtake(holder, request);
       }
       if (delivery === 'unfit') holder.isUnfit = true;
@@ -209,6 +226,17 @@ class ParallelFetch<Peer, Held> {
   #end(holder: PieceHolder<Held>, request: PieceRequest): void {
     if (holder.requests.delete(request)) this.#requestedAtMs.delete(request.piece);
   }
+}
+
+/**
+ * Keeps as many requests pending as the path to a peer holds, and one more. An answer that takes longer than the fastest one has waited in
+ * a queue, where further answers would only delay other traffic (TCP Vegas, Brakmo and Peterson, 1995).
+ */
+function adaptWindow(holder: PieceHolder<unknown>, { place }: PieceRequest, durationMs: number): void {
+  if (durationMs === 0) return;
+  holder.fastestMs = Math.min(holder.fastestMs, durationMs);
+  const onPath = Math.round((place * holder.fastestMs) / durationMs);
+  holder.window = Math.min(WINDOW_MAX, Math.max(WINDOW_MIN, onPath + 1));
 }
 
 /** Whether a peer may still deliver something. */

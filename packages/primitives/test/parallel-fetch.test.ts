@@ -56,6 +56,20 @@ describe('a parallel fetch', () => {
     expect(fetch.runtime.pendingTimers).toBe(0);
   });
 
+  it('requests more pieces at a time while their answers do not wait for each other', async () => {
+    const fetch = start('a', { pieces: 200 });
+    let answered = 0;
+    const pending = () => fetch.names().split(' ').length - answered;
+    const answerAfter = async (delayMs: number, count: number) => {
+      await fetch.runtime.advance(delayMs);
+      for (const end = answered + count; answered < end; answered++) await fetch.answer(`a${answered}`);
+    };
+    for (let round = 0; round < 12; round++) await answerAfter(100, pending());
+    expect(pending()).toBe(12);
+    for (let piece = 0; piece < 30; piece++) await answerAfter(100, 1);
+    expect(pending()).toBe(2);
+  });
+
   it('requests the rest of a piece, and no more from a peer that sent a wrong one', async () => {
     const fetch = start('ab');
     await fetch.answer('a0', 'partial');

@@ -15,7 +15,7 @@ import {
 
 const LAST = 40_000 as LogIndex;
 const OTHER = 'other' as MemberId;
-const CHUNKS = 50;
+const CHUNKS = 200;
 
 /** A member with all entries. */
 function whole(id: MemberId, rest: Partial<Other> = {}): Other {
@@ -187,7 +187,7 @@ describe('a snapshot', () => {
   it('is also fetched from a member that is bonded while chunks are missing', () =>
     inPulling(lateOf(pruned(LATE)), async (pulling) => {
       await pullSnapshot(pulling);
-      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(15);
+      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(0.3 * CHUNKS);
       expect(pulling.count('chunkAsk')).toBe(CHUNKS);
       expect(pulling.count('manifestAsk', LATE)).toBe(1);
     }));
@@ -195,7 +195,7 @@ describe('a snapshot', () => {
   it('belongs to the term of the first member that offered it, and one of a later term can help', () =>
     inPulling(lateOf(pruned(LATE, { term: 9 as Term })), async (pulling) => {
       await pullSnapshot(pulling);
-      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(15);
+      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(0.3 * CHUNKS);
       expect(pulling.installed[0]?.term).toBe(TERM);
     }));
 
@@ -210,7 +210,7 @@ describe('a snapshot', () => {
     inPulling(
       [
         pruned(LEADER, {
-          fails: ({ kind }, nth) => (kind === 'chunkAsk' && nth === 50 ? 'lost' : undefined),
+          fails: ({ kind }, nth) => (kind === 'chunkAsk' && nth === CHUNKS ? 'lost' : undefined),
         }),
       ],
       async (pulling) => {
@@ -232,7 +232,7 @@ describe('a snapshot', () => {
       async (pulling) => {
         await pullSnapshot(pulling);
         expect(pulling.count('manifestAsk')).toBe(2);
-        expect(pulling.count('chunkAsk')).toBe(CHUNKS + 2);
+        expect(pulling.count('chunkAsk')).toBe(CHUNKS + pulling.count('chunkAsk', OTHER) - 3);
       },
     ));
 
@@ -335,13 +335,13 @@ describe('a survey', () => {
     };
     return inPulling([quick, slowRange], async (pulling) => {
       await pullSnapshot(pulling);
-      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(15);
+      expect(pulling.count('chunkAsk', LATE)).toBeGreaterThan(0.3 * CHUNKS);
     });
   });
 
   it('does not exclude members that answer late', () =>
     inPulling([pruned(OTHER, { delayMs: 350 }), pruned(LEADER, { delayMs: 450 })], async (pulling) => {
       await pullSnapshot(pulling);
-      expect(pulling.count('chunkAsk', LEADER)).toBeGreaterThan(15);
+      expect(pulling.count('chunkAsk', LEADER)).toBeGreaterThan(0.3 * CHUNKS);
     }));
 });

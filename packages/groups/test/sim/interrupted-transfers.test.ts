@@ -46,3 +46,22 @@ it('a member that is cut off for 20 s continues its fetch of a snapshot', () =>
     await untilApplied(world, joiner, leader.group.stats.log.applied);
     expect(world.stats.bytes - before).toBeLessThan(130 * VALUE_BYTES);
   }));
+
+it.each([
+  ['a snapshot', { snapshotEvery: 20, retainEntries: 0 }, 5_000],
+  ['entries', {}, 2_400],
+])('a member in another region fetches %s with many requests in each round trip', (what, pruning, withinMs) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const options = { consensus: { ...consensus, ...pruning, retainBytes: 1, maxVoters: 1 } };
+    const leader = await startNode(world, 'leader', options);
+    if (what === 'a snapshot') await putValues(leader, 200);
+    else for (let value = 0; value < 9_000; value++) await leader.group.execute({ put: 'x', value });
+    await world.sleep(1_000);
+    world.faults.slow(leader.host, world.host('joiner'), { latencyMs: 100 });
+    const joiner = await startNode(world, 'joiner', { ...options, bootstrap: ['sim://leader'] });
+    await world.until(() => joiner.group.stats.leader !== undefined, { withinMs: 20_000 });
+    const startMs = world.runtime.now();
+    await untilApplied(world, joiner, leader.group.stats.log.applied);
+    expect(world.runtime.now() - startMs).toBeLessThan(withinMs);
+  }),
+);

@@ -42,7 +42,7 @@ export interface CommandRun<Commands = readonly Uint8Array[]> {
   readonly settled: number;
   /** Version of the state machine for which the commands were encoded. Only this version applies them. Default 1. */
   readonly version?: number;
-  /** The commands, encoded by the state machine's codec. An empty run only reports settled commands and keeps the session alive. */
+  /** The commands, encoded by the state machine's codec. An empty run only requests the outcome of the command before it. */
   readonly commands: Commands;
 }
 

@@ -1,4 +1,4 @@
-import { IndexedQueue } from '@mosaik/primitives';
+import { IndexedQueue, setNewest } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import {
   type EncodedCommand,
@@ -40,14 +40,16 @@ const IN_FLIGHT_MAX = 4_096;
 const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024;
 /** Approximate size of a run of commands, which matches the size of an entry. */
 const RUN_BYTES = 16 * 1024;
-/** Interval at which an idle session sends a keep-alive. The group closes sessions after an hour of silence. */
-const KEEP_ALIVE_MS = 15 * 60_000;
+/** Time after which an unused session is closed, in ms. The group ends sessions after an hour of silence. */
+const IDLE_MS = 30 * 60_000;
+/** Maximum number of former sessions that are remembered. */
+const SESSIONS_MAX = 1_024;
 
 /**
  * The commands of one member, in call order, each applied exactly once (Raft dissertation §6.3). They are numbered
  * within a session that the group keeps, sent to the leader, and sent again if they were lost or the leader has changed.
  *
- *     none ─ the first command ─▶ opening ─ applied here ─▶ open ─ expired ─▶ none
+ *     none ─ the first command ─▶ opening ─ applied here ─▶ open ─ idle, expired ─▶ none
  */
 export class CommandSession {
   readonly #options: SessionOptions;
@@ -57,8 +59,10 @@ export class CommandSession {
   readonly #inFlight = new IndexedQueue<PendingCommand>();
   readonly #resends = new Resends();
   #session: number | undefined;
-  /** All sessions that this member has had in the current log lineage. */
-  readonly #sessions = new Set<number>();
+  /** The latest sessions that this member has had in the current log lineage. */
+  readonly #sessions = new Map<number, true>();
+  /** When the session was used last, by the wall clock, which also advances while a computer sleeps. */
+  #usedAtMs = 0;
   #nonce: Uint8Array | undefined;
   #isOpenSent = false;
   /** Number of the first command in flight. */
@@ -158,13 +162,18 @@ export class CommandSession {
 
   flush(): void {
     if (this.length === 0) return;
-    // The session may have expired while this member was offline. A command that is sent in it would have an unknown outcome.
-    if (this.#inFlight.length === 0 && this.#isExpired) this.#forgetSession();
-    if (this.#session === undefined) {
-      this.#open();
-      return;
-    }
-    while (this.#sendRun(this.#session));
+    this.#closeIfIdle();
+    this.#usedAtMs = this.#options.runtime.wallNow();
+    if (this.#session === undefined) this.#open();
+    else while (this.#sendRun(this.#session));
+  }
+
+  /** An idle session may have expired while this member was offline. The outcome of a command in it could then be unknown. */
+  #closeIfIdle(): void {
+    if (this.#session === undefined || this.#inFlight.length > 0) return;
+    if (this.#options.runtime.wallNow() - this.#usedAtMs <= IDLE_MS) return;
+    this.#options.offer(encodeRecord({ kind: 'close', session: this.#session }));
+    this.#forgetSession();
   }
 
   /** Sends everything that is not settled again, after a change of leader or a broken connection. */
@@ -190,14 +199,10 @@ export class CommandSession {
     const { probeAfterMs } = this.#options;
     if (this.#hasProgressed) this.#progressAtMs = nowMs;
     this.#hasProgressed = false;
-    const idleMs = nowMs - this.#progressAtMs;
     if (this.length > 0) {
-      if (idleMs > probeAfterMs) this.probe();
+      if (nowMs - this.#progressAtMs > probeAfterMs) this.probe();
       this.#flushSoon();
-    } else if (this.#session !== undefined && idleMs > KEEP_ALIVE_MS) {
-      this.#progressAtMs = nowMs;
-      this.#offerRun(this.#session, this.#first, []);
-    }
+    } else this.#closeIfIdle();
   }
 
   /** Processes the opening of a session by any member. */
@@ -209,7 +214,7 @@ export class CommandSession {
       return;
     }
     this.#session = session;
-    this.#sessions.add(session);
+    setNewest(this.#sessions, session, true, SESSIONS_MAX);
     this.#progressAtMs = this.#options.runtime.now();
     this.#flushSoon();
   }
@@ -217,7 +222,7 @@ export class CommandSession {
   outcome(sequence: number, outcome: Outcome<unknown>): void {
     if (sequence < this.#first || this.#inFlight.length === 0) return;
     if (outcome.kind === 'gap') this.#resendFrom(outcome.expected, sequence);
-    else if (outcome.kind === 'expired') this.#expired();
+    else if (outcome.kind === 'expired') this.#expired(this.#options.hasAllOutcomes());
     else if (sequence < this.#first + this.#inFlight.length && this.#settleUpTo(sequence))
       this.#settle(outcome);
   }
@@ -226,14 +231,9 @@ export class CommandSession {
   restored(): void {
     // A skipped entry may have opened the session. Open another one; the first expires.
     if (this.#session === undefined) this.#nonce = undefined;
-    else if (!this.#settleUpTo(this.#first + this.#inFlight.length) && this.#isExpired) this.#expired();
+    else if (this.#options.outcomeOf(this.#session, this.#first)?.kind === 'expired') this.#expired(false);
+    else this.#settleUpTo(this.#first + this.#inFlight.length);
     this.restart();
-  }
-
-  /** Whether the applied state no longer contains the session. */
-  get #isExpired(): boolean {
-    const session = this.#session;
-    return session !== undefined && this.#options.outcomeOf(session, this.#first)?.kind === 'expired';
   }
 
   /**
@@ -254,9 +254,14 @@ export class CommandSession {
    * commands are sent again.
    */
   moveOn(): void {
+    this.#sessions.clear();
+    this.#startOver();
+  }
+
+  /** Lets all commands that are not settled wait for a new session. None of them may have been applied. */
+  #startOver(): void {
     const [inFlight, waiting] = [this.#inFlight.drain(), this.#waiting.drain()];
     this.#forgetSession();
-    this.#sessions.clear();
     for (const command of inFlight) {
       command.isSent = false;
       if (command.isCancelled) command.settle({ kind: 'unsent' });
@@ -379,15 +384,10 @@ export class CommandSession {
     this.#flushSoon();
   }
 
-  /**
-   * Handles an expired session. Commands that were sent may or may not have been applied. Commands that were not sent
-   * wait for a new session.
-   */
-  #expired(): void {
-    const sent = this.#inFlight.drain();
-    const session = this.#session ?? 0;
-    this.#forgetSession();
-    for (const command of sent) command.settle({ kind: 'expired', session });
+  /** Handles an expired session. If this member has received all outcomes, the commands without one were never applied. */
+  #expired(hasAllOutcomes: boolean): void {
+    if (!hasAllOutcomes) this.endSent();
+    this.#startOver();
     this.#flushSoon();
   }
 

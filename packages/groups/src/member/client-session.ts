@@ -1,19 +1,17 @@
 import { shortId } from '@mosaik/primitives';
 import { encodeFor, versionOf } from '@mosaik/state-machine/applier';
 import { CommandSession } from '../client/session.ts';
-import type { CommandVersions } from '../client/session-options.ts';
+import type { CommandVersions, SessionOptions } from '../client/session-options.ts';
 import { Reads } from '../driver/reads.ts';
 import type { MemberContext } from './context.ts';
 import { WAIT_BUDGET } from './options.ts';
 
-interface SessionParts {
-  /** Sends records to the current leader. */
-  readonly offer: (records: Uint8Array) => boolean;
+interface SessionParts extends Pick<SessionOptions, 'offer' | 'hasAllOutcomes'> {
   readonly isCaughtUp: () => boolean;
 }
 
 /** Creates the command session of a member. */
-export function createSession(member: MemberContext, { offer, isCaughtUp }: SessionParts): CommandSession {
+export function createSession(member: MemberContext, { isCaughtUp, ...parts }: SessionParts): CommandSession {
   const commits = member.options.metrics
     .histogram('mosaik.groups.commits', {
       unit: 's',
@@ -22,7 +20,7 @@ export function createSession(member: MemberContext, { offer, isCaughtUp }: Sess
     .with({ group: shortId(member.id) });
   return new CommandSession({
     runtime: member.runtime,
-    offer,
+    ...parts,
     outcomeOf: (session, sequence) => member.works?.applier.outcomeOf(session, sequence),
     probeAfterMs: WAIT_BUDGET * member.settings.electionTimeoutMs,
     versions: versionOf(member.machine) === 1 ? undefined : commandVersions(member, isCaughtUp),

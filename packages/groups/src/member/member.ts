@@ -82,6 +82,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.#ticksPerMaintenance = ticksOf(options.settings, CARE_MS);
     this.#malformed = options.metrics.counter('mosaik.groups.messages.refused').with({});
     this.session = createSession(this, {
+      hasAllOutcomes: () => this.damage.loss === undefined,
       offer: (records) => this.#router.offer(records),
       isCaughtUp: () => this.startup.isCaughtUp,
     });

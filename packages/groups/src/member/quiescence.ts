@@ -109,7 +109,7 @@ export class Quiescence {
   /** Handles the leader's message to rest. Earlier messages in the same frame are processed first. */
   asked(from: MemberId, term: Term, index: LogIndex): void {
     queueMicrotask(() => {
-      // A follower may have been awake for less than a tick each time, and would then never send the keep-alives of its session.
+      // A follower may have been awake for less than a tick each time, and would then never close its idle session.
       if (this.#mayFollow(from, term, index)) this.#parts.review();
       if (this.#mayFollow(from, term, index)) this.#rest('following', [from]);
       else this.#send(from, { kind: 'awake' });

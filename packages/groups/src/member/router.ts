@@ -141,10 +141,10 @@ export class Router {
 
   #onForward(works: Components, from: MemberId, records: Uint8Array): void {
     // Validates the records, so that no malformed record enters the log.
-    const isKeepAlive = decodeRecords(records).every(
-      (each) => each.kind === 'run' && each.commands.length === 0,
+    const hasCommands = decodeRecords(records).some(
+      (each) => each.kind === 'run' && each.commands.length > 0,
     );
-    if (!isKeepAlive) works.placement.requested(from);
+    if (hasCommands) works.placement.requested(from);
     const isOpen = this.#member.isLeader && !endsLog(this.#member);
     if (isOpen && works.proposals.add(records)) works.replica.poke();
     else this.#member.send(from, { kind: 'forwardRefused' });

@@ -90,7 +90,7 @@ describe('a call of many commands', () => {
     await group.deliver(1);
     await group.lose();
     group.openOther();
-    group.session.restart();
+    group.session.restored();
     await group.deliver();
     const error = await call;
     expect(counts(error.outcomes)).toEqual({ unknown: 4_096, applied: 904 });
@@ -185,7 +185,7 @@ describe('a call that was aborted', () => {
     const expired = await givenUp(group);
     await group.lose();
     group.openOther();
-    group.session.restart();
+    group.session.restored();
     await group.deliver();
     expect((await expired.resolved())[0]).toMatchObject({
       effect: 'unknown',
@@ -220,19 +220,23 @@ describe('a call of one command', () => {
     },
   );
 
-  it.each([true, false])('whose session expires may or may not be applied: %j', async (wasApplied) => {
-    const group = new LoneGroup({ limits: { maxSessions: 1 } });
-    const call = errorOf(group.commands.runOne(7));
-    await group.deliver(1);
-    if (wasApplied) await group.deliverUnheard();
-    else await group.lose();
-    group.openOther();
-    group.session.restart();
-    await group.deliver();
-    expect(await call).toBeInstanceOf(SessionExpiredError);
-    expect(await call).toMatchObject({ command: 7, effect: 'unknown', code: 'ERR_SESSION_EXPIRED' });
-    expect(group.sum).toBe(wasApplied ? 7 : 0);
-  });
+  it.each([true, false])(
+    'whose session expires while its member recovers from a damaged log may be applied: %j',
+    async (wasApplied) => {
+      const group = new LoneGroup({ limits: { maxSessions: 1 } });
+      const call = errorOf(group.commands.runOne(7));
+      await group.deliver(1);
+      if (wasApplied) await group.deliverUnheard();
+      else await group.lose();
+      group.hasAllOutcomes = false;
+      group.openOther();
+      group.session.restart();
+      await group.deliver();
+      expect(await call).toBeInstanceOf(SessionExpiredError);
+      expect(await call).toMatchObject({ command: 7, effect: 'unknown', code: 'ERR_SESSION_EXPIRED' });
+      expect(group.sum).toBe(wasApplied ? 7 : 0);
+    },
+  );
 
   it('that was applied too long ago to know its result reports that', async () => {
     const group = new LoneGroup({ limits: { maxResults: 1 } });

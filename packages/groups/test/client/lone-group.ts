@@ -42,6 +42,9 @@ export class LoneGroup {
   /** A leader that accepts commands. */
   isOnline = true;
   nowMs = 0;
+  /** Time that has only passed on the wall clock. */
+  sleptMs = 0;
+  hasAllOutcomes = true;
   #offered: Uint8Array[] = [];
   #isHeard = true;
 
@@ -63,12 +66,14 @@ export class LoneGroup {
       runtime: {
         ...systemRuntime,
         now: () => this.nowMs,
+        wallNow: () => this.nowMs + this.sleptMs,
       },
       offer: (record) => {
         if (this.isOnline) this.#offered.push(record);
         return this.isOnline;
       },
       outcomeOf: (session, sequence) => this.applier.outcomeOf(session, sequence),
+      hasAllOutcomes: () => this.hasAllOutcomes,
       probeAfterMs: 1_000,
     });
     this.commands = new Commands({

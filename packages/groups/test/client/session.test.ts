@@ -144,13 +144,37 @@ describe('a session', () => {
     expect(await call).toMatchObject({ unsent: [1], unknown: [] });
   });
 
-  it('without commands sends keepalives', async () => {
+  it('is closed after 30 minutes without a command', async () => {
     const group = new LoneGroup();
     await Promise.all([group.commands.runOne(1), group.deliver()]);
-    group.session.tick(0);
-    group.session.tick(15 * 60_000);
+    group.nowMs = 30 * 60_000;
+    group.session.tick(group.nowMs);
     expect(await group.offered()).toEqual([]);
-    group.session.tick(15 * 60_000 + 1);
-    expect(short(await group.offered())).toEqual([[1, 2, 0]]);
+    group.session.tick(++group.nowMs);
+    expect(short(await group.offered())).toEqual(['close']);
+  });
+
+  it('is replaced before the first command after the computer has slept', async () => {
+    const group = new LoneGroup();
+    await Promise.all([group.commands.runOne(1), group.deliver()]);
+    group.sleptMs = 2 * 3_600_000;
+    const call = group.commands.runOne(2);
+    expect(short(await group.offered())).toEqual(['close', 'open']);
+    await group.deliver();
+    expect((await call).result).toBe(3);
+    expect([1, 2].map((session) => group.session.isOwn(session))).toEqual([true, true]);
+  });
+
+  it('that has expired continues its commands in a new one, if it has received all outcomes', async () => {
+    const group = new LoneGroup({ limits: { maxSessions: 1 } });
+    const calls = [group.commands.runOne(1)];
+    await group.deliver(2);
+    group.openOther();
+    calls.push(group.commands.runOne(2));
+    await group.offered();
+    calls.push(group.commands.runOne(3));
+    await group.deliver();
+    expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
+    expect(group.sum).toBe(6);
   });
 });

@@ -72,6 +72,9 @@ async function applyRecords<Out>(
           { signal },
         )
         .catch((thrown: MosaikError | undefined) => {
+          // The stored cursor shows whether the transaction was applied.
+          if (thrown?.code === 'ERR_SESSION_EXPIRED' || thrown?.code === 'ERR_RESULT_FORGOTTEN')
+            return undefined;
           if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
           maxRecords = Math.ceil(news.length / 2);
           return undefined;

@@ -109,6 +109,7 @@ export class LockClaim implements HeldLock {
       const { code, effect } = thrown as { readonly code?: string; readonly effect?: string };
       // The group may still add the position. It would block all other processes until its lease ends.
       if (effect === 'unknown') void leave(writer, { key, leaseMs });
+      if (code === 'ERR_SESSION_EXPIRED') return await LockClaim.create(writer, { leaseMs, signal });
       if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, 'waiting until the lock is free');
       throw thrown;
     }

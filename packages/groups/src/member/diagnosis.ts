@@ -238,10 +238,23 @@ function explainQuorum(member: Member): Cause | undefined {
   const inMemory = missing.filter((id) => peers.lastStatusOf(id)?.isEphemeral ?? member.isEphemeral());
   return {
     code: 'noQuorum',
-    text: `${missing.length} of ${voters.length} voters unreachable: ${names}`,
+    text: `${missing.length} of ${voters.length} voters unreachable: ${names}${describeNewGroup(member)}`,
     remedy: quorumRemedy(member, { isInMemory: 2 * inMemory.length >= voters.length }),
     sinceMs,
   };
+}
+
+/** Describes a working group that was founded later. This member does not join it, because its own log may be the last copy of the old one. */
+function describeNewGroup(member: Member): string {
+  const { foundedAtMs = Number.POSITIVE_INFINITY } = member.works?.lineage ?? {};
+  const newer = member.peers
+    .writers()
+    .find(
+      ({ status }) =>
+        status.isEstablished && !status.isCutOff && (status.lineage?.foundedAtMs ?? 0) > foundedAtMs,
+    );
+  if (newer === undefined) return '';
+  return `. ${shortId(newer.bond.peer)} belongs to a newer group, which loses its data if this one is restored. To join it, start this member with an empty log`;
 }
 
 /** Reports that the group has no quorum to a new member, which does not know the voters yet. */

@@ -104,6 +104,7 @@ describe('a member with an empty disk in a network without a record', () => {
       const late = await startNode(world, 'late', { bootstrap: ['sim://arbiter'] });
       await late.group.execute({ put: 'y', value: 3 });
       expect(first.group.why()).toMatchObject({ code: 'noQuorum' });
+      expect(first.group.why().text).toContain('belongs to a newer group');
       expect(group.reverted()).toEqual([]);
 
       await start(1);

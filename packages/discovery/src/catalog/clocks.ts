@@ -46,6 +46,12 @@ export class Clocks {
     this.#ownAtReadMs = this.#ownMs;
   }
 
+  /** Whether a peer's clock seems to have gone back. This is also so if its message has waited while this process was suspended. */
+  seemsSetBack(peer: PeerId, wallMs: number): boolean {
+    const offsetMs = this.#offsets.get(peer) ?? Number.NEGATIVE_INFINITY;
+    return wallMs - this.#runtime.now() < offsetMs - this.#toleranceMs;
+  }
+
   /** Removes the clock of a peer that has disconnected. */
   forget(peer: PeerId): void {
     const { aheadMs } = this;

@@ -6,10 +6,15 @@ import { type ProbeMessage, probeProtocol } from './probe-protocol.ts';
 
 /** Maximum number of simultaneous probes on behalf of other nodes. Further requests are not answered. */
 const MAX_PROBES_FOR_OTHERS = 64;
+/** Time within which an answer must arrive to show that the clock of a peer has gone back, in ms. */
+const PROMPT_MS = 2_000;
+/** Time limit of a probe that only reads a clock, in ms. */
+const COMPARISON_MS = 10_000;
 
 interface Waiting {
   /** Number of watched neighbours that the question announced. */
   readonly watched: number;
+  readonly sentAtMs: number;
   readonly resolve: (isAlive: boolean) => void;
   readonly reject: (error: Error) => void;
 }
@@ -72,6 +77,17 @@ export class Probes {
     await this.#ask(await this.#proberTo(peer, signal), {}, signal);
   }
 
+  /** Probes a connected peer in the background to read its clock, unless a probe is pending. */
+  compareClocks(peer: PeerId): void {
+    const isPending = (this.#probers.get(peer)?.waiting.size ?? 0) > 0;
+    if (isPending || !this.#transport.connections.value.has(peer)) return;
+    const { runtime } = this.#scope;
+    this.#scope.spawn('clock comparison', async (signal) => {
+      const limits = { what: 'comparing clocks', timeoutMs: COMPARISON_MS, signal };
+      await withTimeout(runtime, limits, (until) => this.ping(peer, until)).catch(() => {});
+    });
+  }
+
   /** Asks `helper` to probe `target`. Resolves with whether the target has answered. */
   async pingThrough(helper: PeerId, target: PeerId, signal: AbortSignal): Promise<boolean> {
     return this.#ask(await this.#proberTo(helper, signal), { target }, signal);
@@ -103,8 +119,11 @@ export class Probes {
     for (let message = await next(link); message; message = await next(link)) {
       if (message.kind === 'prune') this.#options.onPrune(peer);
       if (message.kind !== 'answer') continue;
-      this.#options.clocks.read(peer, message.wallMs);
+      const { clocks } = this.#options;
       const answered = waiting.get(message.sequence);
+      const isPrompt =
+        this.#scope.runtime.now() - (answered?.sentAtMs ?? Number.NEGATIVE_INFINITY) <= PROMPT_MS;
+      if (isPrompt || !clocks.seemsSetBack(peer, message.wallMs)) clocks.read(peer, message.wallMs);
       if (answered === undefined) continue;
       this.#options.watching().onAnswer(peer, answered.watched, message.watched);
       answered.resolve(message.isAlive);
@@ -119,7 +138,7 @@ export class Probes {
     const sequence = ++this.#sequence;
     const watched = target === undefined ? this.#options.watching().watchedWith(link.peer) : 0;
     return waitFor<boolean>('probing', signal, (resolve, reject) => {
-      waiting.set(sequence, { watched, resolve, reject });
+      waiting.set(sequence, { watched, sentAtMs: this.#scope.runtime.now(), resolve, reject });
       const { wallMs } = this.#options.clocks;
       link.send({ kind: 'ask', sequence, target, wallMs, watched, requester }).catch(reject);
       return () => void waiting.delete(sequence);
@@ -143,7 +162,8 @@ export class Probes {
     { sequence, target, wallMs, watched, requester }: Extract<ProbeMessage, { kind: 'ask' }>,
   ): Promise<void> {
     const { clocks, watching } = this.#options;
-    clocks.read(link.peer, wallMs);
+    if (clocks.seemsSetBack(link.peer, wallMs)) this.compareClocks(link.peer);
+    else clocks.read(link.peer, wallMs);
     if (requester !== undefined) this.#checkConnection(requester);
     const ownWatched = watching().onPing(link.peer, watched);
     if (target === undefined)

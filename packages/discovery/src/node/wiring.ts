@@ -153,7 +153,8 @@ export class DiscoveryWiring {
         this.syncer.onConnected(peer, direction);
         if (direction === 'outbound') {
           this.revocations.compareWith(peer);
-          this.#compareClocks(peer);
+          // Otherwise a group could elect a leader whose wrong clock is not corrected yet.
+          this.probes.compareClocks(peer);
         }
         this.overlay.wake();
       },
@@ -172,11 +173,6 @@ export class DiscoveryWiring {
     this.overlay.start();
     this.searches.start();
     this.updates.start(this.scope, this.settings.tombstoneMs);
-  }
-
-  /** Probes a new peer immediately to read its clock. Otherwise a group could elect a leader whose wrong clock is not corrected yet. */
-  #compareClocks(peer: PeerId): void {
-    this.scope.spawn('clock comparison', (signal) => this.probes.ping(peer, signal).catch(() => {}));
   }
 
   #createAnnouncer(): Announcer {

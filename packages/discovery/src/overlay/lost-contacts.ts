@@ -13,10 +13,12 @@ interface Contact {
 /** Stores the addresses of peers that disconnected without announcing it, so that the network can reunite after a partition. */
 export class LostContacts {
   readonly #runtime: Runtime;
+  readonly #isAlone: () => boolean;
   readonly #contacts = new Map<PeerId, Contact>();
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, isAlone: () => boolean) {
     this.#runtime = runtime;
+    this.#isAlone = isAlone;
   }
 
   add(peer: PeerId, addresses: readonly Address[]): void {
@@ -32,11 +34,11 @@ export class LostContacts {
     return this.#contacts.get(peer)?.addresses ?? [];
   }
 
-  /** Returns the peers that may still come back, in the order in which they were lost. */
+  /** Returns the peers that may still come back, in the order in which they were lost. A node that is alone forgets none. */
   peers(): PeerId[] {
     const beforeMs = this.#runtime.now() - REMEMBERED_MS;
     for (const [peer, { lostAtMs }] of this.#contacts) {
-      if (lostAtMs >= beforeMs) break;
+      if (lostAtMs >= beforeMs || this.#isAlone()) break;
       this.#contacts.delete(peer);
     }
     return [...this.#contacts.keys()];

@@ -83,7 +83,7 @@ export class Overlay {
 
   constructor(options: OverlayOptions) {
     this.#options = options;
-    this.#lost = new LostContacts(options.scope.runtime);
+    this.#lost = new LostContacts(options.scope.runtime, () => options.count() === 0);
     this.#bootstrap = options.bootstrap;
   }
 

@@ -17,6 +17,8 @@ const log = createLog('discovery:tickets');
 const GET_MS = 30_000;
 /** Minimum time between two renewals, in ms. */
 const RENEW_MIN_MS = 1_000;
+/** Interval at which the wall clock is checked, in ms. Timers do not count the time in which a computer sleeps. */
+const CLOCK_CHECK_MS = 10_000;
 const BACKOFF = { baseMs: 1_000, maxMs: 60_000 } as const;
 
 /** Returns a new ticket for this node. `signal` is aborted after 30 seconds, and when the ticket is no longer needed. */
@@ -88,8 +90,16 @@ export class KeptTicket implements Disposable {
         waitMs = Math.max(RENEW_MIN_MS / 10, backoff.next());
       }
       if (waitMs === Number.POSITIVE_INFINITY) return;
-      await sleep(runtime, waitMs, { signal });
+      await this.#wait(waitMs, signal);
     }
+  }
+
+  /** Waits until a time has passed by the timers or by the wall clock. */
+  async #wait(waitMs: number, signal: AbortSignal): Promise<void> {
+    const { wallNow } = this.#options;
+    const untilMs = wallNow() + waitMs;
+    for (let leftMs = waitMs; leftMs > 0 && wallNow() < untilMs; leftMs -= CLOCK_CHECK_MS)
+      await sleep(this.#scope.runtime, Math.min(leftMs, CLOCK_CHECK_MS), { signal });
   }
 
   /** Gets a ticket and publishes it. Returns the time until the next renewal. */

@@ -8,7 +8,7 @@ let nowMs = 0;
 const runtime: Runtime = { ...systemRuntime, now: () => nowMs };
 
 function contactsOf(count: number): LostContacts {
-  const contacts = new LostContacts(runtime);
+  const contacts = new LostContacts(runtime, () => false);
   for (let index = 0; index < count; index++) contacts.add(peerId(index), [`sim://n${index}`]);
   return contacts;
 }
@@ -23,7 +23,7 @@ describe('lost contacts', () => {
   });
 
   it('are forgotten if they have no address', () => {
-    const contacts = new LostContacts(runtime);
+    const contacts = new LostContacts(runtime, () => false);
     contacts.add(peerId('a'), []);
     expect(contacts.peers()).toEqual([]);
   });
@@ -32,6 +32,16 @@ describe('lost contacts', () => {
     const contacts = contactsOf(2);
     contacts.delete(peerId(0));
     expect(contacts.peers()).toEqual([peerId(1)]);
+  });
+
+  it('are remembered for longer than a day while the node is alone', () => {
+    let isAlone = true;
+    const contacts = new LostContacts(runtime, () => isAlone);
+    contacts.add(peerId('a'), ['sim://a']);
+    nowMs += 100 * HOUR_MS;
+    expect(contacts.peers()).toEqual([peerId('a')]);
+    isAlone = false;
+    expect(contacts.peers()).toEqual([]);
   });
 
   it('are forgotten after a day', () => {

@@ -63,6 +63,20 @@ describe('a wall clock that is set while the node runs', () => {
     }).then(() => {}));
 });
 
+it('a node that was suspended does not correct its clock by the probes that have waited for it', () =>
+  inWorld({ seed: 33 }, async (world) => {
+    const nodes = await startCluster(world, 3);
+    await world.until(() => knowEachOther(nodes), { withinMs: 10_000 });
+    await world.sleep(5_000);
+    const [{ host, discovery }] = nodes as [Node];
+    host.stall(600_000);
+    await world.sleep(600_000);
+    for (let step = 0; step < 100; step++) {
+      expect(discovery.stats.clockAheadMs).toBe(0);
+      await world.sleep(0.1);
+    }
+  }).then(() => {}));
+
 describe('a node that starts with a wrong clock', () => {
   const ends = ['goodbye', 'crash', 'silent crash'] as const;
   const clocks = [

@@ -206,6 +206,17 @@ describe('keepTicket', () => {
       await world.until(() => discovery.me.tickets.length === 0, { withinMs: 1_000 });
     }));
 
+  it('renews a ticket soon after the wall clock has advanced without the timers, as after sleep', () =>
+    inWorld({ seed: 6 }, async (world) => {
+      const host = world.host('a');
+      const { discovery } = await startNode(host);
+      using _ = discovery.keepTicket(() => ticketOf('a', discovery.wallNow() + 3_600_000));
+      await world.sleep(60_000);
+      host.setClock(2 * 3_600_000);
+      await world.sleep(11_000);
+      expect(discovery.me.tickets[0]?.expiresAtMs).toBeGreaterThan(discovery.wallNow());
+    }));
+
   it('reports a failure, and keeps the former ticket until a new one arrives', () =>
     inWorld({ seed: 7 }, async (world) => {
       const lines: string[] = [];

@@ -36,12 +36,10 @@ export interface ParallelFetchOptions<Peer, Held> {
   readonly ask?: (peer: Peer) => Promise<Held | undefined>;
   /** A peer that is used only if the others send nothing. */
   readonly lastResort?: Peer;
-  /** Whether a peer has a piece. Default: all peers have all pieces. */
+  /** Whether a piece can be requested from a peer now. Default: all peers have all pieces. */
   readonly has?: (held: Held, piece: number) => boolean;
-  /** Pieces from this one on are not requested yet. Default: all can be requested. */
-  readonly end?: () => number;
   /** Requests a piece and stores it. Can be called again for the same piece. If it rejects, the fetch fails. */
-  readonly fetch: (peer: Peer, piece: number) => Promise<Delivery>;
+  readonly fetch: (peer: Peer, piece: number, held: Held) => Promise<Delivery>;
   /** Whether this node can reach no peer at all. The fetch then waits longer for its holders, because a new one could not use others. Default: never. */
   readonly isCutOff?: () => boolean;
   /** Whether the pieces are still needed. Default: always. */
@@ -62,6 +60,7 @@ export async function fetchInParallel<Peer, Held>(
 
 interface PieceRequest {
   readonly piece: number;
+  readonly sentAtMs: number;
   /** Number of requests to the peer that were pending when this one was sent, including itself. */
   readonly place: number;
   /** Number of later requests to the same peer that were answered. */
@@ -88,8 +87,8 @@ class ParallelFetch<Peer, Held> {
   readonly #holders = new Map<Peer, PieceHolder<Held>>();
   readonly #asked = new Set<Peer>();
   readonly #missing: Set<number>;
-  /** When each pending piece was requested last. */
-  readonly #requestedAtMs = new Map<number, number>();
+  /** The latest request for each pending piece. */
+  readonly #pending = new Map<number, PieceRequest>();
   /** Number of pending calls of `ask`. */
   #questions = 0;
   #slowestMs = 0;
@@ -169,21 +168,24 @@ class ParallelFetch<Peer, Held> {
     while (!holder.isUnfit && !holder.isPaused && holder.requests.size < holder.window) {
       const piece = this.#next(holder.held);
       if (piece === undefined) return;
-      const request = { piece, place: holder.requests.size + 1, overtaken: 0 };
+      const request = {
+        piece,
+        sentAtMs: this.#options.runtime.now(),
+        place: holder.requests.size + 1,
+        overtaken: 0,
+      };
       holder.requests.add(request);
-      this.#requestedAtMs.set(piece, this.#options.runtime.now());
+      this.#pending.set(piece, request);
       void this.#fetch(peer, holder, request);
     }
   }
 
   /** Returns the first piece that is not pending, or has been pending for too long. */
   #next(held: Held): number | undefined {
-    const { runtime, has, end } = this.#options;
+    const { runtime, has } = this.#options;
     const overdueMs = runtime.now() - this.#retryMs;
-    const limit = end?.() ?? Number.POSITIVE_INFINITY;
     for (const piece of this.#missing) {
-      if (piece >= limit) return undefined;
-      const atMs = this.#requestedAtMs.get(piece);
+      const atMs = this.#pending.get(piece)?.sentAtMs;
       if ((atMs === undefined || atMs <= overdueMs) && has?.(held, piece) !== false) return piece;
     }
     return undefined;
@@ -191,9 +193,9 @@ class ParallelFetch<Peer, Held> {
 
   async #fetch(peer: Peer, holder: PieceHolder<Held>, request: PieceRequest): Promise<void> {
     const { runtime, fetch, isCutOff } = this.#options;
-    const sentAtMs = runtime.now();
+    const { piece, sentAtMs } = request;
     try {
-      const delivery = await fetch(peer, request.piece);
+      const delivery = await fetch(peer, piece, holder.held);
       if (delivery === 'unreachable') {
         if (!holder.isPaused && isCutOff?.() !== true) holder.unreachable++;
         holder.isPaused = true;
@@ -205,7 +207,7 @@ class ParallelFetch<Peer, Held> {
         this.#overtake(holder, request);
       }
       if (delivery === 'unfit') holder.isUnfit = true;
-      if (delivery === 'complete') this.#missing.delete(request.piece);
+      if (delivery === 'complete') this.#missing.delete(piece);
     } catch (thrown) {
       this.#failure ??= toError(thrown);
     }
@@ -224,7 +226,8 @@ class ParallelFetch<Peer, Held> {
   }
 
   #end(holder: PieceHolder<Held>, request: PieceRequest): void {
-    if (holder.requests.delete(request)) this.#requestedAtMs.delete(request.piece);
+    holder.requests.delete(request);
+    if (this.#pending.get(request.piece) === request) this.#pending.delete(request.piece);
   }
 }
 

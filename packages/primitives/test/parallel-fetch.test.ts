@@ -110,9 +110,9 @@ describe('a parallel fetch', () => {
     expect(fetch.names()).toBe('a0 a1 a2 a0 a3');
   });
 
-  it('requests no pieces beyond the limit', async () => {
+  it('requests a piece only when the peer has it', async () => {
     let end = 1;
-    const fetch = start('a', { end: () => end });
+    const fetch = start('a', { has: (_, piece) => piece < end });
     expect(fetch.names()).toBe('a0');
     end = 2;
     await fetch.answer('a0');

@@ -1,15 +1,12 @@
-import { type Delivery, fetchInParallel, type Runtime } from '@mosaik/primitives';
+import { type Delivery, fetchInParallel, invariant, type Runtime } from '@mosaik/primitives';
 import type { Entry, LogIndex, MemberId, Term } from '@mosaik/raft';
 import type { Replica } from '../driver/replica.ts';
 import type { HeldRange } from '../wire/messages.ts';
 import type { FetchClient } from './fetch-client.ts';
+import { MissingEntries } from './missing-entries.ts';
 
-/** Number of entries that are requested at once. The size of an answer is also limited in bytes. */
-const SLICE_ENTRIES = 256;
-/** Maximum number of slices that are requested before an earlier one has arrived. */
-const SLICES_AHEAD_MAX = 16;
-/** Size of the entries that wait for earlier ones, from which on only the missing slice is requested, in bytes. */
-const EARLY_BYTES_MAX = 16 * 1024 * 1024;
+/** Maximum number of pending requests, to all members together. */
+const SLOTS = 16;
 
 /** Options that fetching entries and fetching snapshots have in common. */
 export interface FetchOptions {
@@ -43,11 +40,7 @@ export class EntriesFetch {
   readonly #last: LogIndex;
   /** The highest term in which a member reported what it holds. The leader of that term has all of these entries. */
   #term: Term;
-  /** Index of the next entry to pass on. */
-  #next: LogIndex;
-  /** Entries that arrived before earlier ones, by index. */
-  readonly #early = new Map<number, Entry>();
-  #earlyBytes = 0;
+  readonly #missing: MissingEntries;
   #isRejected = false;
 
   constructor(options: FetchOptions, request: EntriesRequest) {
@@ -56,33 +49,27 @@ export class EntriesFetch {
     const held = request.holders.map((holder) => holder.held);
     this.#term = Math.max(...held.map(({ term }) => term)) as Term;
     this.#last = Math.min(request.to, Math.max(...held.map(({ commit }) => commit))) as LogIndex;
-    this.#next = request.from;
+    this.#missing = new MissingEntries({ from: request.from, last: this.#last });
   }
 
   async run(): Promise<void> {
     const { replica, leader, members, runtime, signal } = this.#options;
-    const { from, holders } = this.#request;
+    const { holders } = this.#request;
+    const missing = this.#missing;
     const others = holders.filter(({ id }) => id !== leader);
     await fetchInParallel<MemberId, HeldRange>({
       runtime,
       signal,
-      pieces: Math.ceil((this.#last - from + 1) / SLICE_ENTRIES),
+      pieces: SLOTS,
       holders: (others.length > 0 ? others : holders).map(({ id, held }) => [id, held]),
       peers: members,
       ask: (id) => this.#ask(id),
       // The leader is busy.
       lastResort: leader,
-      has: ({ base, commit }, slice) => {
-        const first = this.#missingIn(slice);
-        return base < first && first <= commit;
-      },
-      end: () => {
-        const ahead = this.#earlyBytes < EARLY_BYTES_MAX ? SLICES_AHEAD_MAX : 1;
-        return Math.floor((this.#next - from) / SLICE_ENTRIES) + ahead;
-      },
-      fetch: (id, slice) => this.#fetch(id, slice),
+      has: (held, slot) => missing.sliceFor(slot, held) !== undefined,
+      fetch: (id, slot, held) => this.#fetch(id, slot, held),
       // If more is committed than was fetched, the leader sends the remaining entries by itself.
-      isNeeded: () => !this.#isRejected && replica.status.commit < Math.min(this.#next, this.#last),
+      isNeeded: () => !this.#isRejected && missing.next <= this.#last && replica.status.commit < missing.next,
     });
   }
 
@@ -98,39 +85,20 @@ export class EntriesFetch {
     return held !== undefined && held.term <= this.#term ? held : undefined;
   }
 
-  /** Returns the index of the first entry in a slice that has not arrived. It is in the next slice if all have. */
-  #missingIn(slice: number): LogIndex {
-    let index = Math.max(this.#next, this.#request.from + slice * SLICE_ENTRIES);
-    while (this.#early.has(index)) index++;
-    return index as LogIndex;
-  }
-
-  async #fetch(id: MemberId, slice: number): Promise<Delivery> {
-    const from = this.#missingIn(slice);
-    const last = Math.min(this.#last, this.#request.from + (slice + 1) * SLICE_ENTRIES - 1) as LogIndex;
-    if (from > last) return 'complete';
-    const entries = await this.#options.client.entries(id, from, last);
+  /** Requests the next slice of a slot. A slot is never complete, because it then gets another slice. */
+  async #fetch(id: MemberId, slot: number, held: HeldRange): Promise<Delivery> {
+    const slice = this.#missing.sliceFor(slot, held);
+    invariant(slice !== undefined, 'a slot is only used if it has a slice');
+    this.#missing.requested(slot, slice);
+    const entries = await this.#options.client.entries(id, slice.from, slice.last);
+    this.#missing.answered(slot, slice, entries ?? []);
     if (entries === undefined) return 'unreachable';
-    if (entries.length === 0) return 'unfit';
-    for (const [place, entry] of entries.entries()) this.#take(from + place, entry);
-    this.#deliver();
-    return this.#missingIn(slice) > last ? 'complete' : 'partial';
+    this.#deliver(this.#missing.take());
+    return entries.length === 0 ? 'unfit' : 'partial';
   }
 
-  #take(index: number, entry: Entry): void {
-    if (index < this.#next || this.#early.has(index)) return;
-    this.#early.set(index, entry);
-    this.#earlyBytes += entry.data.length;
-  }
-
-  #deliver(): void {
+  #deliver(entries: readonly Entry[]): void {
     const { signal, replica } = this.#options;
-    const entries: Entry[] = [];
-    for (let entry = this.#early.get(this.#next); entry !== undefined; entry = this.#early.get(this.#next)) {
-      entries.push(entry);
-      this.#earlyBytes -= entry.data.length;
-      this.#early.delete(this.#next++);
-    }
     if (entries.length === 0 || signal.aborted || this.#isRejected) return;
     if (replica.catchUp({ entries, term: this.#term })) this.#request.onAccepted(entries.length);
     else this.#isRejected = true;

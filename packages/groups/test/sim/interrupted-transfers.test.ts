@@ -48,13 +48,14 @@ it('a member that is cut off for 20 s continues its fetch of a snapshot', () =>
   }));
 
 it.each([
-  ['a snapshot', { snapshotEvery: 20, retainEntries: 0 }, 5_000],
-  ['entries', {}, 2_400],
+  ['a snapshot', { snapshotEvery: 20, retainEntries: 0 }, 4_500],
+  ['small entries', {}, 2_400],
+  ['large entries', {}, 3_200],
 ])('a member in another region fetches %s with many requests in each round trip', (what, pruning, withinMs) =>
   inWorld({ seed: 1 }, async (world) => {
     const options = { consensus: { ...consensus, ...pruning, retainBytes: 1, maxVoters: 1 } };
     const leader = await startNode(world, 'leader', options);
-    if (what === 'a snapshot') await putValues(leader, 200);
+    if (what !== 'small entries') await putValues(leader, 160);
     else for (let value = 0; value < 9_000; value++) await leader.group.execute({ put: 'x', value });
     await world.sleep(1_000);
     world.faults.slow(leader.host, world.host('joiner'), { latencyMs: 100 });

@@ -59,8 +59,8 @@ export class CommandSession {
   readonly #inFlight = new IndexedQueue<PendingCommand>();
   readonly #resends = new Resends();
   #session: number | undefined;
-  /** The latest sessions that this member has had in the current log lineage. */
-  readonly #sessions = new Map<number, true>();
+  /** The latest sessions of this member in the current log lineage, each with the number from which its commands continued in the next one. */
+  readonly #sessions = new Map<number, number>();
   /** When the session was used last, by the wall clock, which also advances while a computer sleeps. */
   #usedAtMs = 0;
   #nonce: Uint8Array | undefined;
@@ -108,9 +108,10 @@ export class CommandSession {
     return this.#sessions.has(session);
   }
 
-  /** Whether a command is numbered, not settled, and its caller still waits for it. */
+  /** Whether a command has continued in another session, or is numbered, not settled, and its caller still waits for it. */
   isUnderWay(session: number, sequence: number): boolean {
-    if (session !== this.#session) return false;
+    if (session !== this.#session)
+      return sequence >= (this.#sessions.get(session) ?? Number.POSITIVE_INFINITY);
     return this.#inFlight.at(sequence - this.#first)?.isCancelled === false;
   }
 
@@ -214,7 +215,7 @@ export class CommandSession {
       return;
     }
     this.#session = session;
-    setNewest(this.#sessions, session, true, SESSIONS_MAX);
+    setNewest(this.#sessions, session, Number.POSITIVE_INFINITY, SESSIONS_MAX);
     this.#progressAtMs = this.#options.runtime.now();
     this.#flushSoon();
   }
@@ -387,6 +388,7 @@ export class CommandSession {
   /** Handles an expired session. If this member has received all outcomes, the commands without one were never applied. */
   #expired(hasAllOutcomes: boolean): void {
     if (!hasAllOutcomes) this.endSent();
+    this.#sessions.set(this.#session as number, this.#first);
     this.#startOver();
     this.#flushSoon();
   }

@@ -176,5 +176,7 @@ describe('a session', () => {
     await group.deliver();
     expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
     expect(group.sum).toBe(6);
+    // The log contains the refused copies, which must not be reported as lost if it is discarded.
+    expect([1, 2, 3].map((sequence) => group.session.isUnderWay(1, sequence))).toEqual([false, true, true]);
   });
 });

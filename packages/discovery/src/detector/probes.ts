@@ -6,8 +6,6 @@ import { type ProbeMessage, probeProtocol } from './probe-protocol.ts';
 
 /** Maximum number of simultaneous probes on behalf of other nodes. Further requests are not answered. */
 const MAX_PROBES_FOR_OTHERS = 64;
-/** Time within which an answer must arrive to show that the clock of a peer has gone back, in ms. */
-const PROMPT_MS = 2_000;
 /** Time limit of a probe that only reads a clock, in ms. */
 const COMPARISON_MS = 10_000;
 
@@ -121,9 +119,10 @@ export class Probes {
       if (message.kind !== 'answer') continue;
       const { clocks } = this.#options;
       const answered = waiting.get(message.sequence);
-      const isPrompt =
-        this.#scope.runtime.now() - (answered?.sentAtMs ?? Number.NEGATIVE_INFINITY) <= PROMPT_MS;
-      if (isPrompt || !clocks.seemsSetBack(peer, message.wallMs)) clocks.read(peer, message.wallMs);
+      const delayMs = this.#scope.runtime.now() - (answered?.sentAtMs ?? Number.NEGATIVE_INFINITY);
+      const mayBeLate =
+        clocks.seemsSetBack(peer, message.wallMs) && !clocks.seemsSetBack(peer, message.wallMs + delayMs);
+      if (!mayBeLate) clocks.read(peer, message.wallMs);
       if (answered === undefined) continue;
       this.#options.watching().onAnswer(peer, answered.watched, message.watched);
       answered.resolve(message.isAlive);

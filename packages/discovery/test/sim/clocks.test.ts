@@ -77,6 +77,17 @@ it('a node that was suspended does not correct its clock by the probes that have
     }
   }).then(() => {}));
 
+it('a node notices that the clock of a distant peer was set back', () =>
+  inWorld({ seed: 34 }, async (world) => {
+    const nodes = await startCluster(world, 2);
+    await world.until(() => knowEachOther(nodes), { withinMs: 10_000 });
+    const [near, far] = nodes as [Node, Node];
+    world.faults.slow(near.host, far.host, { latencyMs: 1_100 });
+    await world.sleep(10_000);
+    far.host.setClock(-HOUR_MS);
+    await world.until(() => near.discovery.stats.wrongClocks.length === 1, { withinMs: 20_000 });
+  }).then(() => {}));
+
 describe('a node that starts with a wrong clock', () => {
   const ends = ['goodbye', 'crash', 'silent crash'] as const;
   const clocks = [

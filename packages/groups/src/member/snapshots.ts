@@ -17,6 +17,12 @@ const log = createLog('groups:snapshots');
  */
 const LOG_BYTES = 16 * 1024 ** 2;
 
+/**
+ * Size of the entries that are kept for members that catch up, or twice the state if that is more. A member can only
+ * catch up if it fetches faster than the log grows, so the log grows by less than the state while that is fetched.
+ */
+const FETCHED_BYTES = 256 * 1024 ** 2;
+
 interface SnapshotsOptions {
   readonly runtime: Runtime;
   readonly log: LogStorage;
@@ -40,6 +46,8 @@ export class Snapshots {
   #bytes: number;
   /** `appliedBytes` of the replica at the time of the newest snapshot. */
   #appliedBytes = 0;
+  /** The snapshots whose entries are not pruned yet, with `appliedBytes` of the replica at that time. */
+  #recent: readonly { readonly index: number; readonly appliedBytes: number }[] = [];
   #writing: Promise<void> = Promise.resolve();
   /** Entries up to this index have been pruned. */
   #pruned = 0;
@@ -96,6 +104,8 @@ export class Snapshots {
     const unneeded = isLarge ? this.#lastIndex : 0;
     this.#lastIndex = index;
     this.#appliedBytes = replica.appliedBytes;
+    const unpruned = this.#recent.filter((snapshot) => snapshot.index > this.#pruned);
+    this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
     this.#writing = this.#write(meta, chunks, unneeded);
   }
@@ -144,7 +154,9 @@ export class Snapshots {
     const { settings, leases, applier } = this.#options;
     const unneeded = Math.max(upTo, index - settings.retainEntries, Math.min(index, applier.versionSince));
     const additional = Math.floor(settings.retainFetchedEntries * this.#factor);
-    const held = Math.max(leases.after ?? unneeded, unneeded - additional);
+    const oldestBytes = this.#appliedBytes - Math.max(FETCHED_BYTES, 2 * this.#bytes);
+    const tooOld = this.#recent.findLast(({ appliedBytes }) => appliedBytes <= oldestBytes)?.index ?? 0;
+    const held = Math.max(leases.after ?? unneeded, unneeded - additional, tooOld);
     return Math.min(unneeded, held) as LogIndex;
   }
 }

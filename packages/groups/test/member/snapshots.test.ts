@@ -88,3 +88,8 @@ it('keeps more entries for a member that fetches a large state, as this takes lo
   const fetched = { entries: 65, retainFetchedEntries: 10 };
   expect(await snapshotsOf({ ...fetched, stateBytes: 64 * MIB })).toEqual([32, 65, { removed: 12 }]);
 });
+
+it('keeps at most 256 MiB of entries for a member that fetches a small state', async () => {
+  const taken = await snapshotsOf({ entries: 288, retainFetchedEntries: 100_000, stateBytes: 1 });
+  expect(taken.slice(15)).toEqual([256, 272, { removed: 16 }, 288, { removed: 32 }]);
+});

@@ -23,6 +23,11 @@ import { ask, codeOf, isTooMany, type Reach, type ReadSession, receive, withLink
 import type { Sink } from './sink.ts';
 import { type Plan, planNext } from './source-selection.ts';
 
+/** Interval at which the progress with a mirror is compared with the growth of the log, in ms. */
+const PACE_MS = 2_000;
+/** Factor by which a mirror must be faster than the log grows. */
+const PACE_FACTOR = 2;
+
 export interface LogSourceOptions {
   readonly scope: Scope;
   readonly reach: Reach;
@@ -128,6 +133,7 @@ export class LogSource {
         offer,
         rttMs: replicas.rttMs(peer),
         isResting: this.#health.isResting(peer),
+        isSlow: this.#health.isSlow(peer),
         begins: this.#health.beginsAt(peer, offer, this.#position),
       })),
       producer: replicas.producerStateOf(identity.producer, identity.log),
@@ -214,6 +220,11 @@ export class LogSource {
     });
     const unlink = onAbort(signal, () => better.abort(signal.reason));
     const either = better.signal;
+    if (!plan.isLast)
+      this.#untilOutpaced(peer, either).then(
+        () => better.abort(),
+        () => {},
+      );
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
         const session = await ask(reach, link, { identity, from: this.#position }, either);
@@ -230,9 +241,27 @@ export class LogSource {
       if (signal.aborted) throw thrown;
       if (!better.signal.aborted) this.#failed(plan, toError(thrown));
     } finally {
+      if (!plan.isLast) better.abort();
       unlink();
       unsubscribe();
       this.#from = undefined;
+    }
+  }
+
+  /** Resolves when a mirror is too slow to reach the end of the growing log soon, and another replica has the data. */
+  async #untilOutpaced(mirror: PeerId, signal: AbortSignal): Promise<void> {
+    const { replicas, identity, scope } = this.#options;
+    let before: { readonly position: Sequence; readonly end: Sequence } | undefined;
+    while (true) {
+      await sleep(scope.runtime, PACE_MS, { signal });
+      await replicas.refresh({ signal }, identity.producer);
+      const position = this.#position;
+      const end = endOf(replicas.offersOf(identity.producer, identity.log).map(({ offer }) => offer));
+      if (before !== undefined && position - before.position < PACE_FACTOR * (end - before.end))
+        this.#health.wasSlow(mirror);
+      const plan = this.#plan();
+      if (this.#health.isSlow(mirror) && plan.kind === 'follow' && plan.peer !== mirror) return;
+      before = { position, end };
     }
   }
 

@@ -21,6 +21,7 @@ interface MissingRange {
 interface KnownReplica {
   readonly backoff: Backoff;
   restsUntilMs: number;
+  isSlow?: true;
   readonly missingRanges: MissingRange[];
 }
 
@@ -37,6 +38,10 @@ export class ReplicaHealth {
 
   isResting(peer: PeerId): boolean {
     return (this.#known.get(peer)?.restsUntilMs ?? 0) > this.#runtime.now();
+  }
+
+  isSlow(peer: PeerId): boolean {
+    return this.#known.get(peer)?.isSlow === true;
   }
 
   /** Time in ms until the next replica leaves its backoff. Undefined if none is in backoff. */
@@ -68,6 +73,10 @@ export class ReplicaHealth {
   failed(peer: PeerId): void {
     const known = this.#of(peer);
     known.restsUntilMs = this.#runtime.now() + known.backoff.next();
+  }
+
+  wasSlow(peer: PeerId): void {
+    this.#of(peer).isSlow = true;
   }
 
   misbehaved(peer: PeerId): void {

@@ -147,9 +147,11 @@ export class Replicas {
     );
   }
 
-  /** Asks all replicas again. Resolves when each has answered, failed or disconnected. */
-  async refresh(options: WaitOptions): Promise<void> {
-    const asked = this.all.map((replica) => [replica, replica.refreshOffer()] as const);
+  /** Asks all replicas again, or only one. Resolves when each has answered, failed or disconnected. */
+  async refresh(options: WaitOptions, only?: PeerId): Promise<void> {
+    const asked = this.all
+      .filter(({ peer }) => peer === (only ?? peer))
+      .map((replica) => [replica, replica.refreshOffer()] as const);
     const isDone = ([replica, token]: readonly [LogReplica, number]): boolean =>
       replica.done >= token || this.#replicas.get(replica.peer) !== replica;
     await this.changes.until(() => asked.every(isDone), options);

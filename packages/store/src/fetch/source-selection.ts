@@ -11,6 +11,8 @@ export interface SourceCandidate {
   readonly rttMs: number | undefined;
   /** Whether it is in backoff after a failure. */
   readonly isResting: boolean;
+  /** Whether it has sent the log hardly faster than the log grew. */
+  readonly isSlow: boolean;
   /** The first offset at or after the position that it has, as far as is known. */
   readonly begins: Sequence;
 }
@@ -40,16 +42,18 @@ const MIRROR_BYTES_MIN = 1024 * 1024;
 const UNMEASURED_MS = 1_000;
 
 /**
- * Decides how to fetch the next data. Much old data comes from the nearest mirror, to relieve the producer. Live
+ * Decides how to fetch the next data. Much old data comes from the nearest mirror that is not slow, to relieve the producer. Live
  * data comes from the producer or, if it is unreachable, from the mirror that has most. Only the producer knows where its log ends.
  */
 export function planNext(situation: Situation): Plan {
   const { position, candidates, producer } = situation;
   const usable = candidates.filter(({ isResting }) => !isResting);
   const has = ({ offer, begins }: SourceCandidate): boolean => begins === position && position < offer.next;
-  const mirrors = usable.filter((candidate) => !candidate.offer.isOwn && has(candidate)).sort(byReach);
+  const holding = usable.filter((candidate) => !candidate.offer.isOwn && has(candidate)).sort(byReach);
+  const fast = holding.filter(({ isSlow }) => !isSlow);
   const owner = usable.find(({ offer }) => offer.isOwn);
   const isOwnerClose = owner !== undefined && owner.begins === position;
+  const mirrors = isOwnerClose || (owner !== undefined && fast.length > 0) ? fast : holding;
   if (
     mirrors.length > 0 &&
     (!isOwnerClose || bytesLeft(mirrors[0] as SourceCandidate, position) >= MIRROR_BYTES_MIN)

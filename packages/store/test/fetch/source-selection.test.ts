@@ -20,6 +20,7 @@ interface Held {
   readonly datumBytes?: number;
   readonly rttMs?: number;
   readonly isResting?: boolean;
+  readonly isSlow?: boolean;
   readonly begins?: number;
 }
 
@@ -34,6 +35,7 @@ function held(position: number, { peer, first = 0, next, datumBytes = 10, ...res
     offer,
     rttMs: rest.rttMs,
     isResting: rest.isResting ?? false,
+    isSlow: rest.isSlow ?? false,
     begins: rest.begins ?? Math.max(position, first),
   };
 }
@@ -59,6 +61,15 @@ describe('a plan', () => {
     expect(plan(5, writes, { peer: producer, next: 99 }, { peer: one, next: 99 })).toEqual(
       follow(producer, false),
     );
+  });
+
+  it('uses a slow mirror only if no other replica has the data', () => {
+    const much = { next: 1_000, datumBytes: 3_000 };
+    const slow = { peer: one, ...much, rttMs: 1, isSlow: true };
+    const own = { peer: producer, ...much };
+    expect(plan(0, writes, own, slow, { peer: two, ...much, rttMs: 90 })).toEqual(follow(two, true));
+    expect(plan(0, writes, own, slow)).toEqual(follow(producer, false));
+    expect(plan(0, writes, { ...own, first: 500 }, slow)).toEqual(follow(one, true));
   });
 
   it('fetches much history from the nearest mirror that has enough of it', () => {

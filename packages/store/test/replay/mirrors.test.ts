@@ -27,6 +27,24 @@ async function sendAll(node: Node, numbers: readonly number[]): Promise<void> {
 }
 
 describe('mirrors', () => {
+  it('that send more slowly than the log grows do not keep a replay from catching up', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirroring, producing, reading } = await startNodes(world, 'mirroring', 'producing', 'reading');
+      await producing.store.retain(Blobs, { storage: memory() });
+      const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
+      const producer = producing.streams.producer(Blobs);
+      const blob = new Uint8Array(20_000);
+      await producer.sendMany(range(0, 200).map(() => blob));
+      await world.until(() => mirror.logs[0]?.extent.next === 200);
+      world.faults.slow(mirroring.host, reading.host, { bytesPerSecond: 200_000 });
+      let isCaughtUp = false;
+      void takeToMark(reading.store.replay(Blobs)).then(() => {
+        isCaughtUp = true;
+      });
+      for (let count = 0; count < 160; count++) await Promise.all([producer.send(blob), world.sleep(50)]);
+      expect(isCaughtUp).toBe(true);
+    }));
+
   it('store the same log, and serve it after its producer has stopped', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { mirrorNode, producerNode, consumerNode } = await startNodes(

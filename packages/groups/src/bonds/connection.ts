@@ -3,6 +3,7 @@ import { DecodeError, type GroupId, type PeerId, TurnBudget, toError } from '@mo
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { BondEnd, BondedGroup } from './bond.ts';
+import { BulkQueue } from './bulk-queue.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
 import type { ConnectionHost } from './connection-host.ts';
 import { DetectorChoice } from './detector-choice.ts';
@@ -42,6 +43,7 @@ export class BondConnection {
   /** The entry of this node that was last sent to the peer. */
   #reportedEntry: Uint8Array | undefined;
   #bulkLink: Link<Uint8Array> | undefined;
+  #bulkQueue: BulkQueue | undefined;
   #isEnded = false;
   #hasBonded = false;
   readonly #detector: DetectorChoice;
@@ -58,7 +60,7 @@ export class BondConnection {
     const own = { self: host.self, instance: host.instance, beatIntervalMs: host.settings.beatIntervalMs };
     this.#handshake = new Handshake({ ...own, runtime, peer: this.peer, role: this.role });
     this.openedAtMs = runtime.now();
-    const beat = (): void => void this.#sendOn(link, BEAT);
+    const beat = (): void => void this.#send(BEAT);
     this.heartbeat = new Heartbeat({ runtime, settings: host.settings, beat });
     this.#detector = new DetectorChoice({
       heartbeat: this.heartbeat,
@@ -85,7 +87,7 @@ export class BondConnection {
         this.reviewDetector();
       },
       send: (frame) => this.#sendControl(frame),
-      sendBulk: (frame) => this.#sendOn(this.#bulkLink, frame),
+      sendBulk: (session, frame) => this.#bulkQueue?.send(session, frame) ?? false,
     });
   }
 
@@ -127,6 +129,7 @@ export class BondConnection {
       return;
     }
     this.#bulkLink = bulkLink;
+    this.#bulkQueue = new BulkQueue(bulkLink);
     this.#host.scope.spawn('bulk link', () => this.#read(bulkLink, (bytes) => this.#onBulkFrame(bytes)));
     for (const session of this.sessions.all) session.establish();
   }
@@ -216,6 +219,7 @@ export class BondConnection {
   close(code: number, reason: string): void {
     if (this.#isEnded) return;
     void this.link.close(code, reason);
+    this.#bulkQueue?.flush();
     void this.#bulkLink?.close(code, reason);
     this.#finish({ kind: code === 0 ? 'closed' : 'refused', code, reason });
   }
@@ -384,11 +388,10 @@ export class BondConnection {
 
   #sendControl(frame: Uint8Array): boolean {
     this.heartbeat.sent();
-    return this.#sendOn(this.link, frame);
+    return this.#send(frame);
   }
 
-  #sendOn(link: Link<Uint8Array> | undefined, frame: Uint8Array): boolean {
-    if (link === undefined || link.end !== undefined || this.#isEnded) return false;
-    return link.trySendEncoded(frame);
+  #send(frame: Uint8Array): boolean {
+    return this.link.end === undefined && !this.#isEnded && this.link.trySendEncoded(frame);
   }
 }

@@ -19,7 +19,7 @@ export interface GroupSessionHost {
   /** Called when a bond begins, ends, or needs another failure detector. */
   readonly onDetector: (before: FailureDetector | undefined, now: FailureDetector | undefined) => void;
   readonly send: (frame: Uint8Array) => boolean;
-  readonly sendBulk: (frame: Uint8Array) => boolean;
+  readonly sendBulk: (session: GroupSession, frame: Uint8Array) => boolean;
 }
 
 /** One group on a connection. The session starts with the first proof from either side and ends when the group is left or refused. */
@@ -151,7 +151,7 @@ class LiveBond implements Bond {
   }
 
   sendBulk(frame: Uint8Array): boolean {
-    return this.isAlive && this.#host.sendBulk(frame);
+    return this.isAlive && this.#host.sendBulk(this.#session, frame);
   }
 
   detectBy(detector: FailureDetector): void {

@@ -112,7 +112,7 @@ describe('a voter that lags', () => {
       const { nodes, disks } = await startOnDisks(world);
       const leader = leaderOf(nodes) as Node;
       disks[nodes.findIndex((node) => node !== leader)]?.stall(3_000);
-      // Sessions and keepalives are entries as well.
+      // Sessions are entries as well.
       await put(leader, BEHIND - 3);
       await world.sleep(2_000);
       expect(leader.group.stats.voters).toHaveLength(3);

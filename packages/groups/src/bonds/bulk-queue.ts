@@ -1,0 +1,81 @@
+import { IndexedQueue } from '@mosaik/primitives';
+import type { Link } from '@mosaik/transport';
+import { bulkProtocol } from './protocol.ts';
+
+/** Unsent bytes of the link from which on further frames wait for their turn. */
+const UNSENT_BYTES = 256 * 1024;
+/** Size up to which a frame may overtake the waiting frames of other groups. */
+const SMALL_FRAME_BYTES = 4 * 1024;
+/** Total size of the frames that may overtake a turn. Otherwise many small frames would stop all large ones. */
+const OVERTAKING_BYTES = 64 * 1024;
+
+type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {
+  readonly stats: { readonly unsentBytes: number };
+};
+
+/**
+ * Sends the frames of all groups on a bulk link. While the link is congested, the groups take turns, and small frames go first. Otherwise
+ * a burst of one group would delay the commands of all others, such as the renewal of a lock. Each group keeps its order.
+ */
+export class BulkQueue {
+  readonly #link: BulkLink;
+  /** The waiting frames of each group that has some, in the order of their turns. */
+  readonly #waiting = new Map<object, IndexedQueue<Uint8Array>>();
+  #bytes = 0;
+  #overtakingBytes = 0;
+
+  constructor(link: BulkLink) {
+    this.#link = link;
+  }
+
+  /** Returns false if the link has ended, or too many frames wait. */
+  send(group: object, frame: Uint8Array): boolean {
+    const link = this.#link;
+    if (link.end !== undefined) return false;
+    const isIdle = this.#waiting.size === 0;
+    if (isIdle && this.#hasRoom) return link.trySendEncoded(frame);
+    const own = this.#waiting.get(group);
+    if (own === undefined && frame.length <= SMALL_FRAME_BYTES && this.#overtakingBytes < OVERTAKING_BYTES) {
+      this.#overtakingBytes += frame.length;
+      return link.trySendEncoded(frame);
+    }
+    if (this.#bytes + frame.length > bulkProtocol.sendBufferBytes) return false;
+    const frames = own ?? new IndexedQueue();
+    frames.push(frame);
+    this.#waiting.set(group, frames);
+    this.#bytes += frame.length;
+    if (isIdle) void this.#run();
+    return true;
+  }
+
+  /** Passes all waiting frames to the link, which is about to be closed. */
+  flush(): void {
+    this.#takeTurns(() => true);
+  }
+
+  get #hasRoom(): boolean {
+    return this.#link.stats.unsentBytes < UNSENT_BYTES;
+  }
+
+  async #run(): Promise<void> {
+    while (this.#waiting.size > 0) {
+      await this.#link.flushed().catch(() => {});
+      this.#overtakingBytes = 0;
+      this.#takeTurns(() => this.#hasRoom || this.#link.end !== undefined);
+    }
+  }
+
+  /** Sends the frames of one group after the other. A group whose frames do not all fit moves to the end. */
+  #takeTurns(maySend: () => boolean): void {
+    for (const [group, frames] of this.#waiting) {
+      if (!maySend()) return;
+      do {
+        const frame = frames.shift() as Uint8Array;
+        this.#bytes -= frame.length;
+        if (this.#link.end === undefined) this.#link.trySendEncoded(frame);
+      } while (frames.length > 0 && maySend());
+      this.#waiting.delete(group);
+      if (frames.length > 0) this.#waiting.set(group, frames);
+    }
+  }
+}

@@ -60,6 +60,9 @@ export class LogSource {
   #isCaughtUp = false;
   #isOver = false;
   #hasMoved = false;
+  #isSinkFull = false;
+  /** Time for which the sink was full in the current interval of {@link PACE_MS}, in ms. */
+  #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
   #why = 'not begun';
@@ -251,17 +254,22 @@ export class LogSource {
   /** Resolves when a mirror is too slow to reach the end of the growing log soon, and another replica has the data. */
   async #untilOutpaced(mirror: PeerId, signal: AbortSignal): Promise<void> {
     const { replicas, identity, scope } = this.#options;
-    let before: { readonly position: Sequence; readonly end: Sequence } | undefined;
+    let first: { readonly position: Sequence; readonly end: Sequence } | undefined;
     while (true) {
+      this.#sinkMs = 0;
       await sleep(scope.runtime, PACE_MS, { signal });
+      // A slow reader says nothing about the mirror.
+      if (this.#isSinkFull || this.#sinkMs > PACE_MS / 2) {
+        first = undefined;
+        continue;
+      }
       await replicas.refresh({ signal }, identity.producer);
-      const position = this.#position;
       const end = endOf(replicas.offersOf(identity.producer, identity.log).map(({ offer }) => offer));
-      if (before !== undefined && position - before.position < PACE_FACTOR * (end - before.end))
-        this.#health.wasSlow(mirror);
+      first ??= { position: this.#position, end };
+      const received = this.#position - first.position;
+      if (received > 0 && received < PACE_FACTOR * (end - first.end)) this.#health.wasSlow(mirror);
       const plan = this.#plan();
       if (this.#health.isSlow(mirror) && plan.kind === 'follow' && plan.peer !== mirror) return;
-      before = { position, end };
     }
   }
 
@@ -294,7 +302,20 @@ export class LogSource {
     invariant(from === this.#position && block.first <= from, 'a block does not follow on what came before');
     this.#position = block.next;
     this.#hasMoved = true;
-    return this.#options.sink.deliver(block, from)?.then(() => undefined);
+    const accepted = this.#options.sink.deliver(block, from);
+    return accepted && this.#waitForSink(accepted);
+  }
+
+  async #waitForSink(accepted: Promise<unknown>): Promise<undefined> {
+    const { runtime } = this.#options.scope;
+    const startMs = runtime.now();
+    this.#isSinkFull = true;
+    try {
+      await accepted;
+    } finally {
+      this.#isSinkFull = false;
+      this.#sinkMs += runtime.now() - startMs;
+    }
   }
 
   #isBelow(peer: PeerId, first: Sequence): boolean {

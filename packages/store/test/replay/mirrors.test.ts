@@ -27,6 +27,24 @@ async function sendAll(node: Node, numbers: readonly number[]): Promise<void> {
 }
 
 describe('mirrors', () => {
+  it('keep serving a replay whose reader pauses while the log grows', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirroring, producing, reading } = await startNodes(world, 'mirroring', 'producing', 'reading');
+      await producing.store.retain(Blobs, { storage: memory() });
+      const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
+      const producer = producing.streams.producer(Blobs);
+      const blob = new Uint8Array(100_000);
+      await producer.sendMany(range(0, 300).map(() => blob));
+      await world.until(() => mirror.logs[0]?.extent.next === 300);
+      world.faults.slow(producing.host, reading.host, { bytesPerSecond: 200_000 });
+      const records = reading.store.replay(Blobs).records();
+      for (let count = 0; count < 20; count++)
+        await Promise.all([producer.send(blob), records.next(), world.sleep(500)]);
+      const startMs = world.now;
+      for (let count = 0; count < 270; count++) await records.next();
+      expect(world.now - startMs).toBeLessThan(2_000);
+    }));
+
   it('that send more slowly than the log grows do not keep a replay from catching up', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { mirroring, producing, reading } = await startNodes(world, 'mirroring', 'producing', 'reading');

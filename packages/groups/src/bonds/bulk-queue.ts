@@ -39,7 +39,8 @@ export class BulkQueue {
       this.#overtakingBytes += frame.length;
       return link.trySendEncoded(frame);
     }
-    if (this.#bytes + frame.length > bulkProtocol.sendBufferBytes) return false;
+    // The last frame may exceed the limit. Otherwise smaller frames would always take the room that a large one needs.
+    if (this.#bytes >= bulkProtocol.sendBufferBytes) return false;
     const frames = own ?? new IndexedQueue();
     frames.push(frame);
     this.#waiting.set(group, frames);

@@ -61,7 +61,8 @@ describe('the queue of a congested bulk link', () => {
 
   it('refuses large frames beyond 32 MiB, but no small ones of other groups', () => {
     const { send } = start();
-    for (let count = 0; count < 33; count++) expect(send('a', KIB)).toBe(true);
+    for (let count = 0; count < 32; count++) expect(send('a', KIB)).toBe(true);
+    expect(send('b', 8 * KIB)).toBe(true);
     expect([send('a', 1), send('b', KIB), send('c', 1)]).toEqual([false, false, true]);
   });
 

@@ -119,7 +119,7 @@ export function lockWrites(writer: Writer): LockWrites {
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
     return await LockClaim.create(writer, { leaseMs, signal });
   };
-  const turns = new Conflicts();
+  const turns = new Conflicts('lock');
   return {
     async acquire(options = {}) {
       while (true) {

@@ -1,5 +1,10 @@
-import { onAbort } from '@mosaik/primitives';
+import { createLog, onAbort } from '@mosaik/primitives';
 import type { CommandCondition, CommandOperation } from '../state/command.ts';
+
+const log = createLog('collections');
+
+/** Number of conflicts of one write after which an alert reports that it starves. */
+const STARVING_CONFLICTS = 200;
 
 /** An entry, or without a key a whole collection. */
 type Contended = Pick<CommandCondition, 'in' | 'key'>;
@@ -14,6 +19,22 @@ type Signals = readonly (AbortSignal | undefined)[];
 export class Conflicts {
   /** The writes that wait for each place at which another one has the turn. */
   readonly #waiting = new Map<string, Set<() => void>>();
+  readonly #name: string;
+
+  /** @param name of the collection or space, for alerts. */
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  /** Counts a failed attempt. Nodes do not take turns with each other, so a write may always lose. */
+  count(turn: ConflictTurn): void {
+    if (++turn.conflicts !== STARVING_CONFLICTS) return;
+    log.alert(
+      'a write to "%s" has had %d conflicts and is tried again, because other nodes change the same data faster. Remedy: let all writers hold a lock, or give each its own key',
+      this.#name,
+      STARVING_CONFLICTS,
+    );
+  }
 
   /** Begins a write. Dispose the result when it has ended. */
   begin(signals: Signals): ConflictTurn {
@@ -27,6 +48,7 @@ export class Conflicts {
     while (true) {
       const result = await attempt();
       if (result !== undefined) return result;
+      this.count(turn);
       await turn.take(place);
     }
   }
@@ -37,6 +59,8 @@ class ConflictTurn implements Disposable {
   readonly #waiting: Map<string, Set<() => void>>;
   readonly #signals: Signals;
   #held: string | undefined;
+  /** Number of attempts that have failed. */
+  conflicts = 0;
 
   constructor(waiting: Map<string, Set<() => void>>, signals: Signals) {
     this.#waiting = waiting;

@@ -50,7 +50,7 @@ const EMPTY = new GroupState();
  */
 export class CollectionsReplica {
   readonly feed: ChangeFeed;
-  readonly conflicts: Conflicts = new Conflicts();
+  readonly conflicts: Conflicts;
   readonly handles: HandleLeases = new HandleLeases(this);
   /** Peer id of this node. */
   readonly by: PeerId;
@@ -87,6 +87,7 @@ export class CollectionsReplica {
     readonly name: string;
   }) {
     this.#name = options.name;
+    this.conflicts = new Conflicts(options.name);
     this.feed = new ChangeFeed(options.runtime, () => this.state);
     this.by = options.by;
     this.#dataVersion = options.dataVersion;

@@ -67,6 +67,7 @@ export class Transactions {
       const command = { if: request.if, do: withPutsJoined(request.do) };
       const { lineage, at, failed } = await replica.execute(command, { signal });
       if (failed === undefined) return { version: versionOf({ lineage, at }), value };
+      replica.conflicts.count(turn);
       await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
     }
   }

@@ -1,4 +1,4 @@
-import type { Timer } from '@mosaik/primitives';
+import { createLog, shortId, type Timer } from '@mosaik/primitives';
 import type { Configuration, ConfigurationInForce, MemberId, Status } from '@mosaik/raft';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import { endangersRestart, type VoterState } from '../membership/reconfiguration.ts';
@@ -6,6 +6,10 @@ import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
 import type { Components, LogIncarnation } from './log-incarnation.ts';
 
+const log = createLog('groups:member');
+
+/** Maximum number of further times that a member waits for `leaveTimeoutMs` while it passes on the only copy of the state. */
+const EXTENSIONS_MAX = 11;
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;
 
@@ -143,17 +147,17 @@ export function endsLog(member: MemberContext): boolean {
   return member.peers.all().every(({ status }) => status.preference === 'observer');
 }
 
-/** Waits until the other members have taken over from a leaving member, for at most `leaveTimeoutMs` and until `hurry` is aborted. */
+/** Waits until the other members have taken over from a leaving member, until its time is up or `hurry` is aborted. */
 export async function untilOut(
   member: MemberContext,
   leaving: GracefulLeave,
   hurry: AbortSignal,
 ): Promise<void> {
-  const { changes, runtime, settings } = member;
+  const { changes } = member;
   const hasBegun = changes.condition('the group knows that this member leaves', () => leaving.isAnnounced);
   const isOutNow = changes.condition('the group no longer needs this member', () => isOut(member, leaving));
   const limit = new AbortController();
-  const timer = runtime.setTimer(settings.leaveTimeoutMs, () => limit.abort());
+  const timer = startLimit(member, () => limit.abort());
   const signal = AbortSignal.any([limit.signal, hurry]);
   // A leader transfers its leadership at once. Its next regular review would be up to 100 ms later.
   void hasBegun.wait({ signal }).then(
@@ -166,6 +170,48 @@ export async function untilOut(
   // A combined signal with a pending wait is never collected, and neither is the member.
   limit.abort();
   leaving.stop();
+}
+
+/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members fetch a state that would be lost with this one. */
+function startLimit(member: MemberContext, onEnd: () => void): Pick<Timer, 'cancel'> {
+  const { runtime, settings } = member;
+  let timer: Timer;
+  const wait = (extensions: number, before: number | undefined): void => {
+    timer = runtime.setTimer(settings.leaveTimeoutMs, () => {
+      const progress = progressOfHandover(member);
+      if (progress !== undefined && progress !== before && extensions < EXTENSIONS_MAX)
+        return wait(extensions + 1, progress);
+      if (progress !== undefined)
+        log.alert(
+          '%s leaves before another writer has received its state in memory, which is lost. Remedy: increase leaveTimeoutMs, or store the group on disk',
+          shortId(member.id),
+        );
+      onEnd();
+    });
+  };
+  wait(0, progressOfHandover(member));
+  return { cancel: () => timer.cancel() };
+}
+
+/**
+ * Returns a number that grows while members that stay receive the state of this one. Undefined unless they wait for it, and it is in memory
+ * and only at members that leave.
+ */
+function progressOfHandover(member: MemberContext): number | undefined {
+  const { peers, works } = member;
+  if (works === undefined || !member.isEphemeral()) return undefined;
+  const { id, configuration, followers } = works.replica.status;
+  const staying = peers
+    .writers()
+    .filter(({ status }) => !status.isLeaving && status.preference !== 'observer');
+  const isLastCopy = configuration.configuration.voters.every(
+    (voter) => voter === id || peers.isLeaving(voter),
+  );
+  if (!isLastCopy || !staying.some(({ status }) => member.isOurs(status.member))) return undefined;
+  return followers.reduce(
+    (sum, { match }) => sum + match,
+    works.server.servedChunks + works.server.servedEntries,
+  );
 }
 
 /**

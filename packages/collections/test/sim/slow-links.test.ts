@@ -20,6 +20,7 @@ it('a burst of writes to a map does not end a lock that is renewed over the same
 
 it.each([
   ['passes its state on', 500_000, 0],
+  ['passes its state on', 150_000, 0],
   ['reports that its state is lost', 50_000, 1],
 ])(
   'the only writer in memory %s if it closes while a newcomer fetches at %d B/s',

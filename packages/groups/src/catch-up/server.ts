@@ -37,7 +37,6 @@ export class CatchUpServer {
   readonly #readers: OpenSnapshots;
   /** Number of snapshot chunks served, for statistics. */
   servedChunks = 0;
-  servedEntries = 0;
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -97,7 +96,6 @@ export class CatchUpServer {
 
   async #sendEntries({ id, from, to }: Question & { kind: 'entriesAsk' }, reply: Reply): Promise<void> {
     const entries = await this.#entries(from, to);
-    this.servedEntries += entries.length;
     reply({ kind: 'entries', id, from, entries });
     this.#options.log.free?.(entries);
   }

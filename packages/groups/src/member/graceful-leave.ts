@@ -5,6 +5,7 @@ import { endangersRestart, type VoterState } from '../membership/reconfiguration
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
 import type { Components, LogIncarnation } from './log-incarnation.ts';
+import type { BondedPeer } from './peers.ts';
 
 const log = createLog('groups:member');
 
@@ -172,46 +173,43 @@ export async function untilOut(
   leaving.stop();
 }
 
-/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members fetch a state that would be lost with this one. */
+/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members take over a state that would be lost with this one. */
 function startLimit(member: MemberContext, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
-  const wait = (extensions: number, before: number | undefined): void => {
+  const wait = (extensions: number, wasLastCopy: boolean): void => {
     timer = runtime.setTimer(settings.leaveTimeoutMs, () => {
-      const progress = progressOfHandover(member);
-      if (progress !== undefined && progress !== before && extensions < EXTENSIONS_MAX)
-        return wait(extensions + 1, progress);
-      if (progress !== undefined)
+      // A successor that has just become a voter still needs the vote of this member.
+      const isNeeded = (wasLastCopy || isLastCopy(member)) && isHandingOver(member);
+      if (isNeeded && extensions < EXTENSIONS_MAX) return wait(extensions + 1, true);
+      if (isNeeded)
         log.alert(
-          '%s leaves before another writer has received its state in memory, which is lost. Remedy: increase leaveTimeoutMs, or store the group on disk',
+          '%s leaves before another writer has taken over its state in memory, which is lost. Remedy: increase leaveTimeoutMs, or store the group on disk',
           shortId(member.id),
         );
       onEnd();
     });
   };
-  wait(0, progressOfHandover(member));
+  wait(0, isLastCopy(member));
   return { cancel: () => timer.cancel() };
 }
 
-/**
- * Returns a number that grows while members that stay receive the state of this one. Undefined unless they wait for it, and it is in memory
- * and only at members that leave.
- */
-function progressOfHandover(member: MemberContext): number | undefined {
-  const { peers, works } = member;
-  if (works === undefined || !member.isEphemeral()) return undefined;
-  const { id, configuration, followers } = works.replica.status;
-  const staying = peers
-    .writers()
-    .filter(({ status }) => !status.isLeaving && status.preference !== 'observer');
-  const isLastCopy = configuration.configuration.voters.every(
-    (voter) => voter === id || peers.isLeaving(voter),
-  );
-  if (!isLastCopy || !staying.some(({ status }) => member.isOurs(status.member))) return undefined;
-  return followers.reduce(
-    (sum, { match }) => sum + match,
-    works.server.servedChunks + works.server.servedEntries,
-  );
+/** Whether all voters leave and have their logs in memory. */
+function isLastCopy(member: MemberContext): boolean {
+  const { voters = [] } = member.works?.replica.status.configuration.configuration ?? {};
+  return voters
+    .map((id) => voterState(member, id))
+    .every(({ isLeaving, isEphemeral }) => isLeaving && isEphemeral);
+}
+
+/** Whether this member still has its vote, and a member that stays could take it. */
+function isHandingOver(member: MemberContext): boolean {
+  const own = member.works?.replica.status;
+  if (own === undefined) return false;
+  const { configuration, isCommitted } = own.configuration;
+  const isSuccessor = ({ status }: BondedPeer): boolean =>
+    !status.isLeaving && status.preference !== 'observer' && member.isOurs(status.member);
+  return (configuration.voters.includes(own.id) || !isCommitted) && member.peers.writers().some(isSuccessor);
 }
 
 /**

@@ -129,7 +129,10 @@ function follow(
 ): void {
   const at = record.type === 'gap' ? record.from : record.offset;
   const latest = known.next ?? (isFromStart ? book.removableBelow : Number.POSITIVE_INFINITY);
-  if (known.isOver) throw new Error(`${record.type} at ${at} of the log ${record.log}, which is over`);
+  // An ended log continues if a mirror with more of it becomes reachable, but it does not end twice in a row.
+  if (known.isOver && record.type === 'gap' && record.to === undefined)
+    throw new Error(`the log ${record.log} has ended twice at ${at}`);
+  known.isOver = false;
   if (at > latest || at < (known.next ?? 0))
     throw new Error(`${record.type} at ${at} of ${record.log}, not at ${latest}`);
   if (record.type === 'gap') {

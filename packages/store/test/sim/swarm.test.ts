@@ -17,6 +17,9 @@ describe('a swarm of producers, mirrors and late joiners', () => {
     // With few seeds, there may be one with hardly any data.
     if (totals.seeds >= 10) expect(totals.data).toBeGreaterThan(totals.seeds * 300);
   }, 3_600_000);
+
+  it('continues an ended log when a mirror with more of it returns a second later', () =>
+    inWorld({ seed: 1207324754 }, (world) => new Swarm(world).run()));
 });
 
 function count(

@@ -46,7 +46,7 @@ export class Clocks {
     this.#ownAtReadMs = this.#ownMs;
   }
 
-  /** Whether a peer's clock seems to have gone back. This is also so if its message has waited while this process was suspended. */
+  /** Whether a peer's clock seems to have gone back. A message that was delayed by a suspension of this process looks the same. */
   seemsSetBack(peer: PeerId, wallMs: number): boolean {
     const offsetMs = this.#offsets.get(peer) ?? Number.NEGATIVE_INFINITY;
     return wallMs - this.#runtime.now() < offsetMs - this.#toleranceMs;

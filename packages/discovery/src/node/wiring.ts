@@ -153,7 +153,7 @@ export class DiscoveryWiring {
         this.syncer.onConnected(peer, direction);
         if (direction === 'outbound') {
           this.revocations.compareWith(peer);
-          // Otherwise a group could elect a leader whose wrong clock is not corrected yet.
+          // Reads the clock at once. Otherwise a group could elect a leader whose wrong clock is not corrected yet.
           this.probes.compareClocks(peer);
         }
         this.overlay.wake();

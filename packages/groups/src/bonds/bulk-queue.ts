@@ -2,7 +2,7 @@ import { IndexedQueue } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { bulkProtocol } from './protocol.ts';
 
-/** Unsent bytes of the link from which on further frames wait for their turn. */
+/** Frames are queued once the link has this many unsent bytes. */
 const UNSENT_BYTES = 256 * 1024;
 /** Size up to which a frame may overtake the waiting frames of other groups. */
 const SMALL_FRAME_BYTES = 4 * 1024;

@@ -7,7 +7,7 @@ const SLICE_ENTRIES_MAX = 256;
 const SLICE_BYTES = 768 * 1024;
 /** Maximum distance of a requested entry from the first missing one. */
 const AHEAD_ENTRIES_MAX = 4_096;
-/** Size of the entries that wait for earlier ones, from which on only the first missing entries are requested, in bytes. */
+/** Limit for entries that arrived out of order, in bytes. Beyond it, only the first missing entries are requested. */
 const EARLY_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Consecutive entries that are requested together. */

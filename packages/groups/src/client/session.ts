@@ -59,7 +59,7 @@ export class CommandSession {
   readonly #inFlight = new IndexedQueue<PendingCommand>();
   readonly #resends = new Resends();
   #session: number | undefined;
-  /** The latest sessions of this member in the current log lineage, each with the number from which its commands continued in the next one. */
+  /** Recent sessions of this member in the current log lineage. The value is the first sequence number that was resent in the next session. */
   readonly #sessions = new Map<number, number>();
   /** When the session was used last, by the wall clock, which also advances while a computer sleeps. */
   #usedAtMs = 0;
@@ -259,7 +259,7 @@ export class CommandSession {
     this.#startOver();
   }
 
-  /** Lets all commands that are not settled wait for a new session. None of them may have been applied. */
+  /** Queues all unsettled commands for a new session. Requires that none of them was applied. */
   #startOver(): void {
     const [inFlight, waiting] = [this.#inFlight.drain(), this.#waiting.drain()];
     this.#forgetSession();

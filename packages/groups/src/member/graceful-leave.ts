@@ -9,7 +9,7 @@ import type { BondedPeer } from './peers.ts';
 
 const log = createLog('groups:member');
 
-/** Maximum number of further times that a member waits for `leaveTimeoutMs` while it passes on the only copy of the state. */
+/** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over the only copy of the state. */
 const EXTENSIONS_MAX = 11;
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;

@@ -258,7 +258,7 @@ export class LogSource {
     while (true) {
       this.#sinkMs = 0;
       await sleep(scope.runtime, PACE_MS, { signal });
-      // A slow reader says nothing about the mirror.
+      // The reader is the bottleneck, so the mirror's rate is unknown.
       if (this.#isSinkFull || this.#sinkMs > PACE_MS / 2) {
         first = undefined;
         continue;

@@ -11,7 +11,7 @@ export interface SourceCandidate {
   readonly rttMs: number | undefined;
   /** Whether it is in backoff after a failure. */
   readonly isResting: boolean;
-  /** Whether it has sent the log hardly faster than the log grew. */
+  /** Whether it was too slow to keep ahead of the log's growth. */
   readonly isSlow: boolean;
   /** The first offset at or after the position that it has, as far as is known. */
   readonly begins: Sequence;

@@ -106,8 +106,13 @@ export class SubChannel implements Channel {
     this.close({ kind: 'reset', reason });
   }
 
-  /** The next message to send, or undefined if there is none for now. */
-  next(): Uint8Array | undefined {
+  /** Whether a frame waits only for its turn on the shared link. */
+  get hasFrame(): boolean {
+    return this.#held !== undefined && this.#credit > 0;
+  }
+
+  /** Returns the next message to send. Undefined if there is none for now, or if it is a frame with more than `bytesMax`. */
+  next(bytesMax: number = Number.POSITIVE_INFINITY): Uint8Array | undefined {
     if (this.#isReset) {
       this.#isReset = false;
       return encodeShared(SharedKind.Reset, this.id);
@@ -117,7 +122,7 @@ export class SubChannel implements Channel {
     const isAnnouncement = this.#isAnnouncementDue;
     this.#isAnnouncementDue = false;
     if (granted > 0 || isAnnouncement) return encodeCredit(this.id, granted);
-    if (this.#held !== undefined) return this.#credit > 0 ? this.#nextFrame(this.#held) : undefined;
+    if (this.#held !== undefined) return this.#nextFrame(this.#held, bytesMax);
     if (this.#own !== 'ending') return undefined;
     this.#own = 'ended';
     // The owner must not be called synchronously.
@@ -176,12 +181,12 @@ export class SubChannel implements Channel {
     this.#options.events.closed(end);
   }
 
-  #nextFrame(chunks: readonly Uint8Array[]): Uint8Array {
+  #nextFrame(chunks: readonly Uint8Array[], bytesMax: number): Uint8Array | undefined {
+    const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+    if (this.#credit <= 0 || bytes > bytesMax) return undefined;
     const message = encodeShared(SharedKind.Data, this.id, chunks);
-    for (const chunk of chunks) {
-      this.#credit -= chunk.length;
-      releaseBuffer(chunk);
-    }
+    this.#credit -= bytes;
+    for (const chunk of chunks) releaseBuffer(chunk);
     this.#held = undefined;
     return message;
   }

@@ -99,6 +99,45 @@ describe('subscriptions that share a link', () => {
     });
   });
 
+  it('deliver the datum of a quiet stream before the backlog of busy ones', async () => {
+    await inWorld({ seed: 2, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
+      const { producerNode, consumerNode } = await startSharing(world);
+      const busy = numbered.slice(0, 64);
+      for (const definition of busy) readAll(consumerNode.streams.consumer(definition));
+      const seen = readAll(consumerNode.streams.consumer(Items));
+      const producers = busy.map((definition) => producerNode.streams.producer(definition));
+      const quiet = producerNode.streams.producer(Items);
+      await Promise.all([quiet, ...producers].map((producer) => producer.when().online().wait()));
+      const backlog = range(0, 200).map((n) => ({ n, weight: KILOBYTE }));
+      await Promise.all(producers.map((producer) => producer.sendMany(backlog)));
+      await world.sleep(2_000);
+      for (let n = 0; n < 3; n++) {
+        const startMs = world.now;
+        await quiet.send({ n });
+        await world.until(() => seen.length > n);
+        // One frame of each busy stream takes 4 s.
+        expect(world.now - startMs).toBeLessThan(2_000);
+      }
+    });
+  });
+
+  it('let a stream with large datums continue while many others send small ones', async () => {
+    await inWorld({ seed: 2, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
+      const { producerNode, consumerNode } = await startSharing(world);
+      for (const definition of numbered) readAll(consumerNode.streams.consumer(definition));
+      const seen = readAll(consumerNode.streams.consumer(Items));
+      const producers = numbered.map((definition) => producerNode.streams.producer(definition));
+      const large = producerNode.streams.producer(Items);
+      await Promise.all([large, ...producers].map((producer) => producer.when().online().wait()));
+      for (let n = 0; n < 100; n++) {
+        if (n === 50) await large.send({ n: 0, weight: new Uint8Array(200_000) });
+        await Promise.all(producers.map((producer) => producer.send({ n, weight: new Uint8Array(400) })));
+        await world.sleep(100);
+      }
+      expect(numbersOf(seen)).toEqual([0]);
+    });
+  });
+
   it('carry data larger than the window, and end in order', async () => {
     await inWorld({ seed: 3 }, async (world) => {
       const { producerNode, consumerNode } = await startSharing(world);

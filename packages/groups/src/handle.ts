@@ -72,6 +72,8 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   /** Describes the commits of this group in traces. */
   readonly #span: SpanOptions;
   #closing: Promise<void> | undefined;
+  /** All conditions share one error, because creating thousands would pause the event loop. */
+  #endOfConditions: Error | undefined;
   /** Aborted when closing must no longer wait for other members. */
   readonly #hurry = new AbortController();
 
@@ -148,7 +150,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   when(): GroupConditions {
     const member = this.#member;
     const condition = (text: string, check: () => boolean): Condition =>
-      member.changes.condition(text, check, () => this.#end([]));
+      member.changes.condition(text, check, () => (this.#endOfConditions ??= this.#end([])));
     const { leaderChanges } = member;
     return {
       isLeader: () => condition('this member leads', () => member.isLeader),

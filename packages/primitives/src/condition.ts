@@ -84,8 +84,18 @@ export function watchCondition({
         for (const end of ends) end();
       };
     },
-    ended: () => (watch.isClosed ? new ClosedError(closed) : failure?.()),
+    ended: () => (watch.isClosed ? closedErrorOf(watch, closed) : failure?.()),
   });
+}
+
+/** The conditions of a watch share one error, because creating thousands would pause the event loop. */
+const closedErrors = new WeakMap<WatchSource<unknown>, ClosedError>();
+
+function closedErrorOf(watch: WatchSource<unknown>, message: string): ClosedError {
+  const known = closedErrors.get(watch);
+  const error = known?.message === message ? known : new ClosedError(message);
+  closedErrors.set(watch, error);
+  return error;
 }
 
 interface Combination extends Pick<ConditionSource, 'check' | 'ended'> {

@@ -253,6 +253,15 @@ describe('a condition', () => {
     await expect(waiting).rejects.toBeInstanceOf(ClosedError);
   });
 
+  it('creates one error for all conditions of a closed watch', () => {
+    const watch = createWatch(0);
+    watch.close();
+    const endOf = (closed: string) =>
+      watchCondition({ watch, check: () => false, description: 'never', closed }).ended;
+    expect(endOf('the view is closed')).toBe(endOf('the view is closed'));
+    expect(endOf('the replay is closed')?.message).toBe('the replay is closed');
+  });
+
   it('ends a pending read when its iteration is left', async () => {
     const states = over(createWatch(0), 1).transitions();
     await states.next();

@@ -60,6 +60,7 @@ function tick(s: State): void {
 function persisted(s: State, token: WriteToken): void {
   const { messages, snapshot } = s.writes.persisted(token);
   s.stalledTicks = 0;
+  s.lastIndexAtSync = s.log.last.index;
   if (snapshot) {
     s.outbox.restore = snapshot;
     s.delivered = snapshot.index;
@@ -93,7 +94,7 @@ function snapshotAt(s: State, index: LogIndex): SnapshotMeta | undefined {
 
 function reportUnreachable(s: State, member: MemberId): void {
   const follower = s.lead && progressOf(s.lead, member);
-  if (follower) follower.transitTicks = 0;
+  follower?.forgetProbe();
   if (follower?.state !== 'replicate') return;
   follower.becomeProbe((follower.match + 1) as LogIndex);
   follower.isPaused = true;

@@ -3,11 +3,11 @@
 import type { PreVoteRequest, PreVoteResponse, TimeoutNow, VoteRequest, VoteResponse } from './messages.ts';
 import { tallyOf } from './quorum.ts';
 import {
+  awaitElection,
   becomeCandidate,
   becomeFollower,
   becomeLeader,
   becomePreCandidate,
-  restartElectionTimer,
   timeoutFactor,
 } from './roles.ts';
 import {
@@ -133,10 +133,11 @@ function campaign(s: State, isTransfer: boolean): void {
 function castVote(s: State, candidate: MemberId): void {
   if (s.vote === undefined) {
     s.vote = candidate;
+    s.openElections++;
     s.writes.hardStateChanged();
   }
   if (s.role === 'preCandidate') becomeFollower(s, s.term, undefined);
-  else restartElectionTimer(s);
+  awaitElection(s);
 }
 
 /** Counts the first vote of each voter. If the election is lost, this member becomes a follower. */

@@ -6,8 +6,8 @@ import type { Progress } from './progress.ts';
 import { assignRound, confirmReads } from './reads.ts';
 import { becomeFollower } from './roles.ts';
 import { sendAppend } from './send-append.ts';
-import { isDiskStalled, type Lead, progressOf, type State, send } from './state.ts';
-import { continueTransfer, tickTransfer, transferFromStalledDisk } from './transfer.ts';
+import { type Lead, progressOf, type State, send } from './state.ts';
+import { continueTransfer, tickStall, tickTransfer } from './transfer.ts';
 import type { LogIndex, Term } from './types.ts';
 
 /**
@@ -15,11 +15,14 @@ import type { LogIndex, Term } from './types.ts';
  * add another copy of the probe.
  */
 const PROBE_BYTES_PER_HEARTBEAT = 64 * 1024;
+/** A probe up to this size is repeated without checking whether it was lost. */
+const SMALL_PROBE_BYTES = 4 * 1024;
 
 /** Processes a tick on a leader. */
 export function tickLead(s: State, lead: Lead): void {
   for (const follower of lead.followers) {
     follower.silentTicks++;
+    if (follower.match < s.commit) follower.stalledTicks++;
     if (follower.transitTicks > 0) follower.transitTicks--;
   }
   if (s.options.rules.checksQuorum && !hasRecentQuorum(s, lead)) {
@@ -27,7 +30,7 @@ export function tickLead(s: State, lead: Lead): void {
     return;
   }
   tickTransfer(s, lead);
-  if (isDiskStalled(s)) transferFromStalledDisk(s, lead);
+  tickStall(s, lead);
   if (++lead.heartbeatTicks < s.options.heartbeatTicks) return;
   lead.heartbeatTicks = 0;
   lead.isHeartbeatDue = true;
@@ -81,6 +84,7 @@ function acknowledge(s: State, follower: Progress, match: LogIndex): void {
 
 /** Processes a rejected append: moves back to a position where the logs may match. */
 function rejected(s: State, follower: Progress, { index, hint }: AppendRejection): void {
+  if (index === follower.probeEnd) follower.forgetProbe();
   const isStale =
     follower.state === 'catchingUp' ||
     index <= follower.match ||
@@ -138,8 +142,14 @@ function sendEntries(s: State, follower: Progress, withholdsCommit: boolean): vo
 
 function sendProbe(s: State, follower: Progress): void {
   if (follower.isPaused || follower.next > s.log.last.index) return;
-  const { bytes } = sendAppend(s, follower, follower.next, s.options.appendBytesMax);
   follower.isPaused = true;
+  if (follower.probeEnd !== undefined) {
+    // Appends keep their order, so the follower rejects this empty one only if it has not stored the probe.
+    sendAppend(s, follower, (follower.probeEnd + 1) as LogIndex, 0);
+    return;
+  }
+  const { last, bytes } = sendAppend(s, follower, follower.next, s.options.appendBytesMax);
+  if (bytes > SMALL_PROBE_BYTES) follower.probeEnd = last;
   follower.transitTicks = Math.floor(bytes / PROBE_BYTES_PER_HEARTBEAT) * s.options.heartbeatTicks;
 }
 

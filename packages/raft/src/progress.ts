@@ -31,12 +31,16 @@ export class Progress {
   isPaused = false;
   /** Ticks for which the last probe may still be in transit because of its size. It is not considered lost before. */
   transitTicks = 0;
+  /** Last index of a large probe that is not known to be lost. It may wait in a queue for much longer than its size suggests. */
+  probeEnd: LogIndex | undefined;
   /** The highest commit index that was sent to the follower. */
   reportedCommit: LogIndex = 0 as LogIndex;
   /** The last heartbeat round that the follower answered. */
   answeredRound = 0;
   /** Ticks since the last message of this term from the follower. */
   silentTicks = 0;
+  /** Ticks for which the follower has lacked committed entries, and has stored no further entry. */
+  stalledTicks = 0;
   readonly #window: Window;
   /** Last index and size of each unacknowledged append, oldest first. */
   #inflight: { readonly last: LogIndex; readonly bytes: number }[] = [];
@@ -70,6 +74,12 @@ export class Progress {
     this.#become('catchingUp', (this.match + 1) as LogIndex);
   }
 
+  /** Records that the last probe is no longer in transit. */
+  forgetProbe(): void {
+    this.transitTicks = 0;
+    this.probeEnd = undefined;
+  }
+
   sent(last: LogIndex, bytes: number): void {
     invariant(this.state === 'replicate' && last >= this.next, 'appends are sent in order');
     this.next = (last + 1) as LogIndex;
@@ -81,9 +91,10 @@ export class Progress {
   acknowledged(match: LogIndex): boolean {
     if (match <= this.match) return false;
     this.match = match;
+    this.stalledTicks = 0;
     if (this.next <= match) {
       this.next = (match + 1) as LogIndex;
-      this.transitTicks = 0;
+      this.forgetProbe();
     }
     let done = 0;
     for (const each of this.#inflight) {
@@ -99,7 +110,7 @@ export class Progress {
     this.state = state;
     this.next = next;
     this.isPaused = false;
-    this.transitTicks = 0;
+    this.forgetProbe();
     this.#inflight = [];
     this.#inflightBytes = 0;
   }

@@ -6,6 +6,9 @@ import { Progress } from './progress.ts';
 import { type Lead, othersInForce, type State, send } from './state.ts';
 import type { Entry, EntryKind, LogIndex, MemberId, Term } from './types.ts';
 
+/** Maximum factor by which elections without a result extend the next one. */
+const ELECTION_BACKOFF_MAX = 16;
+
 /** Becomes a follower in `term`, with or without a known leader. */
 export function becomeFollower(s: State, term: Term, leader: MemberId | undefined): void {
   invariant(term >= s.term, `the term would fall from ${s.term} to ${term}`);
@@ -21,6 +24,7 @@ export function becomeFollower(s: State, term: Term, leader: MemberId | undefine
   s.role = 'follower';
   s.lead = undefined;
   s.leader = leader;
+  if (leader !== undefined) s.openElections = 0;
   s.votes.clear();
   restartElectionTimer(s);
 }
@@ -40,7 +44,8 @@ export function becomeCandidate(s: State): void {
   s.role = 'candidate';
   s.leader = undefined;
   s.votes.clear();
-  restartElectionTimer(s);
+  s.openElections++;
+  awaitElection(s);
 }
 
 /** Starts to lead, and appends an entry of the new term at once, so that earlier entries can be committed (Raft §8). */
@@ -49,6 +54,7 @@ export function becomeLeader(s: State): void {
   invariant(s.writes.isHardStateDurable, 'a member cannot lead before its term is durable');
   s.role = 'leader';
   s.leader = s.id;
+  s.openElections = 0;
   s.votes.clear();
   const next = (s.log.last.index + 1) as LogIndex;
   s.lead = {
@@ -62,6 +68,7 @@ export function becomeLeader(s: State): void {
     waiting: [],
     readsOf: new Map(),
     transfer: undefined,
+    aheadTicks: 0,
   };
   appendFirst(s);
 }
@@ -93,6 +100,15 @@ export function restartElectionTimer(s: State): void {
   const { electionTicks, random } = s.options;
   s.electionTicks = 0;
   s.electionTimeout = Math.floor((electionTicks + Math.floor(random() * electionTicks)) * timeoutFactor(s));
+}
+
+/**
+ * Restarts the election timer after a vote. From the third election without a leader on, each gets twice the time of the previous one.
+ * Otherwise a voter with a slow disk would store each vote only after the next election has begun.
+ */
+export function awaitElection(s: State): void {
+  restartElectionTimer(s);
+  s.electionTimeout *= Math.min(ELECTION_BACKOFF_MAX, 2 ** Math.max(0, s.openElections - 2));
 }
 
 /** The factor by which this member waits longer than others before it starts an election. */

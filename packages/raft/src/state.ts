@@ -48,6 +48,8 @@ export interface Lead {
   /** Number of reads in these three lists, by the member that requested them. */
   readonly readsOf: Map<MemberId, number>;
   transfer: Transfer | undefined;
+  /** Ticks for which another voter has had entries after `lastIndexAtSync`. */
+  aheadTicks: number;
 }
 
 /** The complete state of a member. Only functions of this folder change it, and each input runs to completion. */
@@ -84,8 +86,12 @@ export interface State {
   /** Ticks without a message after which a member is considered unreachable: `electionTicks`, or more on slow networks. */
   silenceTicks: number;
   votes: Map<MemberId, boolean>;
+  /** Number of terms in which this member has voted since it last knew a leader. */
+  openElections: number;
   /** Ticks since the last write became durable, while others are pending. */
   stalledTicks: number;
+  /** The last index of the log when the last write became durable. */
+  lastIndexAtSync: LogIndex;
   lead: Lead | undefined;
   readonly outbox: PendingOutput;
 }
@@ -133,7 +139,9 @@ export function createState(given: RaftOptions & TestOptions): State {
     electionTimeout: 0,
     silenceTicks: options.electionTicks,
     votes: new Map(),
+    openElections: 0,
     stalledTicks: 0,
+    lastIndexAtSync: log.last.index,
     lead: undefined,
     outbox: {
       messages: [],

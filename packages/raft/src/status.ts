@@ -75,11 +75,12 @@ export class LiveStatus implements Status {
 
 function followersOf(s: State): FollowerStatus[] {
   const { followers = [] } = s.lead ?? {};
-  return followers.map(({ id, state, match, reportedCommit, silentTicks }) => ({
+  return followers.map(({ id, state, match, reportedCommit, silentTicks, stalledTicks }) => ({
     id,
     state,
     match,
     reportedCommit,
     silentTicks,
+    stalledTicks,
   }));
 }

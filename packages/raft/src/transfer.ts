@@ -1,8 +1,11 @@
 // Leadership transfer (dissertation §3.10).
 
 import type { TransferResult } from './raft.ts';
-import { type Lead, progressOf, type State, send } from './state.ts';
+import { isDiskStalled, type Lead, progressOf, type State, send } from './state.ts';
 import type { MemberId } from './types.ts';
+
+/** Number of election timeouts for which a voter must be ahead of a stalled leader at most. Its own disk may have stalled for an hour, too. */
+const AHEAD_TIMEOUTS_MAX = 8;
 
 export function transferLeadership(s: State, to: MemberId): TransferResult {
   const { lead, leader } = s;
@@ -32,18 +35,19 @@ export function tickTransfer(s: State, lead: Lead): void {
 }
 
 /**
- * Transfers leadership when the leader's disk does not respond. The target is the reachable voter with the most durable
- * entries. While it has not stored more of the pending entries than the leader, its disk is no faster, and an election would gain nothing.
+ * Transfers leadership when the leader's disk does not respond. The target is the reachable voter with the most durable entries. It must have
+ * stored an entry that was appended during the stall, within the first half of it. Otherwise its disk is no faster, and an election would gain nothing.
  */
-export function transferFromStalledDisk(s: State, lead: Lead): void {
-  if (lead.transfer) return;
+export function tickStall(s: State, lead: Lead): void {
+  if (s.stalledTicks <= 1) lead.aheadTicks = 0;
+  if (s.stalledTicks === 0) return;
   const { voters } = s.configurations.current.configuration;
   const isCandidate = (id: MemberId): boolean => id !== s.id && voters.includes(id);
   const successor = lead.followers
     .filter(({ id, silentTicks }) => isCandidate(id) && silentTicks < s.silenceTicks)
     .sort((a, b) => b.match - a.match)[0];
-  if (successor === undefined) return;
-  const { durable } = s.writes;
-  const isAsSlow = durable < s.log.last.index && successor.match <= durable;
-  if (!isAsSlow) transferLeadership(s, successor.id);
+  if (successor === undefined || successor.match <= s.lastIndexAtSync) return;
+  const neededTicks = Math.min(s.stalledTicks / 2, AHEAD_TIMEOUTS_MAX * s.options.electionTicks);
+  const isFaster = ++lead.aheadTicks >= neededTicks;
+  if (isFaster && isDiskStalled(s) && !lead.transfer) transferLeadership(s, successor.id);
 }

@@ -167,6 +167,23 @@ describe('situations that the swarm has found', () => {
     expect(cluster.raft('c').status.applied).toBe(11);
   });
 
+  it('a large probe is not repeated while it waits in a queue, but when it was lost', () => {
+    const cluster = founded('abc');
+    cluster.elect('a');
+    cluster.input('a', (raft) => raft.reportUnreachable(id('c')));
+    cluster.input('a', (raft) => raft.propose([new Uint8Array(10_000)]));
+    const isAppendToC = (message: Message): message is AppendRequest =>
+      message.type === 'append' && message.to === id('c');
+    for (let tick = 0; tick < 20; tick++) {
+      cluster.tick('a');
+      cluster.deliver((message) => !isAppendToC(message));
+    }
+    expect(cluster.wire.filter(isAppendToC).flatMap(({ entries }) => entries)).toHaveLength(1);
+    cluster.drop();
+    cluster.pass(5);
+    expect(cluster.raft('c').status.applied).toBe(2);
+  });
+
   it('a follower fetches only one entry unless half of its room is free', () => {
     const cluster = founded('ab', { unappliedBytesMax: 4 * sizeOfX });
     const follower = cluster.node('b');

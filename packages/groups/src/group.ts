@@ -82,6 +82,7 @@ export interface GroupReason {
     | 'reverted'
     | 'damaged'
     | 'diskFull'
+    | 'diskStalled'
     | 'catchingUp'
     | 'noQuorum'
     | 'electing'

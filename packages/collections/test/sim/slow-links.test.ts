@@ -1,7 +1,12 @@
 import { setLogSink } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { lock, map } from '../../src/index.ts';
-import { inWorld, startNode } from '../support/cluster.ts';
+import { inWorld, type Node, startNode } from '../support/cluster.ts';
+
+function openMaps({ collections }: Node, count: number) {
+  const definitions = Array.from({ length: count }, (_, index) => map<Uint8Array>(`blobs ${index}`));
+  return Promise.all(definitions.map((each) => collections.open(each, { consensus: { founders: 1 } })));
+}
 
 it('a burst of writes to a map does not end a lock that is renewed over the same narrow link', () =>
   inWorld({ seed: 1 }, async (world) => {
@@ -36,13 +41,60 @@ it.each([
       const opening = next.collections.open(Blobs, { consensus: { founders: 1 } }).catch(() => undefined);
       await world.sleep(1_000);
       await blobs.close();
-      expect(lines.filter((line) => line.includes('which is lost'))).toHaveLength(alerts);
+      expect(lines.filter((line) => line.includes('leaves before another writer'))).toHaveLength(alerts);
       if (alerts > 0) return;
       const copy = await opening;
       await copy?.set('last', new Uint8Array(1));
       expect(copy?.size).toBe(51);
     }),
 );
+
+it.each([
+  { maps: 10, values: 2, bytesPerSecond: 200_000, resetAtMs: undefined },
+  { maps: 20, values: 10, bytesPerSecond: 1_000_000, resetAtMs: undefined },
+  { maps: 1, values: 100, bytesPerSecond: 1_000_000, resetAtMs: 1_000 },
+  { maps: 1, values: 100, bytesPerSecond: 1_000_000, resetAtMs: 4_950 },
+])(
+  'the only writer in memory passes on $maps maps at $bytesPerSecond B/s, with a reset of the connection at $resetAtMs',
+  ({ maps, values, bytesPerSecond, resetAtMs }) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [old, next] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const originals = await openMaps(old, maps);
+      for (const blobs of originals)
+        for (let key = 0; key < values; key++) await blobs.set(`${key}`, new Uint8Array(100_000));
+      world.faults.slow(old.host, next.host, { bytesPerSecond, latencyMs: 100 });
+      const sinceMs = world.now;
+      const opening = openMaps(next, maps);
+      await world.sleep(3_000);
+      const closing = Promise.all(originals.map((blobs) => blobs.close()));
+      if (resetAtMs !== undefined) {
+        await world.sleep(resetAtMs);
+        const resets = world.faults.loseConnections({ perMinute: 60_000 });
+        await world.sleep(10);
+        resets.heal();
+      }
+      await closing;
+      const copies = await opening;
+      await Promise.all(copies.map((copy) => copy.set('last', new Uint8Array(1))));
+      expect(copies.map(({ size }) => size)).toEqual(originals.map(() => values + 1));
+      const transferMs = (1_000 * maps * values * 100_000) / bytesPerSecond;
+      expect(world.now - sinceMs).toBeLessThan(2 * transferMs);
+    }),
+);
+
+it('a newcomer fetches more maps at once than the queue of a link holds', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [old, next] = [await startNode(world, 'a'), await startNode(world, 'b')];
+    for (const blobs of await openMaps(old, 50))
+      for (let key = 0; key < 10; key++) await blobs.set(`${key}`, new Uint8Array(100_000));
+    await world.sleep(1_000);
+    world.faults.slow(old.host, next.host, { bytesPerSecond: 10_000_000 });
+    const sinceMs = world.now;
+    const copies = await openMaps(next, 50);
+    expect(copies.map(({ size }) => size)).toEqual(Array(50).fill(10));
+    // The transfer takes 5 s.
+    expect(world.now - sinceMs).toBeLessThan(7_000);
+  }));
 
 it('an update that always loses against another node causes an alert', () =>
   inWorld({ seed: 1 }, async (world) => {

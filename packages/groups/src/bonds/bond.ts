@@ -1,6 +1,7 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Direction } from '@mosaik/transport';
+import type { BulkQueue } from './bulk-queue.ts';
 import type { Writers } from './writer-keys.ts';
 
 /**
@@ -37,6 +38,8 @@ export interface Bond {
    * `send`.
    */
   sendBulk(frame: Uint8Array): boolean;
+  /** The queue of bulk messages, which all groups share. Undefined before the connection has a bulk link. */
+  readonly bulkQueue: Pick<BulkQueue, 'isCongested' | 'defer'> | undefined;
   /** Chooses the failure detector that this group needs, which is `heartbeats` at first. Another group may need a faster one. */
   detectBy(detector: FailureDetector): void;
   /** Ends the bond. The other side receives the code and may try again. */

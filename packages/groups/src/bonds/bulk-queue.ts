@@ -8,6 +8,8 @@ const UNSENT_BYTES = 256 * 1024;
 const SMALL_FRAME_BYTES = 4 * 1024;
 /** Total size of the frames that may overtake a turn. Otherwise many small frames would stop all large ones. */
 const OVERTAKING_BYTES = 64 * 1024;
+/** Size of the waiting frames from which senders that can wait should do so. */
+const CONGESTED_BYTES = 4 * 1024 * 1024;
 
 type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {
   readonly stats: { readonly unsentBytes: number };
@@ -23,9 +25,22 @@ export class BulkQueue {
   readonly #waiting = new Map<object, IndexedQueue<Uint8Array>>();
   #bytes = 0;
   #overtakingBytes = 0;
+  /** Resolves when the next deferred task may run. */
+  #deferred: Promise<void> = Promise.resolve();
 
   constructor(link: BulkLink) {
     this.#link = link;
+  }
+
+  get isCongested(): boolean {
+    return this.#bytes >= CONGESTED_BYTES;
+  }
+
+  /** Runs a task that sends a frame, after earlier tasks and once the link has room for it. The frame takes no memory until then. */
+  defer(task: () => Promise<void>): Promise<void> {
+    const done = this.#deferred.then(() => this.#untilRoom()).then(task);
+    this.#deferred = done.catch(() => {});
+    return done;
   }
 
   /** Returns false if the link has ended, or too many frames wait. */
@@ -56,6 +71,12 @@ export class BulkQueue {
 
   get #hasRoom(): boolean {
     return this.#link.stats.unsentBytes < UNSENT_BYTES;
+  }
+
+  /** Waits for one turn at least. Busy groups may never let the queue run empty. */
+  async #untilRoom(): Promise<void> {
+    do await this.#link.flushed().catch(() => {});
+    while (this.#bytes >= bulkProtocol.sendBufferBytes / 2);
   }
 
   async #run(): Promise<void> {

@@ -87,7 +87,6 @@ export class BondConnection {
         this.reviewDetector();
       },
       send: (frame) => this.#sendControl(frame),
-      sendBulk: (session, frame) => this.#bulkQueue?.send(session, frame) ?? false,
     });
   }
 
@@ -97,6 +96,10 @@ export class BondConnection {
 
   get isEnded(): boolean {
     return this.#isEnded;
+  }
+
+  get bulkQueue(): BulkQueue | undefined {
+    return this.#bulkQueue;
   }
 
   get bulkLink(): Link<Uint8Array> | undefined {

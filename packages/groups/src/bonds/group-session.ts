@@ -2,12 +2,14 @@ import { type GroupId, invariant, type PeerId, type Runtime } from '@mosaik/prim
 import type { Direction, Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { Bond, BondEnd, BondedGroup, FailureDetector } from './bond.ts';
+import type { BulkQueue } from './bulk-queue.ts';
 
 /** A connection, as its group sessions use it. */
 interface SessionConnection {
   readonly peer: PeerId;
   readonly link: Link<Uint8Array>;
   readonly bulkLink: Link<Uint8Array> | undefined;
+  readonly bulkQueue: BulkQueue | undefined;
   readonly heartbeat: Pick<Bond, 'silentMs' | 'isSilent'>;
   refuse(group: GroupId, code: number, reason: string): void;
 }
@@ -19,7 +21,6 @@ export interface GroupSessionHost {
   /** Called when a bond begins, ends, or needs another failure detector. */
   readonly onDetector: (before: FailureDetector | undefined, now: FailureDetector | undefined) => void;
   readonly send: (frame: Uint8Array) => boolean;
-  readonly sendBulk: (session: GroupSession, frame: Uint8Array) => boolean;
 }
 
 /** One group on a connection. The session starts with the first proof from either side and ends when the group is left or refused. */
@@ -151,7 +152,11 @@ class LiveBond implements Bond {
   }
 
   sendBulk(frame: Uint8Array): boolean {
-    return this.isAlive && this.#host.sendBulk(this.#session, frame);
+    return this.isAlive && this.bulkQueue?.send(this.#session, frame) === true;
+  }
+
+  get bulkQueue(): BulkQueue | undefined {
+    return this.#host.connection.bulkQueue;
   }
 
   detectBy(detector: FailureDetector): void {

@@ -1,6 +1,7 @@
-import type { Runtime } from '@mosaik/primitives';
+import { abortable, type Runtime, type WaitOptions } from '@mosaik/primitives';
 import type { Entry, LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage } from '@mosaik/raft-log';
+import type { Bond } from '../bonds/bond.ts';
 import type { Replica } from '../driver/replica.ts';
 import type { GroupMessage } from '../wire/messages.ts';
 import { OpenSnapshots } from './open-snapshots.ts';
@@ -13,6 +14,8 @@ const ANSWER_BYTES = 1024 * 1024;
  * repeats them.
  */
 const UNDER_WAY_MAX = 16;
+/** Answers up to this size are sent on a congested link, too. A voter may need a few entries before its group can commit. */
+const SMALL_ANSWER_BYTES = 16 * 1024;
 
 /** A request from a member that is catching up. */
 export type Question = Extract<
@@ -21,6 +24,14 @@ export type Question = Extract<
 >;
 
 type Reply = (answer: GroupMessage) => void;
+
+/** The way back to a member that has sent a request. */
+interface Requester extends WaitOptions {
+  readonly id: string;
+  /** Must copy the bytes of the answer before it returns. */
+  readonly reply: Reply;
+  readonly queue: Bond['bulkQueue'];
+}
 
 interface ServerOptions {
   readonly runtime: Runtime;
@@ -34,6 +45,8 @@ interface ServerOptions {
 export class CatchUpServer {
   readonly #options: ServerOptions;
   readonly #underWay = new Map<string, number>();
+  /** The latest of equal requests whose answers wait for a congested link. */
+  readonly #deferred = new Map<string, Question>();
   readonly #readers: OpenSnapshots;
   /** Number of snapshot chunks served, for statistics. */
   servedChunks = 0;
@@ -43,16 +56,19 @@ export class CatchUpServer {
     this.#readers = new OpenSnapshots(options.runtime, options.log);
   }
 
-  /** Answers a request, unless the member has too many pending ones. `reply` must copy the bytes of the answer before it returns. */
-  async answer(from: string, question: Question, reply: Reply): Promise<void> {
+  /** Answers a request, unless the member has too many pending ones. */
+  async answer(requester: Requester, question: Question): Promise<void> {
+    const { id: from, reply, queue } = requester;
     const underWay = this.#underWay.get(from) ?? 0;
     if (underWay >= UNDER_WAY_MAX) return;
     this.#underWay.set(from, underWay + 1);
     try {
-      if (question.kind === 'chunkAsk') await this.#sendChunk(from, question, reply);
-      else if (question.kind === 'entriesAsk') await this.#sendEntries(question, reply);
-      else if (question.kind === 'rangeAsk') reply(await this.#range(question.id));
-      else reply(await this.#manifest(from, question.id));
+      let isDeferred = false;
+      await this.#send(from, question, (answer) => {
+        isDeferred = queue?.isCongested === true && bytesOf(answer) > SMALL_ANSWER_BYTES;
+        if (!isDeferred) reply(answer);
+      });
+      if (isDeferred) await this.#defer(requester, question);
     } finally {
       const left = (this.#underWay.get(from) ?? 1) - 1;
       if (left > 0) this.#underWay.set(from, left);
@@ -62,6 +78,30 @@ export class CatchUpServer {
 
   close(): Promise<void> {
     return this.#readers.close();
+  }
+
+  /**
+   * Reads an answer again when the link has room. If many groups catch up together, their answers would otherwise overflow its queue. A
+   * request that is repeated in the meantime gets one answer.
+   */
+  async #defer({ id: from, reply, queue, signal }: Requester, question: Question): Promise<void> {
+    const key = JSON.stringify([from, { ...question, id: 0 }]);
+    const isRepeated = this.#deferred.has(key);
+    this.#deferred.set(key, question);
+    if (isRepeated) return;
+    const sent = queue?.defer(async () => {
+      const latest = this.#deferred.get(key) ?? question;
+      this.#deferred.delete(key);
+      if (!this.#options.replica.isOver) await this.#send(from, latest, reply);
+    });
+    await abortable(Promise.resolve(sent), 'answering a member', { signal });
+  }
+
+  async #send(from: string, question: Question, reply: Reply): Promise<void> {
+    if (question.kind === 'chunkAsk') await this.#sendChunk(from, question, reply);
+    else if (question.kind === 'entriesAsk') await this.#sendEntries(question, reply);
+    else if (question.kind === 'rangeAsk') reply(await this.#range(question.id));
+    else reply(await this.#manifest(from, question.id));
   }
 
   async #range(id: number): Promise<GroupMessage> {
@@ -141,4 +181,9 @@ export class CatchUpServer {
     reply({ kind: 'chunk', id, chunk });
     reader.free?.(chunk);
   }
+}
+
+function bytesOf(answer: GroupMessage): number {
+  if (answer.kind === 'chunk') return answer.chunk.length;
+  return answer.kind === 'entries' ? answer.entries.reduce((sum, { data }) => sum + data.length, 0) : 0;
 }

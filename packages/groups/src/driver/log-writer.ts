@@ -1,8 +1,9 @@
-import { invariant, toError } from '@mosaik/primitives';
+import { invariant, type Runtime, toError } from '@mosaik/primitives';
 import type { LogIndex, Persist, SnapshotMeta, WriteToken } from '@mosaik/raft';
 import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 
 interface LogWriterOptions {
+  readonly runtime: Runtime;
   readonly log: LogStorage;
   readonly onPersisted: (token: WriteToken) => void;
   readonly onFailed: (error: Error) => void;
@@ -16,8 +17,11 @@ export class LogWriter {
   readonly #options: LogWriterOptions;
   /** A complete snapshot from other members, waiting for the core to request its commit. */
   #staged: SnapshotStage | undefined;
-  /** Set while a write with a snapshot is in progress. Later writes wait for it. */
-  #barrier: Promise<void> | undefined;
+  /** The writes that wait for a write with a snapshot. Undefined while none is in progress. */
+  #waiting: { readonly persist: Persist; readonly commit: LogIndex }[] | undefined;
+  /** Number of writes that the storage has not finished. */
+  #pending = 0;
+  #progressAtMs = 0;
   #hasFailed = false;
 
   constructor(options: LogWriterOptions) {
@@ -26,7 +30,12 @@ export class LogWriter {
 
   /** Whether a snapshot is being committed, or waits for its commit. */
   get isBusyWithSnapshot(): boolean {
-    return this.#barrier !== undefined || this.#staged !== undefined;
+    return this.#waiting !== undefined || this.#staged !== undefined;
+  }
+
+  /** Time for which the storage has finished none of the pending writes, in ms. 0 if there are none. */
+  get stalledForMs(): number {
+    return this.#pending === 0 || this.#hasFailed ? 0 : this.#options.runtime.now() - this.#progressAtMs;
   }
 
   /** Keeps a complete snapshot until the core requests its commit. */
@@ -37,33 +46,27 @@ export class LogWriter {
 
   write(persist: Persist, commit: LogIndex): void {
     if (this.#hasFailed) return;
-    if (this.#barrier === undefined && persist.snapshot === undefined) {
-      this.#append(persist, commit).then(
-        () => this.#options.onPersisted(persist.token),
-        (thrown) => this.#fail(thrown),
-      );
+    if (this.#waiting !== undefined) {
+      this.#waiting.push({ persist, commit });
       return;
     }
-    const barrier: Promise<void> = (this.#barrier ?? Promise.resolve())
-      .then(() => this.#writeInSteps(persist, commit))
-      .then(
-        () => this.#finished(barrier, persist.token),
-        (thrown) => this.#fail(thrown),
-      );
-    this.#barrier = barrier;
+    if (this.#pending++ === 0) this.#progressAtMs = this.#options.runtime.now();
+    const { snapshot } = persist;
+    const written =
+      snapshot === undefined ? this.#append(persist, commit) : this.#install(snapshot, persist, commit);
+    written.then(
+      () => this.#finished(persist),
+      (thrown) => this.#fail(thrown),
+    );
   }
 
   #append({ hardState, truncateFrom, entries }: Persist, commit: LogIndex): Promise<void> {
     return this.#options.log.append({ hardState, truncateFrom, entries, commit });
   }
 
-  async #writeInSteps(persist: Persist, commit: LogIndex): Promise<void> {
-    const { hardState, snapshot } = persist;
-    if (this.#hasFailed) return;
-    if (snapshot === undefined) {
-      await this.#append(persist, commit);
-      return;
-    }
+  async #install(snapshot: SnapshotMeta, persist: Persist, commit: LogIndex): Promise<void> {
+    const { hardState } = persist;
+    this.#waiting = [];
     if (hardState !== undefined) await this.#options.log.append({ hardState });
     await this.#commit(snapshot);
     await this.#append({ ...persist, hardState: undefined }, commit);
@@ -76,9 +79,15 @@ export class LogWriter {
     this.#staged = undefined;
   }
 
-  #finished(barrier: Promise<void>, token: WriteToken): void {
+  #finished({ snapshot, token }: Persist): void {
     if (this.#hasFailed) return;
-    if (this.#barrier === barrier) this.#barrier = undefined;
+    this.#pending--;
+    this.#progressAtMs = this.#options.runtime.now();
+    if (snapshot !== undefined) {
+      const waiting = this.#waiting ?? [];
+      this.#waiting = undefined;
+      for (const { persist, commit } of waiting) this.write(persist, commit);
+    }
     this.#options.onPersisted(token);
   }
 

@@ -108,6 +108,7 @@ export class Replica {
     this.#applied = options.applier.applied.index;
     this.#commit = this.#applied;
     this.#writer = new LogWriter({
+      runtime: options.runtime,
       log: options.log,
       onPersisted: (token) => this.#input((raft) => raft.persisted(token)),
       onFailed: (error) => this.fail(error),
@@ -143,6 +144,11 @@ export class Replica {
 
   get isBusyWithSnapshot(): boolean {
     return this.#writer.isBusyWithSnapshot || this.#isRestoring;
+  }
+
+  /** Time for which the disk has finished none of the pending writes, in ms. 0 if there are none. */
+  get diskStalledForMs(): number {
+    return this.#writer.stalledForMs;
   }
 
   step(message: Message): void {

@@ -5,6 +5,7 @@ import { isCandidate } from '../founding/bootstrap.ts';
 import { diagnoseFounding } from '../founding/diagnosis.ts';
 import type { GroupReason } from '../group.ts';
 import type { Member } from './member.ts';
+import { DISK_STALL_MS } from './stalled-disk.ts';
 
 /** Returns the most important reason why a group does not work normally, from the view of one member. */
 export function diagnose(member: Member): GroupReason {
@@ -12,6 +13,7 @@ export function diagnose(member: Member): GroupReason {
     explainState(member) ??
     explainDamage(member) ??
     explainFullDisk(member) ??
+    explainStalledDisk(member) ??
     explainReversion(member) ??
     explainFounding(member) ??
     explainLeader(member) ??
@@ -139,6 +141,17 @@ function explainFullDisk({ incarnation, options, runtime }: Member): Cause | und
     text: `the disk is full, and this member waits until it has room: ${options.storage.description}`,
     remedy: 'free some space; the member then continues without a restart',
     sinceMs: runtime.now() - fullForMs,
+  };
+}
+
+function explainStalledDisk({ works, options, runtime }: Member): Cause | undefined {
+  const stalledForMs = works?.replica.diskStalledForMs ?? 0;
+  if (stalledForMs < DISK_STALL_MS) return undefined;
+  return {
+    code: 'diskStalled',
+    text: `the disk does not respond: ${options.storage.description}`,
+    remedy: 'check the disk; the member continues when it responds',
+    sinceMs: runtime.now() - stalledForMs,
   };
 }
 

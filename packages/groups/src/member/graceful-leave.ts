@@ -1,15 +1,13 @@
-import { createLog, shortId, type Timer } from '@mosaik/primitives';
-import type { Configuration, ConfigurationInForce, MemberId, Status } from '@mosaik/raft';
+import type { Timer } from '@mosaik/primitives';
+import type { Configuration, ConfigurationInForce, Status } from '@mosaik/raft';
 import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
-import { endangersRestart, type VoterState } from '../membership/reconfiguration.ts';
+import { endangersRestart } from '../membership/reconfiguration.ts';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
+import { awaitsReconnect, canHandOver, reportFailedHandover, voterState } from './handover.ts';
 import type { Components, LogIncarnation } from './log-incarnation.ts';
-import type { BondedPeer } from './peers.ts';
 
-const log = createLog('groups:member');
-
-/** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over the only copy of the state. */
+/** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
 const EXTENSIONS_MAX = 11;
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;
@@ -115,15 +113,6 @@ export class GracefulLeave {
   }
 }
 
-/** Returns what a leaving member knows about a voter. Like the leader, it assumes that a voter without a bond stays. */
-function voterState(member: MemberContext, id: MemberId): VoterState {
-  const { peers, incarnation } = member;
-  if (id === incarnation?.member)
-    return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
-  const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
-  return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
-}
-
 /**
  * Lets a leader notify the leaving members that its committed configuration does not include. They receive no further entries, so a
  * member that has just returned would learn neither of its removal nor of its last entry.
@@ -154,7 +143,8 @@ export async function untilOut(
   leaving: GracefulLeave,
   hurry: AbortSignal,
 ): Promise<void> {
-  const { changes } = member;
+  const { changes, runtime } = member;
+  const startedAtMs = runtime.now();
   const hasBegun = changes.condition('the group knows that this member leaves', () => leaving.isAnnounced);
   const isOutNow = changes.condition('the group no longer needs this member', () => isOut(member, leaving));
   const limit = new AbortController();
@@ -166,6 +156,7 @@ export async function untilOut(
     () => {},
   );
   await isOutNow.wait({ signal }).catch(() => {});
+  if (!leaving.isReleased) reportFailedHandover(member, startedAtMs);
   await untilAnnounced(member, signal).catch(() => {});
   timer.cancel();
   // A combined signal with a pending wait is never collected, and neither is the member.
@@ -173,43 +164,17 @@ export async function untilOut(
   leaving.stop();
 }
 
-/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members take over a state that would be lost with this one. */
+/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members can take over a group that would end with this one. */
 function startLimit(member: MemberContext, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
-  const wait = (extensions: number, wasLastCopy: boolean): void => {
-    timer = runtime.setTimer(settings.leaveTimeoutMs, () => {
-      // A successor that has just become a voter still needs the vote of this member.
-      const isNeeded = (wasLastCopy || isLastCopy(member)) && isHandingOver(member);
-      if (isNeeded && extensions < EXTENSIONS_MAX) return wait(extensions + 1, true);
-      if (isNeeded)
-        log.alert(
-          '%s leaves before another writer has taken over its state in memory, which is lost. Remedy: increase leaveTimeoutMs, or store the group on disk',
-          shortId(member.id),
-        );
-      onEnd();
-    });
+  const wait = (extensions: number): void => {
+    timer = runtime.setTimer(settings.leaveTimeoutMs, () =>
+      extensions < EXTENSIONS_MAX && canHandOver(member) ? wait(extensions + 1) : onEnd(),
+    );
   };
-  wait(0, isLastCopy(member));
+  wait(0);
   return { cancel: () => timer.cancel() };
-}
-
-/** Whether all voters leave and have their logs in memory. */
-function isLastCopy(member: MemberContext): boolean {
-  const { voters = [] } = member.works?.replica.status.configuration.configuration ?? {};
-  return voters
-    .map((id) => voterState(member, id))
-    .every(({ isLeaving, isEphemeral }) => isLeaving && isEphemeral);
-}
-
-/** Whether this member still has its vote, and a member that stays could take it. */
-function isHandingOver(member: MemberContext): boolean {
-  const own = member.works?.replica.status;
-  if (own === undefined) return false;
-  const { configuration, isCommitted } = own.configuration;
-  const isSuccessor = ({ status }: BondedPeer): boolean =>
-    !status.isLeaving && status.preference !== 'observer' && member.isOurs(status.member);
-  return (configuration.voters.includes(own.id) || !isCommitted) && member.peers.writers().some(isSuccessor);
 }
 
 /**
@@ -230,21 +195,6 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
     .condition('the other members have announced the group', haveAnnounced)
     .wait({ signal })
     .finally(unwatch);
-}
-
-/**
- * Whether a voter that does not return has just lost its connection to a member that stays. A reset looks like the end of that member's
- * process, so the voter allows one election timeout for a new bond. Otherwise it could leave with a vote that the group needs for its quorum.
- */
-export function awaitsReconnect(member: MemberContext): boolean {
-  const { incarnation, works, peers, runtime } = member;
-  if (incarnation === undefined || works === undefined || !member.isEphemeral()) return false;
-  const { voters, learners } = works.replica.status.configuration.configuration;
-  if (!voters.includes(incarnation.member)) return false;
-  return peers
-    .lostAfter(runtime.now() - incarnation.electionTimeoutMs())
-    .filter(({ member: id }) => voters.includes(id) || learners.includes(id))
-    .some(({ isLeaving, preference }) => !isLeaving && preference !== 'observer');
 }
 
 /**

@@ -17,7 +17,8 @@ import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
 import { chooseDetectors } from './failure-detectors.ts';
-import { awaitsReconnect, GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
+import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
+import { awaitsReconnect } from './handover.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
 import { LogReplacement } from './log-replacement.ts';
@@ -27,6 +28,7 @@ import { PartialPartition } from './partial-partition.ts';
 import { Quiescence } from './quiescence.ts';
 import { mayJoinAgain, requireVersion } from './required-version.ts';
 import { Router } from './router.ts';
+import { closeUnlessStalled } from './stalled-disk.ts';
 import { Startup } from './startup.ts';
 import type { StateHashes } from './state-hashes.ts';
 import { statusOf } from './status.ts';
@@ -334,7 +336,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.bonds?.leave('leaving the group');
     this.lineages.claim[Symbol.dispose]();
     await this.replacement.idle();
-    await this.current?.close();
+    await closeUnlessStalled(this);
     this.changed();
   }
 

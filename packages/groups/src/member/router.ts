@@ -153,10 +153,15 @@ export class Router {
   #serve(works: Components, from: MemberId, question: Question): void {
     const { scope } = this.#member.options;
     if (scope.isClosing) return;
+    const requester = {
+      id: from,
+      reply: (answer: GroupMessage) => this.#member.send(from, answer),
+      queue: this.#member.peers.of(from)?.bond.bulkQueue,
+    };
     // A request that cannot be served is not answered. The requester then asks another member.
-    scope.spawn('catch-up answer', () =>
+    scope.spawn('catch-up answer', (signal) =>
       works.server
-        .answer(from, question, (answer) => this.#member.send(from, answer))
+        .answer({ ...requester, signal }, question)
         .catch((thrown: unknown) => this.#unanswered(works, question, toError(thrown))),
     );
   }

@@ -19,6 +19,8 @@ export interface MemberView {
   readonly silentTicks: number;
   /** Whether it has not responded since the group last rested, or since the leader began to leave. It may have failed in the meantime. */
   readonly isUnconfirmed?: boolean;
+  /** Whether it has stored no entry for a long time although it lacks committed ones, for example because its disk has stalled. */
+  readonly isStalled?: boolean;
   readonly match: LogIndex;
   /** Whether it receives new entries as they are appended, not from a snapshot or from other members. */
   readonly isStreaming: boolean;
@@ -288,7 +290,7 @@ function isLost({ isReplaced, isEphemeral, absentTicks }: MemberView, rules: Mem
 }
 
 function isWell(view: MembershipView, member: MemberView, rules: MembershipRules): boolean {
-  if (isGone(member) || member.preference === 'observer') return false;
+  if (isGone(member) || member.preference === 'observer' || member.isStalled) return false;
   const isReachable = Math.max(member.silentTicks, member.absentTicks) <= rules.demoteAfterTicks;
   return isReachable && view.lastIndex - member.match <= rules.demoteBeyond;
 }
@@ -311,7 +313,8 @@ function isResponding(
 ): boolean {
   const member = memberOf(view, id);
   if (id === view.self) return true;
-  return member?.isBonded === true && !member.isUnconfirmed && member.silentTicks <= respondedWithinTicks;
+  if (member?.isBonded !== true || member.isUnconfirmed || member.isStalled) return false;
+  return member.silentTicks <= respondedWithinTicks;
 }
 
 function otherVoters(view: MembershipView): MemberView[] {

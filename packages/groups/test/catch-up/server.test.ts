@@ -34,14 +34,15 @@ function metaAt(index: number, term: number): SnapshotMeta {
 
 /** The same log on a disk that stalls at the first write of a term. */
 function stallingIn(term: number, log: LogStorage): LogStorage {
+  let isStalled = false;
   return {
     ...log,
     termAt: (index) => log.termAt(index),
     read: (range) => log.read(range),
     openSnapshot: () => log.openSnapshot(),
     append: async (batch: LogBatch) => {
-      await log.append(batch);
-      if (batch.hardState?.term === term) await new Promise(() => {});
+      isStalled ||= batch.hardState?.term === term;
+      await (isStalled ? new Promise(() => {}) : log.append(batch));
     },
   } as LogStorage;
 }
@@ -88,7 +89,9 @@ it('A member serves no committed entries while its log still contains others in 
   await expect.poll(() => replica.applied).toBe(commit);
   const server = new CatchUpServer({ runtime, log: disk, replica, leases: new RetentionLeases(runtime) });
   const ask = (question: Question) =>
-    new Promise((reply, reject) => server.answer('c', question, reply).catch(reject));
+    new Promise((reply, reject) =>
+      server.answer({ id: 'c', reply, queue: undefined }, question).catch(reject),
+    );
   expect(await ask({ kind: 'entriesAsk', id: 1, from: 5 as LogIndex, to: commit })).toMatchObject({
     entries: [{ index: 5, term: 1 }],
   });

@@ -1,6 +1,8 @@
+import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
+import type { ConsensusOptions } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -14,12 +16,23 @@ interface Scene {
   diskOf(node: Node): Disk;
 }
 
-async function threeOnDisks(world: World, syncMs?: () => number): Promise<Scene> {
+interface SceneOptions {
+  /** Returns the duration of the next sync on a host. */
+  readonly syncMs?: (host: string) => number;
+  readonly learners?: number;
+  readonly consensus?: ConsensusOptions;
+}
+
+async function threeOnDisks(world: World, options: SceneOptions = {}): Promise<Scene> {
+  const { syncMs, learners = 0 } = options;
   const nodes: Node[] = [];
   const disks = new Map<Node, Disk>();
-  for (const name of ['n0', 'n1', 'n2']) {
-    const disk = createDisk(world.host(name), { runtime: world.runtime, ...(syncMs && { syncMs }) });
-    const consensus = { electionTimeoutMs: ELECTION_TIMEOUT_MS };
+  for (const name of Array.from({ length: 3 + learners }, (_, index) => `n${index}`)) {
+    const disk = createDisk(world.host(name), {
+      runtime: world.runtime,
+      ...(syncMs && { syncMs: () => syncMs(name) }),
+    });
+    const consensus = { electionTimeoutMs: ELECTION_TIMEOUT_MS, maxVoters: 3, ...options.consensus };
     const node = await startNode(world, name, {
       bootstrap: ['sim://n0'],
       storage: simulated(disk),
@@ -92,13 +105,84 @@ describe('a blocked disk', () => {
       await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
       expect(leader.group.stats.term).toBe(term);
     }));
+
+  it('of a voter is reported, and a learner takes its vote unless the disk only pauses', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { leader, others, diskOf } = await threeOnDisks(world, { learners: 1 });
+      const votes = ({ group }: Node): boolean =>
+        leader.group.stats.voters.some((id) => id === group.stats.member);
+      const stalled = others.find(votes) as Node;
+      diskOf(stalled).stall(60_000);
+      await leader.group.execute({ put: 'x', value: 1 });
+      await world.sleep(STALL_MS);
+      expect([votes(stalled), stalled.group.why().code]).toEqual([true, 'ok']);
+      await world.until(() => !votes(stalled), { withinMs: 10_000 });
+      expect(stalled.group.why().code).toBe('diskStalled');
+      leader.host.crash({ mode: 'kill' });
+      const sinceMs = world.now;
+      await others.find((node) => node !== stalled)?.group.execute({ put: 'x', value: 2 });
+      expect(world.now - sinceMs).toBeLessThan(3_000);
+      await world.until(() => stalled.group.why().code === 'ok', { withinMs: 60_000 });
+    }));
+
+  it('does not keep its member from closing', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const lines: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
+      const { leader, others, diskOf } = await threeOnDisks(world);
+      const [stalled] = others as [Node];
+      diskOf(stalled).stall(60_000);
+      await leader.group.execute({ put: 'x', value: 1 });
+      const sinceMs = world.now;
+      await stalled.close();
+      expect(world.now - sinceMs).toBeLessThan(6_000);
+      expect(lines.filter((line) => line.includes('its disk does not respond'))).toHaveLength(1);
+    }));
+});
+
+describe('one slow disk', () => {
+  it.each([1_000, 3_000])(
+    'that takes %i ms for a sync does not prevent an election that needs it',
+    (slowMs) =>
+      inWorld({ seed: 5 }, async (world) => {
+        let slow: Node | undefined;
+        const syncMs = (host: string): number => (host === slow?.host.name ? slowMs : 1);
+        const { leader, others } = await threeOnDisks(world, { syncMs });
+        [slow] = others;
+        // With a shorter log, the slow member cannot be the candidate.
+        world.faults.partition([leader.host], [(slow as Node).host]);
+        await leader.group.execute({ put: 'x', value: 1 });
+        leader.host.crash({ mode: 'kill' });
+        await world.until(() => others.some(isLeading), { withinMs: 10 * slowMs });
+      }),
+  );
+
+  it('keeps up with the commands that follow a snapshot', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      let slow: Node | undefined;
+      const syncMs = (host: string): number => (host === slow?.host.name ? 100 : 1);
+      const consensus = { snapshotEvery: 1_000, retainEntries: 10, retainBytes: 1_000 };
+      const { leader, others } = await threeOnDisks(world, { syncMs, consensus });
+      const [returning, other] = others as [Node, Node];
+      const partition = world.faults.isolate(returning.host);
+      for (let value = 0; value < 1_100; value++) await leader.group.execute({ put: 'x', value });
+      await world.sleep(1_000);
+      slow = returning;
+      partition.heal();
+      await slowestOf(world, leader, world.now + 15_000);
+      expect(returning.group.stats.snapshotsFetched).toBe(1);
+      other.host.crash({ mode: 'kill' });
+      const sinceMs = world.now;
+      await leader.group.execute({ put: 'x', value: 0 });
+      expect(world.now - sinceMs).toBeLessThan(1_000);
+    }));
 });
 
 describe.each([700, 1_500])('a group whose disks all take %i ms for a sync', (slowMs) => {
   it('keeps its leader while it executes commands', () =>
     inWorld({ seed: 3 }, async (world) => {
       let syncMs = 1;
-      const { leader, others } = await threeOnDisks(world, () => syncMs);
+      const { leader, others } = await threeOnDisks(world, { syncMs: () => syncMs });
       const { term } = leader.group.stats;
       syncMs = slowMs;
       let slowestMs: number | undefined;
@@ -111,10 +195,26 @@ describe.each([700, 1_500])('a group whose disks all take %i ms for a sync', (sl
       expect(leader.group.stats.term).toBe(term);
     }));
 
+  it('keeps its leader if the syncs of the members end at different times', () =>
+    inWorld({ seed: 3 }, async (world) => {
+      let syncMs = 1;
+      const varying = (): number => syncMs * (0.9 + 0.2 * world.runtime.random());
+      const { leader } = await threeOnDisks(world, { syncMs: varying });
+      const { term } = leader.group.stats;
+      syncMs = slowMs;
+      const commands: Promise<unknown>[] = [];
+      for (let value = 0; value < 600; value++) {
+        commands.push(leader.group.execute({ put: 'x', value }));
+        await world.sleep(100);
+      }
+      await Promise.all(commands);
+      expect(leader.group.stats.term).toBe(term);
+    }));
+
   it('elects a new leader when the old one is cut off', () =>
     inWorld({ seed: 4 }, async (world) => {
       let syncMs = 1;
-      const { leader, others } = await threeOnDisks(world, () => syncMs);
+      const { leader, others } = await threeOnDisks(world, { syncMs: () => syncMs });
       syncMs = slowMs;
       world.faults.isolate(leader.host);
       await world.until(() => others.some(isLeading), { withinMs: 20 * slowMs });

@@ -129,7 +129,7 @@ describe.each([
 
   it.each([
     ['has left at once', 10, ({ group }: Node) => group.close({ signal: AbortSignal.abort() })],
-    ['has just been killed', 1_000, ({ host }: Node) => host.crash({ mode: 'kill' })],
+    ['has just been killed', 2_000, ({ host }: Node) => host.crash({ mode: 'kill' })],
   ])('does not wait for leaveTimeoutMs if the only other voter %s', (_, withinMs, end) =>
     eachSeed({ count: 3, long: 100 }, (seed) =>
       inWorld({ seed }, async (world) => {

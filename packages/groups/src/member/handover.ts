@@ -1,0 +1,85 @@
+// A voter with a log in memory does not return. These rules decide whether it has to wait for other members before it leaves.
+
+import { createLog, shortId } from '@mosaik/primitives';
+import { type MemberId, majority } from '@mosaik/raft';
+import type { VoterState } from '../membership/reconfiguration.ts';
+import type { MemberStatus } from '../wire/status.ts';
+import type { MemberContext } from './context.ts';
+
+const log = createLog('groups:member');
+
+/** Returns what a leaving member knows about a voter. Like the leader, it assumes that a voter without a bond stays. */
+export function voterState(member: MemberContext, id: MemberId): VoterState {
+  const { peers, incarnation } = member;
+  if (id === incarnation?.member)
+    return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
+  const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+  return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
+}
+
+/**
+ * Whether a voter that does not return has just lost its connection to a member that stays. A reset looks like the end of that member's
+ * process, so the voter allows one election timeout for a new bond. If the group would end with it, it waits as long as discovery lists the peer.
+ */
+export function awaitsReconnect(member: MemberContext): boolean {
+  return reconnecting(member).length > 0;
+}
+
+/** Whether the group would end with this member, and a member that stays can still take over. That needs a quorum of the current voters. */
+export function canHandOver(member: MemberContext): boolean {
+  if (!isIndispensable(member)) return false;
+  const expected = reconnecting(member);
+  const voters = votersOf(member);
+  const isPresent = (id: MemberId): boolean =>
+    id === member.incarnation?.member || member.peers.of(id) !== undefined || expected.includes(id);
+  const hasQuorum = voters.filter(isPresent).length >= majority(voters.length);
+  return hasQuorum && (expected.length > 0 || hasSuccessor(member));
+}
+
+/** Prints an alert if the group ends with this member, although another writer has wanted to stay since a monotonic time. */
+export function reportFailedHandover(member: MemberContext, sinceMs: number): void {
+  if (member.state !== 'leaving' || !isIndispensable(member)) return;
+  if (!hasSuccessor(member) && !member.peers.lostAfter(sinceMs).some(mayTakeOver)) return;
+  log.alert(
+    '%s leaves before another writer has taken over the group in memory, which loses its state or its quorum. Remedy: check the other writers and their connections, allow more time with leaveTimeoutMs, or store the group on disk',
+    shortId(member.id),
+  );
+}
+
+/** Returns the members for which {@link awaitsReconnect} holds. */
+function reconnecting(member: MemberContext): readonly MemberId[] {
+  const { incarnation, works, peers, runtime, options } = member;
+  if (incarnation === undefined || works === undefined || !member.isEphemeral()) return [];
+  const { voters, learners } = works.replica.status.configuration.configuration;
+  if (!voters.includes(incarnation.member)) return [];
+  const isListed = ({ member: id }: MemberStatus): boolean =>
+    options.discovery.catalog.get(peers.peerOf(id))?.offers(member.id) === true;
+  const recent = peers.lostAfter(runtime.now() - incarnation.electionTimeoutMs());
+  const listed = isIndispensable(member) ? peers.lostAfter(Number.NEGATIVE_INFINITY).filter(isListed) : [];
+  return [...recent, ...listed]
+    .filter(mayTakeOver)
+    .map(({ member: id }) => id)
+    .filter((id) => voters.includes(id) || learners.includes(id));
+}
+
+/** Whether this member leaves for good with a vote, and the voters that stay or return are no majority. */
+function isIndispensable(member: MemberContext): boolean {
+  const voters = votersOf(member);
+  if (!member.isEphemeral() || !voters.some((id) => id === member.incarnation?.member)) return false;
+  const staying = voters
+    .map((id) => voterState(member, id))
+    .filter(({ isLeaving, isEphemeral }) => !isLeaving || !isEphemeral);
+  return staying.length < majority(voters.length);
+}
+
+function hasSuccessor(member: MemberContext): boolean {
+  return member.peers.writers().some(({ status }) => mayTakeOver(status) && member.isOurs(status.member));
+}
+
+function mayTakeOver({ isLeaving, preference }: MemberStatus): boolean {
+  return !isLeaving && preference !== 'observer';
+}
+
+function votersOf({ works }: MemberContext): readonly MemberId[] {
+  return works?.replica.status.configuration.configuration.voters ?? [];
+}

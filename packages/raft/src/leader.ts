@@ -16,7 +16,7 @@ import type { LogIndex, Term } from './types.ts';
  */
 const PROBE_BYTES_PER_HEARTBEAT = 64 * 1024;
 /** A probe up to this size is repeated without checking whether it was lost. */
-const SMALL_PROBE_BYTES = 4 * 1024;
+const SMALL_PROBE_BYTES = 256;
 
 /** Processes a tick on a leader. */
 export function tickLead(s: State, lead: Lead): void {

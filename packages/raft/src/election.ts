@@ -36,7 +36,7 @@ export function tickElection(s: State): void {
   s.electionTicks++;
   // Long round trips raise only the fixed part of the timeout. Pre-candidates break ties, so they need not start further apart.
   const raisedBy = (s.silenceTicks - s.options.electionTicks) * timeoutFactor(s);
-  if (s.electionTicks < s.electionTimeout + raisedBy) return;
+  if (s.electionTicks < s.electionTimeout + s.backoffTicks + raisedBy) return;
   if (mayCampaign(s)) preCampaign(s);
   else becomeFollower(s, s.term, undefined);
 }
@@ -59,6 +59,8 @@ export function handlePreVoteRequest(s: State, { from: to, term: asked, last }: 
   // The requester has a shorter log, so it cannot win, and it no longer has a leader. It will now grant the pre-vote
   // that it did not answer before.
   if (!isFit && s.role === 'preCandidate' && mayCampaign(s)) preCampaign(s);
+  // The requester may have just returned, and would wait for this member.
+  if (!isFit) s.backoffTicks = 0;
   if (granted && s.role === 'preCandidate' && losesTie(s, to, last)) becomeFollower(s, s.term, undefined);
 }
 

@@ -22,7 +22,6 @@ const SMALL_PROBE_BYTES = 256;
 export function tickLead(s: State, lead: Lead): void {
   for (const follower of lead.followers) {
     follower.silentTicks++;
-    if (follower.match < s.commit) follower.stalledTicks++;
     if (follower.transitTicks > 0) follower.transitTicks--;
   }
   if (s.options.rules.checksQuorum && !hasRecentQuorum(s, lead)) {

@@ -39,8 +39,6 @@ export class Progress {
   answeredRound = 0;
   /** Ticks since the last message of this term from the follower. */
   silentTicks = 0;
-  /** Ticks for which the follower has lacked committed entries, and has stored no further entry. */
-  stalledTicks = 0;
   readonly #window: Window;
   /** Last index and size of each unacknowledged append, oldest first. */
   #inflight: { readonly last: LogIndex; readonly bytes: number }[] = [];
@@ -91,7 +89,6 @@ export class Progress {
   acknowledged(match: LogIndex): boolean {
     if (match <= this.match) return false;
     this.match = match;
-    this.stalledTicks = 0;
     if (this.next <= match) {
       this.next = (match + 1) as LogIndex;
       this.forgetProbe();

@@ -131,8 +131,6 @@ export interface FollowerStatus {
   readonly reportedCommit: LogIndex;
   /** Ticks since the last message of this term from the follower. */
   readonly silentTicks: number;
-  /** Ticks for which the follower has lacked committed entries, and has stored no further entry. */
-  readonly stalledTicks: number;
 }
 
 /** The current state of a member. */

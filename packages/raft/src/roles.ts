@@ -99,6 +99,7 @@ export function newProgress(s: State, id: MemberId, next: LogIndex): Progress {
 export function restartElectionTimer(s: State): void {
   const { electionTicks, random } = s.options;
   s.electionTicks = 0;
+  s.backoffTicks = 0;
   s.electionTimeout = Math.floor((electionTicks + Math.floor(random() * electionTicks)) * timeoutFactor(s));
 }
 
@@ -108,7 +109,8 @@ export function restartElectionTimer(s: State): void {
  */
 export function awaitElection(s: State): void {
   restartElectionTimer(s);
-  s.electionTimeout *= Math.min(ELECTION_BACKOFF_MAX, 2 ** Math.max(0, s.openElections - 2));
+  const factor = Math.min(ELECTION_BACKOFF_MAX, 2 ** Math.max(0, s.openElections - 2));
+  s.backoffTicks = (factor - 1) * s.electionTimeout;
 }
 
 /** The factor by which this member waits longer than others before it starts an election. */

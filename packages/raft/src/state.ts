@@ -88,6 +88,8 @@ export interface State {
   votes: Map<MemberId, boolean>;
   /** Number of terms in which this member has voted since it last knew a leader. */
   openElections: number;
+  /** Ticks by which the current election timeout is extended because of these terms. */
+  backoffTicks: number;
   /** Ticks since the last write became durable, while others are pending. */
   stalledTicks: number;
   /** The last index of the log when the last write became durable. */
@@ -140,6 +142,7 @@ export function createState(given: RaftOptions & TestOptions): State {
     silenceTicks: options.electionTicks,
     votes: new Map(),
     openElections: 0,
+    backoffTicks: 0,
     stalledTicks: 0,
     lastIndexAtSync: log.last.index,
     lead: undefined,

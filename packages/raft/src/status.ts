@@ -75,12 +75,11 @@ export class LiveStatus implements Status {
 
 function followersOf(s: State): FollowerStatus[] {
   const { followers = [] } = s.lead ?? {};
-  return followers.map(({ id, state, match, reportedCommit, silentTicks, stalledTicks }) => ({
+  return followers.map(({ id, state, match, reportedCommit, silentTicks }) => ({
     id,
     state,
     match,
     reportedCommit,
     silentTicks,
-    stalledTicks,
   }));
 }

@@ -76,7 +76,7 @@ export class BulkQueue {
   /** Waits for one turn at least. Busy groups may never let the queue run empty. */
   async #untilRoom(): Promise<void> {
     do await this.#link.flushed().catch(() => {});
-    while (this.#bytes >= bulkProtocol.sendBufferBytes / 2);
+    while (this.#bytes >= bulkProtocol.sendBufferBytes);
   }
 
   async #run(): Promise<void> {

@@ -40,6 +40,8 @@ export abstract class MemberContext {
   readonly leading: Timestamped<MemberId | undefined>;
   /** Set when the state hash of another member differs from this member's hash. */
   divergence: Divergence | undefined;
+  /** Whether the disk had stalled at the last review. */
+  isDiskStalled = false;
   protected current: LogIncarnation | undefined;
   protected bonds: GroupBonds | undefined;
   protected leavesForGood = false;

@@ -62,14 +62,20 @@ function reconnecting(member: MemberContext): readonly MemberId[] {
     .filter((id) => voters.includes(id) || learners.includes(id));
 }
 
-/** Whether this member leaves for good with a vote, and the voters that stay or return are no majority. */
+/**
+ * Whether this member leaves for good with a vote, and the voters that stay or return are no majority. During a change of the voters, the
+ * other members may only know the previous ones.
+ */
 function isIndispensable(member: MemberContext): boolean {
   const voters = votersOf(member);
   if (!member.isEphemeral() || !voters.some((id) => id === member.incarnation?.member)) return false;
   const staying = voters
     .map((id) => voterState(member, id))
     .filter(({ isLeaving, isEphemeral }) => !isLeaving || !isEphemeral);
-  return staying.length < majority(voters.length);
+  return (
+    staying.length < majority(voters.length) ||
+    member.works?.replica.status.configuration.isCommitted === false
+  );
 }
 
 function hasSuccessor(member: MemberContext): boolean {

@@ -28,7 +28,7 @@ import { PartialPartition } from './partial-partition.ts';
 import { Quiescence } from './quiescence.ts';
 import { mayJoinAgain, requireVersion } from './required-version.ts';
 import { Router } from './router.ts';
-import { closeUnlessStalled } from './stalled-disk.ts';
+import { closeUnlessStalled, reviewDisk } from './stalled-disk.ts';
 import { Startup } from './startup.ts';
 import type { StateHashes } from './state-hashes.ts';
 import { statusOf } from './status.ts';
@@ -191,6 +191,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (this.#leaving !== undefined) this.changes.notify();
     this.#maintenanceRuns++;
     if (this.peers.reviewQuorum(replica.status.configuration.configuration)) this.onStatusChanged();
+    if (reviewDisk(this)) this.onStatusChanged();
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
     releaseLeavers(this, replica.status);

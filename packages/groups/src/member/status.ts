@@ -29,6 +29,7 @@ export function statusOf(
     isEphemeral: member.isEphemeral(),
     isCutOff: member.peers.isCutOff,
     isLeaderless,
+    isDiskStalled: member.isDiskStalled,
     reach,
     version: incarnation.works?.upgrades.ready ?? versionOf(member.machine),
     activeVersion: incarnation.works?.applier.version ?? 1,

@@ -10,9 +10,6 @@ const log = createLog('groups:membership');
 /** Minimum time between two transfers because of a partial partition, in ms. Commands wait during a transfer, also during one that fails. */
 const PARTITION_TRANSFER_INTERVAL_MS = 10_000;
 
-/** A member may store nothing for this many times `demoteAfterMs`, so that a short pause of its disk does not cost its vote. */
-const STALL_FACTOR = 5;
-
 interface ManagerOptions {
   readonly runtime: Pick<Runtime, 'now'>;
   /** Duration of a tick of the core, in ms. */
@@ -272,7 +269,7 @@ export class MembershipManager {
   }
 
   #view(id: MemberId, progress: FollowerStatus | undefined): MemberView {
-    const { peers, isOurs, replica, regionOf, rules } = this.#options;
+    const { peers, isOurs, replica, regionOf } = this.#options;
     const isVoter = replica.status.configuration.configuration.voters.includes(id);
     const bonded = peers.of(id);
     const isBonded = bonded !== undefined && isOurs(id);
@@ -287,7 +284,7 @@ export class MembershipManager {
       region: regionOf(peers.peerOf(id)),
       absentTicks: this.#absentTicksOf(id),
       silentTicks: progress?.silentTicks ?? 0,
-      isStalled: (progress?.stalledTicks ?? 0) > STALL_FACTOR * rules.demoteAfterTicks,
+      isStalled: bonded?.status.isDiskStalled === true,
       match: progress?.match ?? (0 as LogIndex),
       isStreaming: progress?.state === 'replicate',
     };

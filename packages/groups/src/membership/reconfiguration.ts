@@ -19,7 +19,7 @@ export interface MemberView {
   readonly silentTicks: number;
   /** Whether it has not responded since the group last rested, or since the leader began to leave. It may have failed in the meantime. */
   readonly isUnconfirmed?: boolean;
-  /** Whether it has stored no entry for a long time although it lacks committed ones, for example because its disk has stalled. */
+  /** Whether it reports that its disk does not respond. */
   readonly isStalled?: boolean;
   readonly match: LogIndex;
   /** Whether it receives new entries as they are appended, not from a snapshot or from other members. */

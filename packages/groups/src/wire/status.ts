@@ -32,6 +32,8 @@ export interface MemberStatus {
   readonly isCutOff: boolean;
   /** Whether the member has had no leader for longer than an election takes. */
   readonly isLeaderless: boolean;
+  /** Whether the disk of the member has finished no write for several seconds. */
+  readonly isDiskStalled: boolean;
   /** Number of other members that this voter reaches, while it has a leader and one of them has none. Otherwise 0. */
   readonly reach: number;
   /** The newest version of the state machine that the member supports. */
@@ -57,6 +59,7 @@ const IS_EPHEMERAL = 4;
 const KNOWS_VOTERS = 8;
 const IS_CUT_OFF = 16;
 const IS_LEADERLESS = 32;
+const IS_DISK_STALLED = 64;
 
 /**
  * Encodes the CBOR array `[format, member, lineage or null, flags, preference, version, active version, acknowledged,
@@ -70,7 +73,8 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     (status.isEphemeral ? IS_EPHEMERAL : 0) |
     (status.knowsVoters ? KNOWS_VOTERS : 0) |
     (status.isCutOff ? IS_CUT_OFF : 0) |
-    (status.isLeaderless ? IS_LEADERLESS : 0);
+    (status.isLeaderless ? IS_LEADERLESS : 0) |
+    (status.isDiskStalled ? IS_DISK_STALLED : 0);
   return encodeCbor([
     FORMAT,
     hexToBytes(member),
@@ -110,6 +114,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     knowsVoters: ((flags as number) & KNOWS_VOTERS) !== 0,
     isCutOff: ((flags as number) & IS_CUT_OFF) !== 0,
     isLeaderless: ((flags as number) & IS_LEADERLESS) !== 0,
+    isDiskStalled: ((flags as number) & IS_DISK_STALLED) !== 0,
     preference: wants,
     version: readVersion(version),
     activeVersion: readVersion(activeVersion),

@@ -22,6 +22,7 @@ function peer(text: string, changes: Partial<MemberStatus> = {}): MemberStatus {
     isEphemeral: false,
     isCutOff: false,
     isLeaderless: false,
+    isDiskStalled: false,
     reach: 0,
     maxVoters: 5,
     ...changes,

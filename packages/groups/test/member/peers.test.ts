@@ -20,6 +20,7 @@ function bondWith(peer: PeerId, index: number): Bond {
     isEphemeral: false,
     isCutOff: false,
     isLeaderless: false,
+    isDiskStalled: false,
     reach: 0,
     version: 1,
     activeVersion: 1,

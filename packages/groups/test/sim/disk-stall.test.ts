@@ -1,6 +1,7 @@
 import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
@@ -124,6 +125,21 @@ describe('a blocked disk', () => {
       expect(world.now - sinceMs).toBeLessThan(3_000);
       await world.until(() => stalled.group.why().code === 'ok', { withinMs: 60_000 });
     }));
+
+  it('that has made elections fail does not delay the next one when another voter returns', () =>
+    eachSeed({ count: 3, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { leader, others, diskOf } = await threeOnDisks(world);
+        const [stalled, healthy] = others as [Node, Node];
+        diskOf(stalled).stall(600_000);
+        await leader.group.execute({ put: 'x', value: 1 });
+        const partition = world.faults.isolate(leader.host);
+        await world.sleep(40_000);
+        partition.heal();
+        await world.until(() => healthy.group.stats.bonds === 2, { withinMs: 60_000 });
+        await world.until(() => [leader, healthy].some(isLeading), { withinMs: 3_000 });
+      }),
+    ));
 
   it('does not keep its member from closing', () =>
     inWorld({ seed: 2 }, async (world) => {

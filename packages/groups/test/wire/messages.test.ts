@@ -224,6 +224,7 @@ describe('the records of members', () => {
     isEphemeral: fc.boolean(),
     isCutOff: fc.boolean(),
     isLeaderless: fc.boolean(),
+    isDiskStalled: fc.boolean(),
     maxVoters: fc.nat(99),
     reach: fc.nat(1_000),
   });

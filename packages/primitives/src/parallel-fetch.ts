@@ -42,6 +42,8 @@ export interface ParallelFetchOptions<Peer, Held> {
   readonly fetch: (peer: Peer, piece: number, held: Held) => Promise<Delivery>;
   /** Whether this node can reach no peer at all. The fetch then waits longer for its holders, because a new one could not use others. Default: never. */
   readonly isCutOff?: () => boolean;
+  /** Monotonic time at which another fetch last received data, in ms. The answers may wait behind its data, so this fetch does not give up. Default: never. */
+  readonly othersReceivedAtMs?: () => number;
   /** Whether the pieces are still needed. Default: always. */
   readonly isNeeded?: () => boolean;
 }
@@ -124,6 +126,7 @@ class ParallelFetch<Peer, Held> {
   /** Sends all requests that are possible now. Returns false if the fetch has ended. */
   #goesOn(): boolean {
     const { runtime, signal, isNeeded, peers, lastResort } = this.#options;
+    this.#repeatIfQueued();
     const silentMs = runtime.now() - this.#answeredAtMs;
     const isOver = this.#missing.size === 0 || this.#failure !== undefined || signal.aborted;
     if (isOver || silentMs >= STALLED_MS || isNeeded?.() === false) return false;
@@ -133,6 +136,17 @@ class ParallelFetch<Peer, Held> {
     if (lastResort === undefined || (isWaiting && silentMs < this.#retryMs)) return isWaiting;
     this.#ask(lastResort);
     return isWaiting || this.#questions > 0;
+  }
+
+  /** Instead of giving up, repeats the pending requests while other fetches receive data. A new fetch would start with the first piece. */
+  #repeatIfQueued(): void {
+    const { runtime, othersReceivedAtMs } = this.#options;
+    const nowMs = runtime.now();
+    if (othersReceivedAtMs === undefined || nowMs - this.#answeredAtMs < STALLED_MS) return;
+    if (nowMs - othersReceivedAtMs() >= STALLED_MS / 2) return;
+    this.#answeredAtMs = nowMs;
+    for (const holder of this.#holders.values())
+      for (const request of holder.requests) this.#end(holder, request);
   }
 
   get #retryMs(): number {

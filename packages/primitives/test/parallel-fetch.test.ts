@@ -145,6 +145,16 @@ describe('a parallel fetch', () => {
     expect(asked).toEqual(['b', 'z']);
   });
 
+  it('repeats its requests instead of ending while other fetches receive data', async () => {
+    const queued: ReturnType<typeof start> = start('a', {
+      othersReceivedAtMs: () => Math.min(queued.runtime.now(), 60_000),
+    });
+    await queued.runtime.advance(99_500);
+    expect([queued.names(), queued.result()]).toEqual(['a0 a1 a0 a1', undefined]);
+    await queued.runtime.advance(500);
+    expect(queued.result()).toBe(false);
+  });
+
   it('ends if no answers arrive, if it is aborted, and with the error of a request', async () => {
     const silent = start('a');
     await silent.runtime.advance(49_500);

@@ -161,6 +161,7 @@ class GroupsNode implements Groups {
   readonly #ticker: Ticker;
   readonly #joins: TurnBudget;
   readonly #leaves: TurnBudget;
+  readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
   #closing: Promise<void> | undefined;
@@ -253,6 +254,7 @@ class GroupsNode implements Groups {
       silentAfterMs: silentAfterMs(this.#manager.settings),
       ticking: () => ticking,
       leaves: this.#leaves,
+      lastChunk: this.#lastChunk,
       identityConflictSinceMs: () => discovery.stats.identityConflict?.sinceMs,
       discovery,
       connect: (address, until) => transport.connect(address, until),

@@ -17,6 +17,8 @@ export interface FetchOptions {
   /** The members of the same log lineage that are currently connected. */
   readonly members: () => readonly MemberId[];
   readonly leader: MemberId;
+  /** Monotonic time at which any group of this node last received a chunk of a snapshot, in ms. */
+  readonly lastChunk: { atMs: number };
 }
 
 interface EntriesRequest {

@@ -18,7 +18,7 @@ const SURVEY_WAIT_MS = 400;
  */
 const FEW_ENTRIES = 4_096;
 
-interface FetcherOptions {
+interface FetcherOptions extends Pick<FetchOptions, 'lastChunk'> {
   readonly runtime: Runtime;
   readonly log: LogStorage;
   readonly replica: Replica;
@@ -152,8 +152,8 @@ export class Fetcher {
   }
 
   #fetchOptions({ leader }: CatchUpNeed): FetchOptions {
-    const { runtime, replica, members } = this.#options;
+    const { runtime, replica, members, lastChunk } = this.#options;
     const { signal } = this.#closing;
-    return { runtime, replica, members, signal, client: this.#client, leader };
+    return { runtime, replica, members, lastChunk, signal, client: this.#client, leader };
   }
 }

@@ -41,7 +41,7 @@ export class SnapshotFetch {
 
   /** Returns whether the whole snapshot was staged. */
   async run(): Promise<boolean> {
-    const { leader, replica, members, runtime, signal } = this.#options;
+    const { leader, replica, members, runtime, signal, lastChunk } = this.#options;
     // The leader is busy, so the other members receive the first requests.
     const inOrder = [...this.#holders].sort((a, b) => Number(a.id === leader) - Number(b.id === leader));
     return await fetchInParallel<MemberId, SnapshotOffer>({
@@ -54,6 +54,7 @@ export class SnapshotFetch {
       fetch: (id, position) => this.#fetch(id, position),
       // A new fetch would start with the first chunk.
       isCutOff: () => members().length === 0,
+      othersReceivedAtMs: () => lastChunk.atMs,
       isNeeded: () => replica.commit < this.#offer.meta.index,
     });
   }
@@ -71,6 +72,7 @@ export class SnapshotFetch {
     const chunk = await this.#options.client.chunk(id, this.#offer.meta.index, position);
     if (chunk === undefined) return 'unreachable';
     if (chunk.length === 0) return 'unfit';
+    this.#options.lastChunk.atMs = this.#options.runtime.now();
     try {
       await this.#stage.write(chunk, position);
       return 'complete';

@@ -52,7 +52,10 @@ export interface IncarnationHost {
   readonly peers: Peers;
   readonly settings: ConsensusSettings;
   readonly machine: StateMachine;
-  readonly options: Pick<MemberOptions, 'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules'>;
+  readonly options: Pick<
+    MemberOptions,
+    'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules' | 'lastChunk'
+  >;
   readonly state: MemberState;
   readonly applyObserver: ApplyObserver<unknown>;
   /** Whether the log of the member is lost when its process ends, together with its vote. */
@@ -245,14 +248,11 @@ export class LogIncarnation {
       runtime,
       log: opened,
       replica,
-      members: () =>
-        peers
-          .writers()
-          .map(({ status }) => status.member)
-          .filter(isOurs),
+      members: () => peers.writers().flatMap(({ status }) => (isOurs(status.member) ? [status.member] : [])),
       isVoter: () => replica.status.configuration.configuration.voters.includes(replica.status.id),
       send: (to, message) => this.#host.send(to, message),
       lockSnapshots: () => snapshots.lock(),
+      lastChunk: this.#host.options.lastChunk,
     });
     const placement = this.#createPlacement(replica);
     const manager = new MembershipManager({

@@ -38,6 +38,8 @@ export interface MemberOptions {
   readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
   /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */
   readonly leaves: TurnBudget;
+  /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
+  readonly lastChunk: { atMs: number };
   /** Time since which another process runs with this node's key, by the monotonic clock. Undefined if there is none. */
   readonly identityConflictSinceMs: () => number | undefined;
   readonly discovery: Pick<Discovery, 'catalog' | 'stats' | 'wallNow' | 'watch'>;

@@ -10,6 +10,7 @@ import {
   type PeerId,
   requireObject,
   type Scope,
+  Semaphore,
   type StoreId,
   type StreamId,
   shortId,
@@ -43,6 +44,8 @@ export const CLOSED_PER_TURN = 8;
 
 /** Number of requests that begin in one turn. One to this node itself takes about a millisecond, with its answer and first data. */
 const REQUESTS_PER_TURN = 16;
+/** Size of the snapshots that a node downloads at once. With hundreds of downloads on a narrow link, the chunks of all would time out. */
+const DOWNLOAD_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Number of retained streams that begin to open in one turn. Each takes up to half a millisecond. */
 const OPENS_PER_TURN = 16;
@@ -304,6 +307,7 @@ export class StoreNode extends Closable implements Store {
         signedMe: () => discovery.signedMe,
       }),
       budget: new TurnBudget(runtime, REQUESTS_PER_TURN),
+      downloads: new Semaphore(DOWNLOAD_BYTES_MAX),
       onStillBusy: busyAlerts(this.#scope, log),
     };
     return reach;

@@ -3,6 +3,7 @@ import {
   invariant,
   type PeerId,
   type Runtime,
+  type Semaphore,
   shortId,
   type TurnBudget,
   type WaitOptions,
@@ -27,6 +28,8 @@ export interface Reach {
   readonly introductions: Introductions;
   /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
   readonly budget: TurnBudget;
+  /** Limits the snapshots of views that the node downloads at once, by their bytes. */
+  readonly downloads: Semaphore;
   /** Called for each failed request to a replica that has been busy for a long time. */
   readonly onStillBusy: (peer: PeerId, error: Error) => void;
 }

@@ -71,7 +71,7 @@ export function newestOf(
     first,
   );
   const same = held.filter(({ head }) => equalBytes(head.hash, best.head.hash));
-  return { head: best.head, peers: same.map(({ peer }) => peer) };
+  return { head: best.head, peers: [...new Set(same.map(({ peer }) => peer))] };
 }
 
 /**

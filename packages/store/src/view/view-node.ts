@@ -26,10 +26,11 @@ import type { Replay, ReplayedDatum, ReplayFrom, ReplayGap, ReplayRecord } from 
 import type { ServedView } from '../serve/server.ts';
 import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
 import type { ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
-import { askHeads, fetchSnapshot, newestOf } from './fetch.ts';
+import { askHeads } from './fetch.ts';
 import { isEnd, ViewPositions } from './positions.ts';
+import { restoreFromPeers } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
-import { coveredBy, isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
+import { isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
@@ -232,22 +233,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
-  async #restoreFromPeers(signal: AbortSignal): Promise<void> {
-    const fetching = this.#fetching(signal);
-    const held = await askHeads(fetching, this.#peers(JOIN_PEERS));
-    for (let rest = held; rest.length > 0 && !signal.aborted; ) {
-      const newest = newestOf(rest);
-      if (newest === undefined || coveredBy(newest.head.positions) <= this.offset) return;
-      const data = await fetchSnapshot(fetching, newest);
-      const from = newest.peers[0] as PeerId;
-      try {
-        if (data !== undefined) return await this.#restore({ head: newest.head, data }, from, signal);
-      } catch (thrown) {
-        if (signal.aborted) throw thrown;
-        this.events.emit({ type: 'refused', peer: from, error: toError(thrown) });
-      }
-      rest = rest.filter(({ head }) => !equalBytes(head.hash, newest.head.hash));
-    }
+  #restoreFromPeers(signal: AbortSignal): Promise<void> {
+    return restoreFromPeers({
+      ...this.#fetching(signal),
+      offset: this.offset,
+      peers: () => this.#peers(JOIN_PEERS),
+      untilReplicaKnown: () => this.#replicaKnown(signal),
+      restore: (snapshot, from) => this.#restore(snapshot, from, signal),
+    });
   }
 
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */

@@ -43,4 +43,31 @@ describe('a view adopts the snapshot of another node', () => {
       await view.when().reaches(1);
       expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
     }));
+
+  it('although a partition interrupts the transfer', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { joiner } = await start(world, 200_000);
+      const view = joiner.store.view(Lengths, padded);
+      await world.sleep(3_000);
+      const partition = world.faults.isolate(joiner.host);
+      await world.sleep(20_000);
+      partition.heal();
+      await view.when().reaches(1);
+      expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
+    }));
+
+  it('while so many others do that a chunk for each would take 40 s', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { replica, joiner } = await start(world, 200_000);
+      const many = Array.from({ length: 30 }, (_, index) => ({ ...padded, name: `padded ${index}` }));
+      for (const options of many) {
+        const original = replica.store.view(Lengths, options);
+        await original.when().reaches(1);
+        await original.snapshot();
+      }
+      await world.sleep(1_000);
+      const views = many.map((options) => joiner.store.view(Lengths, options));
+      for (const view of views) await view.when().reaches(1);
+      expect(views.map(({ stats }) => stats.restored)).toEqual(many.map(() => 1));
+    }));
 });

@@ -1,5 +1,13 @@
 import type { CompletedJob, Writer } from '@mosaik/collections/extension';
-import { sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
+import {
+  type Runtime,
+  Semaphore,
+  sleep,
+  type Timer,
+  type TurnBudget,
+  untraced,
+  yieldNow,
+} from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
 
@@ -12,6 +20,12 @@ const RENEWALS = 3;
 const RENEW_AGAIN_MS = 100;
 /** Maximum capacity that one command adds, because all members assign that many jobs in one step. Renewals add the rest. */
 const CAPACITY_STEP = 1_000;
+/** Results up to this size are sent without waiting for others. */
+const SMALL_RESULT_BYTES = 4 * 1024;
+/** Size of the larger results that all workers of a process send at once. Renewals wait behind them, and would be late on a narrow link. */
+const RESULT_BYTES_MAX = 2 * 1024 * 1024;
+
+const largeResults = new WeakMap<Runtime, Semaphore>();
 
 /** Rules that tests replace to verify that they detect violations. */
 export const leaseRules = {
@@ -98,7 +112,12 @@ export class WorkerLease {
 
   /** Records the results of jobs. Jobs that end in the same turn of the event loop share a command. */
   complete(job: CompletedJob): Promise<unknown> {
-    return this.#completed.add(job, JOB_BYTES + job[0].length + (job[2]?.length ?? 0));
+    const bytes = JOB_BYTES + job[0].length + (job[2]?.length ?? 0);
+    if (bytes <= SMALL_RESULT_BYTES) return this.#completed.add(job, bytes);
+    const results = largeResults.get(this.#writer.runtime) ?? new Semaphore(RESULT_BYTES_MAX);
+    largeResults.set(this.#writer.runtime, results);
+    const weight = Math.min(bytes, RESULT_BYTES_MAX / 4);
+    return results.run(weight, () => this.#completed.add(job, bytes), { signal: this.signal });
   }
 
   /** Must be called before a job starts. */

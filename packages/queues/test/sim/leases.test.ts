@@ -166,3 +166,17 @@ it('a disconnected worker aborts its jobs in time although its timers wait behin
     await world.sleep(leaseMs);
     expect(signal.aborted).toBe(true);
   }));
+
+it('a worker keeps its lease while its results wait for a narrow link', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const Images = queue<number, Uint8Array>('images');
+    const [near, far] = [await startNode(world, 'a'), await startNode(world, 'b')];
+    const producer = await near.collections.open(Images, { consensus: { founders: 1 } });
+    const images = await far.collections.open(Images, { consensus: { founders: 1 } });
+    world.faults.slow(far.host, near.host, { bytesPerSecond: 1_000_000 });
+    let runs = 0;
+    images.work(() => new Uint8Array(100_000).fill(++runs), { concurrency: 200 });
+    const jobs = await producer.addAll(Array.from({ length: 200 }, (_, data) => ({ data })));
+    await Promise.all(jobs.map((job) => job.result()));
+    expect(runs).toBe(200);
+  }));

@@ -1,6 +1,5 @@
 import { DecodeError, invariant } from '@mosaik/primitives';
 import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
-import { LARGE_MESSAGE_BYTES } from './large-messages.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
 import { MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
@@ -125,7 +124,7 @@ export abstract class CallSide implements LinkCall {
     const message = this.#message;
     if (message === undefined) return undefined;
     const isLarge = this.#isSendingLarge;
-    if (isLarge && !this.multiplexer.beginLarge(this)) return undefined;
+    if (isLarge && !this.multiplexer.beginLarge(this, message.length)) return undefined;
     const start = this.#sentBytes;
     const end = start + PART_BYTES_MAX;
     if (end < message.length) {
@@ -200,7 +199,7 @@ export abstract class CallSide implements LinkCall {
   }
 
   get #isSendingLarge(): boolean {
-    return this.#message !== undefined && this.#message.length > LARGE_MESSAGE_BYTES;
+    return this.#message !== undefined && this.#message.length > PART_BYTES_MAX;
   }
 
   get #canSend(): boolean {

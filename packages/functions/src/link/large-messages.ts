@@ -1,30 +1,40 @@
-/** Size above which a message waits for earlier large ones. */
-export const LARGE_MESSAGE_BYTES: number = 256 * 1024;
-/** Maximum number of large messages that are sent at once. More than one, so that a very large message does not delay all others. */
+/** Size up to which a message does not wait for much larger ones. */
+const MEDIUM_BYTES_MAX = 256 * 1024;
+/** Maximum number of messages of one class that are sent at once. More than one, so that a very large message does not delay all others. */
 const SENDING_MAX = 4;
 
+interface SizeClass<Call> {
+  readonly sending: Set<Call>;
+  readonly waiting: Set<Call>;
+}
+
 /**
- * Decides which calls on a link may send their large message, in the order of their attempts. If all took turns, all messages would be
- * complete at about the same time: on an overloaded link, after every call has timed out.
+ * Decides which calls on a link may send a message with several parts, in the order of their attempts. If all took turns, all messages would
+ * be complete at about the same time: on an overloaded link, after every call has timed out.
  */
 export class LargeMessages<Call> {
-  readonly #sending = new Set<Call>();
-  readonly #waiting = new Set<Call>();
+  readonly #medium: SizeClass<Call> = { sending: new Set(), waiting: new Set() };
+  readonly #large: SizeClass<Call> = { sending: new Set(), waiting: new Set() };
 
-  /** Returns whether a call may send now. Otherwise {@link LargeMessages.end} returns it later. */
-  begin(call: Call): boolean {
-    (this.#sending.size < SENDING_MAX || this.#sending.has(call) ? this.#sending : this.#waiting).add(call);
-    return this.#sending.has(call);
+  /** Returns whether a call may send its message now. Otherwise {@link LargeMessages.end} returns it later. */
+  begin(call: Call, bytes: number): boolean {
+    const { sending, waiting } = bytes <= MEDIUM_BYTES_MAX ? this.#medium : this.#large;
+    (sending.size < SENDING_MAX || sending.has(call) ? sending : waiting).add(call);
+    return sending.has(call);
   }
 
   /** Removes a call. Returns the call that may send in its place, if there is one. */
   end(call: Call): Call | undefined {
-    this.#waiting.delete(call);
-    if (!this.#sending.delete(call)) return undefined;
-    const [next] = this.#waiting;
-    if (next === undefined) return undefined;
-    this.#waiting.delete(next);
-    this.#sending.add(next);
-    return next;
+    return replace(this.#medium, call) ?? replace(this.#large, call);
   }
+}
+
+function replace<Call>({ sending, waiting }: SizeClass<Call>, call: Call): Call | undefined {
+  waiting.delete(call);
+  if (!sending.delete(call)) return undefined;
+  const [next] = waiting;
+  if (next === undefined) return undefined;
+  waiting.delete(next);
+  sending.add(next);
+  return next;
 }

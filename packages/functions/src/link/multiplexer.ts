@@ -79,8 +79,8 @@ export class Multiplexer {
   }
 
   /** Returns whether a call may send parts of a large message. Otherwise it gets a turn when it may. */
-  beginLarge(call: LinkCall): boolean {
-    return this.#large.begin(call);
+  beginLarge(call: LinkCall, bytes: number): boolean {
+    return this.#large.begin(call, bytes);
   }
 
   /** Must be called when the large message of a call was sent, or will not be sent. */

@@ -121,6 +121,17 @@ describe('a large message', () => {
     },
   );
 
+  it('of 100 KB arrives in time if it is one of the first on an overloaded link', () =>
+    inWorld({ seed: 1, network: { bytesPerSecond: MIB } }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      handler.functions.handler(Length, ({ length }) => length);
+      const length = caller.functions.caller(Length, { timeoutMs: 5_000 });
+      const calls = await Promise.allSettled(
+        Array.from({ length: 100 }, () => length(new Uint8Array(100_000))),
+      );
+      expect(calls.filter(({ status }) => status === 'fulfilled').length).toBeGreaterThan(40);
+    }));
+
   it('of more than 16 MiB fails its call only', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');

@@ -31,17 +31,19 @@ export function canHandOver(member: MemberContext): boolean {
   const expected = reconnecting(member);
   const voters = votersOf(member);
   const isPresent = (id: MemberId): boolean =>
-    id === member.incarnation?.member || member.peers.of(id) !== undefined || expected.includes(id);
+    id === member.incarnation?.member ||
+    member.peers.of(id)?.status.isDiskStalled === false ||
+    expected.includes(id);
   const hasQuorum = voters.filter(isPresent).length >= majority(voters.length);
-  return hasQuorum && (expected.length > 0 || hasSuccessor(member));
+  return hasQuorum && (expected.length > 0 || successors(member).some(({ isDiskStalled }) => !isDiskStalled));
 }
 
 /** Prints an alert if the group ends with this member, although another writer has wanted to stay since a monotonic time. */
 export function reportFailedHandover(member: MemberContext, sinceMs: number): void {
   if (member.state !== 'leaving' || !isIndispensable(member)) return;
-  if (!hasSuccessor(member) && !member.peers.lostAfter(sinceMs).some(mayTakeOver)) return;
+  if (successors(member).length === 0 && !member.peers.lostAfter(sinceMs).some(mayTakeOver)) return;
   log.alert(
-    '%s leaves before another writer has taken over the group in memory, which loses its state or its quorum. Remedy: check the other writers and their connections, allow more time with leaveTimeoutMs, or store the group on disk',
+    '%s leaves before another writer has taken over its vote. The group loses its quorum, and its state if only this member has it in memory. Remedy: check the other writers and their connections, or increase leaveTimeoutMs',
     shortId(member.id),
   );
 }
@@ -67,19 +69,24 @@ function reconnecting(member: MemberContext): readonly MemberId[] {
  * other members may only know the previous ones.
  */
 function isIndispensable(member: MemberContext): boolean {
+  const { works, incarnation } = member;
   const voters = votersOf(member);
-  if (!member.isEphemeral() || !voters.some((id) => id === member.incarnation?.member)) return false;
-  const staying = voters
-    .map((id) => voterState(member, id))
-    .filter(({ isLeaving, isEphemeral }) => !isLeaving || !isEphemeral);
-  return (
-    staying.length < majority(voters.length) ||
-    member.works?.replica.status.configuration.isCommitted === false
+  if (!member.isEphemeral() || !voters.some((id) => id === incarnation?.member)) return false;
+  const previous = works?.replica.snapshotAt(works.replica.applied)?.configuration.voters ?? [];
+  const isStaying = (id: MemberId): boolean => {
+    const { isLeaving, isEphemeral } = voterState(member, id);
+    return !isLeaving || !isEphemeral;
+  };
+  return [voters, previous].some(
+    (ids) => ids.length > 0 && ids.filter(isStaying).length < majority(ids.length),
   );
 }
 
-function hasSuccessor(member: MemberContext): boolean {
-  return member.peers.writers().some(({ status }) => mayTakeOver(status) && member.isOurs(status.member));
+function successors(member: MemberContext): readonly MemberStatus[] {
+  return member.peers
+    .writers()
+    .map(({ status }) => status)
+    .filter((status) => mayTakeOver(status) && member.isOurs(status.member));
 }
 
 function mayTakeOver({ isLeaving, preference }: MemberStatus): boolean {

@@ -221,7 +221,9 @@ export class MembershipManager {
 
   #mayLead(id: MemberId): boolean {
     const status = this.#options.peers.of(id)?.status;
-    return status !== undefined && !status.isLeaving && status.preference !== 'observer';
+    return (
+      status !== undefined && !status.isLeaving && !status.isDiskStalled && status.preference !== 'observer'
+    );
   }
 
   #plan(configuration: Configuration, members = this.#views(configuration)): Configuration | undefined {

@@ -141,6 +141,20 @@ describe('a blocked disk', () => {
       }),
     ));
 
+  it('of the only voter that stays does not keep the others from handing over to learners', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { leader, others, diskOf } = await threeOnDisks(world, { learners: 2 });
+      const votes = ({ group }: Node): boolean =>
+        leader.group.stats.voters.some((id) => id === group.stats.member);
+      const [stalled, leaving] = others.filter(votes) as [Node, Node];
+      const learner = others.find((node) => !votes(node)) as Node;
+      diskOf(stalled).stall(600_000);
+      await leader.group.execute({ put: 'x', value: 1 });
+      await Promise.all([leader, leaving].map(({ group }) => group.close({ forGood: true })));
+      await learner.group.execute({ put: 'x', value: 2 });
+      expect(world.now).toBeLessThan(15_000);
+    }));
+
   it('does not keep its member from closing', () =>
     inWorld({ seed: 2 }, async (world) => {
       const lines: string[] = [];

@@ -19,28 +19,27 @@ export class Semaphore {
   }
 
   /**
-   * Runs a task when it is its turn, and returns its result.
+   * Resolves when it is the turn of a task. The task must call the returned function once, when it has ended.
    *
-   * @throws {AbortedError} when `signal` is aborted before the task starts.
+   * @throws {AbortedError} when `signal` is aborted first.
    */
-  async run<T>(weight: number, task: () => Promise<T>, { signal }: WaitOptions = {}): Promise<T> {
-    await waitFor<void>('waiting for other tasks', signal, (resolve) => {
+  acquire(weight: number, { signal }: WaitOptions = {}): Promise<() => void> {
+    return waitFor('waiting for other tasks', signal, (resolve) => {
       const start = (): void => {
         this.#weight += weight;
-        resolve();
+        resolve(() => this.#release(weight));
       };
       if (this.isFull) this.#waiting.add(start);
       else start();
       return () => void this.#waiting.delete(start);
     });
-    try {
-      return await task();
-    } finally {
-      this.#weight -= weight;
-      for (const start of this.#waiting) {
-        if (this.isFull) break;
-        start();
-      }
+  }
+
+  #release(weight: number): void {
+    this.#weight -= weight;
+    for (const start of this.#waiting) {
+      if (this.isFull) return;
+      start();
     }
   }
 }

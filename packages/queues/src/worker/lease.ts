@@ -1,13 +1,5 @@
 import type { CompletedJob, Writer } from '@mosaik/collections/extension';
-import {
-  type Runtime,
-  Semaphore,
-  sleep,
-  type Timer,
-  type TurnBudget,
-  untraced,
-  yieldNow,
-} from '@mosaik/primitives';
+import { type Semaphore, sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
 
@@ -22,10 +14,6 @@ const RENEW_AGAIN_MS = 100;
 const CAPACITY_STEP = 1_000;
 /** Results up to this size are sent without waiting for others. */
 const SMALL_RESULT_BYTES = 4 * 1024;
-/** Size of the larger results that all workers of a process send at once. Renewals wait behind them, and would be late on a narrow link. */
-const RESULT_BYTES_MAX = 2 * 1024 * 1024;
-
-const largeResults = new WeakMap<Runtime, Semaphore>();
 
 /** Rules that tests replace to verify that they detect violations. */
 export const leaseRules = {
@@ -39,6 +27,8 @@ export interface WorkerLeaseOptions {
   readonly capacity: () => number;
   /** Limits the commands that all workers of a queue send in one turn of the event loop. */
   readonly commands: TurnBudget;
+  /** Limits the large results that all workers of a queue send at once, by their bytes. */
+  readonly results: Semaphore;
 }
 
 /**
@@ -55,7 +45,7 @@ export class WorkerLease {
   /** End of the time for which the lease is certainly valid, by the monotonic clock. */
   #validUntilMs = 0;
   #active = 0;
-  #isLeaving = false;
+  readonly #leaving = new AbortController();
   /** The capacity that the group has registered. */
   #capacity = 0;
   #renewing: Promise<void> | undefined;
@@ -114,10 +104,15 @@ export class WorkerLease {
   complete(job: CompletedJob): Promise<unknown> {
     const bytes = JOB_BYTES + job[0].length + (job[2]?.length ?? 0);
     if (bytes <= SMALL_RESULT_BYTES) return this.#completed.add(job, bytes);
-    const results = largeResults.get(this.#writer.runtime) ?? new Semaphore(RESULT_BYTES_MAX);
-    largeResults.set(this.#writer.runtime, results);
-    const weight = Math.min(bytes, RESULT_BYTES_MAX / 4);
-    return results.run(weight, () => this.#completed.add(job, bytes), { signal: this.signal });
+    return this.#completeLarge(job, bytes);
+  }
+
+  /** A worker that leaves sends its results at once, so that they precede the command that gives its jobs back. */
+  async #completeLarge(job: CompletedJob, bytes: number): Promise<unknown> {
+    const release = await this.#options.results
+      .acquire(bytes, { signal: this.#leaving.signal })
+      .catch(() => undefined);
+    return await this.#completed.add(job, bytes).finally(release);
   }
 
   /** Must be called before a job starts. */
@@ -139,12 +134,12 @@ export class WorkerLease {
   }
 
   get #isOutdated(): boolean {
-    return !this.#isLeaving && this.#capacity !== this.#options.capacity();
+    return !this.#leaving.signal.aborted && this.#capacity !== this.#options.capacity();
   }
 
   /** Gives back all jobs except those that are still being processed, and gets no more. */
   async leave(unfinished: readonly string[]): Promise<void> {
-    this.#isLeaving = true;
+    this.#leaving.abort();
     const operation = { type: 'leaveWorker', worker: this.id, unfinished } as const;
     await this.#writer.run([operation], { signal: this.signal });
   }
@@ -153,6 +148,7 @@ export class WorkerLease {
     this.#expiry?.cancel();
     this.#renewal?.cancel();
     this.#lost.abort(cause);
+    this.#leaving.abort(cause);
   }
 
   async #renew(): Promise<void> {
@@ -177,9 +173,11 @@ export class WorkerLease {
     if (!isNew && this.#isOutdated) await yieldNow(runtime);
     if (commands.spendItems() !== undefined) await commands.admit();
     // The command that removes the worker may have been sent in the meantime.
-    if (this.signal.aborted || (isNew && this.#isLeaving)) return;
+    if (this.signal.aborted || (isNew && this.#leaving.signal.aborted)) return;
     const sentAtMs = runtime.now();
-    const capacity = this.#isLeaving ? 0 : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
+    const capacity = this.#leaving.signal.aborted
+      ? 0
+      : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
     const { results } = await this.#writer.run(
       [
         {

@@ -8,6 +8,7 @@ import {
   InFlightMap,
   onAbort,
   type Runtime,
+  Semaphore,
   sleep,
   TurnBudget,
 } from '@mosaik/primitives';
@@ -43,18 +44,22 @@ export interface SharedByWorkers {
   readonly starts: TurnBudget;
   /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
   readonly commands: TurnBudget;
+  readonly results: Semaphore;
   /** The reason with which signals fire. Creating an error takes longer than ending a worker. */
   readonly closedError: ClosedError;
 }
 
 const STARTS_PER_TURN = 128;
 const COMMANDS_PER_TURN = 64;
+/** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
+const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
 export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
   return {
     assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN),
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
+    results: new Semaphore(RESULT_BYTES_MAX),
     closedError: new ClosedError('the worker is closed'),
   };
 }
@@ -128,10 +133,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #newLease(): WorkerLease {
-    const { writer, leaseMs, concurrency, commands, assignments } = this.#options;
+    const { writer, leaseMs, concurrency, commands, results, assignments } = this.#options;
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
     const capacity = (): number => concurrency - (this.#running.size - lease.active);
-    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands });
+    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, results });
     const unsubscribe = assignments.subscribe(lease.id, (jobs) => this.#update(jobs));
     lease.signal.addEventListener('abort', () => {
       unsubscribe();

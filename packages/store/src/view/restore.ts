@@ -7,12 +7,16 @@ import { coveredBy } from './snapshot.ts';
 const ROUNDS_MAX = 3;
 /** A snapshot counts with at most this size towards the downloads of a node, so that a very large one does not delay all others. */
 const WEIGHT_BYTES_MAX = 1024 * 1024;
+/** A snapshot up to this size does not wait for other downloads. */
+const SMALL_BYTES_MAX = 64 * 1024;
 
 export interface RestoreOptions extends FetchViewOptions {
   /** Number of datums that the view covers already. */
   readonly offset: number;
   /** Returns the peers to ask. */
   readonly peers: () => readonly PeerId[];
+  /** Whether a peer is in the catalog. */
+  readonly isListed: (peer: PeerId) => boolean;
   /** Resolves when a node with the stream or a snapshot is known. */
   readonly untilReplicaKnown: () => Promise<void>;
   readonly restore: (snapshot: ViewSnapshot, from: PeerId) => Promise<void>;
@@ -23,17 +27,37 @@ export interface RestoreOptions extends FetchViewOptions {
  * no longer have the data that the snapshot covers.
  */
 export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
-  const { reach, signal, peers, offset } = options;
+  const { peers, offset } = options;
   for (let round = 0; round < ROUNDS_MAX; round++) {
     if (round > 0) await options.untilReplicaKnown();
     const held = await askHeads(options, peers());
     const head = newestOf(held)?.head;
     if (head === undefined || coveredBy(head.positions) <= offset) return;
-    const hasToWait = reach.downloads.isFull;
-    // The nodes may replace their snapshots while this view waits.
-    const download = async (): Promise<boolean> =>
-      await trySnapshots(options, hasToWait ? [...(await askHeads(options, peers())), ...held] : held);
-    if (await reach.downloads.run(Math.min(head.bytes, WEIGHT_BYTES_MAX), download, { signal })) return;
+    const isSmall = head.bytes <= SMALL_BYTES_MAX;
+    if (await (isSmall ? trySnapshots(options, held) : tryInTurn(options, held, head.bytes))) return;
+  }
+}
+
+/** Like {@link trySnapshots}, but waits for other downloads of the node. */
+async function tryInTurn(
+  options: RestoreOptions,
+  held: readonly HeldViewSnapshot[],
+  bytes: number,
+): Promise<boolean> {
+  const { reach, signal, isListed } = options;
+  const hasToWait = reach.downloads.isFull;
+  const release = await reach.downloads.acquire(Math.min(bytes, WEIGHT_BYTES_MAX), { signal });
+  try {
+    if (!hasToWait) return await trySnapshots(options, held);
+    // In the meantime, the nodes may have ended or replaced their snapshots.
+    const remaining = held.filter(({ peer }) => isListed(peer));
+    const latest = await askHeads(
+      options,
+      remaining.map(({ peer }) => peer),
+    );
+    return remaining.length > 0 && (await trySnapshots(options, [...latest, ...remaining]));
+  } finally {
+    release();
   }
 }
 

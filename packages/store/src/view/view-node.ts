@@ -238,6 +238,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       ...this.#fetching(signal),
       offset: this.offset,
       peers: () => this.#peers(JOIN_PEERS),
+      isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
       untilReplicaKnown: () => this.#replicaKnown(signal),
       restore: (snapshot, from) => this.#restore(snapshot, from, signal),
     });

@@ -130,3 +130,15 @@ it('an update that always loses against another node causes an alert', () =>
     await Promise.all(writes);
     expect(lines.filter((line) => line.includes('a write to "counts" has had'))).toHaveLength(1);
   }));
+
+it('a newcomer fetches the snapshot of a small map instead of its long history', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const Blobs = map<Uint8Array>('blobs');
+    const options = { consensus: { founders: 1, snapshotEvery: 1_000 } };
+    const blobs = await (await startNode(world, 'a')).collections.open(Blobs, options);
+    for (let count = 0; count < 1_100; count++) await blobs.set('key', new Uint8Array(1_000));
+    await world.sleep(1_000);
+    const { bytes } = world.stats;
+    await (await startNode(world, 'b')).collections.open(Blobs, options);
+    expect(world.stats.bytes - bytes).toBeLessThan(300_000);
+  }));

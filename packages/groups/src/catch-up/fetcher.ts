@@ -32,7 +32,7 @@ interface FetcherOptions extends Pick<FetchOptions, 'lastChunk'> {
 
 /**
  * Fetches what this member lacks and its leader no longer has in memory. It fetches committed entries in parallel from
- * all members that have them, and from the leader only as a last resort. If all members have pruned these entries, it
+ * all members that have them, and from the leader only as a last resort. If all members have pruned these entries, or this member is new, it
  * fetches a snapshot in verified chunks from all members that hold the same one.
  */
 export class Fetcher {
@@ -103,8 +103,11 @@ export class Fetcher {
     });
     if (this.#closing.signal.aborted) return;
     const withEntries = holders.filter(hasEntries);
-    if (withEntries.length > 0) await this.#fetchEntries(need, withEntries);
-    else await this.#fetchSnapshot(need, asked);
+    // A new member prefers a snapshot. Its requests for the first entries would keep them from being pruned, so the next one would fetch even more.
+    const prefersSnapshot = need.from === 1 && holders.some(({ held }) => held.snapshot > need.from);
+    if (withEntries.length > 0 && !prefersSnapshot) return await this.#fetchEntries(need, withEntries);
+    const isInstalled = await this.#fetchSnapshot(need, asked);
+    if (!isInstalled && withEntries.length > 0) await this.#fetchEntries(need, withEntries);
   }
 
   async #holder(id: MemberId): Promise<LogHolder | undefined> {
@@ -126,17 +129,18 @@ export class Fetcher {
     log('fetched entries from %d on, from %d members', from, holders.length);
   }
 
-  async #fetchSnapshot(need: CatchUpNeed, members: readonly MemberId[]): Promise<void> {
+  /** Returns whether a snapshot was installed. */
+  async #fetchSnapshot(need: CatchUpNeed, members: readonly MemberId[]): Promise<boolean> {
     const { runtime, replica, lockSnapshots } = this.#options;
-    if (replica.isBusyWithSnapshot) return;
+    if (replica.isBusyWithSnapshot) return false;
     const isUseful = ({ offer }: HeldSnapshot): boolean => offer.meta.index >= need.from;
     const answers = members.map((id) => this.#offered(id));
     const offers = await firstResponses(runtime, answers, { budgetMs: SURVEY_WAIT_MS, isUseful });
     const newest = offers.filter(isUseful);
     const [best] = newest.sort((a, b) => b.offer.meta.index - a.offer.meta.index);
-    if (best === undefined || this.#closing.signal.aborted) return;
+    if (best === undefined || this.#closing.signal.aborted) return false;
     using lock = lockSnapshots();
-    if (lock === undefined) return;
+    if (lock === undefined) return false;
     const { meta, manifest } = best.offer;
     const stage = await this.#options.log.stageSnapshot(meta, { manifest });
     let isInstalled = false;
@@ -146,6 +150,7 @@ export class Fetcher {
       isInstalled = isComplete && replica.installSnapshot(stage, fetch.term);
       if (isInstalled) this.fetchedSnapshots++;
       log('fetched a snapshot at %d: %s', meta.index, isInstalled ? 'taken' : 'of no use');
+      return isInstalled;
     } finally {
       if (!isInstalled) await stage.discard();
     }

@@ -137,14 +137,20 @@ function changesOf<Change>(
   return userChanges(kind, subscription, replica.runtime);
 }
 
+/** Ends the subscription of an iterator that was dropped without `return`. Otherwise it would collect changes until the handle is closed. */
+const abandoned = new FinalizationRegistry<ChangeSubscription>((subscription) => subscription.end());
+
 /** Not a generator function, because the subscription must start before the first call of `next`. */
 function userChanges<Change>(
   kind: Kind<unknown, unknown, Change>,
   subscription: ChangeSubscription,
   runtime: Runtime,
 ): AsyncIterableIterator<Change | Notice, undefined> {
+  // A pending `next` keeps this object alive, also if the caller has dropped the iterator.
+  const reader = { subscription };
+  abandoned.register(reader, subscription);
   const finish = async (): Promise<IteratorReturnResult<undefined>> => {
-    subscription.end();
+    reader.subscription.end();
     return { done: true, value: undefined };
   };
   const iterator: AsyncIterableIterator<Change | Notice, undefined> = {

@@ -74,30 +74,38 @@ export function newestOf(
   return { head: best.head, peers: [...new Set(same.map(({ peer }) => peer))] };
 }
 
+/** The chunks of a snapshot that have arrived so far. */
+export interface Download {
+  readonly head: SnapshotHead;
+  readonly data: Uint8Array;
+  /** Index of the first missing chunk. */
+  next: number;
+}
+
 /**
- * Fetches a snapshot in chunks, and verifies each chunk. If a node fails, the next one continues, or the same one again. Returns undefined if
+ * Fetches the missing chunks of a snapshot, and verifies each. If a node fails, the next one continues, or the same one again. Returns undefined if
  * some chunks could not be fetched.
  */
 export async function fetchSnapshot(
   { reach, view, signal, onRefused }: FetchViewOptions,
-  { head, peers }: { readonly head: SnapshotHead; readonly peers: readonly PeerId[] },
+  download: Download,
+  peers: readonly PeerId[],
 ): Promise<Uint8Array | undefined> {
-  const data = new Uint8Array(head.bytes);
+  const { head, data } = download;
   const to = head.chunks.length;
-  let next = 0;
   const attempts = peers.map((peer) => ({ peer, resumes: RESUMES_MAX }));
   for (const { peer, resumes } of attempts) {
-    const from = next;
+    const from = download.next;
     try {
       await withLink(reach, { peer, signal }, async (link) => {
         const asked = { reach, link, signal };
         const answer = await askHead(asked, { view, hash: head.hash, from, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
           throw new Error('the node has replaced its snapshot');
-        for (; next < to; next++) {
+        for (; download.next < to; download.next++) {
           const chunk = decodeChunk(await nextMessage(asked));
-          await runInSlices(reach.runtime, verify(head, next, chunk), { signal });
-          data.set(chunk, next * CHUNK_BYTES);
+          await runInSlices(reach.runtime, verify(head, download.next, chunk), { signal });
+          data.set(chunk, download.next * CHUNK_BYTES);
         }
       });
       const hash = await runInSlices(reach.runtime, hashOf(data), { signal });
@@ -105,7 +113,7 @@ export async function fetchSnapshot(
     } catch (thrown) {
       if (signal.aborted) return undefined;
       onRefused(peer, toError(thrown));
-      const left = next > from ? RESUMES_MAX : resumes;
+      const left = download.next > from ? RESUMES_MAX : resumes;
       if (isInterruption(thrown) && left > 0) attempts.push({ peer, resumes: left - 1 });
     }
   }

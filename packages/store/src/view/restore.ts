@@ -1,10 +1,17 @@
 import { DecodeError, equalBytes, type PeerId, toError } from '@mosaik/primitives';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
-import { askHeads, type FetchViewOptions, fetchSnapshot, type HeldViewSnapshot, newestOf } from './fetch.ts';
+import {
+  askHeads,
+  type Download,
+  type FetchViewOptions,
+  fetchSnapshot,
+  type HeldViewSnapshot,
+  newestOf,
+} from './fetch.ts';
 import { coveredBy } from './snapshot.ts';
 
-/** Maximum number of times that a view asks for snapshots and tries them, before it replays the log instead. */
-const ROUNDS_MAX = 3;
+/** Number of attempts after which a view replays the log instead. Those that advance an interrupted download do not count. */
+const FAILURES_MAX = 3;
 /** A snapshot counts with at most this size towards the downloads of a node, so that a very large one does not delay all others. */
 const WEIGHT_BYTES_MAX = 1024 * 1024;
 /** A snapshot up to this size does not wait for other downloads. */
@@ -22,25 +29,34 @@ export interface RestoreOptions extends FetchViewOptions {
   readonly restore: (snapshot: ViewSnapshot, from: PeerId) => Promise<void>;
 }
 
+interface Restore extends RestoreOptions {
+  /** The latest download, which a further attempt can continue. */
+  download: Download | undefined;
+}
+
 /**
  * Restores the newest snapshot of another node, if one is ahead of the view. Starts again if a download was interrupted, because the log may
  * no longer have the data that the snapshot covers.
  */
 export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   const { peers, offset } = options;
-  for (let round = 0; round < ROUNDS_MAX; round++) {
-    if (round > 0) await options.untilReplicaKnown();
+  const restore: Restore = { ...options, download: undefined };
+  for (let failures = 0; ; await options.untilReplicaKnown()) {
     const held = await askHeads(options, peers());
     const head = newestOf(held)?.head;
     if (head === undefined || coveredBy(head.positions) <= offset) return;
+    const { download } = restore;
+    const from = download?.next ?? 0;
     const isSmall = head.bytes <= SMALL_BYTES_MAX;
-    if (await (isSmall ? trySnapshots(options, held) : tryInTurn(options, held, head.bytes))) return;
+    if (await (isSmall ? trySnapshots(restore, held) : tryInTurn(restore, held, head.bytes))) return;
+    const hasAdvanced = download !== undefined && download === restore.download && download.next > from;
+    if (!hasAdvanced && ++failures === FAILURES_MAX) return;
   }
 }
 
 /** Like {@link trySnapshots}, but waits for other downloads of the node. */
 async function tryInTurn(
-  options: RestoreOptions,
+  options: Restore,
   held: readonly HeldViewSnapshot[],
   bytes: number,
 ): Promise<boolean> {
@@ -62,7 +78,7 @@ async function tryInTurn(
 }
 
 /** Tries snapshots from the newest to the oldest. Returns false if none was restored, and another round may succeed. */
-async function trySnapshots(options: RestoreOptions, held: readonly HeldViewSnapshot[]): Promise<boolean> {
+async function trySnapshots(options: Restore, held: readonly HeldViewSnapshot[]): Promise<boolean> {
   const { signal, offset } = options;
   let wasInterrupted = false;
   const onRefused = (peer: PeerId, error: Error): void => {
@@ -72,18 +88,21 @@ async function trySnapshots(options: RestoreOptions, held: readonly HeldViewSnap
   for (let rest = held; !signal.aborted; ) {
     const newest = newestOf(rest);
     if (newest === undefined || coveredBy(newest.head.positions) <= offset) return !wasInterrupted;
-    const data = await fetchSnapshot({ ...options, onRefused }, newest);
-    const from = newest.peers[0] as PeerId;
+    const { head: wanted, peers } = newest;
+    if (options.download === undefined || !equalBytes(options.download.head.hash, wanted.hash))
+      options.download = { head: wanted, data: new Uint8Array(wanted.bytes), next: 0 };
+    const data = await fetchSnapshot({ ...options, onRefused }, options.download, peers);
+    const from = peers[0] as PeerId;
     try {
       if (data !== undefined) {
-        await options.restore({ head: newest.head, data }, from);
+        await options.restore({ head: wanted, data }, from);
         return true;
       }
     } catch (thrown) {
       if (signal.aborted) throw thrown;
       options.onRefused(from, toError(thrown));
     }
-    rest = rest.filter(({ head }) => !equalBytes(head.hash, newest.head.hash));
+    rest = rest.filter(({ head }) => !equalBytes(head.hash, wanted.hash));
   }
   return true;
 }

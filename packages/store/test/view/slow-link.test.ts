@@ -44,14 +44,17 @@ describe('a view adopts the snapshot of another node', () => {
       expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
     }));
 
-  it('although a partition interrupts the transfer', () =>
+  it('although partitions keep interrupting the transfer', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const { joiner } = await start(world, 200_000);
+      const { joiner } = await start(world, 100_000);
       const view = joiner.store.view(Lengths, padded);
-      await world.sleep(3_000);
-      const partition = world.faults.isolate(joiner.host);
-      await world.sleep(20_000);
-      partition.heal();
+      for (let count = 0; count < 6; count++) {
+        await world.until(() => joiner.discovery.catalog.size > 0, { withinMs: 60_000 });
+        await world.sleep(4_000);
+        const partition = world.faults.isolate(joiner.host);
+        await world.sleep(20_000);
+        partition.heal();
+      }
       await view.when().reaches(1);
       expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
     }));

@@ -1,6 +1,6 @@
 import { createLog, type Runtime, toError } from '@mosaik/primitives';
 import type { CatchUpNeed, MemberId } from '@mosaik/raft';
-import type { LogStorage } from '@mosaik/raft-log';
+import { type LogStorage, StorageFailedError } from '@mosaik/raft-log';
 import type { Replica } from '../driver/replica.ts';
 import type { GroupMessage } from '../wire/messages.ts';
 import { EntriesFetch, type FetchOptions, type LogHolder } from './entries-fetch.ts';
@@ -69,6 +69,8 @@ export class Fetcher {
     try {
       await this.#fetch(need);
     } catch (thrown) {
+      // The log accepts no further writes, and this member would wait for ever.
+      if (thrown instanceof StorageFailedError) this.#options.replica.fail(thrown);
       log('from %d to %d: %s', need.from, need.to, toError(thrown).message);
     } finally {
       this.#client.cancel();

@@ -18,8 +18,8 @@ export function reviewDisk(member: MemberContext): boolean {
 }
 
 /**
- * Closes the log of a member that leaves. If its disk has stalled, the log closes in the background, so that the process can end. Nothing
- * that the member has acknowledged depends on the pending writes.
+ * Closes the log of a member that leaves. If its disk has stalled, the log closes in the background, so that the program can finish its
+ * shutdown. Nothing that the member has acknowledged depends on the pending writes.
  */
 export function closeUnlessStalled(member: MemberContext): Promise<void> {
   const { incarnation, runtime, options, id } = member;
@@ -33,7 +33,7 @@ export function closeUnlessStalled(member: MemberContext): Promise<void> {
         return;
       }
       log.alert(
-        '%s closes although its disk does not respond. The log stays in use until it does: %s',
+        '%s closes although its disk does not respond. Until it does, the log stays in use, and only SIGKILL ends the process: %s',
         shortId(id),
         options.storage.description,
       );

@@ -1,4 +1,5 @@
 import { setLogSink } from '@mosaik/primitives';
+import { StorageFailedError } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
@@ -169,6 +170,24 @@ describe('a blocked disk', () => {
       expect(lines.filter((line) => line.includes('its disk does not respond'))).toHaveLength(1);
     }));
 });
+
+it('a member fails if its disk fails while it stores a snapshot of other members', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const consensus = { snapshotEvery: 10 };
+    const { leader } = await threeOnDisks(world, { consensus });
+    for (let value = 0; value < 20; value++) await leader.group.execute({ put: 'x', value });
+    await world.sleep(1_000);
+    const storage = simulated(createDisk(world.host('new'), { runtime: world.runtime }));
+    const stageSnapshot = (): Promise<never> => Promise.reject(new StorageFailedError('the disk', 'io'));
+    const open: typeof storage.open = async (options) =>
+      Object.assign(await storage.open(options), { stageSnapshot });
+    const { group } = await startNode(world, 'new', {
+      bootstrap: ['sim://n0'],
+      storage: { ...storage, open },
+      consensus,
+    });
+    await world.until(() => group.why().code === 'failed', { withinMs: 5_000 });
+  }));
 
 describe('one slow disk', () => {
   it.each([1_000, 3_000])(

@@ -178,9 +178,15 @@ it('a member fails if its disk fails while it stores a snapshot of other members
     for (let value = 0; value < 20; value++) await leader.group.execute({ put: 'x', value });
     await world.sleep(1_000);
     const storage = simulated(createDisk(world.host('new'), { runtime: world.runtime }));
-    const stageSnapshot = (): Promise<never> => Promise.reject(new StorageFailedError('the disk', 'io'));
-    const open: typeof storage.open = async (options) =>
-      Object.assign(await storage.open(options), { stageSnapshot });
+    const open: typeof storage.open = async (options) => {
+      const log = await storage.open(options);
+      const stage = log.stageSnapshot.bind(log);
+      log.stageSnapshot = (meta, fetched) =>
+        fetched?.manifest === undefined
+          ? stage(meta, fetched)
+          : Promise.reject(new StorageFailedError('the disk', 'io'));
+      return log;
+    };
     const { group } = await startNode(world, 'new', {
       bootstrap: ['sim://n0'],
       storage: { ...storage, open },

@@ -173,9 +173,9 @@ describe('a blocked disk', () => {
 
 it('a member fails if its disk fails while it stores a snapshot of other members', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const consensus = { snapshotEvery: 10 };
+    const consensus = { snapshotEvery: 100 };
     const { leader } = await threeOnDisks(world, { consensus });
-    for (let value = 0; value < 20; value++) await leader.group.execute({ put: 'x', value });
+    for (let value = 0; value < 200; value++) await leader.group.execute({ put: 'x', value });
     await world.sleep(1_000);
     const storage = simulated(createDisk(world.host('new'), { runtime: world.runtime }));
     const open: typeof storage.open = async (options) => {

@@ -59,7 +59,7 @@ export function handlePreVoteRequest(s: State, { from: to, term: asked, last }: 
   // The requester has a shorter log, so it cannot win, and it no longer has a leader. It will now grant the pre-vote
   // that it did not answer before.
   if (!isFit && s.role === 'preCandidate' && mayCampaign(s)) preCampaign(s);
-  // The requester may have just returned, and would wait for this member.
+  // The requester cannot win, so the group would have no leader until the backoff of this member ends.
   if (!isFit) s.backoffTicks = 0;
   if (granted && s.role === 'preCandidate' && losesTie(s, to, last)) becomeFollower(s, s.term, undefined);
 }

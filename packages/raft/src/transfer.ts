@@ -4,7 +4,7 @@ import type { TransferResult } from './raft.ts';
 import { isDiskStalled, type Lead, progressOf, type State, send } from './state.ts';
 import type { MemberId } from './types.ts';
 
-/** Number of election timeouts for which a voter must be ahead of a stalled leader at most. Its own disk may have stalled for an hour, too. */
+/** Maximum number of election timeouts for which a successor must be ahead. It matters if both disks have stalled for a long time. */
 const AHEAD_TIMEOUTS_MAX = 8;
 
 export function transferLeadership(s: State, to: MemberId): TransferResult {

@@ -8,7 +8,7 @@ const UNSENT_BYTES = 256 * 1024;
 const SMALL_FRAME_BYTES = 4 * 1024;
 /** Total size of the frames that may overtake a turn. Otherwise many small frames would stop all large ones. */
 const OVERTAKING_BYTES = 64 * 1024;
-/** Size of the waiting frames from which senders that can wait should do so. */
+/** Size of the waiting frames from which the link counts as congested. */
 const CONGESTED_BYTES = 4 * 1024 * 1024;
 
 type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {

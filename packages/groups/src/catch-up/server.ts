@@ -25,7 +25,7 @@ export type Question = Extract<
 
 type Reply = (answer: GroupMessage) => void;
 
-/** The way back to a member that has sent a request. */
+/** A member that has sent a request, and the link to it. */
 interface Requester extends WaitOptions {
   readonly id: string;
   /** Must copy the bytes of the answer before it returns. */

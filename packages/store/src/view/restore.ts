@@ -35,7 +35,7 @@ interface Restore extends RestoreOptions {
 }
 
 /**
- * Restores the newest snapshot of another node, if one is ahead of the view. Starts again if a download was interrupted, because the log may
+ * Restores the newest snapshot of another node, if one is ahead of the view. Continues an interrupted download, because the log may
  * no longer have the data that the snapshot covers.
  */
 export async function restoreFromPeers(options: RestoreOptions): Promise<void> {

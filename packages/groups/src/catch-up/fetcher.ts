@@ -105,9 +105,8 @@ export class Fetcher {
     });
     if (this.#closing.signal.aborted) return;
     const withEntries = holders.filter(hasEntries);
-    // A new member prefers a snapshot. Its requests for the first entries would keep them from being pruned, so the next one would fetch even more.
-    const prefersSnapshot = need.from === 1 && holders.some(({ held }) => held.snapshot > need.from);
-    if (withEntries.length > 0 && !prefersSnapshot) return await this.#fetchEntries(need, withEntries);
+    if (withEntries.length > 0 && !prefersSnapshot(need, holders))
+      return await this.#fetchEntries(need, withEntries);
     const isInstalled = await this.#fetchSnapshot(need, asked);
     if (!isInstalled && withEntries.length > 0) await this.#fetchEntries(need, withEntries);
   }
@@ -163,4 +162,15 @@ export class Fetcher {
     const { signal } = this.#closing;
     return { runtime, replica, members, lastChunk, signal, client: this.#client, leader };
   }
+}
+
+/**
+ * A new member prefers a snapshot. Its requests for the first entries would keep them from being pruned, so the next one would fetch even more.
+ * All members that have these entries must have the newest snapshot, too. Otherwise the fetch could depend on the slowest of them.
+ */
+function prefersSnapshot({ from }: CatchUpNeed, holders: readonly LogHolder[]): boolean {
+  const newest = Math.max(...holders.map(({ held }) => held.snapshot));
+  const lacksNewest = ({ held }: LogHolder): boolean =>
+    held.base === 0 && held.commit > 0 && held.snapshot < newest;
+  return from === 1 && newest > from && !holders.some(lacksNewest);
 }

@@ -1,5 +1,5 @@
 import type { Runtime } from './runtime/runtime.ts';
-import { throwIfAborted, type WaitOptions, yieldNow } from './runtime/wait.ts';
+import { PACED, throwIfAborted, type WaitOptions, yieldNow } from './runtime/wait.ts';
 
 /** Number of bytes that are copied in a slice. */
 const COPIED_BYTES = 1024 * 1024;
@@ -19,7 +19,7 @@ export async function runInSlices<T>(
 ): Promise<T> {
   for (let step = work.next(); ; step = work.next()) {
     if (step.done === true) return step.value;
-    await yieldNow(runtime);
+    await yieldNow(runtime, PACED);
     throwIfAborted(signal, 'work in slices');
   }
 }

@@ -4,6 +4,7 @@ import { AbortedError, InvalidArgumentError, TimeoutError } from '../src/errors.
 import {
   abortable,
   jitter,
+  PACED,
   randomInt,
   sample,
   sleep,
@@ -107,6 +108,20 @@ describe('the system runtime', () => {
     expect(systemRuntime.randomBytes(0)).toHaveLength(0);
     const many = systemRuntime.randomBytes(200_000);
     expect(new Set(many.subarray(100_000)).size).toBe(256);
+  });
+
+  it('runs other events between paced callbacks whose promises take long', async () => {
+    let done = 0;
+    const work = async (): Promise<void> => {
+      await yieldNow(systemRuntime, PACED);
+      workFor(9);
+      done++;
+    };
+    const works = Array.from({ length: 10 }, work);
+    await yieldNow(systemRuntime);
+    const doneBeforeEvent = done;
+    await Promise.all(works);
+    expect(doneBeforeEvent).toBeLessThanOrEqual(1);
   });
 
   it('yields to events that are ready', async () => {

@@ -1,10 +1,11 @@
 export { onAbort } from './on-abort.ts';
-export type { Runtime, Timer, TimerOptions } from './runtime.ts';
+export type { Runtime, Timer, TimerOptions, YieldOptions } from './runtime.ts';
 export { systemRuntime } from './system.ts';
 export { ITEMS_PER_TURN, inTurns, TurnBudget } from './turn-budget.ts';
 export {
   abortable,
   jitter,
+  PACED,
   randomInt,
   sample,
   sleep,

@@ -30,9 +30,18 @@ export interface Runtime {
    */
   setTimer(delayMs: number, callback: () => void, options?: TimerOptions): Timer;
   /** Calls `callback` after all events that are ready now. Long-running work uses it to let other events run. */
-  yieldTo(callback: () => void): void;
+  yieldTo(callback: () => void, options?: YieldOptions): void;
   /** Returns a uniform random number in [0, 1). Use it for jitter and sampling, not for secrets. */
   random(): number;
   /** Returns `count` random bytes. In the system implementation they are cryptographically secure. */
   randomBytes(count: number): Uint8Array;
+}
+
+/** Options of {@link Runtime.yieldTo}. */
+export interface YieldOptions {
+  /**
+   * Whether the callback may wait for further turns of the event loop, behind other paced callbacks. Set it for work that any number of objects can do
+   * at the same time. Do not set it for sending or receiving, because timeouts would expire in the meantime.
+   */
+  readonly isPaced?: boolean | undefined;
 }

@@ -1,6 +1,7 @@
 import { requireAtLeast } from '../options.ts';
 import type { Runtime, Timer, TimerOptions } from './runtime.ts';
 import { TimerPacer } from './timer-pacer.ts';
+import { YieldPacer } from './yield-pacer.ts';
 
 /** The longest delay of a platform timer: Node and browsers use a signed 32-bit number, and fire at once beyond it. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
@@ -9,8 +10,9 @@ const LONGEST_DELAY_MS = 2 ** 31 - 1;
 const RANDOM_BYTES_AT_ONCE = 65_536;
 
 const now = (): number => performance.now();
-const yieldTo = chooseYield();
-const pacer = new TimerPacer({ now, yieldTo });
+const platform = { now, yieldTo: chooseYield() };
+const timers = new TimerPacer(platform);
+const yields = new YieldPacer(platform);
 
 class SystemTimer implements Timer {
   /** Undefined after the timer was cancelled. */
@@ -39,7 +41,7 @@ class SystemTimer implements Timer {
   }
 
   #onDue(): void {
-    const admitted = this.#isUrgent ? undefined : pacer.admit();
+    const admitted = this.#isUrgent ? undefined : timers.admit();
     if (admitted === undefined) this.#callback?.();
     else admitted.then(() => this.#callback?.()).catch(throwUncaught);
   }
@@ -78,7 +80,7 @@ export const systemRuntime: Runtime = {
   now,
   wallNow: () => Date.now(),
   setTimer: (delayMs, callback, options) => new SystemTimer(delayMs, callback, options),
-  yieldTo,
+  yieldTo: (callback, options) => (options?.isPaced === true ? yields : platform).yieldTo(callback),
   random: () => Math.random(),
   randomBytes,
 };

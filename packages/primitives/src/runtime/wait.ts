@@ -1,7 +1,7 @@
 import { AbortedError, TimeoutError, toError } from '../errors.ts';
 import { onRejection } from '../thenable.ts';
 import { onAbort } from './on-abort.ts';
-import type { Runtime } from './runtime.ts';
+import type { Runtime, YieldOptions } from './runtime.ts';
 
 /** Options of all functions that wait. */
 export interface WaitOptions {
@@ -59,9 +59,12 @@ export function sleep(runtime: Runtime, delayMs: number, options: WaitOptions = 
 }
 
 /** Resolves after all events that are ready now have been handled. */
-export function yieldNow(runtime: Runtime): Promise<void> {
-  return new Promise((resolve) => runtime.yieldTo(resolve));
+export function yieldNow(runtime: Runtime, options?: YieldOptions): Promise<void> {
+  return new Promise((resolve) => runtime.yieldTo(resolve, options));
 }
+
+/** Options for a yield between the slices of long-running work. */
+export const PACED: YieldOptions = { isPaced: true };
 
 /** Waits for `promise` until `signal` is aborted. The work behind the promise continues. */
 export function abortable<T>(promise: Promise<T>, what: string, options: WaitOptions = {}): Promise<T> {

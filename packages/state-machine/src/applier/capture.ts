@@ -1,4 +1,4 @@
-import { type Runtime, yieldNow } from '@mosaik/primitives';
+import { PACED, type Runtime, yieldNow } from '@mosaik/primitives';
 import { type CapturedPiece, type Chunks, LiveChunks } from '../state-pieces.ts';
 
 /** Reads large states in steps, between which other events run. */
@@ -30,7 +30,7 @@ export class Captures {
       const pieces = (await reading).reverse();
       for (let piece = pieces.pop(); piece !== undefined; piece = pieces.pop()) {
         yield* piece.chunks;
-        await yieldNow(runtime);
+        await yieldNow(runtime, PACED);
       }
     })();
   }
@@ -45,7 +45,7 @@ export class Captures {
         effort += piece.effort;
         if (effort < 1) continue;
         effort = 0;
-        await yieldNow(runtime);
+        await yieldNow(runtime, PACED);
       }
       return pieces;
     } finally {

@@ -3,6 +3,7 @@ import {
   ByteWriter,
   DecodeError,
   InvalidArgumentError,
+  PACED,
   type Runtime,
   toError,
   typeText,
@@ -121,7 +122,7 @@ export class StreamReader {
       bytes += length;
       if (bytes < TURN_BYTES || runtime === undefined) continue;
       bytes = 0;
-      await yieldNow(runtime);
+      await yieldNow(runtime, PACED);
     }
     if (!(await this.#isAtEnd())) throw new SnapshotFormatError('bytes after the end of the snapshot');
   }

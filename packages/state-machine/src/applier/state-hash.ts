@@ -1,4 +1,4 @@
-import { type Runtime, yieldNow } from '@mosaik/primitives';
+import { PACED, type Runtime, yieldNow } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import { hashChunk, manifestOf } from '@mosaik/raft-log/manifest';
 
@@ -12,7 +12,7 @@ export async function hashOf(
   for await (const chunk of chunks) {
     hashes.push(hashChunk(chunk));
     bytes += chunk.length;
-    if (runtime !== undefined) await yieldNow(runtime);
+    if (runtime !== undefined) await yieldNow(runtime, PACED);
   }
   return manifestOf(bytes, hashes).root;
 }

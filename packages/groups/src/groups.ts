@@ -27,6 +27,7 @@ import { BondManager } from './bonds/bond-manager.ts';
 import { silentAfterMs } from './bonds/heartbeat.ts';
 import { type GroupKey, groupIdOf, groupKey } from './bonds/key.ts';
 import { proofKeyOf } from './bonds/proof.ts';
+import { OUTPUTS_PER_YIELD } from './driver/replica.ts';
 import type { Group } from './group.ts';
 import { GroupHandle } from './handle.ts';
 import { Member } from './member/member.ts';
@@ -161,6 +162,7 @@ class GroupsNode implements Groups {
   readonly #ticker: Ticker;
   readonly #joins: TurnBudget;
   readonly #leaves: TurnBudget;
+  readonly #applying: TurnBudget;
   readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
@@ -179,6 +181,7 @@ class GroupsNode implements Groups {
     this.#manager.start();
     this.#ticker = new Ticker(this.#scope, tickMs);
     this.#joins = new TurnBudget(transport.runtime, JOINS_PER_TURN);
+    this.#applying = new TurnBudget(transport.runtime, OUTPUTS_PER_YIELD);
     this.#leaves = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
   }
 
@@ -255,6 +258,7 @@ class GroupsNode implements Groups {
       ticking: () => ticking,
       leaves: this.#leaves,
       lastChunk: this.#lastChunk,
+      applying: this.#applying,
       identityConflictSinceMs: () => discovery.stats.identityConflict?.sinceMs,
       discovery,
       connect: (address, until) => transport.connect(address, until),

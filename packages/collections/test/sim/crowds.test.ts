@@ -194,3 +194,16 @@ it('an update that waits for its turn rejects when its handle is closed', () =>
     const waiting = expect(closing.update('hits', () => 0)).rejects.toMatchObject({ code: 'ERR_CLOSED' });
     await Promise.all([closing.close(), waiting]);
   }));
+
+it('loops that write to many maps of a single member let other events run after 128 writes in total', () =>
+  onNode(async ({ collections, host }) => {
+    const maps = await Promise.all(times(50, (index) => collections.open(map<number>(`map ${index}`))));
+    await Promise.all(maps.map((one) => one.set('key', 0)));
+    let written = 0;
+    const loops = maps.map(async (one) => {
+      for (let round = 1; round <= 20; round++, written++) await one.set('key', round);
+    });
+    await yieldNow(host.runtime);
+    expect(written).toBeLessThanOrEqual(128);
+    await Promise.all(loops);
+  }));

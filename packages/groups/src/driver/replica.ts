@@ -1,4 +1,4 @@
-import { type Runtime, TurnBudget, toError } from '@mosaik/primitives';
+import { PACED, type Runtime, TurnBudget, toError } from '@mosaik/primitives';
 import type {
   CatchUpNeed,
   CommittedRange,
@@ -55,6 +55,8 @@ export interface ReplicaOptions {
   /** Returns the size of the entries after which a run ends because a snapshot is due, in bytes. Has no effect unless it is above 0. */
   readonly bytesUntilPause: () => number;
   readonly runtime: Runtime;
+  /** Counts the runs of entries that all groups of the node apply, and their time, because a single command may change thousands of entries. */
+  readonly applying: TurnBudget;
 }
 
 /**
@@ -72,7 +74,7 @@ const LARGE_ENTRY_BYTES = 2 * BYTES_PER_TURN;
  * in microtasks alone: a caller that awaits one command after the other would otherwise stop timers, signals and
  * connections of the whole process. One turn of the event loop costs about as much as one command.
  */
-const OUTPUTS_PER_YIELD = 128;
+export const OUTPUTS_PER_YIELD = 128;
 
 /**
  * Connects the core with the log and the state machine: sends messages, persists, applies entries.
@@ -88,11 +90,13 @@ export class Replica {
   #reads: ConfirmedRead[] = [];
   #hasConfirmedReads = false;
   #isTurnDue = false;
-  /** Counts outputs, and the time that applying takes, because a single command may change thousands of entries. */
+  /** Counts outputs. */
   readonly #budget: TurnBudget;
   #isRestoring = false;
   /** Set while other events are processed, before more entries are applied. */
   #isYielding = false;
+  /** Whether other events were processed since entries were last applied. */
+  #hasYielded = false;
   /** Whether the next output announces the commit index to followers. */
   #reportsCommit = false;
   /** Whether the commit index will be announced after other events were processed. */
@@ -300,16 +304,19 @@ export class Replica {
 
   #apply(): void {
     if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
-    const { raft, applier, observer, runtime } = this.#options;
+    const { raft, applier, observer, runtime, applying } = this.#options;
     const next = this.#backlog[0] as Entry;
-    if (applier.isCapturing || (isSwitch(next.data) && !applier.prepareSwitch(next))) {
+    // Only applying waits for other groups. Delayed messages would cause elections.
+    const mustWait = !this.#hasYielded && applying.spendItems() !== undefined;
+    this.#hasYielded = false;
+    if (mustWait || applier.isCapturing || (isSwitch(next.data) && !applier.prepareSwitch(next))) {
       this.#yield();
       return;
     }
     const entries = this.#nextEntries();
     const beganAtMs = runtime.now();
     applier.apply(entries);
-    void this.#budget.spendMs(runtime.now() - beganAtMs);
+    void applying.spendMs(runtime.now() - beganAtMs);
     for (const { data } of entries) this.#appliedBytes += data.length;
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
@@ -359,9 +366,10 @@ export class Replica {
     this.#isYielding = true;
     this.#options.runtime.yieldTo(() => {
       this.#isYielding = false;
+      this.#hasYielded = true;
       if (times > 1) this.#yield(times - 1);
       else this.poke();
-    });
+    }, PACED);
   }
 
   #restore(meta: SnapshotMeta): void {

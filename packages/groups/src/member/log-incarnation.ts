@@ -54,7 +54,7 @@ export interface IncarnationHost {
   readonly machine: StateMachine;
   readonly options: Pick<
     MemberOptions,
-    'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules' | 'lastChunk'
+    'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules' | 'lastChunk' | 'applying'
   >;
   readonly state: MemberState;
   readonly applyObserver: ApplyObserver<unknown>;
@@ -331,6 +331,7 @@ export class LogIncarnation {
       applier,
       pauseEvery: settings.snapshotEvery,
       runtime,
+      applying: host.options.applying,
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,
       restore: async () => {
         this.#restoredBytes = await restoreFrom(this.opened.log, applier, runtime);

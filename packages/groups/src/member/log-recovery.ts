@@ -1,4 +1,4 @@
-import { createLog, type GroupId, type PeerId, type Runtime, yieldNow } from '@mosaik/primitives';
+import { createLog, type GroupId, PACED, type PeerId, type Runtime, yieldNow } from '@mosaik/primitives';
 import {
   type Configuration,
   decodeConfiguration,
@@ -205,7 +205,7 @@ export async function* inSlices(
 ): AsyncGenerator<Uint8Array, void, void> {
   for await (const chunk of chunks) {
     yield chunk;
-    await yieldNow(runtime);
+    await yieldNow(runtime, PACED);
   }
 }
 

@@ -40,6 +40,8 @@ export interface MemberOptions {
   readonly leaves: TurnBudget;
   /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };
+  /** Limits the entries that all groups of the node apply in one turn of the event loop. */
+  readonly applying: TurnBudget;
   /** Time since which another process runs with this node's key, by the monotonic clock. Undefined if there is none. */
   readonly identityConflictSinceMs: () => number | undefined;
   readonly discovery: Pick<Discovery, 'catalog' | 'stats' | 'wallNow' | 'watch'>;

@@ -1,4 +1,4 @@
-import { createLog, type Runtime, yieldNow } from '@mosaik/primitives';
+import { createLog, PACED, type Runtime, yieldNow } from '@mosaik/primitives';
 import type { LogIndex, MemberId, Term } from '@mosaik/raft';
 import { MigrationError, type StateMachine } from '@mosaik/state-machine';
 import {
@@ -138,7 +138,7 @@ export class Upgrades {
       await copy.restore(position, inSlices(chunks, runtime));
       const index = (position.index + 1) as LogIndex;
       const entry = { index, term: position.term, kind: 'command', data: encodeSwitch(version) } as const;
-      while (!copy.prepareSwitch(entry)) await yieldNow(runtime);
+      while (!copy.prepareSwitch(entry)) await yieldNow(runtime, PACED);
       copy.apply([entry]);
       for await (const _ of inSlices(copy.snapshot().chunks, runtime));
       this.#failure = undefined;

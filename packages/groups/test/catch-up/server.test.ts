@@ -1,4 +1,4 @@
-import { groupId, systemRuntime } from '@mosaik/primitives';
+import { groupId, systemRuntime, TurnBudget } from '@mosaik/primitives';
 import {
   createRaft,
   type Entry,
@@ -67,6 +67,7 @@ function replicaWith(log: LogStorage, entries: readonly Entry[]): Replica {
     pauseEvery: 1_000,
     bytesUntilPause: () => 0,
     runtime: { now: () => 0, yieldTo: setImmediate },
+    applying: new TurnBudget(systemRuntime),
   } as unknown as ReplicaOptions);
 }
 

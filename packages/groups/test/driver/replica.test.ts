@@ -1,10 +1,15 @@
+import { type Runtime, systemRuntime, TurnBudget } from '@mosaik/primitives';
 import type { Raft, Term } from '@mosaik/raft';
 import type { SnapshotStage } from '@mosaik/raft-log';
 import { describe, expect, it } from 'vitest';
-import { Replica, type ReplicaOptions } from '../../src/driver/replica.ts';
+import { OUTPUTS_PER_YIELD, Replica, type ReplicaOptions } from '../../src/driver/replica.ts';
 
 const TERM = 1 as Term;
 const stage = { meta: {} } as SnapshotStage;
+
+function timed(runtime: Partial<Runtime>): Pick<ReplicaOptions, 'runtime' | 'applying'> {
+  return { runtime: runtime as Runtime, applying: new TurnBudget(runtime as Runtime, OUTPUTS_PER_YIELD) };
+}
 
 /** A replica with a scripted core, and the error with which it failed. */
 function replicaOf(offered: () => boolean): { replica: Replica; failures: Error[] } {
@@ -13,6 +18,7 @@ function replicaOf(offered: () => boolean): { replica: Replica; failures: Error[
     raft: { catchUp: offered, installSnapshot: offered } as unknown as Raft,
     applier: { applied: { index: 0, term: 0 } },
     observer: { beforeOutput: () => {}, onFailed: (error: Error) => failures.push(error) },
+    ...timed(systemRuntime),
   };
   return { replica: new Replica(options as unknown as ReplicaOptions), failures };
 }
@@ -60,7 +66,7 @@ describe('a replica that works without waiting for other members or a disk', () 
         observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: yielded.reject },
         pauseEvery: 1_000,
         bytesUntilPause: () => 0,
-        runtime: { now: () => applied.index * applyMs, yieldTo: () => yielded.resolve(applied.index) },
+        ...timed({ now: () => applied.index * applyMs, yieldTo: () => yielded.resolve(applied.index) }),
       };
       new Replica(options as unknown as ReplicaOptions).poke();
       expect(await yielded.promise).toBe(expected);
@@ -84,13 +90,13 @@ it.for([
     observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: applied.reject },
     pauseEvery: 1_000,
     bytesUntilPause: () => 0,
-    runtime: {
+    ...timed({
       now: () => 0,
       yieldTo(callback: () => void) {
         yields++;
         queueMicrotask(callback);
       },
-    },
+    }),
   };
   new Replica(options as unknown as ReplicaOptions).poke();
   expect(await applied.promise).toBe(turns);

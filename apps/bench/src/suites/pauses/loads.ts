@@ -38,6 +38,16 @@ export const loads: Readonly<Record<string, Load>> = {
   },
   'open-groups-5000': groups(1),
   'open-groups-5000-pair': groups(2),
+  'busy-maps-500': {
+    async prepare(node) {
+      const definitions = range(500).map((index) => map<string>(`map ${index}`));
+      const maps = await Promise.all(definitions.map((one) => node.collections.open(one, ALONE)));
+      return () =>
+        sliced(maps, async (one) => {
+          for (const round of range(50)) await one.set(`key ${round}`, TEXT);
+        });
+    },
+  },
   'transaction-2000': transactions(2_000),
   'transaction-5000': transactions(5_000),
   'workers-1000': {

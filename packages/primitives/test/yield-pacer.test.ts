@@ -53,14 +53,14 @@ describe('callbacks that yield together', () => {
     expect(loop.done).toEqual(Array.from({ length: 549 }, (_, number) => number));
   });
 
-  it('get half of the time while other events keep the event loop busy', () => {
+  it('get a third of the time while other events keep the event loop busy', () => {
     const loop = new PacedLoop();
     loop.work(2_000);
     while (loop.done.length < 2_000) loop.turn(100);
-    expect(loop.nowMs).toBeLessThanOrEqual(2 * 2_000 + 300);
+    expect(loop.nowMs).toBeLessThanOrEqual(3 * 2_000 + 300);
   });
 
-  it('get half of the time while a task of the application runs between them', () => {
+  it('get a third of the time while a task of the application runs between them', () => {
     const loop = new PacedLoop();
     const application = (): void => {
       loop.nowMs += 50;
@@ -71,7 +71,7 @@ describe('callbacks that yield together', () => {
     loop.tasks.push(application);
     loop.work(500, again);
     while (loop.done.length < 2_000) loop.turn();
-    expect(loop.nowMs).toBeLessThanOrEqual(2 * 2_000 + 300);
+    expect(loop.nowMs).toBeLessThanOrEqual(3 * 2_000 + 300);
   });
 
   it('still run after one of them has thrown', () => {

@@ -69,11 +69,11 @@ export class YieldPacer {
   }
 
   /**
-   * Returns the time for postponed callbacks in this turn. In a busy process, they get as much as the other events. A single long pause,
+   * Returns the time for postponed callbacks in this turn. In a busy process, they get half as much as the other events. A single long pause,
    * such as a garbage collection, does not count.
    */
   #shareMs(pauseMs: number): number {
-    const shareMs = Math.max(TURN_MS, Math.min(pauseMs, this.#lastPauseMs));
+    const shareMs = Math.max(TURN_MS, Math.min(pauseMs, this.#lastPauseMs) / 2);
     this.#lastPauseMs = pauseMs;
     return shareMs;
   }

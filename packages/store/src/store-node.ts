@@ -189,7 +189,11 @@ export class StoreNode extends Closable implements Store {
     return this.#replay(definition, options);
   }
 
-  #replay<In, Out>(definition: StreamDefinition<In, Out>, options: ReplayOptions): Replay<Out> {
+  #replay<In, Out>(
+    definition: StreamDefinition<In, Out>,
+    options: ReplayOptions,
+    awaitsUnofferedLogs = true,
+  ): Replay<Out> {
     const { id } = definition;
     const settings = replaySettings(id, options);
     const scope = this.#scope.child(`replay ${shortId(id)}`);
@@ -198,6 +202,7 @@ export class StoreNode extends Closable implements Store {
       definition: definition as unknown as StreamDefinition<never, Out>,
       store,
       settings,
+      awaitsUnofferedLogs,
       scope,
       discovery: this.#options.discovery,
       reach: this.#context.reach,
@@ -261,7 +266,8 @@ export class StoreNode extends Closable implements Store {
       scope,
       context: this.#context,
       // A view may begin while the store closes earlier views.
-      replay: (from) => this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }),
+      replay: (from, awaitsUnofferedLogs) =>
+        this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, awaitsUnofferedLogs),
       isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);

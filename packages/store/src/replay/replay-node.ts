@@ -50,6 +50,8 @@ interface ReplayNodeOptions<Out> {
   /** Id under which the replicas of the stream are advertised. */
   readonly store: StoreId;
   readonly settings: ReplaySettings;
+  /** Whether the replay is only caught up when it has read the logs of its cursor that no replica offers. */
+  readonly awaitsUnofferedLogs: boolean;
   readonly scope: Scope;
   readonly discovery: Discovery;
   readonly reach: Reach;
@@ -332,9 +334,14 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#marks.value || this.#marks.isClosed || !this.#hasBegun || this.#isFull) return false;
     const { minReplicas } = this.#options.settings;
     if (this.replicas.answered < minReplicas || !this.replicas.isComplete) return false;
-    for (const { queue } of this.#followed.values()) if (!queue.isCaughtUp) return false;
+    for (const { queue } of this.#followed.values())
+      if (!queue.isCaughtUp && this.#awaits(queue)) return false;
     this.#marks.set(true);
     return true;
+  }
+
+  #awaits({ identity: { producer, log } }: LogQueue): boolean {
+    return this.#options.awaitsUnofferedLogs || this.replicas.offersOf(producer, log).length > 0;
   }
 }
 

@@ -10,6 +10,7 @@ import {
   shortId,
   TurnBudget,
   toError,
+  withTimeout,
 } from '@mosaik/primitives';
 import { NOT_IN_CATALOG } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
@@ -39,6 +40,8 @@ import { serveSnapshot } from './snapshot.ts';
 /** Time that a peer has for its first request. `NEXT_REQUEST_MS` applies between requests. */
 const FIRST_REQUEST_MS = 10_000;
 const NEXT_REQUEST_MS = 120_000;
+/** Maximum time for which an answer waits for a new snapshot. The peer waits 5 s for it. */
+const FRESH_SNAPSHOT_MS = 3_000;
 /** Maximum number of links of one peer. Lists and reads must leave room for introductions, on which further requests depend. */
 export const ALL_LINKS_MAX: number = 2 * LINKS_MAX + REQUESTS_MAX;
 
@@ -46,6 +49,8 @@ export const ALL_LINKS_MAX: number = 2 * LINKS_MAX + REQUESTS_MAX;
 export interface ServedView extends Guarded {
   /** Returns the snapshot with this hash if it is still available, and otherwise the newest one. */
   servedSnapshot(hash?: Uint8Array): ViewSnapshot | undefined;
+  /** Makes a snapshot of the current state, unless there is a recent one. */
+  refreshSnapshot(): Promise<void>;
 }
 
 export interface LogServerOptions {
@@ -196,6 +201,11 @@ export class LogServer {
     const served = this.#options.findView(request.view);
     if (served === undefined) throw notFound('this node does not have this view');
     await this.#admit(link, request.entry, served);
+    if (request.wantsFresh === true) {
+      const limits = { what: 'making a snapshot', timeoutMs: FRESH_SNAPSHOT_MS, signal };
+      // The previous snapshot is better than none.
+      await withTimeout(this.#options.scope.runtime, limits, () => served.refreshSnapshot()).catch(() => {});
+    }
     await serveSnapshot({ link, request, offer: served.servedSnapshot(request.hash) }, signal);
   }
 

@@ -12,6 +12,7 @@ import {
 import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
 import { type Reach, request, unanswered, withLink } from '../fetch/requests.ts';
 import {
+  type AskSnapshot,
   CHUNK_BYTES,
   decodeChunk,
   decodeSnapshotHead,
@@ -38,17 +39,25 @@ export interface FetchViewOptions {
   readonly onRefused: (peer: PeerId, error: Error) => void;
 }
 
-/** Asks nodes in parallel for the heads of their newest snapshots. Omits nodes that have none or do not answer. */
+/**
+ * Asks nodes in parallel for the heads of their newest snapshots. Omits nodes that have none or do not answer.
+ *
+ * @param fresh Number of nodes that first make a snapshot of their current state.
+ */
 export async function askHeads(
   options: FetchViewOptions,
   peers: readonly PeerId[],
+  fresh = 0,
 ): Promise<HeldViewSnapshot[]> {
   const { reach, view, signal, onRefused } = options;
   const heads = await Promise.all(
-    peers.map(async (peer): Promise<HeldViewSnapshot | undefined> => {
+    peers.map(async (peer, index): Promise<HeldViewSnapshot | undefined> => {
       try {
         const head = await withLink(reach, { peer, signal }, (link) =>
-          askHead({ reach, link, signal }, { view, hash: undefined, from: 0, to: 0 }),
+          askHead(
+            { reach, link, signal },
+            { view, hash: undefined, from: 0, to: 0, wantsFresh: index < fresh },
+          ),
         );
         return head && { peer, head };
       } catch (thrown) {
@@ -138,7 +147,7 @@ interface AskedPeer {
 
 async function askHead(
   asked: AskedPeer,
-  question: Pick<Parameters<typeof encodeAskSnapshot>[0], 'view' | 'hash' | 'from' | 'to'>,
+  question: Omit<AskSnapshot, 'entry'>,
 ): Promise<SnapshotHead | undefined> {
   const answer = await request(asked.reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
   return decodeSnapshotHead(answer);

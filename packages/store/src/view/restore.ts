@@ -12,6 +12,11 @@ import { coveredBy } from './snapshot.ts';
 
 /** Number of attempts after which a view replays the log instead. Those that advance an interrupted download do not count. */
 const FAILURES_MAX = 3;
+/**
+ * Number of nodes that make a snapshot for a new view, because the data since their last one may no longer be retained. A view with a state of
+ * its own does not ask for one. Otherwise each restart would download the whole state.
+ */
+const FRESH_PEERS = 2;
 /** A snapshot counts with at most this size towards the downloads of a node, so that a very large one does not delay all others. */
 const WEIGHT_BYTES_MAX = 1024 * 1024;
 /** A snapshot up to this size does not wait for other downloads. */
@@ -42,7 +47,7 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   const { peers, offset } = options;
   const restore: Restore = { ...options, download: undefined };
   for (let failures = 0; ; await options.untilReplicaKnown()) {
-    const held = await askHeads(options, peers());
+    const held = await askHeads(options, peers(), freshPeersOf(restore));
     const head = newestOf(held)?.head;
     if (head === undefined || coveredBy(head.positions) <= offset) return;
     const { download } = restore;
@@ -52,6 +57,10 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
     const hasAdvanced = download !== undefined && download === restore.download && download.next > from;
     if (!hasAdvanced && ++failures === FAILURES_MAX) return;
   }
+}
+
+function freshPeersOf({ offset, download }: Restore): number {
+  return offset === 0 && download === undefined ? FRESH_PEERS : 0;
 }
 
 /** Like {@link trySnapshots}, but waits for other downloads of the node. */

@@ -1,4 +1,4 @@
-import { equalBytes } from '@mosaik/primitives';
+import { equalBytes, type Runtime } from '@mosaik/primitives';
 import type { SnapshotHead, ViewSnapshot } from '../wire/snapshots.ts';
 
 /** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served. */
@@ -7,13 +7,26 @@ const SERVED = 2;
 /** Maximum number of intervals between two comparisons. A power of two. */
 const INTERVALS_MAX = 64;
 
+/** Age up to which a snapshot is recent enough for a new view. Otherwise many new views would replace the snapshots that they download. */
+const RECENT_MS = 10_000;
+
 /** The newest snapshots of a view, and the heads of older ones. */
 export class SnapshotHistory {
+  readonly #runtime: Pick<Runtime, 'now'>;
+  #addedAtMs = Number.NEGATIVE_INFINITY;
   #heads: readonly SnapshotHead[] = [];
   #served: readonly ViewSnapshot[] = [];
   /** Number of comparison intervals since the newest snapshot or peer. */
   #intervals = 0;
   #peers = 0;
+
+  constructor(runtime: Pick<Runtime, 'now'>) {
+    this.#runtime = runtime;
+  }
+
+  get hasRecent(): boolean {
+    return this.#runtime.now() - this.#addedAtMs < RECENT_MS;
+  }
 
   /** The heads, newest first. */
   get heads(): readonly SnapshotHead[] {
@@ -21,6 +34,7 @@ export class SnapshotHistory {
   }
 
   add(snapshot: ViewSnapshot): void {
+    this.#addedAtMs = this.#runtime.now();
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, SERVED);
     this.#intervals = 0;

@@ -46,7 +46,7 @@ interface ViewNodeOptions<State, Out> {
   readonly settings: ViewSettings<State, Out>;
   readonly scope: Scope;
   readonly context: StoreContext;
-  readonly replay: (from: ReplayFrom) => Replay<Out>;
+  readonly replay: (from: ReplayFrom, awaitsUnofferedLogs: boolean) => Replay<Out>;
   /** Whether this node retains the stream itself. */
   readonly isRetainedHere: () => boolean;
   readonly onClosing: () => void;
@@ -60,7 +60,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #versions: WatchSource<number> = createWatch(0);
   readonly #options: ViewNodeOptions<State, Out>;
   readonly #slot: SnapshotSlot;
-  readonly #history = new SnapshotHistory();
+  readonly #history: SnapshotHistory;
   /** Checks the tickets of nodes that send snapshots. */
   readonly #tickets: TicketCheck;
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
@@ -85,6 +85,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.id = viewIdOf(definition.id, settings.name, settings.version);
     const key = deriveId(definition.id, 'saved view', settings.name);
     this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
+    this.#history = new SnapshotHistory(scope.runtime);
     this.#state = settings.initial();
     this.#nextSnapshotAt = settings.snapshotEvery;
     this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
@@ -161,6 +162,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     return this.#history.served(hash);
   }
 
+  async refreshSnapshot(): Promise<void> {
+    if (!this.#history.hasRecent) await this.snapshot();
+  }
+
   async snapshot(): Promise<void> {
     await this.#loaded;
     if (this.#failure !== undefined) throw this.#failure;
@@ -187,6 +192,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#loaded;
       await this.#replicaKnown(signal);
       await context.reach.budget.admit();
+      const hasOwnState = this.offset > 0;
       await this.#restoreFromPeers(signal);
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
@@ -195,7 +201,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         const peers = context.discovery.catalog.offering(this.id).length;
         if (this.#history.countInterval(peers)) scope.spawn('compare', (ended) => this.#compare(ended));
       });
-      while (!signal.aborted && !this.isClosing) await this.#follow(signal);
+      while (!signal.aborted && !this.isClosing) await this.#follow(hasOwnState, signal);
     } catch (thrown) {
       if (signal.aborted || this.isClosing) return;
       this.#failure = toError(thrown);
@@ -279,9 +285,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     };
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  /** A new view does not wait for the logs of a snapshot that no replica offers. Without the snapshot, it would not know them. */
+  async #follow(hasOwnState: boolean, signal: AbortSignal): Promise<void> {
     const { cursor } = this;
-    await using replay = this.#options.replay(cursor.positions.length > 0 ? cursor : { offset: 0 });
+    await using replay = this.#options.replay(
+      cursor.positions.length > 0 ? cursor : { offset: 0 },
+      hasOwnState,
+    );
     this.#replay = replay;
     try {
       for await (const run of replay.recordBatches({ signal })) await this.#takeAll(run);

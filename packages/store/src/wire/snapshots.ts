@@ -37,6 +37,8 @@ export interface AskSnapshot {
   /** Number of the first chunk. `to` is the number after the last one. */
   readonly from: number;
   readonly to: number;
+  /** Whether the node should first make a snapshot of its current state. Earlier versions ignore this. */
+  readonly wantsFresh?: boolean | undefined;
 }
 
 export const CHUNK_BYTES: number = 256 * 1024;
@@ -52,19 +54,27 @@ const HEAD_LIMITS = {
   maxItems: 5 * POSITIONS_MAX + CHUNKS_MAX + 16,
 } as const;
 
-export function encodeAskSnapshot({ view, entry, hash, from, to }: AskSnapshot): Uint8Array {
-  return encodeMessage(Kind.AskSnapshot, [idToBytes(view), entry, hash ?? null, from, to]);
+export function encodeAskSnapshot({ view, entry, hash, from, to, wantsFresh }: AskSnapshot): Uint8Array {
+  return encodeMessage(Kind.AskSnapshot, [
+    idToBytes(view),
+    entry,
+    hash ?? null,
+    from,
+    to,
+    wantsFresh === true,
+  ]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeAskSnapshot(message: Uint8Array): AskSnapshot {
-  const [view, entry, hash, from, to] = decodeBody(message, 5, ASK_LIMITS);
+  const [view, entry, hash, from, to, wantsFresh] = decodeBody(message, 5, ASK_LIMITS);
   return {
     view: readId(view),
     entry: readBytes(entry),
     hash: hash === null ? undefined : readBytes(hash, HASH_BYTES),
     from: readInteger(from),
     to: readInteger(to),
+    wantsFresh: wantsFresh === true,
   };
 }
 

@@ -142,7 +142,14 @@ describe('messages', () => {
         entry,
         fc.option(fc.uint8Array({ minLength: 32, maxLength: 32 }), { nil: undefined }),
         (view, bytes, hash) => {
-          const ask = { view: view as StoreId, entry: bytes, hash, from: 1, to: 9 };
+          const ask = {
+            view: view as StoreId,
+            entry: bytes,
+            hash,
+            from: 1,
+            to: 9,
+            wantsFresh: hash === undefined,
+          };
           expect(decodeAskSnapshot(encodeAskSnapshot(ask))).toEqual(ask);
         },
       ),

@@ -1,0 +1,62 @@
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
+const retention = { maxAgeMs: 60_000 };
+
+/** A view that has applied a datum since its last snapshot. */
+async function startRunningView(world: World) {
+  const nodes = await startNodes(world, 'mirror', 'producer', 'viewer', 'late', 'later');
+  await nodes.mirror.store.retain(Numbers, { storage: memory(), mirror: true, retention });
+  const running = nodes.viewer.store.view(Numbers, sum);
+  await running.when().caughtUp();
+  await nodes.producer.store.retain(Numbers, { storage: memory(), retention });
+  const numbers = nodes.producer.streams.producer(Numbers);
+  await numbers.send(7);
+  await running.when().reaches(1);
+  return { ...nodes, running, numbers };
+}
+
+describe('a new view', () => {
+  it.for(['runs', 'has crashed'])('has data that is no longer retained, if its producer %s', (state) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, late } = await startRunningView(world);
+      if (state === 'has crashed') producer.host.crash();
+      await world.sleep(180_000);
+      const view = late.store.view(Numbers, sum);
+      await view.when().caughtUp();
+      expect([view.state, view.stats.gaps]).toEqual([7, 0]);
+    }),
+  );
+
+  it('shares a recent snapshot with other new views', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { running, numbers, late, later } = await startRunningView(world);
+      await world.sleep(20_000);
+      const { snapshots } = running.stats;
+      await late.store.view(Numbers, sum).when().caughtUp();
+      await numbers.send(1);
+      await running.when().reaches(2);
+      const view = later.store.view(Numbers, sum);
+      await view.when().caughtUp();
+      expect([view.state, running.stats.snapshots]).toEqual([8, snapshots + 1]);
+    }));
+});
+
+it('a view that restarts from its storage replays the data since then, instead of downloading the state', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { numbers, late } = await startRunningView(world);
+    const storage = memory();
+    const first = late.store.view(Numbers, { ...sum, storage });
+    await first.when().caughtUp();
+    await first.close();
+    await numbers.send(1);
+    await world.sleep(20_000);
+    const view = late.store.view(Numbers, { ...sum, storage });
+    await view.when().caughtUp();
+    expect([view.state, view.stats.applied]).toEqual([8, 1]);
+  }));

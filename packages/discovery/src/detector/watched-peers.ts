@@ -2,6 +2,8 @@ import { type PeerId, type Runtime, sample } from '@mosaik/primitives';
 
 /** Minimum number of neighbours that watch each other with a node, if it has as many. */
 const WATCHED_MIN = 3;
+/** Number of watched neighbours above which a node is replaced by those that watch it. */
+const CROWDED = 2 * WATCHED_MIN;
 
 /**
  * The neighbours that this node probes in each interval. Their number does not depend on the size of the network. Watching is mutual: a
@@ -10,6 +12,8 @@ const WATCHED_MIN = 3;
 export class WatchedPeers {
   readonly #runtime: Runtime;
   readonly #peers = new Set<PeerId>();
+  /** Whether to watch a further neighbour, so that a crowded one can be dropped. */
+  #needsReplacement = false;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -28,16 +32,20 @@ export class WatchedPeers {
   /**
    * Stops watching a neighbour if both sides watch more neighbours than necessary. Both decide by the same two numbers, which a probe and its
    * answer contain. Nodes that start together would otherwise watch twice as many as necessary, because each of them chooses some.
+   *
+   * A node that all others are connected to, such as the only producer of a stream, would still be watched by a share of them. They replace it if they can.
    */
   agree(peer: PeerId, own: number, theirs: number): void {
     if (own > WATCHED_MIN && theirs > WATCHED_MIN) this.#peers.delete(peer);
+    else if (own > 0 && theirs > CROWDED) this.#needsReplacement = true;
   }
 
   /** Returns the watched ones of the current neighbours. Replaces those that are no longer connected. */
   among(neighbours: readonly PeerId[]): readonly PeerId[] {
     const connected = new Set(neighbours);
     for (const peer of this.#peers) if (!connected.has(peer)) this.#peers.delete(peer);
-    const missing = WATCHED_MIN - this.#peers.size;
+    const missing = WATCHED_MIN + Number(this.#needsReplacement) - this.#peers.size;
+    this.#needsReplacement = false;
     const others = missing > 0 ? neighbours.filter((peer) => !this.#peers.has(peer)) : [];
     for (const peer of sample(this.#runtime, others, missing)) this.#peers.add(peer);
     return neighbours.filter((peer) => this.#peers.has(peer));

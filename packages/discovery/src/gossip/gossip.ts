@@ -1,9 +1,15 @@
-import { DecodeError, type PeerId, type Scope } from '@mosaik/primitives';
+import { DecodeError, type PeerId, type Scope, TokenBuckets } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import { type EntryOutcome, isChange } from '../catalog/entry-validation.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
 import { Broadcast } from './broadcast.ts';
 import { decodeGossip, encodeGossip, type GossipMessage } from './messages.ts';
+
+/**
+ * Number of equal rumours that a node passes on. Two from other nodes confirm a suspicion. Without a limit, a failed member of a group of
+ * n nodes would cause n rumours, because all of them are its neighbours.
+ */
+const EQUAL_RUMOURS = { perSecond: 1, burst: 4 };
 
 interface GossipOptions {
   readonly scope: Scope;
@@ -20,9 +26,11 @@ interface GossipOptions {
 export class Gossip {
   readonly #options: GossipOptions;
   readonly #broadcast: Broadcast;
+  readonly #rumours: TokenBuckets<string>;
 
   constructor(options: GossipOptions) {
     this.#options = options;
+    this.#rumours = new TokenBuckets(options.scope.runtime, EQUAL_RUMOURS);
     const onMessage = (content: Uint8Array, from: PeerId) => this.#receive(content, from);
     this.#broadcast = new Broadcast({ ...options, onMessage });
   }
@@ -33,7 +41,12 @@ export class Gossip {
 
   /** Publishes a message. The next comparison makes up for a message that is lost. */
   publish(message: GossipMessage): void {
-    this.#broadcast.publish(encodeGossip(message));
+    if (message.kind !== 'rumour' || this.#isNeeded(message.rumour))
+      this.#broadcast.publish(encodeGossip(message));
+  }
+
+  #isNeeded({ kind, peer, version }: Rumour): boolean {
+    return this.#rumours.take(`${kind} ${peer} ${version.start} ${version.update}`);
   }
 
   async #receive(content: Uint8Array, from: PeerId): Promise<boolean> {
@@ -45,7 +58,7 @@ export class Gossip {
       case 'entry':
         return isChange(await this.#options.onEntry(message.bytes, from));
       case 'rumour':
-        return this.#options.onRumour(message.rumour) !== 'stale';
+        return this.#options.onRumour(message.rumour) !== 'stale' && this.#isNeeded(message.rumour);
       case 'revocation':
         return this.#options.onRevocation(message.bytes);
     }

@@ -1,3 +1,4 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import type { GroupId, Runtime } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
@@ -56,6 +57,8 @@ export abstract class MemberContext {
     this.leading = new Timestamped<MemberId | undefined>(this.runtime, undefined);
   }
 
+  /** Decides which peers may be members. */
+  abstract readonly admission: { refusalOf(peer: PeerInfo): string | undefined };
   /** Notifies listeners of a change and schedules a review of the voters. */
   abstract changed(): void;
   /** Must be called when the status that this member sends to others has changed. */

@@ -4,7 +4,13 @@ import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/appl
 import { endangersRestart } from '../membership/reconfiguration.ts';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
-import { awaitsReconnect, canHandOver, reportFailedHandover, voterState } from './handover.ts';
+import {
+  awaitsNewcomer,
+  awaitsReconnect,
+  canHandOver,
+  reportFailedHandover,
+  voterState,
+} from './handover.ts';
 import type { Components, LogIncarnation } from './log-incarnation.ts';
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
@@ -206,6 +212,7 @@ async function untilAnnounced(member: MemberContext, signal: AbortSignal): Promi
 function isOut(member: MemberContext, leaving: GracefulLeave): boolean {
   const { state, incarnation, peers, leader } = member;
   if (state !== 'leaving' || incarnation?.works === undefined || leaving.isReleased) return true;
+  if (awaitsNewcomer(member)) return false;
   if (peers.size === 0) return !awaitsReconnect(member);
   const { status: own } = incarnation.works.replica;
   if (leaving.awaitsDemotions(own.configuration)) return false;

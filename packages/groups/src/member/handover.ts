@@ -1,5 +1,6 @@
 // A voter with a log in memory does not return. These rules decide whether it has to wait for other members before it leaves.
 
+import type { PeerInfo } from '@mosaik/discovery';
 import { createLog, shortId } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import type { VoterState } from '../membership/reconfiguration.ts';
@@ -25,6 +26,14 @@ export function awaitsReconnect(member: MemberContext): boolean {
   return reconnecting(member).length > 0;
 }
 
+/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member yet. */
+export function awaitsNewcomer(member: MemberContext): boolean {
+  const { id, options, peers } = member;
+  const isJoining = (info: PeerInfo): boolean =>
+    !peers.hasMet(info.peer) && member.admission.refusalOf(info) === undefined;
+  return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
+}
+
 /** Whether the group would end with this member, and a member that stays can still take over. That needs a quorum of the current voters. */
 export function canHandOver(member: MemberContext): boolean {
   if (!isIndispensable(member)) return false;
@@ -41,7 +50,8 @@ export function canHandOver(member: MemberContext): boolean {
 /** Prints an alert if the group ends with this member, although another writer has wanted to stay since a monotonic time. */
 export function reportFailedHandover(member: MemberContext, sinceMs: number): void {
   if (member.state !== 'leaving' || !isIndispensable(member)) return;
-  if (successors(member).length === 0 && !member.peers.lostAfter(sinceMs).some(mayTakeOver)) return;
+  const hadSuccessor = successors(member).length > 0 || member.peers.lostAfter(sinceMs).some(mayTakeOver);
+  if (!hadSuccessor && !awaitsNewcomer(member)) return;
   log.alert(
     '%s leaves before another writer has taken over its vote. The group loses its quorum, and its state if only this member has it in memory. Remedy: check the other writers and their connections, or increase leaveTimeoutMs',
     shortId(member.id),
@@ -75,7 +85,7 @@ function isIndispensable(member: MemberContext): boolean {
   const previous = works?.replica.snapshotAt(works.replica.applied)?.configuration.voters ?? [];
   const isStaying = (id: MemberId): boolean => {
     const { isLeaving, isEphemeral } = voterState(member, id);
-    return !isLeaving || !isEphemeral;
+    return !(isLeaving || member.peers.isLeaving(id)) || !isEphemeral;
   };
   return [voters, previous].some(
     (ids) => ids.length > 0 && ids.filter(isStaying).length < majority(ids.length),

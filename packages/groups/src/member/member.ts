@@ -18,7 +18,7 @@ import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
 import { chooseDetectors } from './failure-detectors.ts';
 import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
-import { awaitsReconnect } from './handover.ts';
+import { awaitsNewcomer, awaitsReconnect } from './handover.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
 import { LogReplacement } from './log-replacement.ts';
@@ -321,7 +321,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
    */
   async leave(hurry: AbortSignal, forGood = false): Promise<void> {
     this.leavesForGood = forGood;
-    const hasOthers = this.works !== undefined && (this.peers.size > 0 || awaitsReconnect(this));
+    const hasOthers =
+      this.works !== undefined && (this.peers.size > 0 || awaitsReconnect(this) || awaitsNewcomer(this));
     if (this.state === 'running' && hasOthers && !hurry.aborted) {
       this.standing.value = 'leaving';
       this.bonds?.statusChanged();

@@ -142,6 +142,11 @@ export class Peers {
     return this.#gone.values().some(({ status }) => status.isLeaving && status.lineage?.id === lineage?.id);
   }
 
+  /** Whether there is or was a bond with a peer. */
+  hasMet(peer: PeerId): boolean {
+    return this.#byPeer.has(peer) || this.#gone.has(peer);
+  }
+
   get(peer: PeerId): BondedPeer | undefined {
     return this.#byPeer.get(peer);
   }

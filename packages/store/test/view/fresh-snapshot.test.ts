@@ -22,7 +22,7 @@ async function startRunningView(world: World) {
 }
 
 describe('a new view', () => {
-  it.for(['runs', 'has crashed'])('has data that is no longer retained, if its producer %s', (state) =>
+  it.each(['runs', 'has crashed'])('has data that is no longer retained, if its producer %s', (state) =>
     inWorld({ seed: 1 }, async (world) => {
       const { producer, late } = await startRunningView(world);
       if (state === 'has crashed') producer.host.crash();

@@ -8,8 +8,8 @@
  * distinguish a crash from damage: Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018,
  * §3.3.)
  *
- * The marker itself is not synced. After a kill it is exact. After a loss of power it may be older than the database,
- * but never newer.
+ * The marker itself is not synced. After a kill it is exact. After a loss of power, or on a full disk, it may be older than the
+ * database, but never newer.
  */
 import {
   closeSync,
@@ -24,7 +24,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { DecodeError } from '@mosaik/primitives';
-import { FailureError } from './failure.ts';
+import { FailureError, failureOf } from './failure.ts';
 import { PRIVATE_MODE } from './private-file.ts';
 
 const MAGIC = 'mosaik log mark\n';
@@ -105,8 +105,11 @@ export class CommitMarker {
     this.#file = openSync(markerPath(path), isNew ? 'w' : 'r+', PRIVATE_MODE);
     try {
       if (isNew) onMade();
-      this.write(content.sequence);
-      if (!isNew) return;
+      if (!isNew) {
+        this.write(content.sequence);
+        return;
+      }
+      this.#write(content.sequence);
       fsyncSync(this.#file);
       syncFolderOf(path);
     } catch (thrown) {
@@ -120,6 +123,15 @@ export class CommitMarker {
    * would continue to write data that no later process can find.
    */
   write(sequence: number): void {
+    try {
+      this.#write(sequence);
+    } catch (thrown) {
+      // ZFS and Btrfs need free space even for a write in place. The transaction is durable, and the marker stays older.
+      if (failureOf(thrown).kind !== 'full') throw thrown;
+    }
+  }
+
+  #write(sequence: number): void {
     if (!existsSync(this.#path) || fstatSync(this.#file).nlink === 0)
       throw new FailureError({
         kind: 'io',

@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ITEMS_PER_TURN, inTurns, TurnBudget } from '../src/runtime/turn-budget.ts';
+import { PACED } from '../src/runtime/wait.ts';
 import { manualRuntime, settle } from './manual-runtime.ts';
 
 const items = Array.from({ length: 2 * ITEMS_PER_TURN + 1 }, (_, index) => index);
@@ -16,6 +17,12 @@ describe('a turn budget', () => {
     const handled: number[] = [];
     await new TurnBudget(runtime).forEach(items, (item) => handled.push(item));
     expect([handled, runtime.pendingTimers]).toEqual([items, 0]);
+  });
+
+  it('passes its options to the yield of a pause', () => {
+    const yieldTo = vi.fn();
+    void new TurnBudget(Object.assign(manualRuntime(), { yieldTo }), 1, PACED).spendItems();
+    expect(yieldTo).toHaveBeenCalledExactlyOnceWith(expect.any(Function), { isPaced: true });
   });
 
   it('lets concurrent callers take turns, with one slice in each turn', async () => {

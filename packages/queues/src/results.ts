@@ -3,6 +3,7 @@ import {
   ClosedError,
   InvalidArgumentError,
   onAbort,
+  PACED,
   TurnBudget,
   type WaitOptions,
   waitFor,
@@ -87,7 +88,10 @@ export class FinishedJobs {
   /** Reads the awaited jobs from a state that was replaced. */
   #checkAll(): Promise<void> {
     const check = (id: string): void => this.#notify(id, this.#jobOf(id));
-    return new TurnBudget(this.#writer.runtime, CHECKS_PER_TURN).forEach([...this.#listeners.keys()], check);
+    return new TurnBudget(this.#writer.runtime, CHECKS_PER_TURN, PACED).forEach(
+      [...this.#listeners.keys()],
+      check,
+    );
   }
 
   #notify(id: string, job: Job | undefined): void {

@@ -1,4 +1,4 @@
-import { onAbort, type Runtime, TurnBudget } from '@mosaik/primitives';
+import { onAbort, PACED, type Runtime, TurnBudget } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { StateEvent } from '../state/machine.ts';
@@ -81,7 +81,7 @@ export class ChangeSubscription {
   constructor(name: string, options: ChangeSubscriptionOptions) {
     this.#name = name;
     this.#options = options;
-    this.#budget = new TurnBudget(options.runtime, STEPS_PER_TURN);
+    this.#budget = new TurnBudget(options.runtime, STEPS_PER_TURN, PACED);
   }
 
   /** Starts with the given earlier changes that follow `from`, or with all entries if they are undefined. */

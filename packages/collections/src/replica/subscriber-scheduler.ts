@@ -1,4 +1,4 @@
-import { type Runtime, TurnBudget } from '@mosaik/primitives';
+import { PACED, type Runtime, TurnBudget } from '@mosaik/primitives';
 
 /** Number of changes that all subscribers together receive before other events run. */
 const CHANGES_PER_TURN = 2_048;
@@ -23,7 +23,7 @@ export class SubscriberScheduler {
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
-    this.#budget = new TurnBudget(runtime, CHANGES_PER_TURN);
+    this.#budget = new TurnBudget(runtime, CHANGES_PER_TURN, PACED);
   }
 
   /** Whether subscribers have to wait for the next turn. */

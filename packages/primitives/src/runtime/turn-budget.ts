@@ -1,4 +1,4 @@
-import type { Runtime } from './runtime.ts';
+import type { Runtime, YieldOptions } from './runtime.ts';
 import { yieldNow } from './wait.ts';
 
 /** Number of items after which other events may run. The work for one stream or group takes up to half a millisecond. */
@@ -15,12 +15,15 @@ const TURN_MS = 5;
 export class TurnBudget {
   readonly #runtime: Runtime;
   readonly #maxItems: number;
+  readonly #yieldOptions: YieldOptions | undefined;
   #items = 0;
   #spentMs = 0;
   #pause: Promise<void> | undefined;
   #lastAdmission: Promise<void> = Promise.resolve();
 
-  constructor(runtime: Runtime, maxItems: number = Number.POSITIVE_INFINITY) {
+  /** @param yieldOptions Pass `PACED` if a node can have any number of such budgets. */
+  constructor(runtime: Runtime, maxItems: number = Number.POSITIVE_INFINITY, yieldOptions?: YieldOptions) {
+    this.#yieldOptions = yieldOptions;
     this.#runtime = runtime;
     this.#maxItems = maxItems;
   }
@@ -67,7 +70,7 @@ export class TurnBudget {
   }
 
   #beginPause(): Promise<void> {
-    this.#pause ??= yieldNow(this.#runtime).then(() => {
+    this.#pause ??= yieldNow(this.#runtime, this.#yieldOptions).then(() => {
       this.#items = 0;
       this.#spentMs = 0;
       this.#pause = undefined;

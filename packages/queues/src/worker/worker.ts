@@ -7,6 +7,7 @@ import {
   type Histogram,
   InFlightMap,
   onAbort,
+  PACED,
   type Runtime,
   Semaphore,
   sleep,
@@ -57,7 +58,7 @@ const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
   return {
     assignments: new Assignments(runtime, live),
-    starts: new TurnBudget(runtime, STARTS_PER_TURN),
+    starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
     results: new Semaphore(RESULT_BYTES_MAX),
     closedError: new ClosedError('the worker is closed'),

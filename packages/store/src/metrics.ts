@@ -58,6 +58,7 @@ const VIEWS: Described<ViewStats> = {
   applied: ['counter', 'mosaik.views.applied', 'Data applied to views'],
   snapshots: ['counter', 'mosaik.views.snapshots', 'Snapshots made'],
   gaps: ['counter', 'mosaik.views.gaps', 'Gaps in the data of views'],
+  missing: ['gauge', 'mosaik.views.missing', 'Data that the states of views lack'],
   invalid: ['counter', 'mosaik.views.invalid', 'Data of views that is invalid'],
   divergences: ['counter', 'mosaik.views.divergences', 'Nodes with a different state for the same data'],
   restored: ['gauge', 'mosaik.views.restored', 'Data covered by the snapshots that the views began with'],

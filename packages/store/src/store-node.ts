@@ -192,7 +192,7 @@ export class StoreNode extends Closable implements Store {
   #replay<In, Out>(
     definition: StreamDefinition<In, Out>,
     options: ReplayOptions,
-    awaitsUnofferedLogs = true,
+    unofferedWaitMs = Number.POSITIVE_INFINITY,
   ): Replay<Out> {
     const { id } = definition;
     const settings = replaySettings(id, options);
@@ -202,7 +202,7 @@ export class StoreNode extends Closable implements Store {
       definition: definition as unknown as StreamDefinition<never, Out>,
       store,
       settings,
-      awaitsUnofferedLogs,
+      unofferedWaitMs,
       scope,
       discovery: this.#options.discovery,
       reach: this.#context.reach,
@@ -266,8 +266,8 @@ export class StoreNode extends Closable implements Store {
       scope,
       context: this.#context,
       // A view may begin while the store closes earlier views.
-      replay: (from, awaitsUnofferedLogs) =>
-        this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, awaitsUnofferedLogs),
+      replay: (from, unofferedWaitMs) =>
+        this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, unofferedWaitMs),
       isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);

@@ -132,6 +132,7 @@ const METRICS = {
     gaps: 'views.gaps',
     invalid: 'views.invalid',
     divergences: 'views.divergences',
+    missing: 'views.missing',
     restored: 'views.restored',
     lag: 'views.lag',
   },

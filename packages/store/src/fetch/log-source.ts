@@ -153,19 +153,30 @@ export class LogSource {
       case 'follow':
         return await this.#follow(plan, signal);
       case 'wait':
-        return await this.#wait(plan.why, nextInMs, signal);
+        return await this.#wait(plan.why, nextInMs, signal, () => this.#stillWaits(plan.why));
       default:
         return await this.#giveUp(signal);
     }
   }
 
-  async #wait(why: string, inMs: number | undefined, signal: AbortSignal): Promise<void> {
+  /** Each answer of each replica is a change, and most of them concern other logs. */
+  #stillWaits(why: string): boolean {
+    const plan = this.#plan();
+    return plan.kind === 'wait' && plan.why === why;
+  }
+
+  async #wait(
+    why: string,
+    inMs: number | undefined,
+    signal: AbortSignal,
+    continues?: () => boolean,
+  ): Promise<void> {
     this.#why = why;
     const { replicas, scope } = this.#options;
     const count = replicas.changes.value;
     const over = new AbortController();
     using either = anySignal(signal, over.signal);
-    const changed = replicas.changes.until((value) => value !== count, either);
+    const changed = replicas.changes.until((value) => value !== count && continues?.() !== true, either);
     const waits = inMs === undefined ? [changed] : [changed, sleep(scope.runtime, inMs, either)];
     try {
       await Promise.race(waits.map((wait) => wait.catch(() => {})));

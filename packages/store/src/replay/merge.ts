@@ -100,7 +100,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
 
   get gapHere(): ReplayGap {
     const { producer, log, offset } = this.place;
-    return { type: 'gap', producer, log, from: offset, to: offset + 1 };
+    return { type: 'gap', producer, log, from: offset, to: offset + 1, isInvalid: true };
   }
 
   fail(error: Error): void {

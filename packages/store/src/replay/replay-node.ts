@@ -44,14 +44,16 @@ import { whyReplay } from './why.ts';
 const LOGS_MAX = 4_096;
 const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
 const BATCH_MAX = 256;
+/** Time in which a node that knows no peers may find them. Their logs count as having existed when its replay began. */
+const STARTING_MS = 10_000;
 
 interface ReplayNodeOptions<Out> {
   readonly definition: StreamDefinition<never, Out>;
   /** Id under which the replicas of the stream are advertised. */
   readonly store: StoreId;
   readonly settings: ReplaySettings;
-  /** Whether the replay is only caught up when it has read the logs of its cursor that no replica offers. */
-  readonly awaitsUnofferedLogs: boolean;
+  /** Time after which the replay is caught up without the logs of its cursor that no replica offers up to their positions. May be infinite. */
+  readonly unofferedWaitMs: number;
   readonly scope: Scope;
   readonly discovery: Discovery;
   readonly reach: Reach;
@@ -81,6 +83,9 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
+  /** Monotonic time from which logs that become known count as new. */
+  #newFromMs = Number.POSITIVE_INFINITY;
+  #awaitsUnoffered: boolean;
   #misbehaved = 0;
   /** Whether a log is not followed because of {@link LOGS_MAX}. */
   #isFull = false;
@@ -116,6 +121,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       maxBusyMs: settings.maxBusyMs,
     });
     scope.onClose(this.replicas.changes.subscribe(() => this.#evaluate()));
+    this.#awaitsUnoffered = options.unofferedWaitMs > 0;
+    if (this.#awaitsUnoffered && Number.isFinite(options.unofferedWaitMs))
+      scope.after(options.unofferedWaitMs, () => {
+        this.#awaitsUnoffered = false;
+        this.#evaluate();
+      });
     this.#evaluate();
   }
 
@@ -249,12 +260,15 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       else if (begin.kind === 'since') this.#follow(producer, log, sinceOf(offers), false);
       else this.#follow(producer, log, this.#laterStart(offers), false);
     }
+    const { scope, discovery } = this.#options;
+    this.#newFromMs = scope.runtime.now() + (discovery.catalog.size > 0 ? 0 : STARTING_MS);
   }
 
-  /** Start of a log that becomes known later. A replay from an offset or cursor begins at 0, so that removed data is reported as a gap. */
+  /** Start of a log that becomes known later. At 0, removed data is reported as a gap. */
   #laterStart(offers: readonly LogOffer[]): Sequence {
     const { kind } = this.#options.settings.begin;
-    return kind === 'cursor' || kind === 'offset' ? 0 : firstOf(offers);
+    const isLate = kind === 'start' && this.#options.scope.runtime.now() >= this.#newFromMs;
+    return kind === 'cursor' || kind === 'offset' || isLate ? 0 : firstOf(offers);
   }
 
   /** Follows the logs of the initial cursor, as far as there is room. */
@@ -340,8 +354,9 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return true;
   }
 
-  #awaits({ identity: { producer, log } }: LogQueue): boolean {
-    return this.#options.awaitsUnofferedLogs || this.replicas.offersOf(producer, log).length > 0;
+  #awaits({ identity: { producer, log }, next }: LogQueue): boolean {
+    const offers = this.replicas.offersOf(producer, log);
+    return this.#awaitsUnoffered || offers.some(({ offer }) => offer.isOwn || offer.next >= next);
   }
 }
 

@@ -18,7 +18,7 @@ import type { Cursor } from './cursor.ts';
  * - `{ since }`: at the first datum retained at this time or later, by the producers' wall clocks. Numbers are in ms since 1970.
  * - a cursor: where another replay stopped.
  *
- * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
+ * Logs that become known later may be new, so they are always replayed from their first datum. Except with `'end'` and `since`, data that was
  * removed from them is reported as a gap.
  */
 export type ReplayFrom =
@@ -79,6 +79,8 @@ export interface ReplayGap {
   readonly from: Sequence;
   /** First offset after the gap. Undefined when the log no longer exists and its end is unknown. */
   readonly to: Sequence | undefined;
+  /** Set if the gap takes the place of a datum that exists, but is invalid. */
+  readonly isInvalid?: true;
 }
 
 /**

@@ -23,6 +23,8 @@ import { MirrorLog } from './mirror-log.ts';
 const LOGS_MAX = 1_024;
 /** Interval at which empty copies are removed. */
 const SWEEP_EVERY_MS = 30_000;
+/** Number of empty copies that stay. From their bounds, readers learn which data of a producer that has left they have missed. */
+const EMPTY_KEPT = 64;
 /** Minimum interval at which the clock is read. */
 const CLOCK_MIN_MS = 1_000;
 /** Delay before a copy is opened again after an error, such as on a full disk. */
@@ -127,15 +129,19 @@ export class Mirror {
     return isOwn || (first < next && this.#clock.now() - newestMs <= maxAgeMs);
   }
 
-  /** Removes empty copies for which no more data is expected. */
+  /** Removes empty copies for which no more data is expected, except the newest ones that had data. */
   #sweep(): void {
     const { scope, replicas } = this.#options;
-    for (const copy of this.copies) {
-      const { extent, identity } = copy.log;
+    const empty = this.copies.filter(({ log: { extent, identity } }) => {
       const offers = replicas.offersOf(identity.producer, identity.log);
-      const isWanted = offers.some(({ offer }) => this.#isWanted(offer));
-      if (extent.first === extent.next && !isWanted) scope.spawn('remove a copy', () => this.#remove(copy));
-    }
+      return extent.first === extent.next && !offers.some(({ offer }) => this.#isWanted(offer));
+    });
+    const kept = empty
+      .filter(({ log }) => log.extent.next > 0)
+      .sort((a, b) => b.log.extent.newestMs - a.log.extent.newestMs)
+      .slice(0, this.#isFull ? 0 : EMPTY_KEPT);
+    for (const copy of empty)
+      if (!kept.includes(copy)) scope.spawn('remove a copy', () => this.#remove(copy));
   }
 
   async #remove(copy: MirrorLog): Promise<void> {

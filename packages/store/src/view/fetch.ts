@@ -19,7 +19,7 @@ import {
   encodeAskSnapshot,
   type SnapshotHead,
 } from '../wire/snapshots.ts';
-import { coveredBy, hashOf } from './snapshot.ts';
+import { coveredBy, hashOf, missingIn } from './snapshot.ts';
 
 /** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
 const CHUNK_MS = 30_000;
@@ -69,18 +69,22 @@ export async function askHeads(
   return heads.filter((held) => held !== undefined);
 }
 
-/** Returns the snapshot that covers the most data, and all nodes that have it. */
+/** Returns the snapshot that contains the most data, and all nodes that have it. */
 export function newestOf(
   held: readonly HeldViewSnapshot[],
 ): { readonly head: SnapshotHead; readonly peers: readonly PeerId[] } | undefined {
   const [first, ...others] = held;
   if (first === undefined) return undefined;
   const best = others.reduce(
-    (newest, other) => (coveredBy(other.head.positions) > coveredBy(newest.head.positions) ? other : newest),
+    (newest, other) => (datumsIn(other.head) > datumsIn(newest.head) ? other : newest),
     first,
   );
   const same = held.filter(({ head }) => equalBytes(head.hash, best.head.hash));
   return { head: best.head, peers: [...new Set(same.map(({ peer }) => peer))] };
+}
+
+function datumsIn({ positions }: SnapshotHead): number {
+  return coveredBy(positions) - missingIn(positions);
 }
 
 /** The chunks of a snapshot that have arrived so far. */

@@ -4,7 +4,7 @@ import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayRecord } from '../replay/replay.ts';
 import type { ViewPosition } from '../wire/snapshots.ts';
-import { coveredBy, keyOf, sortPositions } from './snapshot.ts';
+import { coveredBy, keyOf, missingIn, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
 const DROPPED = { producer: '00'.repeat(32) as PeerId, log: '00'.repeat(8) as Epoch, isOver: true };
@@ -23,6 +23,7 @@ export class ViewPositions {
   /** Sum of the next offsets of the dropped logs. */
   #dropped: number;
   #offset: number;
+  #missing: number;
 
   /** @param saved the result of {@link ViewPositions.forSnapshot}. */
   constructor(saved: readonly ViewPosition[] = []) {
@@ -30,11 +31,17 @@ export class ViewPositions {
     this.#dropped = this.#positions.get(keyOf(DROPPED))?.next ?? 0;
     this.#positions.delete(keyOf(DROPPED));
     this.#offset = coveredBy(saved);
+    this.#missing = missingIn(saved);
   }
 
   /** Sum of the next offsets of all logs, including dropped ones. */
   get offset(): number {
     return this.#offset;
+  }
+
+  /** Number of datums before the positions that were no longer retained. */
+  get missing(): number {
+    return this.#missing;
   }
 
   forCursor(): CursorPosition[] {
@@ -47,16 +54,20 @@ export class ViewPositions {
   forSnapshot(): ViewPosition[] {
     const all = [...this.#positions.values()];
     const ended = all.filter(({ isOver }) => isOver);
-    const dropped = this.#dropped > 0 ? [{ ...DROPPED, next: this.#dropped }] : [];
+    const missing = this.#missing - missingIn(all);
+    const dropped = this.#dropped > 0 ? [withMissing({ ...DROPPED, next: this.#dropped }, missing)] : [];
     if (ended.length <= RECENT_LOGS) return [...dropped, ...sortPositions(all)];
     return [...dropped, ...ended, ...sortPositions(all.filter(({ isOver }) => !isOver))];
   }
 
-  set(position: ViewPosition): void {
+  /** @param missing Number of datums since the previous position that were no longer retained. */
+  set(position: ViewPosition, missing = 0): void {
     const key = keyOf(position);
-    this.#offset += position.next - (this.#positions.get(key)?.next ?? 0);
+    const before = this.#positions.get(key);
+    this.#offset += position.next - (before?.next ?? 0);
+    this.#missing += missing;
     if (position.isOver) this.#positions.delete(key);
-    this.#positions.set(key, position);
+    this.#positions.set(key, withMissing(position, (before?.missing ?? 0) + missing));
   }
 
   /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. */
@@ -72,6 +83,13 @@ export class ViewPositions {
     return this.#positions.size < size;
   }
 
+  /** Whether the state of a snapshot has more data than this one, and lacks nothing that this one has or may still get. */
+  isBehind(snapshot: readonly ViewPosition[]): boolean {
+    const other = new ViewPositions(snapshot);
+    if (other.offset <= this.offset) return false;
+    return this.offset === 0 || (other.missing <= this.missing && other.covers(this.forCursor()));
+  }
+
   /** Whether all positions of a cursor are covered. Its oldest ended logs count as covered if they may have been dropped here. */
   covers(wanted: readonly CursorPosition[]): boolean {
     let old = this.#dropped === 0 ? 0 : wanted.filter(({ isOver }) => isOver).length - RECENT_LOGS;
@@ -81,4 +99,8 @@ export class ViewPositions {
       return (next === undefined && isOld) || (next ?? 0) >= position.next;
     });
   }
+}
+
+function withMissing(position: ViewPosition, missing: number): ViewPosition {
+  return missing === 0 ? position : { ...position, missing };
 }

@@ -8,7 +8,8 @@ import {
   type HeldViewSnapshot,
   newestOf,
 } from './fetch.ts';
-import { coveredBy } from './snapshot.ts';
+import type { ViewPositions } from './positions.ts';
+import { missingIn } from './snapshot.ts';
 
 /** Number of attempts after which a view replays the log instead. Those that advance an interrupted download do not count. */
 const FAILURES_MAX = 3;
@@ -23,8 +24,8 @@ const WEIGHT_BYTES_MAX = 1024 * 1024;
 const SMALL_BYTES_MAX = 64 * 1024;
 
 export interface RestoreOptions extends FetchViewOptions {
-  /** Number of datums that the view covers already. */
-  readonly offset: number;
+  /** What the view covers already. */
+  readonly positions: ViewPositions;
   /** Returns the peers to ask. */
   readonly peers: () => readonly PeerId[];
   /** Whether a peer is in the catalog. */
@@ -44,12 +45,11 @@ interface Restore extends RestoreOptions {
  * no longer have the data that the snapshot covers.
  */
 export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
-  const { peers, offset } = options;
   const restore: Restore = { ...options, download: undefined };
   for (let failures = 0; ; await options.untilReplicaKnown()) {
-    const held = await askHeads(options, peers(), freshPeersOf(restore));
-    const head = newestOf(held)?.head;
-    if (head === undefined || coveredBy(head.positions) <= offset) return;
+    const held = await askForBest(restore);
+    const head = newestOf(usefulOf(options, held))?.head;
+    if (head === undefined) return;
     const { download } = restore;
     const from = download?.next ?? 0;
     const isSmall = head.bytes <= SMALL_BYTES_MAX;
@@ -59,8 +59,19 @@ export async function restoreFromPeers(options: RestoreOptions): Promise<void> {
   }
 }
 
-function freshPeersOf({ offset, download }: Restore): number {
-  return offset === 0 && download === undefined ? FRESH_PEERS : 0;
+function usefulOf({ positions }: RestoreOptions, held: readonly HeldViewSnapshot[]): HeldViewSnapshot[] {
+  return held.filter(({ head }) => positions.isBehind(head.positions));
+}
+
+/** Asks for the heads of snapshots. A new view asks all nodes for a fresh one if some lack data. */
+async function askForBest(options: Restore): Promise<HeldViewSnapshot[]> {
+  const peers = options.peers();
+  const isNew = options.positions.offset === 0 && options.download === undefined;
+  const held = await askHeads(options, peers, isNew ? FRESH_PEERS : 0);
+  const lacksData = held.some(({ head }) => missingIn(head.positions) > 0);
+  return isNew && lacksData && peers.length > FRESH_PEERS
+    ? await askHeads(options, peers, peers.length)
+    : held;
 }
 
 /** Like {@link trySnapshots}, but waits for other downloads of the node. */
@@ -88,15 +99,15 @@ async function tryInTurn(
 
 /** Tries snapshots from the newest to the oldest. Returns false if none was restored, and another round may succeed. */
 async function trySnapshots(options: Restore, held: readonly HeldViewSnapshot[]): Promise<boolean> {
-  const { signal, offset } = options;
+  const { signal } = options;
   let wasInterrupted = false;
   const onRefused = (peer: PeerId, error: Error): void => {
     wasInterrupted ||= !(error instanceof DecodeError);
     options.onRefused(peer, error);
   };
-  for (let rest = held; !signal.aborted; ) {
+  for (let rest = usefulOf(options, held); !signal.aborted; ) {
     const newest = newestOf(rest);
-    if (newest === undefined || coveredBy(newest.head.positions) <= offset) return !wasInterrupted;
+    if (newest === undefined) return !wasInterrupted;
     const { head: wanted, peers } = newest;
     if (options.download === undefined || !equalBytes(options.download.head.hash, wanted.hash))
       options.download = { head: wanted, data: new Uint8Array(wanted.bytes), next: 0 };

@@ -1,5 +1,7 @@
-import { equalBytes, type Runtime } from '@mosaik/primitives';
-import type { SnapshotHead, ViewSnapshot } from '../wire/snapshots.ts';
+import { equalBytes, type PeerId, type Runtime } from '@mosaik/primitives';
+import type { SnapshotHead, ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
+import type { HeldViewSnapshot } from './fetch.ts';
+import { isSamePlace } from './snapshot.ts';
 
 /** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served. */
 const REMEMBERED = 16;
@@ -9,11 +11,21 @@ const INTERVALS_MAX = 64;
 
 /** Age up to which a snapshot is recent enough for a new view. Otherwise many new views would replace the snapshots that they download. */
 const RECENT_MS = 10_000;
+/** A large snapshot stays recent for as long as its download takes at 20 kB/s, up to a limit. An interrupted download can then continue. */
+const SLOW_BYTES_PER_MS = 20;
+const RECENT_MAX_MS = 600_000;
+
+interface Divergence {
+  readonly peer: PeerId;
+  readonly other: PeerId;
+  readonly positions: readonly ViewPosition[];
+}
 
 /** The newest snapshots of a view, and the heads of older ones. */
 export class SnapshotHistory {
   readonly #runtime: Pick<Runtime, 'now'>;
-  #addedAtMs = Number.NEGATIVE_INFINITY;
+  #recentUntilMs = Number.NEGATIVE_INFINITY;
+  /** Newest first. */
   #heads: readonly SnapshotHead[] = [];
   #served: readonly ViewSnapshot[] = [];
   /** Number of comparison intervals since the newest snapshot or peer. */
@@ -25,16 +37,26 @@ export class SnapshotHistory {
   }
 
   get hasRecent(): boolean {
-    return this.#runtime.now() - this.#addedAtMs < RECENT_MS;
+    return this.#runtime.now() < this.#recentUntilMs;
   }
 
-  /** The heads, newest first. */
-  get heads(): readonly SnapshotHead[] {
-    return this.#heads;
+  /** Returns the pairs of nodes whose snapshots differ at the same positions. */
+  *divergences(self: PeerId, held: readonly HeldViewSnapshot[]): Generator<Divergence, void, void> {
+    const known = this.#heads.map((head) => ({ peer: self, head }));
+    for (const { peer, head } of held) {
+      const { hash, positions } = head;
+      const other = known.find(
+        (one) => isSamePlace(one.head.positions, positions) && !equalBytes(one.head.hash, hash),
+      );
+      known.push({ peer, head });
+      if (other !== undefined) yield { peer, other: other.peer, positions };
+    }
   }
 
   add(snapshot: ViewSnapshot): void {
-    this.#addedAtMs = this.#runtime.now();
+    if (snapshot === this.#served[0]) return;
+    const recentMs = Math.min(RECENT_MS + snapshot.data.length / SLOW_BYTES_PER_MS, RECENT_MAX_MS);
+    this.#recentUntilMs = this.#runtime.now() + recentMs;
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, SERVED);
     this.#intervals = 0;

@@ -4,6 +4,9 @@ import type { LogStore } from '../log/log-storage.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { chunkHashesOf, decodeSaved, encodeSaved, readSnapshot } from './snapshot.ts';
 
+/** Rate at which snapshots that are due by time are written, at most: 6 MB a minute. The view applies no data while it makes one. */
+const BYTES_PER_MS = 100;
+
 interface SnapshotSlotOptions {
   readonly runtime: Runtime;
   readonly log: StoreContext['log'];
@@ -23,6 +26,7 @@ export class SnapshotSlot {
   #saving: Promise<void> | undefined;
   /** Whether the last snapshot could not be saved. */
   #isFailing = false;
+  #dueAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SnapshotSlotOptions) {
     this.#options = options;
@@ -31,6 +35,11 @@ export class SnapshotSlot {
   /** Settles when the last snapshot is stored. */
   get saving(): Promise<void> {
     return this.#saving ?? Promise.resolve();
+  }
+
+  /** Whether a changed state should be saved now. After a crash, the data since the stored snapshot must still be retained. */
+  get isDue(): boolean {
+    return this.#options.storage !== undefined && this.#options.runtime.now() >= this.#dueAtMs;
   }
 
   async load(): Promise<Uint8Array | undefined> {
@@ -54,6 +63,7 @@ export class SnapshotSlot {
   /** Stores snapshots one after the other, so that the newest one remains. Skips a snapshot that is already stored. */
   save({ head: { hash }, data }: ViewSnapshot): void {
     const { runtime, storage, key, version } = this.#options;
+    this.#dueAtMs = runtime.now() + data.length / BYTES_PER_MS;
     const save = async (): Promise<void> => {
       if (storage === undefined || (this.#hash !== undefined && equalBytes(this.#hash, hash))) return;
       this.#hash = undefined;

@@ -133,6 +133,11 @@ export function coveredBy(positions: readonly { readonly next: number }[]): numb
   return positions.reduce((sum, { next }) => sum + next, 0);
 }
 
+/** Number of datums before the positions that a state lacks. */
+export function missingIn(positions: readonly ViewPosition[]): number {
+  return positions.reduce((sum, { missing = 0 }) => sum + missing, 0);
+}
+
 /** Whether two snapshots have the same positions. Their hashes then differ only if their states do. */
 export function isSamePlace(a: readonly ViewPosition[], b: readonly ViewPosition[]): boolean {
   return (

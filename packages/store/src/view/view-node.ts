@@ -6,7 +6,6 @@ import {
   createWatch,
   deriveId,
   type EventSource,
-  equalBytes,
   mapGenerator,
   type PeerId,
   runInSlices,
@@ -25,12 +24,12 @@ import { type Cursor, checkCursor } from '../replay/cursor.ts';
 import type { Replay, ReplayedDatum, ReplayFrom, ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import type { ServedView } from '../serve/server.ts';
 import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
-import type { ViewPosition, ViewSnapshot } from '../wire/snapshots.ts';
+import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { askHeads } from './fetch.ts';
 import { isEnd, ViewPositions } from './positions.ts';
 import { restoreFromPeers } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
-import { isSamePlace, offerOf, readSnapshot } from './snapshot.ts';
+import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
@@ -40,13 +39,15 @@ const COMPARE_EVERY_MS = 30_000;
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
 const JOIN_PEERS = 16;
 const COMPARE_PEERS = 4;
+/** Time for which a restarted view waits for logs that no replica offers. A new view does not wait, because it would not know them without a snapshot. */
+const UNOFFERED_WAIT_MS = 30_000;
 
 interface ViewNodeOptions<State, Out> {
   readonly definition: StreamDefinition<never, Out>;
   readonly settings: ViewSettings<State, Out>;
   readonly scope: Scope;
   readonly context: StoreContext;
-  readonly replay: (from: ReplayFrom, awaitsUnofferedLogs: boolean) => Replay<Out>;
+  readonly replay: (from: ReplayFrom, unofferedWaitMs: number) => Replay<Out>;
   /** Whether this node retains the stream itself. */
   readonly isRetainedHere: () => boolean;
   readonly onClosing: () => void;
@@ -72,6 +73,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #replay: Replay<Out> | undefined;
   /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
   #making: Promise<void> | undefined;
+  #isNextServed = false;
   /** The snapshot of the current state, if one exists. */
   #current: ViewSnapshot | undefined;
   #failure: Error | undefined;
@@ -125,7 +127,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   get stats(): ViewStats {
     const { invalid = 0, lag = 0 } = this.#replay?.stats ?? {};
-    return { ...this.#stats, invalid, lag };
+    return { ...this.#stats, invalid, lag, missing: this.#positions.missing };
   }
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
@@ -150,8 +152,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     if (this.#failure !== undefined) return { isOnline: false, text: this.#failure.message, facts: {} };
     const why = this.#replay?.why();
     if (why !== undefined) {
-      const { gaps } = this.#stats;
-      const text = gaps === 0 ? why.text : `${why.text}; the state lacks the data of ${gaps} gaps`;
+      const { gaps, missing } = this.stats;
+      const lacked = gaps > 0 ? `the data of ${gaps} gaps` : `${missing} datums since an earlier gap`;
+      const text = gaps + missing === 0 ? why.text : `${why.text}; the state lacks ${lacked}`;
       return { isOnline: this.#isCaughtUp, text, facts: { ...why.facts, gaps } };
     }
     const text = 'waiting for a replica of the stream, or for a node with a snapshot';
@@ -163,7 +166,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async refreshSnapshot(): Promise<void> {
-    if (!this.#history.hasRecent) await this.snapshot();
+    await this.#loaded;
+    if (!this.#history.hasRecent && !this.isClosing && this.#failure === undefined)
+      await this.#makeSnapshot();
   }
 
   async snapshot(): Promise<void> {
@@ -192,7 +197,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#loaded;
       await this.#replicaKnown(signal);
       await context.reach.budget.admit();
-      const hasOwnState = this.offset > 0;
+      const unofferedWaitMs = this.offset > 0 ? UNOFFERED_WAIT_MS : 0;
       await this.#restoreFromPeers(signal);
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
@@ -200,8 +205,11 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       scope.every(COMPARE_EVERY_MS, () => {
         const peers = context.discovery.catalog.offering(this.id).length;
         if (this.#history.countInterval(peers)) scope.spawn('compare', (ended) => this.#compare(ended));
+        // Other nodes could not compare this snapshot, because they make theirs at other offsets.
+        if (this.#current === undefined && this.#slot.isDue && !this.isClosing)
+          this.#makeSnapshot(false).catch((error) => this.#slot.reportUnsaved(error));
       });
-      while (!signal.aborted && !this.isClosing) await this.#follow(hasOwnState, signal);
+      while (!signal.aborted && !this.isClosing) await this.#follow(unofferedWaitMs, signal);
     } catch (thrown) {
       if (signal.aborted || this.isClosing) return;
       this.#failure = toError(thrown);
@@ -242,7 +250,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #restoreFromPeers(signal: AbortSignal): Promise<void> {
     return restoreFromPeers({
       ...this.#fetching(signal),
-      offset: this.offset,
+      positions: this.#positions,
       peers: () => this.#peers(JOIN_PEERS),
       isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
       untilReplicaKnown: () => this.#replicaKnown(signal),
@@ -285,13 +293,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     };
   }
 
-  /** A new view does not wait for the logs of a snapshot that no replica offers. Without the snapshot, it would not know them. */
-  async #follow(hasOwnState: boolean, signal: AbortSignal): Promise<void> {
+  async #follow(unofferedWaitMs: number, signal: AbortSignal): Promise<void> {
     const { cursor } = this;
-    await using replay = this.#options.replay(
-      cursor.positions.length > 0 ? cursor : { offset: 0 },
-      hasOwnState,
-    );
+    const from = cursor.positions.length > 0 ? cursor : { offset: 0 };
+    await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
       for await (const run of replay.recordBatches({ signal })) await this.#takeAll(run);
@@ -305,8 +310,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   /** Continues after missing data, and reports it. If there is no subscriber, an operator has to know that the state is incomplete. */
   #skip(gap: ReplayGap): void {
-    const { producer, log, from, to } = gap;
-    this.#position({ producer, log, next: to ?? from, isOver: to === undefined });
+    const { producer, log, from, to = from, isInvalid } = gap;
+    this.#positions.set({ producer, log, next: to, isOver: gap.to === undefined }, isInvalid ? 0 : to - from);
+    this.#current = undefined;
     if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
       this.#options.context.log.alert(
         'the view "%s" lacks data that is no longer retained, or is invalid. Subscribe to its events to handle it; stats.gaps counts it',
@@ -340,20 +346,21 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
     this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
-    this.#position({ producer, log, next: offset + 1, isOver: false });
+    this.#positions.set({ producer, log, next: offset + 1, isOver: false });
+    this.#current = undefined;
     this.#stats.applied++;
   }
 
-  #position(position: ViewPosition): void {
-    this.#positions.set(position);
-    this.#current = undefined;
-  }
-
-  /** Makes a snapshot unless the current state has one, and begins to store it. */
-  async #makeSnapshot(): Promise<void> {
-    if (this.#current !== undefined) return this.#slot.save(this.#current);
+  /** Makes a snapshot unless the current state has one, and begins to store it. Other nodes can fetch and compare it if it `isServed`. */
+  async #makeSnapshot(isServed = true): Promise<void> {
+    if (this.#current !== undefined) {
+      if (isServed) this.#history.add(this.#current);
+      return this.#slot.save(this.#current);
+    }
+    this.#isNextServed ||= isServed;
     this.#making ??= this.#encode().finally(() => {
       this.#making = undefined;
+      this.#isNextServed = false;
     });
     await this.#making;
   }
@@ -365,7 +372,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const state = await runInSlices(runtime, codec.encode(this.#state));
     const offer = await runInSlices(runtime, offerOf({ positions: this.#positions.forSnapshot(), state }));
     this.#current = offer;
-    this.#history.add(offer);
+    if (this.#isNextServed) this.#history.add(offer);
     this.#stats.snapshots++;
     this.events.emit({ type: 'snapshot', offset: this.offset, bytes: offer.data.length });
     this.#slot.save(offer);
@@ -373,20 +380,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   /** Compares snapshots with those of other nodes, to detect different states for the same data. */
   async #compare(signal: AbortSignal): Promise<void> {
-    const { context } = this.#options;
+    const { reach, log } = this.#options.context;
     const held = await askHeads(this.#fetching(signal), this.#peers(COMPARE_PEERS));
-    const known = this.#history.heads.map((head) => ({ peer: context.reach.self, head }));
-    for (const { peer, head } of held) {
-      const { hash, positions } = head;
-      const other = known.find(
-        (one) => isSamePlace(one.head.positions, positions) && !equalBytes(one.head.hash, hash),
-      );
-      known.push({ peer, head });
-      if (other === undefined) continue;
+    for (const { peer, other, positions } of this.#history.divergences(reach.self, held)) {
       this.#stats.divergences++;
-      context.log.error('the view %s diverges between %s and %s', this.name, peer, other.peer);
+      log.error('the view %s diverges between %s and %s', this.name, peer, other);
       const cursor: Cursor = { ...this.cursor, positions: new ViewPositions(positions).forCursor() };
-      this.events.emit({ type: 'divergence', peer, other: other.peer, cursor });
+      this.events.emit({ type: 'divergence', peer, other, cursor });
     }
   }
 

@@ -76,6 +76,8 @@ export interface ViewStats {
   readonly snapshots: number;
   /** Number of gaps since this view was opened. Gaps before a restored snapshot do not count. */
   readonly gaps: number;
+  /** Number of datums that the state lacks because they were no longer retained, also before a restored snapshot. */
+  readonly missing: number;
   readonly invalid: number;
   readonly divergences: number;
   /** Number of datums covered by the snapshot that the view began with. */

@@ -10,6 +10,8 @@ export interface ViewPosition {
   readonly next: Sequence;
   /** Whether the log has ended. */
   readonly isOver: boolean;
+  /** Number of datums before `next` that no node had when they were needed. Omitted if it is 0. Earlier versions ignore it. */
+  readonly missing?: number;
 }
 
 /** Description of a snapshot. */
@@ -80,7 +82,10 @@ export function decodeAskSnapshot(message: Uint8Array): AskSnapshot {
 
 /** Converts positions to plain lists, for messages and stored snapshots. */
 export function writePositions(positions: readonly ViewPosition[]): unknown[] {
-  return positions.map(({ producer, log, next, isOver }) => [idToBytes(producer), log, next, isOver]);
+  return positions.map(({ producer, log, next, isOver, missing }) => {
+    const fields = [idToBytes(producer), log, next, isOver];
+    return missing === undefined ? fields : [...fields, missing];
+  });
 }
 
 /** @throws {DecodeError} when the positions are malformed. */
@@ -88,12 +93,13 @@ export function readPositions(value: unknown): ViewPosition[] {
   const list = readArray(value, 0);
   if (list.length > POSITIONS_MAX) throw malformed('too many positions');
   return list.map((item) => {
-    const [producer, log, next, isOver] = readArray(item, 4);
+    const [producer, log, next, isOver, missing] = readArray(item, 4);
     return {
       producer: readId<PeerId>(producer),
       log: readLog(log),
       next: readInteger(next),
       isOver: isOver === true,
+      ...(missing === undefined ? {} : { missing: readInteger(missing) }),
     };
   });
 }

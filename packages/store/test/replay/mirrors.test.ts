@@ -298,7 +298,7 @@ describe('mirrors', () => {
     });
   });
 
-  it('remove copies without any remaining data, and copy the log again when it returns', async () => {
+  it('keep the bounds of a copy without any remaining data, and continue it when the log returns', async () => {
     await inWorld({ seed: 8 }, async (world) => {
       const [disk, storage] = [new LogDisk(), memory()];
       const { mirrorNode, producerNode } = await startNodes(world, 'mirrorNode', 'producerNode');
@@ -314,8 +314,7 @@ describe('mirrors', () => {
       expect(copy.logs[0]?.extent).toMatchObject({ first: 100, next: 100 });
       producerNode.host.crash();
       await world.sleep(100_000);
-      expect(copy.logs).toEqual([]);
-      expect(await storage.list(Numbers.id)).toEqual([]);
+      expect(copy.logs).toMatchObject([{ extent: { first: 100, next: 100 } }]);
       const again = await restart(producerNode, mirrorNode);
       await again.store.retain(Numbers, { storage: disk.mount(again.host.runtime) });
       await sendAll(again, [100]);

@@ -41,9 +41,9 @@ it('a producer without its mirror accepts a limited number of small datums', () 
   }));
 
 it.each([
-  { other: 'keeps it', maxAgeMs: 3_600_000, logs: 1 },
-  { other: 'removes it later', maxAgeMs: 50_000, logs: 0 },
-])('a mirror removes an expired log for good, while another mirror $other', async ({ maxAgeMs, logs }) => {
+  { other: 'keeps it', maxAgeMs: 3_600_000, first: 0 },
+  { other: 'removes it later', maxAgeMs: 50_000, first: 1 },
+])('a mirror removes expired data for good, while another mirror $other', async ({ maxAgeMs, first }) => {
   await inWorld({ seed: 1 }, async (world) => {
     const { short, long, producing } = await startNodes(world, 'short', 'long', 'producing');
     await producing.store.retain(Texts, { storage: memory() });
@@ -55,7 +55,7 @@ it.each([
     producing.host.crash();
     await world.sleep(600_000);
     expect(mirror.stats.datums).toBe(1);
-    expect([mirror.logs.length, other.logs.length]).toEqual([0, logs]);
+    expect([mirror.logs, other.logs]).toMatchObject([[{ extent: { first: 1 } }], [{ extent: { first } }]]);
   });
 });
 
@@ -82,7 +82,7 @@ it('a mirror copies and keeps the log of an absent producer while the clock of t
     await world.sleep(120_000);
     expect(mirror.logs).toMatchObject([{ extent: { first: 0, next: 1 } }]);
     await world.sleep(600_000);
-    expect(mirror.logs).toEqual([]);
+    expect(mirror.logs).toMatchObject([{ extent: { first: 1, next: 1 } }]);
   }));
 
 it('a mirror that has started while the clock was ahead copies the log of an absent producer once it is right', () =>

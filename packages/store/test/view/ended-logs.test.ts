@@ -44,18 +44,20 @@ it('a view keeps the newest 4,096 ended logs, and passes their order and its off
     ]);
   }));
 
-it('a view with a log of a producer that never returns applies other data, and is caught up only with a new version', () =>
+it('a view with a log of a producer that never returns applies other data, and is caught up after 30 s', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');
     await node.store.retain(Numbers, { storage: memory() });
     await node.streams.producer(Numbers).send(7);
     const storage = await storageWith(endedLogs(1).map((position) => ({ ...position, isOver: false })));
     const view = node.store.view(Numbers, { ...sum, storage });
-    await world.sleep(600_000);
+    await world.sleep(29_000);
     expect([view.state, view.why().text]).toEqual([
       7,
       '1 of 2 logs are not caught up: no peer with the log answers',
     ]);
+    await world.sleep(2_000);
+    expect(view.when().caughtUp().isMet).toBe(true);
     await view.close();
     const rebuilt = node.store.view(Numbers, { ...sum, version: 2, storage });
     await rebuilt.when().caughtUp();

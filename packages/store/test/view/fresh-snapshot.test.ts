@@ -22,15 +22,18 @@ async function startRunningView(world: World) {
 }
 
 describe('a new view', () => {
-  it.each(['runs', 'has crashed'])('has data that is no longer retained, if its producer %s', (state) =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { producer, late } = await startRunningView(world);
-      if (state === 'has crashed') producer.host.crash();
-      await world.sleep(180_000);
-      const view = late.store.view(Numbers, sum);
-      await view.when().caughtUp();
-      expect([view.state, view.stats.gaps]).toEqual([7, 0]);
-    }),
+  it.each(['runs', 'has crashed'])(
+    'has data that is no longer retained, if its producer %s',
+    async (state) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { producer, late } = await startRunningView(world);
+        if (state === 'has crashed') producer.host.crash();
+        await world.sleep(180_000);
+        const view = late.store.view(Numbers, sum);
+        await view.when().caughtUp();
+        expect([view.state, view.stats.gaps]).toEqual([7, 0]);
+      });
+    },
   );
 
   it('shares a recent snapshot with other new views', () =>

@@ -45,6 +45,18 @@ export function peerInfo(entry: PeerEntry, rttMs: number | undefined): PeerInfo 
   return new EntryInfo(entry, rttMs);
 }
 
+/** The listed ids of large entries. Each lookup in the catalog asks these entries, so it must not search their lists. */
+const listedIds = new WeakMap<PeerEntry, ReadonlySet<UniqueId>>();
+
+function listedIdsOf(entry: PeerEntry): ReadonlySet<UniqueId> {
+  let ids = listedIds.get(entry);
+  if (ids === undefined) {
+    ids = new Set<UniqueId>([...entry.streams, ...entry.groups, ...entry.stores, ...entry.functions]);
+    listedIds.set(entry, ids);
+  }
+  return ids;
+}
+
 class EntryInfo implements PeerInfo {
   readonly #entry: PeerEntry;
   readonly rttMs: number | undefined;
@@ -129,6 +141,8 @@ class EntryInfo implements PeerInfo {
 
   offers(id: StreamId | GroupId | StoreId | FunctionId): boolean {
     const { streams, groups, stores, functions, others } = this.#entry;
+    if (!this.listsAllOffers)
+      return listedIdsOf(this.#entry).has(id) || hasPrefix(others, id) || this.holds(id);
     const isListed = (ids: readonly UniqueId[]): boolean => ids.includes(id);
     return [streams, groups, stores, functions].some(isListed) || hasPrefix(others, id) || this.holds(id);
   }

@@ -1,4 +1,4 @@
-import { clockText, type PeerInfo } from '@mosaik/discovery';
+import { type Catalog, clockText, type PeerInfo } from '@mosaik/discovery';
 import { createLog, type PeerId, setNewest, shortId, toError } from '@mosaik/primitives';
 import type { BondRefusal } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
@@ -45,6 +45,11 @@ export class MemberAdmission {
     setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);
   }
 
+  /** Whether both this member and a peer would accept a bond, as far as it is known. */
+  mayBond(info: PeerInfo): boolean {
+    return !this.#refusals.has(info.peer) && this.refusalOf(info) === undefined;
+  }
+
   bonded(peer: PeerId): void {
     this.#refusals.delete(peer);
   }
@@ -87,7 +92,7 @@ export class MemberAdmission {
     const { options, id, peers } = this.#member;
     const { name, discovery } = options;
     if (name === undefined || peers.size > 0) return undefined;
-    const others = discovery.catalog.filter(({ groups, names }) =>
+    const others = peersNaming(discovery.catalog, name).filter(({ groups, names }) =>
       groups.some((group) => group !== id && names[group] === name),
     );
     if (others.length === 0) return undefined;
@@ -105,4 +110,19 @@ export class MemberAdmission {
     const clock = wrongClocks.find((wrong) => wrong.peer === peer);
     return clock === undefined ? '' : `; ${clockText(clock)}`;
   }
+}
+
+/** The peers of a catalog by the names of their groups. Metrics and readiness probes examine all groups at once. */
+const indexes = new WeakMap<Catalog, ReadonlyMap<string, readonly { readonly info: PeerInfo }[]>>();
+
+function peersNaming(catalog: Catalog, name: string): PeerInfo[] {
+  let index = indexes.get(catalog);
+  if (index === undefined) {
+    const named = [...catalog].flatMap((info) =>
+      [...new Set(Object.values(info.names))].map((name) => ({ name, info })),
+    );
+    index = Map.groupBy(named, (each) => each.name);
+    indexes.set(catalog, index);
+  }
+  return index.get(name)?.map(({ info }) => info) ?? [];
 }

@@ -58,7 +58,7 @@ export abstract class MemberContext {
   }
 
   /** Decides which peers may be members. */
-  abstract readonly admission: { refusalOf(peer: PeerInfo): string | undefined };
+  abstract readonly admission: { mayBond(peer: PeerInfo): boolean };
   /** Notifies listeners of a change and schedules a review of the voters. */
   abstract changed(): void;
   /** Must be called when the status that this member sends to others has changed. */

@@ -29,8 +29,7 @@ export function awaitsReconnect(member: MemberContext): boolean {
 /** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member yet. */
 export function awaitsNewcomer(member: MemberContext): boolean {
   const { id, options, peers } = member;
-  const isJoining = (info: PeerInfo): boolean =>
-    !peers.hasMet(info.peer) && member.admission.refusalOf(info) === undefined;
+  const isJoining = (info: PeerInfo): boolean => !peers.hasMet(info.peer) && member.admission.mayBond(info);
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
 }
 

@@ -1,6 +1,7 @@
 import type { Discovery } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Lease } from '../state/lease.ts';
+import type { LeaseAges } from './lease-ages.ts';
 
 /** Default time for which a peer may be missing from the catalog before entries tied to it are removed. */
 const GRACE_MS = 5_000;
@@ -39,6 +40,7 @@ interface Owner {
 export class LeaseDeadlines {
   readonly #discovery: Discovery;
   readonly #group: GroupId;
+  readonly #ages: Pick<LeaseAges, 'sinceMs'>;
   /** Monotonic time since when this member has known a lease. */
   readonly #knownSince = new LeaseTimes();
   /** Monotonic time since when the process that the lease is tied to has been missing from the catalog. */
@@ -46,7 +48,8 @@ export class LeaseDeadlines {
   /** By peer id. Deadlines are based on these, and not on the current catalog. */
   readonly #owners = new Map<string, Owner>();
 
-  constructor(discovery: Discovery, group: GroupId) {
+  constructor(discovery: Discovery, group: GroupId, ages: Pick<LeaseAges, 'sinceMs'>) {
+    this.#ages = ages;
     this.#discovery = discovery;
     this.#group = group;
   }
@@ -56,13 +59,13 @@ export class LeaseDeadlines {
     return this.#owners.size > 0;
   }
 
-  /** Returns the monotonic time at which a lease ends, which may be infinite. Its age is measured from the first call. */
+  /** Returns the monotonic time at which a lease ends, which may be infinite. Its age is measured from the first call, or from a checkpoint. */
   of(lease: Lease, nowMs: number): number {
     const { forMs } = lease;
     const orphanedMs = this.#orphanedAt(lease, nowMs);
     return forMs === undefined
       ? orphanedMs
-      : Math.min(orphanedMs, this.#knownSince.first(lease, nowMs) + forMs);
+      : Math.min(orphanedMs, this.#ages.sinceMs(lease, this.#knownSince.first(lease, nowMs)) + forMs);
   }
 
   /** Reads the catalog again. Returns whether deadlines may have changed. */

@@ -5,6 +5,7 @@ import type { GroupState } from '../state/group-state.ts';
 import { LEASES_AT_ONCE, type LeaseRow } from '../state/lease.ts';
 import { isRemoved } from '../state/removed-leases.ts';
 import type { SortKey } from '../state/sort-key.ts';
+import { LeaseAges } from './lease-ages.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
 import type { CollectionsReplica } from './replica.ts';
@@ -18,7 +19,8 @@ const SLICE_MS = 10;
  * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
  * the command that ends a lease.
  *
- * The group ignores this command if the lease was renewed in the meantime. The leader has also known the lease for its full duration. So
+ * The group ignores this command if the lease was renewed in the meantime. The leader has also known the lease for its full duration, or
+ * earlier leaders have measured a part of it. So
  * neither a wrong clock nor an outdated leader can end a lease too early.
  *
  * A lease is checked when it is granted, and at its deadline. All leases are scanned only if the state was replaced, if a node with tied entries
@@ -26,6 +28,7 @@ const SLICE_MS = 10;
  */
 export class LeaseKeeper {
   readonly #replica: CollectionsReplica;
+  readonly #ages: LeaseAges;
   readonly #deadlines: LeaseDeadlines;
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
@@ -45,7 +48,8 @@ export class LeaseKeeper {
 
   constructor(replica: CollectionsReplica, discovery: Discovery) {
     this.#replica = replica;
-    this.#deadlines = new LeaseDeadlines(discovery, replica.group.id);
+    this.#ages = new LeaseAges(replica);
+    this.#deadlines = new LeaseDeadlines(discovery, replica.group.id, this.#ages);
     const onCatalog = (): void => {
       if (!this.#deadlines.hasOwners) return;
       this.#hasCatalogChanged = true;
@@ -64,6 +68,7 @@ export class LeaseKeeper {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     if (this.#watched !== undefined) this.#watched.newLeases = undefined;
     this.#timer?.cancel();
+    this.#ages.close();
   }
 
   get #isScanning(): boolean {
@@ -78,6 +83,7 @@ export class LeaseKeeper {
   #scheduleNew(): void {
     if (this.#isClosed) return;
     const { state, runtime } = this.#replica;
+    if (this.#ages.update()) this.#needsScan ||= state.leases.size > 0;
     if (state !== this.#watched || state.newLeases === undefined) {
       this.#watched = state;
       state.newLeases = [];

@@ -17,6 +17,7 @@ import type { CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
 import type { CollectionKind, Command, CommandResult, Limits } from '../state/command.ts';
 import type { Conversions } from '../state/conversion.ts';
+import { LEASE_AGES } from '../state/lease.ts';
 import {
   type CollectionsInstance,
   type CollectionsMachine,
@@ -173,8 +174,10 @@ export class OpenGroup {
     requireKinds();
     const { collections } = replica.state;
     const missing = mustExist && collections.size > 0 ? wanted.find(isMissing) : undefined;
-    if (missing !== undefined)
-      throw new InvalidArgumentError('parts', `must be of ${[...collections.keys()].join(', ')}`, missing.in);
+    if (missing !== undefined) {
+      const names = [...collections.keys()].filter((name) => name !== LEASE_AGES);
+      throw new InvalidArgumentError('parts', `must be of ${names.join(', ')}`, missing.in);
+    }
     const isRecovered = replica.group.stats.epoch > replica.state.epoch;
     const isOlder = (one: WantedCollection): boolean =>
       isRecovered || (limitsOf(one)?.version ?? 0) < one.limits.version;

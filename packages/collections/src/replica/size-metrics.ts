@@ -2,6 +2,7 @@ import type { Timer } from '@mosaik/primitives';
 import type { StoredJobState } from '../state/jobs/job.ts';
 import { JOB_STATES } from '../state/jobs/job-states.ts';
 import { JobStore } from '../state/jobs/job-store.ts';
+import { LEASE_AGES } from '../state/lease.ts';
 import type { CollectionsReplica } from './replica.ts';
 
 /** Minimum interval between two updates, in ms. */
@@ -25,7 +26,9 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
       jobs.with({ queue, state }).set(stored.reduce((sum, one) => sum + count(one), 0));
   };
   const report = (): void => {
-    const stores = [...replica.state.collections.values()].map(({ store }) => store);
+    const stores = [...replica.state.collections].flatMap(([part, { store }]) =>
+      part === LEASE_AGES ? [] : [store],
+    );
     entries?.set(stores.reduce((sum, { size }) => sum + size, 0));
     bytes?.set(stores.reduce((sum, store) => sum + store.bytes, 0));
     for (const [queue, { table }] of queues()) reportJobs(queue, (state) => table.count(state));

@@ -14,7 +14,15 @@ import type {
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import { deleteLeasesOf, grantLease, type Lease, type LeaseRow, type Leases, leaseKey } from './lease.ts';
+import {
+  deleteLeasesOf,
+  grantLease,
+  LEASE_AGES,
+  type Lease,
+  type LeaseRow,
+  type Leases,
+  leaseKey,
+} from './lease.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
@@ -128,7 +136,7 @@ export class GroupState {
 
   *#convert(conversions: Conversions): Sliced<void> {
     for (const [name, collection] of this.collections) {
-      if (!conversions.has(name))
+      if (!conversions.has(name) && name !== LEASE_AGES)
         throw new Error(`the space has a collection "${name}" that the definition of this node lacks`);
       const convert = conversions.get(name);
       if (convert === undefined) continue;

@@ -25,6 +25,9 @@ export interface Lease extends LeaseTerms {
   readonly by: string;
 }
 
+/** Name of the collection in which a group stores the age of its leases. Users do not see it, and it follows their collections in a snapshot. */
+export const LEASE_AGES = '\uffff lease ages';
+
 /** Maximum number of leases that are checked in one turn of the event loop, or ended by one command. */
 export const LEASES_AT_ONCE = 1_000;
 

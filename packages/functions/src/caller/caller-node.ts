@@ -274,7 +274,7 @@ export class CallerNode {
           refusedBy.size === 0 && except === undefined
             ? candidates
             : candidates.filter(({ peer }) => peer !== except && !refusedBy.has(peer));
-        return chooseHandler(left, load, runtime);
+        return this.record.areAllFull(left, refusedBy) ? undefined : chooseHandler(left, load, runtime);
       },
       linkTo: (peer) => links.to(peer),
       report: (peer, code, reason) => this.record.report(peer, code, reason),

@@ -6,6 +6,9 @@ const AVOID_MS = 5_000;
 /** Time for which a handler without capacity is avoided. Short, because the calls of a busy handler end all the time. */
 const AVOID_FULL_MS = 50;
 
+/** Number of full handlers that a call asks before it relies on the refusals of other calls. */
+const FULL_ASKED = 3;
+
 interface HandlerFailure {
   readonly code: number;
   /** Message of the handler. */
@@ -36,6 +39,21 @@ export class HandlerRecord {
     if (this.#failures.size === 0) return false;
     const failure = this.#failures.get(peer);
     return failure !== undefined && this.#runtime.now() < failure.avoidedUntilMs;
+  }
+
+  /**
+   * Whether a call should wait instead of asking the remaining handlers, because all of them were full a moment ago. Otherwise each waiting call
+   * would ask each handler in each of its attempts.
+   */
+  areAllFull(
+    remaining: readonly { readonly peer: PeerId }[],
+    refusedBy: ReadonlyMap<PeerId, number>,
+  ): boolean {
+    if (refusedBy.size < FULL_ASKED) return false;
+    const isFull = ({ peer }: (typeof remaining)[number]): boolean =>
+      this.#failures.get(peer)?.code === FunctionCode.Overloaded && this.isAvoided(peer);
+    const full = [...refusedBy.values()].filter((code) => code === FunctionCode.Overloaded);
+    return full.length >= FULL_ASKED && remaining.every(isFull);
   }
 
   /** Returns why a handler has refused this node. Undefined if it has not, or has answered a call since. */

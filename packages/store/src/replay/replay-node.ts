@@ -44,7 +44,7 @@ import { whyReplay } from './why.ts';
 const LOGS_MAX = 4_096;
 const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
 const BATCH_MAX = 256;
-/** Time in which a node that knows no peers may find them. Their logs count as having existed when its replay began. */
+/** Time in which nodes that start together find each other. Logs that become known in it count as having existed when a replay began. */
 const STARTING_MS = 10_000;
 
 interface ReplayNodeOptions<Out> {
@@ -83,8 +83,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
-  /** Monotonic time from which logs that become known count as new. */
-  #newFromMs = Number.POSITIVE_INFINITY;
+  #begun = { atMs: 0, wallMs: 0 };
   #awaitsUnoffered: boolean;
   #misbehaved = 0;
   /** Whether a log is not followed because of {@link LOGS_MAX}. */
@@ -220,9 +219,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     this.#resume();
     const offered = this.#offered();
     for (const [key, offers] of offered) {
-      const offer = offers[0] as LogOffer;
       const ended = this.#ended.get(key);
-      if (!this.#isKnown(key)) this.#follow(offer.producer, offer.log, this.#laterStart(offers), false);
+      if (!this.#isKnown(key)) this.#add(offers, this.#laterStart(offers));
       else if (ended !== undefined && this.replicas.continues(ended, ended.next)) {
         this.#follow(ended.producer, ended.log, ended.next, false);
         if (this.#followed.has(key)) this.#ended.delete(key);
@@ -251,24 +249,32 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #begin(): void {
     const { begin } = this.#options.settings;
     this.#hasBegun = true;
+    this.#begun = { atMs: this.#options.scope.runtime.now(), wallMs: this.#options.discovery.wallNow() };
     this.#resume();
     for (const [key, offers] of this.#offered()) {
-      const { producer, log } = offers[0] as LogOffer;
       if (this.#isKnown(key)) continue;
-      if (begin.kind === 'end') this.#follow(producer, log, endOf(offers), false);
-      else if (begin.kind === 'offset') this.#follow(producer, log, begin.offset, false);
-      else if (begin.kind === 'since') this.#follow(producer, log, sinceOf(offers), false);
-      else this.#follow(producer, log, this.#laterStart(offers), false);
+      if (begin.kind === 'end') this.#add(offers, endOf(offers));
+      else if (begin.kind === 'offset') this.#add(offers, begin.offset);
+      else if (begin.kind === 'since') this.#add(offers, sinceOf(offers));
+      else this.#add(offers, this.#laterStart(offers));
     }
-    const { scope, discovery } = this.#options;
-    this.#newFromMs = scope.runtime.now() + (discovery.catalog.size > 0 ? 0 : STARTING_MS);
   }
 
   /** Start of a log that becomes known later. At 0, removed data is reported as a gap. */
   #laterStart(offers: readonly LogOffer[]): Sequence {
-    const { kind } = this.#options.settings.begin;
-    const isLate = kind === 'start' && this.#options.scope.runtime.now() >= this.#newFromMs;
-    return kind === 'cursor' || kind === 'offset' || isLate ? 0 : firstOf(offers);
+    const { settings, scope } = this.#options;
+    const { kind } = settings.begin;
+    const isLate = scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
+    const isNew = kind === 'start' && isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
+    return kind === 'cursor' || kind === 'offset' || isNew ? 0 : firstOf(offers);
+  }
+
+  /** Follows an offered log. One that only mirrors have, without any data, counts as ended. Otherwise a later cursor would wait for it. */
+  #add(offers: readonly LogOffer[], start: Sequence): void {
+    const { producer, log } = offers[0] as LogOffer;
+    if (start > 0 && offers.every(({ isOwn, first, next }) => !isOwn && first === next && next <= start))
+      this.#ended.add(keyOf(producer, log), { producer, log, next: start, isOver: true });
+    else this.#follow(producer, log, start, false);
   }
 
   /** Follows the logs of the initial cursor, as far as there is room. */

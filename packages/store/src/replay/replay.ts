@@ -18,8 +18,8 @@ import type { Cursor } from './cursor.ts';
  * - `{ since }`: at the first datum retained at this time or later, by the producers' wall clocks. Numbers are in ms since 1970.
  * - a cursor: where another replay stopped.
  *
- * Logs that become known later may be new, so they are always replayed from their first datum. Except with `'end'` and `since`, data that was
- * removed from them is reported as a gap.
+ * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
+ * removed from them is reported as a gap. With `'start'`, this holds from 10 s after the begin, for logs that were written since the begin.
  */
 export type ReplayFrom =
   | 'start'

@@ -61,6 +61,8 @@ export class Mirror {
   readonly #clock: RetentionClock;
   /** Whether a log is offered for which there is no room. */
   #isFull = false;
+  /** Number of empty copies that stay. They do not count towards the limit. */
+  #emptyKept = 0;
   /** Monotonic time of the last failure of a copy. */
   #failedAtMs = Number.NEGATIVE_INFINITY;
   /** Shared by all failed copies. Resolves with whether the disk has room. */
@@ -112,7 +114,7 @@ export class Mirror {
       if (own?.producer === producer && own.log === log) continue;
       const key = keyOf({ producer, log });
       if (this.#copies.has(key) || !this.#isWanted(offer)) continue;
-      if (this.#copies.size >= LOGS_MAX) {
+      if (this.#copies.size >= LOGS_MAX + this.#emptyKept) {
         this.#isFull = true;
         break;
       }
@@ -139,7 +141,8 @@ export class Mirror {
     const kept = empty
       .filter(({ log }) => log.extent.next > 0)
       .sort((a, b) => b.log.extent.newestMs - a.log.extent.newestMs)
-      .slice(0, this.#isFull ? 0 : EMPTY_KEPT);
+      .slice(0, EMPTY_KEPT);
+    this.#emptyKept = kept.length;
     for (const copy of empty)
       if (!kept.includes(copy)) scope.spawn('remove a copy', () => this.#remove(copy));
   }

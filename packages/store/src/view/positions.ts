@@ -2,7 +2,7 @@ import type { PeerId } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
 import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
-import type { ReplayRecord } from '../replay/replay.ts';
+import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import type { ViewPosition } from '../wire/snapshots.ts';
 import { coveredBy, keyOf, missingIn, sortPositions } from './snapshot.ts';
 
@@ -83,11 +83,23 @@ export class ViewPositions {
     return this.#positions.size < size;
   }
 
-  /** Whether the state of a snapshot has more data than this one, and lacks nothing that this one has or may still get. */
+  /** Whether the state of a snapshot has more data than this one, and does not lack more up to these positions. */
   isBehind(snapshot: readonly ViewPosition[]): boolean {
     const other = new ViewPositions(snapshot);
-    if (other.offset <= this.offset) return false;
-    return this.offset === 0 || (other.missing <= this.missing && other.covers(this.forCursor()));
+    if (this.offset === 0) return other.offset > 0;
+    const own = this.forCursor();
+    const uncoveredOf = (position: CursorPosition): number =>
+      Math.max(0, position.next - (other.#positions.get(keyOf(position))?.next ?? 0));
+    const uncovered = other.covers(own) ? 0 : own.reduce((sum, position) => sum + uncoveredOf(position), 0);
+    const hasMore = other.offset - other.missing > this.offset - this.missing;
+    return hasMore && other.missing + uncovered <= this.missing;
+  }
+
+  /** Continues after a gap. */
+  skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
+    const next = to ?? from;
+    this.set({ producer, log, next, isOver: to === undefined }, isInvalid ? 0 : next - from);
+    return this;
   }
 
   /** Whether all positions of a cursor are covered. Its oldest ended logs count as covered if they may have been dropped here. */

@@ -15,7 +15,7 @@ import { missingIn } from './snapshot.ts';
 const FAILURES_MAX = 3;
 /**
  * Number of nodes that make a snapshot for a new view, because the data since their last one may no longer be retained. A view with a state of
- * its own does not ask for one. Otherwise each restart would download the whole state.
+ * its own only asks for one at a gap. Otherwise each restart would download the whole state.
  */
 const FRESH_PEERS = 2;
 /** A snapshot counts with at most this size towards the downloads of a node, so that a very large one does not delay all others. */
@@ -26,6 +26,8 @@ const SMALL_BYTES_MAX = 64 * 1024;
 export interface RestoreOptions extends FetchViewOptions {
   /** What the view covers already. */
   readonly positions: ViewPositions;
+  /** Whether the view needs the current state of another node, because it is new or has met a gap. */
+  readonly wantsFresh: boolean;
   /** Returns the peers to ask. */
   readonly peers: () => readonly PeerId[];
   /** Whether a peer is in the catalog. */
@@ -63,13 +65,13 @@ function usefulOf({ positions }: RestoreOptions, held: readonly HeldViewSnapshot
   return held.filter(({ head }) => positions.isBehind(head.positions));
 }
 
-/** Asks for the heads of snapshots. A new view asks all nodes for a fresh one if some lack data. */
+/** Asks for the heads of snapshots. If fresh ones are wanted and some lack data, asks all nodes for a fresh one. */
 async function askForBest(options: Restore): Promise<HeldViewSnapshot[]> {
   const peers = options.peers();
-  const isNew = options.positions.offset === 0 && options.download === undefined;
-  const held = await askHeads(options, peers, isNew ? FRESH_PEERS : 0);
+  const isFirst = options.wantsFresh && options.download === undefined;
+  const held = await askHeads(options, peers, isFirst ? FRESH_PEERS : 0);
   const lacksData = held.some(({ head }) => missingIn(head.positions) > 0);
-  return isNew && lacksData && peers.length > FRESH_PEERS
+  return isFirst && lacksData && peers.length > FRESH_PEERS
     ? await askHeads(options, peers, peers.length)
     : held;
 }

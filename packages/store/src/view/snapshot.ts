@@ -145,7 +145,8 @@ export function isSamePlace(a: readonly ViewPosition[], b: readonly ViewPosition
     a.every((position, index) => {
       const other = b[index] as ViewPosition;
       const isSameLog = position.producer === other.producer && position.log === other.log;
-      return isSameLog && position.next === other.next && position.isOver === other.isOver;
+      const hasSameData = position.next === other.next && position.missing === other.missing;
+      return isSameLog && hasSameData && position.isOver === other.isOver;
     })
   );
 }

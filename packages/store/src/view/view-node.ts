@@ -1,4 +1,3 @@
-import type { TicketCheck } from '@mosaik/discovery';
 import {
   Closable,
   type Condition,
@@ -11,7 +10,6 @@ import {
   runInSlices,
   type Scope,
   type StoreId,
-  sample,
   toError,
   type WaitOptions,
   type WatchSource,
@@ -21,24 +19,27 @@ import type { StreamDefinition, Why } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
 import { LogReplacedError } from '../errors.ts';
 import { type Cursor, checkCursor } from '../replay/cursor.ts';
-import type { Replay, ReplayedDatum, ReplayFrom, ReplayGap, ReplayRecord } from '../replay/replay.ts';
+import type {
+  CaughtUp,
+  Replay,
+  ReplayedDatum,
+  ReplayFrom,
+  ReplayGap,
+  ReplayRecord,
+} from '../replay/replay.ts';
 import type { ServedView } from '../serve/server.ts';
-import { storeIdOf, viewIdOf } from '../wire/protocol.ts';
+import { viewIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
-import { askHeads } from './fetch.ts';
 import { isEnd, ViewPositions } from './positions.ts';
-import { restoreFromPeers } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
+import { ViewPeers } from './view-peers.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
-/** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
-const JOIN_PEERS = 16;
-const COMPARE_PEERS = 4;
 /** Time for which a restarted view waits for logs that no replica offers. A new view does not wait, because it would not know them without a snapshot. */
 const UNOFFERED_WAIT_MS = 30_000;
 
@@ -62,14 +63,15 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #options: ViewNodeOptions<State, Out>;
   readonly #slot: SnapshotSlot;
   readonly #history: SnapshotHistory;
-  /** Checks the tickets of nodes that send snapshots. */
-  readonly #tickets: TicketCheck;
+  readonly #peers: ViewPeers;
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
   readonly #loaded: Promise<void>;
   #state: State;
   #positions = new ViewPositions();
   #nextSnapshotAt: number;
   #isCaughtUp = false;
+  /** Number of missing datums for which the view has last asked other nodes for a snapshot. */
+  #askedAtMissing = 0;
   #replay: Replay<Out> | undefined;
   /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
   #making: Promise<void> | undefined;
@@ -90,8 +92,11 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#history = new SnapshotHistory(scope.runtime);
     this.#state = settings.initial();
     this.#nextSnapshotAt = settings.snapshotEvery;
-    this.#tickets = options.context.discovery.checkTickets(definition.producersNeed, () => {});
-    scope.onClose(() => this.#tickets[Symbol.dispose]());
+    this.#peers = new ViewPeers({
+      ...options,
+      view: this.id,
+      onRefused: (peer, error) => this.events.emit({ type: 'refused', peer, error }),
+    });
     // Thousands of views may be opened together, and may then wait for the same replica.
     this.#loaded = options.context.reach.budget.admit().then(() => this.#restoreSaved(scope.signal));
     scope.spawn('view', (signal) => this.#run(signal));
@@ -195,10 +200,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const { context, scope } = this.#options;
     try {
       await this.#loaded;
-      await this.#replicaKnown(signal);
+      await this.#peers.untilReplicaKnown(signal);
       await context.reach.budget.admit();
       const unofferedWaitMs = this.offset > 0 ? UNOFFERED_WAIT_MS : 0;
-      await this.#restoreFromPeers(signal);
+      await this.#restoreFromPeers(this.#positions, this.offset === 0, signal);
       if (this.isClosing) return;
       const advertised = context.discovery.advertise({ kind: 'store', id: this.id, name: this.name });
       scope.onClose(() => advertised[Symbol.dispose]());
@@ -219,19 +224,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
-  /** Waits until a node that has the stream or a snapshot is known. A node that has just started knows no others. */
-  async #replicaKnown(signal: AbortSignal): Promise<void> {
-    const { context, definition, isRetainedHere } = this.#options;
-    if (isRetainedHere()) return;
-    const store = storeIdOf(definition.id);
-    await context.discovery
-      .watch()
-      .until(
-        (catalog) => isRetainedHere() || [store, this.id].some((id) => catalog.offering(id).length > 0),
-        { signal },
-      );
-  }
-
   async #restoreSaved(signal: AbortSignal): Promise<void> {
     const saved = await this.#slot.load();
     if (saved === undefined) return;
@@ -247,15 +239,29 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
-  #restoreFromPeers(signal: AbortSignal): Promise<void> {
-    return restoreFromPeers({
-      ...this.#fetching(signal),
-      positions: this.#positions,
-      peers: () => this.#peers(JOIN_PEERS),
-      isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
-      untilReplicaKnown: () => this.#replicaKnown(signal),
-      restore: (snapshot, from) => this.#restore(snapshot, from, signal),
-    });
+  /** Returns whether a snapshot was restored, because it was ahead of `positions`. */
+  async #restoreFromPeers(
+    positions: ViewPositions,
+    wantsFresh: boolean,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const before = this.#positions;
+    const restore = (snapshot: ViewSnapshot, from: PeerId) => this.#restore(snapshot, from, signal);
+    await this.#peers.restore({ positions, wantsFresh, restore, signal });
+    return this.#positions !== before;
+  }
+
+  /** Restores a snapshot of another node that lacks less than this view would after a gap. Asks again when the missing data has doubled. */
+  async #avoids(gap: ReplayGap, signal: AbortSignal): Promise<boolean> {
+    const { from, to = from, isInvalid } = gap;
+    const missing = this.#positions.missing + to - from;
+    if (this.#isCaughtUp || isInvalid || to === from || missing <= 2 * this.#askedAtMissing) return false;
+    this.#askedAtMissing = missing;
+    return await this.#restoreFromPeers(
+      new ViewPositions(this.#positions.forSnapshot()).skip(gap),
+      true,
+      signal,
+    );
   }
 
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */
@@ -275,43 +281,25 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#changed();
   }
 
-  /** Returns random peers that have the same view. */
-  #peers(count: number): PeerId[] {
-    const { discovery } = this.#options.context;
-    const replicas = discovery.catalog
-      .offering(this.id)
-      .filter((peer) => this.#tickets.refusalOf(peer) === undefined);
-    return sample(this.#options.scope.runtime, replicas, count).map(({ peer }) => peer);
-  }
-
-  #fetching(signal: AbortSignal): Parameters<typeof askHeads>[0] {
-    return {
-      reach: this.#options.context.reach,
-      view: this.id,
-      signal,
-      onRefused: (peer, error) => this.events.emit({ type: 'refused', peer, error }),
-    };
-  }
-
   async #follow(unofferedWaitMs: number, signal: AbortSignal): Promise<void> {
     const { cursor } = this;
     const from = cursor.positions.length > 0 ? cursor : { offset: 0 };
     await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
-      for await (const run of replay.recordBatches({ signal })) await this.#takeAll(run);
+      for await (const run of replay.recordBatches({ signal }))
+        if (!(await this.#takeAll(run, signal))) return;
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;
       // The state keeps the data of a log that no longer exists. The end of the log may be missing in it, so a gap is reported.
       const { producer, log } = error.identity;
-      await this.#takeAll([{ type: 'gap', producer, log, from: error.offset, to: undefined }]);
+      await this.#takeAll([{ type: 'gap', producer, log, from: error.offset, to: undefined }], signal);
     }
   }
 
   /** Continues after missing data, and reports it. If there is no subscriber, an operator has to know that the state is incomplete. */
   #skip(gap: ReplayGap): void {
-    const { producer, log, from, to = from, isInvalid } = gap;
-    this.#positions.set({ producer, log, next: to, isOver: gap.to === undefined }, isInvalid ? 0 : to - from);
+    this.#positions.skip(gap);
     this.#current = undefined;
     if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
       this.#options.context.log.alert(
@@ -321,7 +309,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.events.emit({ type: 'missing', gap });
   }
 
-  async #takeAll(records: readonly ReplayRecord<Out>[]): Promise<void> {
+  /** Returns false if a snapshot has replaced the state, so that the records no longer follow it. */
+  async #takeAll(records: readonly ReplayRecord<Out>[], signal: AbortSignal): Promise<boolean> {
     // Logs are dropped once per batch, because that examines all of them.
     const firstEnd = records.find(isEnd);
     for (const record of records) {
@@ -332,12 +321,22 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         this.#apply(record);
         // Snapshots are made at the same offsets on all nodes, so that they can be compared.
         if (this.offset >= this.#nextSnapshotAt) await this.#makeSnapshot();
-      } else if (record.type === 'caughtUp') {
-        await this.#makeSnapshot();
-        this.#isCaughtUp = true;
-      } else this.#skip(record);
+      } else if (!(await this.#takeOther(record, signal))) return false;
     }
     this.#changed();
+    return true;
+  }
+
+  async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
+    if (record.type === 'caughtUp') {
+      await this.#makeSnapshot();
+      this.#isCaughtUp = true;
+      return true;
+    }
+    if (await this.#avoids(record, signal)) return false;
+    while (this.#making !== undefined) await this.#making.catch(() => {});
+    if (!this.isClosing) this.#skip(record);
+    return true;
   }
 
   #dropEndedLogs(): void {
@@ -381,7 +380,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** Compares snapshots with those of other nodes, to detect different states for the same data. */
   async #compare(signal: AbortSignal): Promise<void> {
     const { reach, log } = this.#options.context;
-    const held = await askHeads(this.#fetching(signal), this.#peers(COMPARE_PEERS));
+    const held = await this.#peers.headsToCompare(signal);
     for (const { peer, other, positions } of this.#history.divergences(reach.self, held)) {
       this.#stats.divergences++;
       log.error('the view %s diverges between %s and %s', this.name, peer, other);

@@ -54,7 +54,7 @@ describe('while another view lacks expired data', () => {
     await lacking.when().caughtUp();
     expect([lacking.state, lacking.stats.missing]).toEqual([1, 1]);
     await world.sleep(1_000);
-    return { ...nodes, storage };
+    return { ...nodes, storage, numbers };
   }
 
   it('a view that restarts keeps its own state', () =>
@@ -63,6 +63,16 @@ describe('while another view lacks expired data', () => {
       const view = startView(complete, storage);
       await view.when().caughtUp();
       expect([view.state, view.stats.missing]).toEqual([8, 0]);
+    }));
+
+  it('a view that restarts after the retention takes that state, if it would lack more itself', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { complete, storage, numbers } = await startViews(world);
+      await numbers.sendMany([10, 10, 10]);
+      await world.sleep(EXPIRED_MS);
+      const view = startView(complete, storage);
+      await view.when().caughtUp();
+      expect([view.state, view.stats.missing]).toEqual([31, 1]);
     }));
 
   it('a new view that has only this source reports what it lacks', () =>
@@ -104,6 +114,22 @@ describe('a mirror whose copies of a producer that has left are empty', () => {
       await world.sleep(EXPIRED_MS);
       expect(await takeToMark(reader.store.replay(Numbers, { from: cursor }))).toMatchObject([
         { type: 'gap', from: 1, to: 3 },
+        { type: 'caughtUp' },
+      ]);
+    }));
+
+  it('does not make a later replay wait for them', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirror, producer, reader } = await startNodes(world, 'mirror', 'producer', 'reader');
+      await mirror.store.retain(Numbers, { storage: memory(), mirror: true, own: false, retention });
+      await (await startProducer(producer)).send(1);
+      await world.sleep(1_000);
+      producer.host.crash();
+      await world.sleep(EXPIRED_MS);
+      const first = reader.store.replay(Numbers, { from: 'start' });
+      await takeToMark(first);
+      expect(first.cursor.positions).toMatchObject([{ next: 1, isOver: true }]);
+      expect(await takeToMark(reader.store.replay(Numbers, { from: first.cursor }))).toEqual([
         { type: 'caughtUp' },
       ]);
     }));

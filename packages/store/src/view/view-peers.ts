@@ -1,0 +1,71 @@
+import type { TicketCheck } from '@mosaik/discovery';
+import { type PeerId, type Scope, sample } from '@mosaik/primitives';
+import type { StreamDefinition } from '@mosaik/streams';
+import type { StoreContext } from '../context.ts';
+import { storeIdOf } from '../wire/protocol.ts';
+import { askHeads, type FetchViewOptions, type HeldViewSnapshot } from './fetch.ts';
+import { type RestoreOptions, restoreFromPeers } from './restore.ts';
+
+/** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
+const JOIN_PEERS = 16;
+const COMPARE_PEERS = 4;
+
+interface ViewPeersOptions extends Pick<FetchViewOptions, 'view' | 'onRefused'> {
+  readonly definition: Pick<StreamDefinition<never, unknown>, 'id' | 'producersNeed'>;
+  readonly scope: Scope;
+  readonly context: StoreContext;
+  /** Whether this node retains the stream itself. */
+  readonly isRetainedHere: () => boolean;
+}
+
+/** The other nodes that have a view. */
+export class ViewPeers {
+  readonly #options: ViewPeersOptions;
+  /** Checks the tickets of nodes that send snapshots. */
+  readonly #tickets: TicketCheck;
+
+  constructor(options: ViewPeersOptions) {
+    this.#options = options;
+    this.#tickets = options.context.discovery.checkTickets(options.definition.producersNeed, () => {});
+    options.scope.onClose(() => this.#tickets[Symbol.dispose]());
+  }
+
+  /** Waits until a node that has the stream or a snapshot is known. A node that has just started knows no others. */
+  async untilReplicaKnown(signal: AbortSignal): Promise<void> {
+    const { context, definition, view, isRetainedHere } = this.#options;
+    if (isRetainedHere()) return;
+    const ids = [storeIdOf(definition.id), view];
+    await context.discovery
+      .watch()
+      .until((catalog) => isRetainedHere() || ids.some((id) => catalog.offering(id).length > 0), { signal });
+  }
+
+  /** Restores the best snapshot of another node, if one is ahead of the positions. */
+  restore(options: Pick<RestoreOptions, 'positions' | 'wantsFresh' | 'restore' | 'signal'>): Promise<void> {
+    return restoreFromPeers({
+      ...this.#fetching(options.signal),
+      ...options,
+      peers: () => this.#sample(JOIN_PEERS),
+      isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
+      untilReplicaKnown: () => this.untilReplicaKnown(options.signal),
+    });
+  }
+
+  /** Returns the heads of the newest snapshots of a few nodes. */
+  headsToCompare(signal: AbortSignal): Promise<HeldViewSnapshot[]> {
+    return askHeads(this.#fetching(signal), this.#sample(COMPARE_PEERS));
+  }
+
+  #sample(count: number): PeerId[] {
+    const { context, scope, view } = this.#options;
+    const replicas = context.discovery.catalog
+      .offering(view)
+      .filter((peer) => this.#tickets.refusalOf(peer) === undefined);
+    return sample(scope.runtime, replicas, count).map(({ peer }) => peer);
+  }
+
+  #fetching(signal: AbortSignal): FetchViewOptions {
+    const { context, view, onRefused } = this.#options;
+    return { reach: context.reach, view, signal, onRefused };
+  }
+}

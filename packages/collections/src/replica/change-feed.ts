@@ -1,6 +1,7 @@
 import type { Runtime } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
+import { LEASE_AGES } from '../state/lease.ts';
 import type { StateEvent } from '../state/machine.ts';
 import type { VersionContent } from '../version.ts';
 import { bytesOfChange } from './change-size.ts';
@@ -60,6 +61,8 @@ export class ChangeFeed {
 
   /** Adds an event. Runs inside `apply`, so subscribers are only notified by {@link ChangeFeed.flush}. */
   push(event: StateEvent): void {
+    // Checkpoints would displace the recent changes of an idle collection.
+    if (event.type === 'change' && event.change.in === LEASE_AGES) return;
     if (event.type === 'removed' && event.removal.count <= BACKLOG_MAX) {
       for (const change of event.removal.changes()) this.push({ type: 'change', change });
       return;

@@ -5,6 +5,7 @@ import type { GroupState } from '../state/group-state.ts';
 import type { JobRules } from '../state/jobs/job.ts';
 import { JobStore } from '../state/jobs/job-store.ts';
 import { jobRulesForTests } from '../state/jobs/test-overrides.ts';
+import type { LeaseAges } from './lease-ages.ts';
 import type { CollectionsReplica } from './replica.ts';
 
 /** Interval between checks of the leases of workers that have jobs. Also the minimum interval for members that do not lead. */
@@ -29,6 +30,7 @@ interface KeptQueue {
 export class JobKeeper {
   readonly #replica: CollectionsReplica;
   readonly #runtime: Runtime;
+  readonly #ages: LeaseAges;
   readonly #discovery: Pick<Discovery, 'wallNow'>;
   /** For each worker with jobs, the position of its last renewal, and the monotonic time since when this member has known it. */
   #known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
@@ -44,7 +46,8 @@ export class JobKeeper {
   #isSending = false;
   #isClosed = false;
 
-  constructor(replica: CollectionsReplica, discovery: Pick<Discovery, 'wallNow'>) {
+  constructor(replica: CollectionsReplica, discovery: Pick<Discovery, 'wallNow'>, ages: LeaseAges) {
+    this.#ages = ages;
     this.#replica = replica;
     this.#discovery = discovery;
     this.#runtime = replica.runtime;
@@ -130,7 +133,8 @@ export class JobKeeper {
         const before = this.#known.get(id);
         const sinceMs = before?.leasedAt === leasedAt ? before.sinceMs : now;
         known.set(id, { leasedAt, sinceMs });
-        if (now - sinceMs >= leaseMs * jobRulesForTests.leaseShare)
+        const ageMs = now - this.#ages.sinceMs({ at: leasedAt, forMs: leaseMs }, sinceMs);
+        if (ageMs >= leaseMs * jobRulesForTests.leaseShare)
           due.push({ in: name, type: 'expireWorker', worker: id, at: leasedAt });
       }
     }

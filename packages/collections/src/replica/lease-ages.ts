@@ -13,6 +13,7 @@ const INTERVAL_MAX_MS = 600_000;
 const MARKS_MAX = 64;
 /** A checkpoint makes the deadlines obsolete if it shows that leases are older by more than this. */
 const GAIN_MIN_MS = 1_000;
+const NONE = { forMs: Number.POSITIVE_INFINITY, untilMs: Number.NEGATIVE_INFINITY };
 const KEY = 'checkpoint';
 const LIMITS = { version: 1, maxEntries: 1, maxBytes: 64 * 1024, whenFull: 'reject' } as const;
 
@@ -43,9 +44,15 @@ export class LeaseAges {
   readonly #replica: CollectionsReplica;
   readonly #startedAtMs: number;
   #known: KnownCheckpoint | undefined;
-  /** Bounds of the long leases that may still exist. */
-  #long: { newestAt: number; shortestMs: number; untilMs: number } | undefined;
+  /** Position of the newest long lease, and the monotonic time until which any may exist. */
+  #newestAt = 0;
+  #untilMs = Number.NEGATIVE_INFINITY;
+  /** Duration of the shortest long lease, and the monotonic time until which one of about this duration may exist. */
+  #shortest = NONE;
+  /** Whether a long lease was examined since the last checkpoint. Those of workers are not among the leases of the state. */
+  #isUsed = false;
   #timer: Timer | undefined;
+  #timerAtMs = 0;
 
   constructor(replica: CollectionsReplica) {
     this.#replica = replica;
@@ -53,19 +60,22 @@ export class LeaseAges {
   }
 
   /** Returns the latest monotonic time at which a lease can have begun, if this process has known it since `knownSinceMs`. */
-  sinceMs({ at, forMs = 0, process }: Lease, knownSinceMs: number): number {
-    if (forMs <= SHORT_MS || process !== undefined) return knownSinceMs;
+  sinceMs({ at, forMs = 0 }: Pick<Lease, 'at' | 'forMs'>, knownSinceMs: number): number {
+    if (forMs <= SHORT_MS) return knownSinceMs;
+    this.#isUsed = true;
     const { originMs = 0, marks = [] } = this.#current ?? {};
     const [, clockMs = Number.POSITIVE_INFINITY] = marks.find(([upTo]) => upTo >= at) ?? [];
     const sinceMs = Math.min(knownSinceMs, originMs + clockMs);
-    this.#long ??= { newestAt: at, shortestMs: forMs, untilMs: sinceMs };
-    const long = this.#long;
-    long.newestAt = Math.max(long.newestAt, at);
-    long.untilMs = Math.max(long.untilMs, sinceMs + forMs);
-    if (forMs < long.shortestMs || this.#timer === undefined) {
-      long.shortestMs = Math.min(long.shortestMs, forMs);
-      this.#schedule(long.shortestMs);
-    }
+    this.#newestAt = Math.max(this.#newestAt, at);
+    this.#untilMs = Math.max(this.#untilMs, sinceMs + forMs);
+    const shortest = this.#shortest;
+    const similarUntilMs = forMs < shortest.forMs / 2 ? sinceMs : shortest.untilMs;
+    if (forMs < 2 * shortest.forMs)
+      this.#shortest = {
+        forMs: Math.min(shortest.forMs, forMs),
+        untilMs: Math.max(similarUntilMs, sinceMs + forMs),
+      };
+    if (forMs < shortest.forMs || this.#timer === undefined) this.#schedule();
     return sinceMs;
   }
 
@@ -91,32 +101,35 @@ export class LeaseAges {
     return this.#known?.lineage === this.#replica.state.lineage ? this.#known : undefined;
   }
 
-  /** A young process writes more often, because it may not run for long. */
-  #schedule(shortestMs: number): void {
+  /** Sets the timer, unless an earlier one is set. A young process writes more often, because it may not run for long. */
+  #schedule(): void {
     const { runtime } = this.#replica;
-    const wantedMs = Math.min(shortestMs / CHECKPOINTS, INTERVAL_MAX_MS, runtime.now() - this.#startedAtMs);
+    const nowMs = runtime.now();
+    const wantedMs = Math.min(this.#shortest.forMs / CHECKPOINTS, INTERVAL_MAX_MS, nowMs - this.#startedAtMs);
+    const delayMs = Math.max(INTERVAL_MIN_MS, wantedMs);
+    if (this.#timer !== undefined && nowMs + delayMs >= this.#timerAtMs) return;
     this.#timer?.cancel();
-    this.#timer = runtime.setTimer(Math.max(INTERVAL_MIN_MS, wantedMs), () => this.#onDue());
+    this.#timerAtMs = nowMs + delayMs;
+    this.#timer = runtime.setTimer(delayMs, () => this.#onDue());
   }
 
   #onDue(): void {
     const { state, runtime, group } = this.#replica;
-    const long = this.#long;
+    const isEmpty = state.leases.size === 0 && !this.#isUsed;
     this.#timer = undefined;
-    if (long === undefined || state.leases.size === 0 || runtime.now() > long.untilMs) {
-      this.#long = undefined;
-      return;
-    }
-    this.#schedule(long.shortestMs);
+    this.#isUsed = false;
+    if (runtime.now() > this.#shortest.untilMs) this.#shortest = NONE;
+    if (isEmpty || runtime.now() > this.#untilMs) return;
+    this.#schedule();
     // If this fails, the next checkpoint takes its place.
-    if (group.stats.role === 'leader') this.#write(long.newestAt).catch(() => {});
+    if (group.stats.role === 'leader') this.#write().catch(() => {});
   }
 
-  async #write(newestAt: number): Promise<void> {
+  async #write(): Promise<void> {
     const { state, runtime } = this.#replica;
     const { originMs = runtime.now(), marks = [] } = this.#current ?? {};
     const clockMs = Math.floor(runtime.now() - originMs);
-    const isMarked = (marks.at(-1)?.[0] ?? 0) >= newestAt;
+    const isMarked = (marks.at(-1)?.[0] ?? 0) >= this.#newestAt;
     const checkpoint: Checkpoint = [clockMs, isMarked ? marks : thinned([...marks, [state.at, clockMs]])];
     await this.#replica.execute({
       // Positions mean nothing in another log lineage.

@@ -27,8 +27,8 @@ const SLICE_MS = 10;
  * has changed in the catalog, or if most of the schedule is obsolete.
  */
 export class LeaseKeeper {
+  readonly ages: LeaseAges;
   readonly #replica: CollectionsReplica;
-  readonly #ages: LeaseAges;
   readonly #deadlines: LeaseDeadlines;
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
@@ -48,8 +48,8 @@ export class LeaseKeeper {
 
   constructor(replica: CollectionsReplica, discovery: Discovery) {
     this.#replica = replica;
-    this.#ages = new LeaseAges(replica);
-    this.#deadlines = new LeaseDeadlines(discovery, replica.group.id, this.#ages);
+    this.ages = new LeaseAges(replica);
+    this.#deadlines = new LeaseDeadlines(discovery, replica.group.id, this.ages);
     const onCatalog = (): void => {
       if (!this.#deadlines.hasOwners) return;
       this.#hasCatalogChanged = true;
@@ -68,7 +68,7 @@ export class LeaseKeeper {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     if (this.#watched !== undefined) this.#watched.newLeases = undefined;
     this.#timer?.cancel();
-    this.#ages.close();
+    this.ages.close();
   }
 
   get #isScanning(): boolean {
@@ -83,7 +83,7 @@ export class LeaseKeeper {
   #scheduleNew(): void {
     if (this.#isClosed) return;
     const { state, runtime } = this.#replica;
-    if (this.#ages.update()) this.#needsScan ||= state.leases.size > 0;
+    if (this.ages.update()) this.#needsScan ||= state.leases.size > 0;
     if (state !== this.#watched || state.newLeases === undefined) {
       this.#watched = state;
       state.newLeases = [];

@@ -321,8 +321,10 @@ export class OpenGroup {
     // It may have failed before.
     onFailed();
     this.#endKeepers();
-    if (isWriter && this.#closing === undefined)
-      this.#keepers = [new LeaseKeeper(this.replica, discovery), new JobKeeper(this.replica, discovery)];
+    if (isWriter && this.#closing === undefined) {
+      const leases = new LeaseKeeper(this.replica, discovery);
+      this.#keepers = [leases, new JobKeeper(this.replica, discovery, leases.ages)];
+    }
     return group;
   }
 

@@ -1,7 +1,7 @@
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { map, space } from '../../src/index.ts';
+import { lock, map, space } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const MINUTE_MS = 60_000;
@@ -74,4 +74,37 @@ it('a map writes no checkpoints after its last long entry has expired', () =>
     const before = group?.stats.log;
     await world.sleep(10 * MINUTE_MS);
     expect([sessions.size, group?.stats.log]).toEqual([0, before]);
+  }));
+
+it('a map writes few checkpoints for a long entry after a shorter one has expired', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, groups } = await startNode(world, 'node');
+    const sessions = await collections.open(Sessions, { consensus: { founders: 1 } });
+    await sessions.set('long', 1, { forMs: 24 * 60 * MINUTE_MS });
+    await sessions.set('short', 1, { forMs: 2 * MINUTE_MS });
+    await world.sleep(8 * 60 * MINUTE_MS);
+    const [group] = groups.joined.values();
+    expect(group?.stats.log.applied).toBeLessThan(150);
+  }));
+
+it('a long lock of a killed process is freed although later processes end sooner', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('node');
+    const disk = createDisk(host, { runtime: world.runtime });
+    const open = async () =>
+      (await startNode(world, 'node')).collections.open(lock('door'), {
+        storage: simulated(disk),
+        consensus: { founders: 1 },
+      });
+    let door = await open();
+    await door.acquire({ leaseMs: 15 * MINUTE_MS });
+    const startMs = world.now;
+    for (let starts = 0; door.holder !== undefined && starts < 10; starts++) {
+      host.crash();
+      host.restart();
+      door = await open();
+      await world.sleep(4 * MINUTE_MS);
+    }
+    expect(world.now - startMs).toBeGreaterThanOrEqual(15 * MINUTE_MS);
+    expect(world.now - startMs).toBeLessThan(25 * MINUTE_MS);
   }));

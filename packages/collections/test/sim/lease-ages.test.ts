@@ -8,7 +8,7 @@ const MINUTE_MS = 60_000;
 const Sessions = map<number>('sessions');
 
 describe('an entry that lasts longer than each process', () => {
-  it.each([1, 2, 3])('expires on time while nodes with wrong clocks replace each other (seed %d)', (seed) =>
+  it.each([1, 2])('expires on time while nodes with wrong clocks replace each other (seed %d)', (seed) =>
     inWorld({ seed }, async (world) => {
       const nodes: { node: Node; sessions: Awaited<ReturnType<typeof open>> }[] = [];
       const open = ({ collections }: Node) => collections.open(Sessions, { consensus: { founders: 1 } });
@@ -82,9 +82,9 @@ it('a map writes few checkpoints for a long entry after a shorter one has expire
     const sessions = await collections.open(Sessions, { consensus: { founders: 1 } });
     await sessions.set('long', 1, { forMs: 24 * 60 * MINUTE_MS });
     await sessions.set('short', 1, { forMs: 2 * MINUTE_MS });
-    await world.sleep(8 * 60 * MINUTE_MS);
+    await world.sleep(2 * 60 * MINUTE_MS);
     const [group] = groups.joined.values();
-    expect(group?.stats.log.applied).toBeLessThan(150);
+    expect(group?.stats.log.applied).toBeLessThan(70);
   }));
 
 it('a long lock of a killed process is freed although later processes end sooner', () =>

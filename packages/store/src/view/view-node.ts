@@ -37,6 +37,7 @@ import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewPeers } from './view-peers.ts';
+import { whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
@@ -155,15 +156,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   why(): Why {
     if (this.#failure !== undefined) return { isOnline: false, text: this.#failure.message, facts: {} };
-    const why = this.#replay?.why();
-    if (why !== undefined) {
-      const { gaps, missing } = this.stats;
-      const lacked = gaps > 0 ? `the data of ${gaps} gaps` : `${missing} datums since an earlier gap`;
-      const text = gaps + missing === 0 ? why.text : `${why.text}; the state lacks ${lacked}`;
-      return { isOnline: this.#isCaughtUp, text, facts: { ...why.facts, gaps } };
-    }
-    const text = 'waiting for a replica of the stream, or for a node with a snapshot';
-    return { isOnline: false, text, facts: {} };
+    return whyView(this.#replay?.why(), { ...this.stats, isCaughtUp: this.#isCaughtUp });
   }
 
   servedSnapshot(hash?: Uint8Array): ViewSnapshot | undefined {
@@ -172,8 +165,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   async refreshSnapshot(): Promise<void> {
     await this.#loaded;
-    if (!this.#history.hasRecent && !this.isClosing && this.#failure === undefined)
-      await this.#makeSnapshot();
+    if (!this.#history.hasRecent && this.#maySnapshot) await this.#makeSnapshot();
+  }
+
+  /** Closing makes the last snapshot. After a failure, the state may contain a part of a datum. */
+  get #maySnapshot(): boolean {
+    return !this.isClosing && this.#failure === undefined;
   }
 
   async snapshot(): Promise<void> {
@@ -211,7 +208,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         const peers = context.discovery.catalog.offering(this.id).length;
         if (this.#history.countInterval(peers)) scope.spawn('compare', (ended) => this.#compare(ended));
         // Other nodes could not compare this snapshot, because they make theirs at other offsets.
-        if (this.#current === undefined && this.#slot.isDue && !this.isClosing)
+        if (this.#current === undefined && this.#slot.isDue && this.#maySnapshot)
           this.#makeSnapshot(false).catch((error) => this.#slot.reportUnsaved(error));
       });
       while (!signal.aborted && !this.isClosing) await this.#follow(unofferedWaitMs, signal);

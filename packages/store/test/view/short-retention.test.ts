@@ -1,5 +1,5 @@
 import { stream } from '@mosaik/streams';
-import type { World } from '@mosaik/testing';
+import { createWorld, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
@@ -36,6 +36,25 @@ it('a view that is killed keeps data that is no longer retained', () =>
     await view.when().caughtUp();
     expect([view.state, view.stats.gaps]).toEqual([7, 0]);
   }));
+
+it('a view whose apply has thrown does not save its half-changed state', async () => {
+  const world = createWorld({ seed: 1 });
+  await world.run(async () => {
+    const { node } = await startNodes(world, 'node');
+    const numbers = await startProducer(node);
+    const apply = (state: { sum: number }, n: number) => {
+      state.sum += n;
+      if (n < 0) throw new Error('negative');
+      return state;
+    };
+    const view = node.store.view(Numbers, { ...sum, initial: () => ({ sum: 0 }), apply, storage: memory() });
+    await view.when().caughtUp();
+    const { snapshots } = view.stats;
+    await numbers.sendMany([1, -5]);
+    await world.sleep(40_000);
+    expect([view.why().text, view.stats.snapshots]).toEqual(['negative', snapshots]);
+  });
+});
 
 describe('while another view lacks expired data', () => {
   /** Starts a complete view, which has applied 7, and later one without this datum. Both have applied 1 since. */

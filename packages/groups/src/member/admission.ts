@@ -45,7 +45,7 @@ export class MemberAdmission {
     setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);
   }
 
-  /** Whether both this member and a peer would accept a bond, as far as it is known. */
+  /** Whether this member admits a peer, and the peer has not refused this member. */
   mayBond(info: PeerInfo): boolean {
     return !this.#refusals.has(info.peer) && this.refusalOf(info) === undefined;
   }

@@ -17,3 +17,8 @@ export function sinceOf(offers: readonly LogOffer[]): Sequence {
   const found = offers.flatMap(({ since, next }) => (since !== undefined && since < next ? [since] : []));
   return Math.min(endOf(offers), ...found);
 }
+
+/** The offset from which all data is known to be newer than the reader, even if it was removed. Infinite if there is none. */
+export function newFromOf(offers: readonly LogOffer[]): Sequence {
+  return offers.find(({ isOwn }) => isOwn)?.newFrom ?? Number.POSITIVE_INFINITY;
+}

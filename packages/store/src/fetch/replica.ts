@@ -39,6 +39,8 @@ export interface LogReplicaOptions {
   readonly peer: PeerId;
   readonly stream: StreamId;
   readonly sinceMs: number | undefined;
+  /** Monotonic time at which the reader was created. */
+  readonly createdAtMs: number;
   readonly maxBusyMs: number;
   readonly onChange: () => void;
 }
@@ -166,8 +168,9 @@ export class LogReplica {
   }
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
-    const { reach, stream, sinceMs } = this.#options;
-    const encode = (entry: Uint8Array): Uint8Array => encodeList({ stream, entry, sinceMs });
+    const { reach, stream, sinceMs, createdAtMs } = this.#options;
+    const encode = (entry: Uint8Array): Uint8Array =>
+      encodeList({ stream, entry, sinceMs, readerAgeMs: Math.floor(reach.runtime.now() - createdAtMs) });
     this.#wasEntryOmitted = this.#sentEntry === reach.introductions.entry;
     this.#sentEntry = reach.introductions.entry;
     const answer = await (this.#wasEntryOmitted

@@ -48,6 +48,7 @@ export class Replicas {
   readonly #options: ReplicasOptions;
   readonly #replicas = new Map<PeerId, LogReplica>();
   readonly #tickets: TicketCheck;
+  readonly #createdAtMs: number;
   /** The offers by their log, until the next change. The source of each log looks up its own after each answer. */
   #byLog: Map<Epoch, Offered[]> | undefined;
   #ticketRefusal: string | undefined;
@@ -56,6 +57,7 @@ export class Replicas {
 
   constructor(options: ReplicasOptions) {
     this.#options = options;
+    this.#createdAtMs = options.scope.runtime.now();
     this.#tickets = options.discovery.checkTickets(options.ticketRules, () => this.evaluate());
     options.scope.onClose(() => this.#tickets[Symbol.dispose]());
     options.scope.onClose(options.discovery.watch().subscribe(() => this.evaluate()));
@@ -202,6 +204,7 @@ export class Replicas {
       peer,
       stream,
       sinceMs,
+      createdAtMs: this.#createdAtMs,
       maxBusyMs,
       onChange: () => this.#changed(),
     });

@@ -21,7 +21,7 @@ import {
   type Why,
 } from '@mosaik/streams';
 import { LogSource } from '../fetch/log-source.ts';
-import { endOf, firstOf, sinceOf } from '../fetch/offsets.ts';
+import { endOf, firstOf, newFromOf, sinceOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
 import type { LogOffer } from '../wire/messages.ts';
@@ -247,26 +247,34 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   #begin(): void {
-    const { begin } = this.#options.settings;
     this.#hasBegun = true;
     this.#begun = { atMs: this.#options.scope.runtime.now(), wallMs: this.#options.discovery.wallNow() };
     this.#resume();
-    for (const [key, offers] of this.#offered()) {
-      if (this.#isKnown(key)) continue;
-      if (begin.kind === 'end') this.#add(offers, endOf(offers));
-      else if (begin.kind === 'offset') this.#add(offers, begin.offset);
-      else if (begin.kind === 'since') this.#add(offers, sinceOf(offers));
-      else this.#add(offers, this.#laterStart(offers));
-    }
+    for (const [key, offers] of this.#offered())
+      if (!this.#isKnown(key)) this.#add(offers, this.#start(offers));
   }
 
-  /** Start of a log that becomes known later. At 0, removed data is reported as a gap. */
+  /** Start of a log that is known at the beginning. The replay may have waited for its producer, and must not skip the first data. */
+  #start(offers: readonly LogOffer[]): Sequence {
+    const { begin } = this.#options.settings;
+    if (begin.kind === 'offset') return begin.offset;
+    if (begin.kind === 'end') return Math.min(endOf(offers), newFromOf(offers));
+    if (begin.kind !== 'since') return this.#laterStart(offers);
+    const since = sinceOf(offers);
+    // If an older datum is still retained, the removed ones were older, too.
+    return since > firstOf(offers) ? since : Math.min(since, newFromOf(offers));
+  }
+
+  /** Start of a log that becomes known later. Removed data after the start is reported as a gap. */
   #laterStart(offers: readonly LogOffer[]): Sequence {
     const { settings, scope } = this.#options;
     const { kind } = settings.begin;
+    if (kind === 'cursor' || kind === 'offset') return 0;
+    const newFrom = newFromOf(offers);
     const isLate = scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
-    const isNew = kind === 'start' && isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
-    return kind === 'cursor' || kind === 'offset' || isNew ? 0 : firstOf(offers);
+    const mayHaveMissed = isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
+    if (mayHaveMissed && (kind === 'start' || !Number.isFinite(newFrom))) return 0;
+    return Math.min(firstOf(offers), newFrom);
   }
 
   /** Follows an offered log. One that only mirrors have, without any data, counts as ended. Otherwise a later cursor would wait for it. */

@@ -13,13 +13,15 @@ import type { Cursor } from './cursor.ts';
  * Where a replay begins in each log:
  *
  * - `'start'`: at the first retained datum.
- * - `'end'`: with data that is sent from now on.
+ * - `'end'`: at the end that each log has when its replica answers. All data that is sent after `caughtUp` is included.
  * - `{ offset }`: at this offset.
  * - `{ since }`: at the first datum retained at this time or later, by the producers' wall clocks. Numbers are in ms since 1970.
  * - a cursor: where another replay stopped.
  *
  * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
- * removed from them is reported as a gap. With `'start'`, this holds from 10 s after the begin, for logs that were written since the begin.
+ * removed from them is reported as a gap. Otherwise this holds from 10 s after the begin, for logs that were written since the begin.
+ *
+ * If a producer calls `retain` after the replay was created, its new data is delivered or reported as a gap, also with `'end'`.
  */
 export type ReplayFrom =
   | 'start'

@@ -181,6 +181,7 @@ export class RetainedNode extends Closable implements Retained, Served {
     const storage = await this.#openStorage();
     const log = new ServedLog(storage, {
       isOwn: true,
+      openedAtMs: this.#scope.runtime.now(),
       retention: settings.retention,
       tails: this.#context.tails,
       replication: settings.replicas > 1 ? this.#replicate(storage.extent) : undefined,

@@ -7,6 +7,8 @@ import { Tail, type TailBudget } from './tail.ts';
 interface ServedLogOptions {
   /** Whether this node currently produces the log. */
   readonly isOwn: boolean;
+  /** Monotonic time at which this node began to produce the log. */
+  readonly openedAtMs?: number;
   readonly retention: Retention;
   readonly tails: TailBudget;
   /** Which mirrors have the data of this log, if its producer waits for them. */
@@ -28,6 +30,7 @@ export class ServedLog {
   readonly #retention: Retention;
   readonly #onFailed: () => void;
   readonly #tail: Tail;
+  readonly #opened: { readonly atMs: number; readonly next: Sequence };
   readonly #waiting = new Set<() => void>();
   /** Size of the blocks that were given to the storage and are not durable yet. */
   #pendingBytes = 0;
@@ -40,6 +43,7 @@ export class ServedLog {
     this.#tail = new Tail(tails);
     this.#storage = storage;
     this.isOwn = isOwn;
+    this.#opened = { atMs: options.openedAtMs ?? Number.NEGATIVE_INFINITY, next: storage.extent.next };
     this.replication = replication;
     this.#retention = retention;
     this.#onFailed = onFailed;
@@ -75,6 +79,11 @@ export class ServedLog {
   /** The error with which a block could not be persisted. */
   get failure(): Error | undefined {
     return this.#failure;
+  }
+
+  /** Returns the offset at which this node began to produce the log, if that was after a monotonic time. */
+  startIfAfter(atMs: number): Sequence | undefined {
+    return this.#opened.atMs > atMs ? this.#opened.next : undefined;
   }
 
   /** Persists a block and makes it readable when it is durable. Returns undefined if it is durable on return. */

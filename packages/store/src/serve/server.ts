@@ -162,10 +162,12 @@ export class LogServer {
   }
 
   async #list(link: Link<Uint8Array>, request: ListRequest, signal: AbortSignal): Promise<void> {
+    const readerSinceMs =
+      this.#options.scope.runtime.now() - (request.readerAgeMs ?? Number.NEGATIVE_INFINITY);
     const served = await this.#admitToStream(link, request.entry, request.stream);
     const summary = summaryOf(served);
     const logs = served.servedLogs.slice(0, LOGS_MAX);
-    const offers = await Promise.all(logs.map((log) => offerOf(log, request.sinceMs)));
+    const offers = await Promise.all(logs.map((log) => offerOf(log, request.sinceMs, readerSinceMs)));
     await link.sendEncoded(encodeLogs(offers), { signal });
     this.admitted.setListing(link, { served, summary });
   }
@@ -251,7 +253,12 @@ async function receiveReports(log: ServedLog, link: Link<Uint8Array>, signal: Ab
   while (await link.receive().then((message) => message !== undefined));
 }
 
-async function offerOf(log: ServedLog, sinceMs: number | undefined): Promise<LogOffer> {
+/** @param readerSinceMs The latest monotonic time at which the reader can have been created. */
+async function offerOf(
+  log: ServedLog,
+  sinceMs: number | undefined,
+  readerSinceMs: number,
+): Promise<LogOffer> {
   const { extent, identity, isOwn } = log;
   const since = sinceMs === undefined ? undefined : await log.storage.offsetAt(sinceMs);
   return {
@@ -260,6 +267,7 @@ async function offerOf(log: ServedLog, sinceMs: number | undefined): Promise<Log
     log: identity.log,
     isOwn,
     since: since === undefined ? undefined : Math.max(since, extent.first),
+    newFrom: log.startIfAfter(readerSinceMs),
   };
 }
 

@@ -35,6 +35,8 @@ export interface ListRequest {
   readonly entry: Uint8Array;
   /** Also requests the first offset that was retained at this time or later. */
   readonly sinceMs: number | undefined;
+  /** Time since the reader was created, in ms. Requests {@link LogOffer.newFrom}. */
+  readonly readerAgeMs?: number | undefined;
 }
 
 /** Request for the data of a log from an offset on, and for all further data. */
@@ -52,6 +54,8 @@ export interface LogOffer extends LogExtent {
   readonly isOwn: boolean;
   /** The first offset that was retained at `sinceMs` or later, if the request contained `sinceMs`. */
   readonly since: Sequence | undefined;
+  /** The offset at which the producer began to write, if it has opened the log after the reader was created. */
+  readonly newFrom?: Sequence | undefined;
 }
 
 /** Bounds of a log when it was opened for reading. */
@@ -80,18 +84,19 @@ const LOGS_LIMITS = {
   maxItems: LOGS_MAX * (LOG_FIELDS + 1) + 4,
 } as const;
 
-export function encodeList({ stream, entry, sinceMs }: Omit<ListRequest, 'kind'>): Uint8Array {
-  return encodeMessage(Kind.List, [idToBytes(stream), entry, sinceMs ?? null]);
+export function encodeList({ stream, entry, sinceMs, readerAgeMs }: Omit<ListRequest, 'kind'>): Uint8Array {
+  return encodeMessage(Kind.List, [idToBytes(stream), entry, sinceMs ?? null, readerAgeMs ?? null]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeList(message: Uint8Array): ListRequest {
-  const [stream, entry, sinceMs] = decodeBody(message, 3, REQUEST_LIMITS);
+  const [stream, entry, sinceMs, readerAgeMs = null] = decodeBody(message, 3, REQUEST_LIMITS);
   return {
     kind: 'list',
     stream: readId(stream),
     entry: readBytes(entry),
     sinceMs: sinceMs === null ? undefined : readInteger(sinceMs),
+    readerAgeMs: readerAgeMs === null ? undefined : readInteger(readerAgeMs),
   };
 }
 
@@ -132,7 +137,7 @@ export function encodeOutdated(): Uint8Array {
 }
 
 export function encodeLogs(logs: readonly LogOffer[]): Uint8Array {
-  const list = logs.map(({ producer, log, first, next, bytes, newestMs, isOwn, since }) => [
+  const list = logs.map(({ producer, log, first, next, bytes, newestMs, isOwn, since, newFrom }) => [
     idToBytes(producer),
     log,
     first,
@@ -141,6 +146,7 @@ export function encodeLogs(logs: readonly LogOffer[]): Uint8Array {
     newestMs,
     isOwn,
     since ?? null,
+    ...(newFrom === undefined ? [] : [newFrom]),
   ]);
   return encodeMessage(Kind.Logs, [list]);
 }
@@ -153,7 +159,7 @@ export function decodeLogs(message: Uint8Array): readonly LogOffer[] {
 }
 
 function readOffer(value: unknown): LogOffer {
-  const [producer, log, first, next, bytes, newestMs, isOwn, since] = readArray(value, LOG_FIELDS);
+  const [producer, log, first, next, bytes, newestMs, isOwn, since, newFrom] = readArray(value, LOG_FIELDS);
   const offer = {
     producer: readId<PeerId>(producer),
     log: readLog(log),
@@ -163,6 +169,7 @@ function readOffer(value: unknown): LogOffer {
     newestMs: readInteger(newestMs),
     isOwn: isOwn === true,
     since: since === null ? undefined : readInteger(since),
+    newFrom: newFrom === undefined ? undefined : readInteger(newFrom),
   };
   if (offer.first > offer.next) throw malformed('a log that ends before it begins');
   return offer;

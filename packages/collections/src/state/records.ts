@@ -1,5 +1,6 @@
 import { cborCodec, DecodeError, inPlaceOf } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
+import { asciiLengthAt, compareEncoded } from './encoded-key.ts';
 import { compareKeys, keyBytes, type SortKey } from './sort-key.ts';
 
 /*
@@ -11,12 +12,6 @@ const VALUE_LENGTH = 14;
 const HEADER = 18;
 /** The encoder may need more room than it uses. */
 const SPARE = 16;
-
-/** First byte of a CBOR string of up to 23 bytes, without its length. */
-const TEXT = 0x60;
-const TEXT_LENGTH_MAX = 23;
-/** First byte of a CBOR string whose length is in the second byte. */
-const LONGER_TEXT = 0x78;
 
 const codec = cborCodec<SortKey>({ maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER });
 const { encodeInto, decodeWithin } = inPlaceOf(codec) as NonNullable<ReturnType<typeof inPlaceOf<SortKey>>>;
@@ -166,8 +161,7 @@ export class Memory {
 
   /** Negative when the key of a record comes before `key`. */
   compare(start: number, key: SortKey): number {
-    const order = typeof key === 'string' ? compareAscii(this.bytes, start + HEADER, key) : undefined;
-    return order ?? compareKeys(this.keyAt(start), key);
+    return compareEncoded(this, start + HEADER, key) ?? compareKeys(this.keyAt(start), key);
   }
 
   #indexOf(writer: string): number {
@@ -195,31 +189,4 @@ function wordAt(bytes: Uint8Array, at: number): number {
 
 export function lengthAt(view: DataView, start: number): number {
   return HEADER + view.getUint32(start + KEY_LENGTH) + view.getUint32(start + VALUE_LENGTH);
-}
-
-/** Returns the length of a short encoded string without decoding it. Undefined for other items, and if it is not ASCII. */
-function asciiLengthAt(bytes: Uint8Array, start: number): number | undefined {
-  const head = bytes[start] as number;
-  if (head < TEXT || head > LONGER_TEXT) return undefined;
-  const first = start + (head === LONGER_TEXT ? 2 : 1);
-  const length = head === LONGER_TEXT ? (bytes[start + 1] as number) : head - TEXT;
-  for (let at = first; at < first + length; at++) if ((bytes[at] as number) >= 0x80) return undefined;
-  return length;
-}
-
-/** Compares a short encoded string at `start` with another string, without decoding it. Undefined if they are not ASCII. */
-function compareAscii(bytes: Uint8Array, start: number, key: string): number | undefined {
-  const head = bytes[start] as number;
-  const isLonger = head === LONGER_TEXT;
-  const length = isLonger ? (bytes[start + 1] as number) : head - TEXT;
-  if (!isLonger && (length < 0 || length > TEXT_LENGTH_MAX)) return undefined;
-  const first = start + (isLonger ? 2 : 1);
-  const shared = Math.min(length, key.length);
-  for (let index = 0; index < shared; index++) {
-    const stored = bytes[first + index] as number;
-    const given = key.charCodeAt(index);
-    if ((stored | given) >= 0x80) return undefined;
-    if (stored !== given) return stored - given;
-  }
-  return length - key.length;
 }

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
@@ -77,4 +78,25 @@ describe('the leases that remain after a large range was deleted', () => {
       Array.from(captureState(afterDeletion(hasLeases).state), ({ length }) => length);
     expect(sizesOf(true)).toEqual(sizesOf(false));
   });
+});
+
+it('a priority queue yields the oldest entry of the highest priority first, for any number of equal priorities', () => {
+  const priority = fc.nat(6);
+  fc.assert(
+    fc.property(
+      fc.array(priority, { maxLength: 60, size: 'max' }),
+      priority,
+      fc.nat(7),
+      (priorities, from, until) => {
+        const { state, apply } = scene();
+        const entries = priorities.map((priority, index) => ({ key: 100 - index, priority }));
+        for (const entry of entries) apply({ in: 'a', type: 'enqueue', ...entry, value: new Uint8Array(1) });
+        const store = (state.collections.get('a') as StoredCollection).store as QueueStore;
+        const inRange = entries.filter((entry) => entry.priority >= from && entry.priority < until);
+        expect([...store.entriesFromMax({ from, until })]).toMatchObject(
+          inRange.sort((a, b) => b.priority - a.priority),
+        );
+      },
+    ),
+  );
 });

@@ -2,7 +2,14 @@ import { CommandRejectedError } from '@mosaik/groups';
 import { DecodeError } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import type { OperationResult, StoreOperation, TakenEntry } from './command.ts';
-import { type CollectionKey, copyKey, isCollectionKey, keyBytes, type SortKey } from './sort-key.ts';
+import {
+  type CollectionKey,
+  compareKeys,
+  copyKey,
+  isCollectionKey,
+  keyBytes,
+  type SortKey,
+} from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
 import { fullError, Table } from './table.ts';
 import { isSameEntry } from './table-store.ts';
@@ -27,6 +34,8 @@ export interface Priorities {
 
 /** Number of places that a write checks while most places belong to removed entries. */
 const SWEPT_PER_WRITE = 4;
+/** Number of entries with the same priority that take about as long to read as a search for the oldest one. */
+const RUN_MAX = 4;
 
 /**
  * Stores priority queues.
@@ -69,10 +78,12 @@ export class QueueStore implements EntryStore {
   *entriesFromMax({ from, until }: Priorities = {}): Generator<QueueEntry, undefined, void> {
     const table = this.#table.clone();
     for (let end = startOf(until); ; ) {
-      const [last] = table.entries({ from: startOf(from), until: end, reverse: true });
-      if (last === undefined) return;
-      const [priority] = last[0] as QueuePlace;
-      for (const [place, entry] of table.entries({ from: [priority], until: end }))
+      const priority = yield* untilLongRun(table.entries({ from: startOf(from), until: end, reverse: true }));
+      if (priority === undefined) return;
+      for (const [place, entry] of table.entries({
+        from: [priority],
+        until: [priority, Number.POSITIVE_INFINITY],
+      }))
         yield queueEntry(place as QueuePlace, entry);
       end = [priority];
     }
@@ -91,8 +102,11 @@ export class QueueStore implements EntryStore {
         return { taken: this.#take(this.entries().take(operation.count), context) };
       case 'takeMax':
         return { taken: this.#take(this.entriesFromMax().take(operation.count), context) };
-      case 'delete':
-        return { before: this.#delete(operation.key, context)?.value };
+      case 'delete': {
+        const before = this.get(operation.key);
+        if (before !== undefined) this.#remove(before, context);
+        return { before: before?.value };
+      }
       case 'deleteRange':
         return this.#deleteRange(operation, context);
       default:
@@ -165,17 +179,17 @@ export class QueueStore implements EntryStore {
   #evict(context: OperationContext): TakenEntry[] {
     const { maxEntries, maxBytes, whenFull } = context.limits;
     const evicted: TakenEntry[] = [];
-    while (whenFull !== 'reject' && (this.size > maxEntries || this.bytes > maxBytes)) {
-      const next = whenFull === 'evictMax' ? this.entriesFromMax() : this.entries();
-      evicted.push(...this.#take(next.take(1), context));
+    const isFull = (): boolean => this.size > maxEntries || this.bytes > maxBytes;
+    if (whenFull === 'reject' || !isFull()) return evicted;
+    for (const entry of whenFull === 'evictMax' ? this.entriesFromMax() : this.entries()) {
+      evicted.push(this.#remove(entry, context));
+      if (!isFull()) break;
     }
     return evicted;
   }
 
   #take(entries: Iterable<QueueEntry>, context: OperationContext): TakenEntry[] {
-    const taken = [...entries];
-    for (const { key } of taken) this.#delete(key, context);
-    return taken.map(({ key, priority, value }) => [key, priority, value]);
+    return Array.from(entries, (entry) => this.#remove(entry, context));
   }
 
   #deleteRange({ from, until }: Priorities, { removed }: OperationContext): OperationResult {
@@ -197,14 +211,31 @@ export class QueueStore implements EntryStore {
     }
   }
 
-  #delete(key: SortKey, { changed }: OperationContext): QueueEntry | undefined {
-    const before = this.get(key);
-    if (before === undefined) return undefined;
+  #remove(before: QueueEntry, { changed }: OperationContext): TakenEntry {
+    const { key, priority, value } = before;
     this.#places.delete(key);
     this.#table.delete(placeOf(before));
     changed({ key, before, after: undefined });
-    return before;
+    return [key, priority, value];
   }
+}
+
+/**
+ * Takes entries in descending order, and yields each run with the same priority in ascending order. Stops before a run that is too long to
+ * be buffered, and returns its priority.
+ */
+function* untilLongRun(
+  reversed: Iterable<[SortKey, EncodedEntry]>,
+): Generator<QueueEntry, CollectionKey | undefined, void> {
+  const run: QueueEntry[] = [];
+  for (const [place, stored] of reversed) {
+    const entry = queueEntry(place as QueuePlace, stored);
+    if (run[0] !== undefined && compareKeys(run[0].priority, entry.priority) !== 0)
+      yield* run.splice(0).reverse();
+    if (run.push(entry) > RUN_MAX) return entry.priority;
+  }
+  yield* run.reverse();
+  return undefined;
 }
 
 function queueEntry([priority, since, key]: QueuePlace, { value, at, by }: EncodedEntry): QueueEntry {

@@ -1,4 +1,4 @@
-import { type JobQueue, map, type Network, queue, register, space, stream } from 'mosaik';
+import { type JobQueue, map, type Network, priorityQueue, queue, register, space, stream } from 'mosaik';
 import { inTurns, systemRuntime } from 'mosaik/primitives';
 import { sqlite } from 'mosaik/sqlite';
 import { memory } from 'mosaik/store';
@@ -50,6 +50,13 @@ export const loads: Readonly<Record<string, Load>> = {
   },
   'transaction-2000': transactions(2_000),
   'transaction-5000': transactions(5_000),
+  'take-5000': {
+    async prepare(node) {
+      const tasks = await node.collections.open(priorityQueue<string>('tasks'), ALONE);
+      await sliced(range(30_000), (index) => tasks.put(`task ${index}`, (index * 7_919) % 10_007, TEXT));
+      return () => tasks.takeMax({ count: 5_000 });
+    },
+  },
   'workers-1000': {
     async prepare(node) {
       const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);

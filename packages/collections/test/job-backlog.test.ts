@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
 import type { JobRules } from '../src/state/jobs/job.ts';
@@ -57,4 +57,37 @@ it('jobs of a key keep their order if its period ends together with those of hun
   add(['later'], 2_000);
   advance(2_000);
   expect(['blocked', 'later'].map((id) => table.job(id)?.state)).toEqual(['active', 'active']);
+});
+
+describe('the expiry of the busy workers of one node', () => {
+  function createWorkers(count: number) {
+    const { table, apply } = createQueue();
+    const ids = idsOf('worker', count);
+    const renew = (worker: string): number =>
+      apply(
+        { in: 'q', type: 'joinWorker', isNew: true, worker, capacity: 1, leaseMs: 1e4, lease: {} },
+        1_000,
+      );
+    const expire = (worker: string): number =>
+      apply({ in: 'q', type: 'expireWorker', worker, at: table.worker(worker)?.leasedAt as number }, 1_000);
+    apply({ in: 'q', type: 'addJobs', jobs: ids.map((id) => ({ ...JOB, id })) }, 1_000);
+    for (const id of ids) renew(id);
+    return { table, ids, renew, expire };
+  }
+
+  it('searches for its other workers only once', () => {
+    const { table, ids, expire } = createWorkers(100);
+    using searches = vi.spyOn(table, 'workers');
+    for (const id of ids) expire(id);
+    expect([table.count('ready'), searches.mock.calls.length]).toEqual([100, 1]);
+  });
+
+  it('marks a worker as lost again after its renewal', () => {
+    const { table, renew, expire } = createWorkers(3);
+    expire('worker 0');
+    renew('worker 1');
+    expect(table.worker('worker 1')?.isLost).toBe(false);
+    expire('worker 2');
+    expect(table.worker('worker 1')?.isLost).toBe(true);
+  });
 });

@@ -27,6 +27,8 @@ export class JobStore implements EntryStore {
   isPaused: boolean;
   /** Number of operations that were applied to this object. Not part of the replicated state. */
   operations = 0;
+  /** Nodes that are known to have only lost workers. This only saves searches, and is not part of the replicated state. */
+  readonly #suspected = new Set<string>();
 
   constructor(table: JobTable = new JobTable(), isPaused = false) {
     this.table = table;
@@ -266,6 +268,7 @@ export class JobStore implements EntryStore {
       by,
     };
     this.table.setWorker(worker);
+    this.#suspected.clear();
     if (before === undefined || before.isLost) changed({ key: workerKey(id), before, after: worker });
     return { changed: 1 };
   }
@@ -318,8 +321,9 @@ export class JobStore implements EntryStore {
     const worker = this.table.worker(id);
     if (worker?.leasedAt !== at) return { changed: 0 };
     // The node has probably failed. Its other workers get no more jobs until they renew their leases.
-    for (const other of this.table.workers())
+    for (const other of this.#suspected.has(worker.by) ? [] : this.table.workers())
       if (other.by === worker.by && other.id !== id) this.#suspect(other, changes);
+    this.#suspected.add(worker.by);
     return changes.endWorker(id, 1);
   }
 

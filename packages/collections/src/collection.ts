@@ -6,7 +6,8 @@ import type { Version } from './version.ts';
 export interface CollectionReason {
   /**
    * `otherGroup`: other nodes use this name with a different key or different ticket rules. `otherKind`: other nodes use it for another kind
-   * of collection. `noWorkers`, `paused`: the jobs of a queue wait. `held`: processes wait for a lock. All other codes are those of groups.
+   * of collection. `noWorkers`, `paused`: the jobs of a queue wait. `held`: processes wait for a lock. `version` also means that writes wait
+   * for processes with an earlier definition. All other codes are those of groups.
    */
   readonly code: string;
   readonly text: string;

@@ -11,7 +11,7 @@ import {
   RecoveryError,
   type Storage,
 } from '@mosaik/groups';
-import { InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
+import { InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
@@ -186,7 +186,8 @@ export class OpenGroup {
     // Programs with the earlier version still run. The new limits apply after the migration.
     else
       void replica
-        .migrated({})
+        .condition('the values are converted', () => replica.isMigrated)
+        .wait()
         .then(() => this.#create(older, wanted, {}))
         .catch(() => {});
     await replica
@@ -209,6 +210,8 @@ export class OpenGroup {
       const { collections } = this.replica.state;
       for (const one of all) requireSameLimits(collections.get(one.in)?.limits, one.limits);
       await this.replica.create(left.splice(0, CREATED_TOGETHER), options);
+      // A single member applies commands in microtasks, so all of them would otherwise take one turn.
+      if (left.length > 0) await yieldNow(this.replica.runtime);
     }
   }
 

@@ -74,6 +74,10 @@ export class CollectionsReplica {
   /** Number of reports on discarded log lineages that were handled. */
   #reversions = 0;
   #pendingWrites = 0;
+  /** Number of writes that wait for a migration. */
+  #migrationWaits = 0;
+  /** Reports if they wait for a long time. */
+  #slowMigration: Timer | undefined;
   /** Reports if the pending writes wait for a long time. */
   #slowWrites: Timer | undefined;
   #newest: CollectionsInstance | undefined;
@@ -128,6 +132,14 @@ export class CollectionsReplica {
   /** Explains whether the group works. With the state in memory, a remaining copy can replace a lost majority. */
   why(): GroupReason {
     const reason = this.group.why();
+    if (reason.code === 'ok' && this.#migrationWaits > 0 && !this.isMigrated)
+      return {
+        ...reason,
+        code: 'version',
+        text: `the values still have version ${this.state.dataVersion}, and this process writes version ${this.#dataVersion}`,
+        remedy:
+          'upgrade or close the processes with the earlier version; a process that was killed counts until forgetAfterMs has passed',
+      };
     if (reason.code !== 'noQuorum' || this.group.durability !== 'memory') return reason;
     const remedy =
       'restore the connection, or start these processes again if they store the collection on disk. Only if they had it in memory, call recover() in one that still has it open: it keeps its data, and the others join it';
@@ -147,11 +159,19 @@ export class CollectionsReplica {
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
   async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
     const description = `all nodes have version ${this.#dataVersion} of the definition`;
-    const report = reportIfSlow(this.runtime, `writes wait until ${description}`, () => this.why());
+    this.#migrationWaits++;
+    this.#slowMigration ??= reportIfSlow(
+      this.runtime,
+      `writes to "${this.#name}" wait until ${description}`,
+      () => this.why(),
+    );
     try {
       await this.condition(description, () => this.isMigrated, ended).wait({ signal: options.signal });
     } finally {
-      report.cancel();
+      if (--this.#migrationWaits === 0) {
+        this.#slowMigration.cancel();
+        this.#slowMigration = undefined;
+      }
     }
   }
 

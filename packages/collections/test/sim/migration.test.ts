@@ -1,4 +1,5 @@
 import { memory } from '@mosaik/groups';
+import { setLogSink } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { list, map, set, space, ValueRefusedError } from '../../src/index.ts';
@@ -38,6 +39,23 @@ describe('a new version of a definition', () => {
       expect((await again.compareAndSet('bob', bob, ann)).done).toBe(true);
       await again.close();
       await expect(a.collections.open(Old)).rejects.toMatchObject({ code: 'ERR_INVALID_ARGUMENT' });
+    }));
+
+  it('reports once that writes wait for a process with the earlier version', () =>
+    inWorld({ seed: 41 }, async (world) => {
+      const alerts: string[] = [];
+      setLogSink(({ message }) => void alerts.push(message));
+      const old = await (await startNode(world, 'old')).collections.open(Old);
+      const users = await (await startNode(world, 'new')).collections.open(New);
+      await world.sleep(20_000);
+      expect([users.why().code, alerts]).toEqual(['ok', []]);
+      const writes = [users.set('ann', ann), users.set('bob', bob)];
+      await world.sleep(20_000);
+      expect(users.why().code).toBe('version');
+      expect(alerts).toEqual([expect.stringMatching(/"users" wait .* Remedy: upgrade or close/)]);
+      await old.close();
+      await Promise.all(writes);
+      expect(users.why().code).toBe('ok');
     }));
 
   it('converts step by step', () =>

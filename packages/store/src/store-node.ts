@@ -14,9 +14,10 @@ import {
   type StoreId,
   type StreamId,
   shortId,
+  TimeSlices,
   TurnBudget,
 } from '@mosaik/primitives';
-import { LinkPool, ReadBudget, requireStream, type StreamDefinition } from '@mosaik/streams';
+import { LinkPool, requireStream, type StreamDefinition } from '@mosaik/streams';
 import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
@@ -64,7 +65,7 @@ export class StoreNode extends Closable implements Store {
   readonly #scope: Scope;
   readonly #context: StoreContext;
   readonly #server: LogServer;
-  readonly #reads: ReadBudget;
+  readonly #reads: TimeSlices;
   readonly #opens: TurnBudget;
   readonly #closes: TurnBudget;
   /** Undefined while the stream is being opened. */
@@ -85,7 +86,7 @@ export class StoreNode extends Closable implements Store {
     const log = createLog('store');
     const metrics = storeMetrics(transport.metrics);
     this.#options = options;
-    this.#reads = new ReadBudget(runtime);
+    this.#reads = new TimeSlices(runtime);
     this.#opens = new TurnBudget(runtime, OPENS_PER_TURN);
     this.#closes = new TurnBudget(runtime, CLOSED_PER_TURN);
     this.#scope = createScope({

@@ -43,7 +43,6 @@ export {
 export type { Journal } from './producer/journal.ts';
 export type { Producer, ProducerOptions, ProducerPosition, ProducerStats } from './producer/producer.ts';
 export { FairQueue, SourceQueue } from './reading/fair-queue.ts';
-export { ReadBudget } from './reading/read-budget.ts';
 export { Reader } from './reading/reader.ts';
 export { safeCall } from './safe-callback.ts';
 export { LinkPool, type LinkPoolOptions } from './shared-link/link-pool.ts';

@@ -11,6 +11,7 @@ import {
   type Scope,
   type StreamId,
   shortId,
+  TimeSlices,
   TurnBudget,
 } from '@mosaik/primitives';
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts';
@@ -26,7 +27,6 @@ import { ProducerNode } from './producer/producer-node.ts';
 import { SealScheduler } from './producer/seal-scheduler.ts';
 import { SendBudget } from './producer/send-budget.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
-import { ReadBudget } from './reading/read-budget.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
@@ -52,7 +52,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #evaluations: TurnBudget;
-  readonly #reads: ReadBudget;
+  readonly #reads: TimeSlices;
 
   constructor(options: StreamsOptions) {
     super();
@@ -62,7 +62,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
-    this.#reads = new ReadBudget(transport.runtime);
+    this.#reads = new TimeSlices(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'streams',

@@ -15,3 +15,17 @@ export function countPerTurn(runtime: Runtime): { readonly max: number; count():
   };
   return counter;
 }
+
+/** Like {@link countPerTurn}, for work that takes time: each call of `count` advances the monotonic clock of the runtime by `workMs`. */
+export function workPerTurn(runtime: Runtime, workMs: number): ReturnType<typeof countPerTurn> {
+  const counter = countPerTurn(runtime);
+  const { count } = counter;
+  const now = runtime.now.bind(runtime);
+  let workedMs = 0;
+  runtime.now = () => now() + workedMs;
+  counter.count = () => {
+    workedMs += workMs;
+    count();
+  };
+  return counter;
+}

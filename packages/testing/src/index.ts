@@ -7,7 +7,7 @@
  */
 
 export type { ClockOptions } from './clock/host-clock.ts';
-export { countPerTurn } from './count-per-turn.ts';
+export { countPerTurn, workPerTurn } from './count-per-turn.ts';
 export {
   createDisk,
   type Damage,

@@ -1,6 +1,7 @@
 export { onAbort } from './on-abort.ts';
 export type { Runtime, Timer, TimerOptions, YieldOptions } from './runtime.ts';
 export { systemRuntime } from './system.ts';
+export { TimeSlices } from './time-slices.ts';
 export { ITEMS_PER_TURN, inTurns, TurnBudget } from './turn-budget.ts';
 export {
   abortable,

@@ -45,6 +45,16 @@ export class TurnBudget {
     return this.#spentMs < TURN_MS ? this.#pause : this.#beginPause();
   }
 
+  /** Runs synchronous work, and counts its duration. Callers first wait while {@link pause} is pending. */
+  measure<T>(work: () => T): T {
+    const startMs = this.#runtime.now();
+    try {
+      return work();
+    } finally {
+      void this.spendMs(this.#runtime.now() - startMs);
+    }
+  }
+
   /** Resolves when the caller may handle one item. Concurrent callers are admitted in order, and do not all continue after one pause. */
   admit(): Promise<void> {
     this.#lastAdmission = this.#lastAdmission.then(() => this.spendItems());

@@ -7,19 +7,13 @@ import {
   type Scope,
   type StoreId,
   shortId,
+  type TimeSlices,
   type TurnBudget,
   type WaitOptions,
   type WatchSource,
   watchCondition,
 } from '@mosaik/primitives';
-import {
-  type Epoch,
-  type ReadBudget,
-  Reader,
-  type Sequence,
-  type StreamDefinition,
-  type Why,
-} from '@mosaik/streams';
+import { type Epoch, Reader, type Sequence, type StreamDefinition, type Why } from '@mosaik/streams';
 import { LogSource } from '../fetch/log-source.ts';
 import { endOf, firstOf, newFromOf, sinceOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
@@ -58,7 +52,7 @@ interface ReplayNodeOptions<Out> {
   readonly discovery: Discovery;
   readonly reach: Reach;
   readonly log: Log;
-  readonly budget: ReadBudget;
+  readonly budget: TimeSlices;
   /** Limits the replays of the node that close in one turn of the event loop. */
   readonly closes: TurnBudget;
   readonly includesSelf: () => boolean;

@@ -284,7 +284,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
-      for await (const run of replay.recordBatches({ signal }))
+      // The batches are small, because other events only run between them.
+      for await (const run of replay.recordBatches({ signal, maxRecords: 32 }))
         if (!(await this.#takeAll(run, signal))) return;
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;

@@ -28,16 +28,19 @@ describe.each(['start', 'end', { since: 0 }] as const)('a replay from %j', (from
       ]);
     }));
 
-  it.for([1_000, 60_000])('reports the removed data of a producer that begins after %d ms', (delayMs) =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { first, second, reader } = await startNodes(world, 'first', 'second', 'reader');
-      await sendBurst(first);
-      const replay = reader.store.replay(Numbers, { from });
-      await takeToMark(replay);
-      await world.sleep(delayMs);
-      await sendBurst(second);
-      expect(await takeUntil(replay, () => true)).toMatchObject([{ type: 'gap', from: 0, to: 8 }]);
-    }),
+  it.each([1_000, 60_000])(
+    'reports the removed data of a producer that begins after %d ms',
+    async (delayMs) => {
+      await inWorld({ seed: 1 }, async (world) => {
+        const { first, second, reader } = await startNodes(world, 'first', 'second', 'reader');
+        await sendBurst(first);
+        const replay = reader.store.replay(Numbers, { from });
+        await takeToMark(replay);
+        await world.sleep(delayMs);
+        await sendBurst(second);
+        expect(await takeUntil(replay, () => true)).toMatchObject([{ type: 'gap', from: 0, to: 8 }]);
+      });
+    },
   );
 
   it('reports the removed data of an older producer that was unreachable', () =>

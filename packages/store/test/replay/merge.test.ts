@@ -1,5 +1,5 @@
-import { AbortedError, encodeCbor, systemRuntime } from '@mosaik/primitives';
-import { BlockWriter, ReadBudget, Reader, type StreamDefinition, stream } from '@mosaik/streams';
+import { AbortedError, encodeCbor, systemRuntime, TimeSlices } from '@mosaik/primitives';
+import { BlockWriter, Reader, type StreamDefinition, stream } from '@mosaik/streams';
 import { describe, expect, it, vi } from 'vitest';
 import type { CaughtUp, ReplayGap } from '../../src/index.ts';
 import { LogQueue, Merge, type ReplayPlace } from '../../src/replay/merge.ts';
@@ -9,7 +9,7 @@ import { range } from '../support/cluster.ts';
 const Numbers = stream('numbers') as StreamDefinition<never, number>;
 
 class MergeReader extends Reader<number, ReplayPlace, ReplayGap, CaughtUp> {
-  constructor(queue: Merge, budget = new ReadBudget(systemRuntime)) {
+  constructor(queue: Merge, budget = new TimeSlices(systemRuntime)) {
     super({ definition: Numbers, queue, budget, release: async () => {} });
   }
 
@@ -43,7 +43,7 @@ describe('a reader whose data is always available', () => {
     const block = new BlockWriter();
     for (const offset of range(0, COUNT)) block.append(offset, encodeCbor(offset));
     void log.deliver({ ...block.seal(), timeMs: 1 }, 0);
-    const budget = new ReadBudget({
+    const budget = new TimeSlices({
       ...systemRuntime,
       now: () => log.next,
       yieldTo: (callback) => {
@@ -62,7 +62,7 @@ describe('a reader whose data is always available', () => {
     let read = 0;
     const turns: number[] = [];
     for await (const _ of iterate(busyReader(() => turns.push(read)))) if (++read === COUNT) break;
-    expect(turns).toEqual(range(1, 16).map((turn) => 64 * turn));
+    expect(turns).toEqual(range(1, COUNT / 8).map((turn) => 8 * turn));
   });
 
   it('answers concurrent reads in the order of the calls', async () => {
@@ -74,14 +74,14 @@ describe('a reader whose data is always available', () => {
   it('keeps the datum of a read that is aborted while other events run', async () => {
     const controller = new AbortController();
     const reader = busyReader(() => controller.abort());
-    for (const _ of range(0, 64)) await reader.receive(controller.signal);
+    for (const _ of range(0, 8)) await reader.receive(controller.signal);
     await expect(reader.receive(controller.signal)).rejects.toThrow(AbortedError);
-    expect(await reader[Symbol.asyncIterator]().next()).toEqual({ done: false, value: 64 });
+    expect(await reader[Symbol.asyncIterator]().next()).toEqual({ done: false, value: 8 });
   });
 });
 
 /** Creates a reader, and a function that delivers the next `count` offsets to it as data. */
-function numberReader(budget?: ReadBudget) {
+function numberReader(budget?: TimeSlices) {
   const merge = new Merge(() => false);
   const { signal } = new AbortController();
   const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 100_000, signal });
@@ -104,7 +104,7 @@ function meteredBudget() {
     turns.push((turns.pop() ?? 0) + 1);
     if (turns.at(-1) === 1) systemRuntime.yieldTo(() => turns.push(0));
   };
-  return { budget: new ReadBudget({ ...systemRuntime, now: () => calls / 100 }), work, turns };
+  return { budget: new TimeSlices({ ...systemRuntime, now: () => calls / 100 }), work, turns };
 }
 
 it('busy readers share the time of a turn of the event loop, and take turns', async () => {

@@ -9,6 +9,7 @@ import {
   type Scope,
   shortId,
   type Timer,
+  type TimeSlices,
   type TurnBudget,
   throwIfAborted,
   type WaitOptions,
@@ -22,7 +23,6 @@ import { createWhen, type When } from '../conditions/when.ts';
 import type { StreamDefinition } from '../definition.ts';
 import { forgetOldest } from '../forget-oldest.ts';
 import type { StreamMetrics } from '../metrics.ts';
-import type { ReadBudget } from '../reading/read-budget.ts';
 import { Reader } from '../reading/reader.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { ChannelView } from '../stats.ts';
@@ -42,7 +42,7 @@ interface ConsumerNodeOptions<Out> {
   readonly discovery: Discovery;
   /** Shared by all consumers of the node. It may have thousands, which a change of the catalog concerns, or which close together. */
   readonly evaluations: TurnBudget;
-  readonly budget: ReadBudget;
+  readonly budget: TimeSlices;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   /** Whether a link shares a connection channel with those of other subscriptions to the same peer. */

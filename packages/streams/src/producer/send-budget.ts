@@ -9,7 +9,8 @@ const DATUMS_PER_TURN = 4_096;
 const BYTES_PER_DATUM = 256;
 /** Time after which other events run if datums take longer, in ms. Shorter turns would send smaller blocks. */
 const SENDING_MS = 15;
-/** Number of datums between two readings of the clock. */
+/** Numbers of datums between two readings of the clock. They double after a pause, because the application may take milliseconds for a datum. */
+const CLOCK_EVERY_MIN = 4;
 const CLOCK_EVERY = 128;
 
 /** Limits the time that the producers of a node, and the application that creates their data, take in a turn of the event loop. */
@@ -17,6 +18,7 @@ export class SendBudget extends TurnBudget {
   readonly #runtime: Runtime;
   /** Datums since the last reading of the clock. */
   #untimed = 0;
+  #clockEvery = CLOCK_EVERY_MIN;
   /** Time of the first reading since the last pause. */
   #sinceMs: number | undefined;
 
@@ -29,14 +31,19 @@ export class SendBudget extends TurnBudget {
   spendDatum(bytes: number): Promise<void> | undefined {
     const count = 1 + Math.floor(bytes / BYTES_PER_DATUM);
     this.#untimed += count;
-    const pause = this.spendItems(this.#untimed >= CLOCK_EVERY && this.#isLate() ? DATUMS_PER_TURN : count);
-    if (pause !== undefined) this.#sinceMs = undefined;
+    const pause = this.spendItems(
+      this.#untimed >= this.#clockEvery && this.#isLate() ? DATUMS_PER_TURN : count,
+    );
+    if (pause === undefined) return undefined;
+    this.#sinceMs = undefined;
+    this.#clockEvery = CLOCK_EVERY_MIN;
     return pause;
   }
 
   #isLate(): boolean {
     const nowMs = this.#runtime.now();
     this.#untimed = 0;
+    if (this.#sinceMs !== undefined) this.#clockEvery = Math.min(2 * this.#clockEvery, CLOCK_EVERY);
     this.#sinceMs ??= nowMs;
     return nowMs - this.#sinceMs >= SENDING_MS;
   }

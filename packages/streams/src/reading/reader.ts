@@ -8,13 +8,13 @@ import {
   readableOf,
   requireKnownOptions,
   requireWaitOptions,
+  type TimeSlices,
   toError,
   traceParent,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { type DatumDecoder, datumDecoder, type StreamDefinition } from '../definition.ts';
 import type { BlockCursor } from '../wire/block-reader.ts';
-import type { ReadBudget } from './read-budget.ts';
 import { NONE, type Take, WaitingReads } from './waiting-reads.ts';
 
 const log = createLog('streams');
@@ -22,6 +22,8 @@ const log = createLog('streams');
 const BATCH_MAX = 256;
 /** Number of datums and gaps between two readings of the clock. Each KiB counts as one more datum. */
 const CLOCK_EVERY = 64;
+/** The same number after a pause. It then doubles with each reading, because the application may take milliseconds for a datum. */
+const CLOCK_EVERY_MIN = 8;
 
 /** The received data, in the order in which it is read. */
 interface ReadableQueue<Place, Gap, Mark> {
@@ -45,7 +47,7 @@ interface ReaderOptions<Out, Place, Gap, Mark> {
   readonly definition: StreamDefinition<never, Out>;
   readonly queue: ReadableQueue<Place, Gap, Mark>;
   /** Shared by the readers of the node. */
-  readonly budget: ReadBudget;
+  readonly budget: TimeSlices;
   readonly metrics?: { gap(): void; invalid(): void } | undefined;
   /** Ends the subscriptions. */
   readonly release: () => Promise<void>;
@@ -89,7 +91,8 @@ export abstract class Reader<
   #answering: Promise<void> | undefined;
   /** Pending while other events and readers have their turn. */
   #pause: Promise<void> | undefined;
-  #readsClockAt = CLOCK_EVERY;
+  #readsClockAt = CLOCK_EVERY_MIN;
+  #clockEvery = CLOCK_EVERY_MIN;
 
   constructor(options: ReaderOptions<Out, Place, Gap, Mark>) {
     super();
@@ -216,10 +219,12 @@ export abstract class Reader<
     // Reads without data count like datums, because their errors take time.
     const read = datums + gaps + bytes / 1024 + this.#waiting.withoutData;
     if (read >= this.#readsClockAt) {
-      this.#readsClockAt = read + CLOCK_EVERY;
       this.#pause ??= this.#options.budget.check()?.then(() => {
         this.#pause = undefined;
       });
+      this.#clockEvery =
+        this.#pause === undefined ? Math.min(2 * this.#clockEvery, CLOCK_EVERY) : CLOCK_EVERY_MIN;
+      this.#readsClockAt = read + this.#clockEvery;
     }
     return this.#pause !== undefined;
   }

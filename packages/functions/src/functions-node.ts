@@ -18,6 +18,7 @@ import {
 } from '@mosaik/primitives';
 import { createLoopback } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
+import { type CallBudgets, createBudgets } from './budgets.ts';
 import type { CallerOptions } from './caller/caller.ts';
 import { CallerNode, callerSettings } from './caller/caller-node.ts';
 import { CallLinks } from './caller/links.ts';
@@ -50,6 +51,7 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #streamLinks: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
   readonly #aborts: TurnBudget;
+  readonly #budgets: CallBudgets;
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
   readonly #callerChecks: CallerChecks;
@@ -60,6 +62,7 @@ export class FunctionsNode extends Closable implements Functions {
     const { transport, discovery } = options;
     this.#options = options;
     this.#aborts = new TurnBudget(transport.runtime, FAILURES_PER_TURN);
+    this.#budgets = createBudgets(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'functions',
@@ -72,6 +75,7 @@ export class FunctionsNode extends Closable implements Functions {
     });
     const links = {
       scope: this.#scope,
+      budgets: this.#budgets,
       open: (peer: PeerId, wait: WaitOptions) => this.#open(peer, wait),
       signedMe: () => discovery.signedMe,
     };
@@ -128,6 +132,7 @@ export class FunctionsNode extends Closable implements Functions {
       tickets,
       lookUp: (peer) => this.#lookUp(peer),
       scope,
+      budgets: this.#budgets,
       log: this.#log,
       metrics: functionMetrics(this.#options.transport.metrics, name),
       withdraw: () => {
@@ -162,6 +167,7 @@ export class FunctionsNode extends Closable implements Functions {
       changes: this.#changes,
       pending: this.#pending,
       aborts: this.#aborts,
+      budgets: this.#budgets,
     });
     const call = isStreamed(definition, 'response') ? node.stream.bind(node) : node.call.bind(node);
     return Object.assign(call, {
@@ -193,6 +199,7 @@ export class FunctionsNode extends Closable implements Functions {
     link.setIdle(true);
     return serveCalls(link, {
       runtime: transport.runtime,
+      budgets: this.#budgets,
       // The handlers of a closing node end over several turns.
       find: (id) => (this.isClosing ? undefined : this.#handlers.get(id)),
       // An entry that is not newer than the known one is refused before its signature is checked.

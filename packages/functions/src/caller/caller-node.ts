@@ -17,6 +17,7 @@ import {
   type WatchSource,
 } from '@mosaik/primitives';
 import { datumCodec, type PeerCondition, peerCondition, safeCall } from '@mosaik/streams';
+import type { CallBudgets } from '../budgets.ts';
 import { deadlineOf } from '../deadline.ts';
 import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { CallError, FunctionError } from '../errors.ts';
@@ -44,6 +45,7 @@ interface CallerNodeOptions {
   readonly settings: CallerOptions;
   readonly tickets: HandlerTickets;
   readonly scope: Scope;
+  readonly budgets: CallBudgets;
   /** Whether the node accepts no further calls. */
   readonly isClosed: () => boolean;
   readonly links: CallLinks;
@@ -179,7 +181,7 @@ export class CallerNode {
 
   /** Makes a call with a stream of responses. */
   stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
-    const responses = new ReceivedMessages();
+    const responses = new ReceivedMessages(this.#options.budgets.messages);
     return interruptible(this.#stream(request, options, responses), () => responses.add(undefined, true));
   }
 

@@ -1,6 +1,7 @@
 import type { PeerId, Scope, WaitOptions } from '@mosaik/primitives';
 import { toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
+import type { CallBudgets } from '../budgets.ts';
 import { encodeFrame, Kind } from '../link/frame.ts';
 import { Multiplexer } from '../link/multiplexer.ts';
 
@@ -9,6 +10,7 @@ const IDLE_MS = 60_000;
 
 interface CallLinksOptions {
   readonly scope: Scope;
+  readonly budgets: CallBudgets;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   /** The signed catalog entry of this node. */
   readonly signedMe: () => Uint8Array;
@@ -50,7 +52,7 @@ export class CallLinks {
   }
 
   #open(peer: PeerId): CallLink {
-    const multiplexer = new Multiplexer(this.#options.scope.runtime, () => undefined);
+    const multiplexer = new Multiplexer(this.#options.scope.runtime, this.#options.budgets, () => undefined);
     const link: CallLink = { multiplexer, closing: new AbortController(), entry: undefined, isUsed: true };
     this.#links.set(peer, link);
     this.#options.scope.spawn('calls', async (closed) => {

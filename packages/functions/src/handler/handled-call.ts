@@ -56,6 +56,11 @@ export class HandledCall implements CallContext {
     return this.#reason !== undefined || this.remainingMs < 1;
   }
 
+  /** Whether {@link HandledCall.cancel} was called. */
+  get isAborted(): boolean {
+    return this.#reason !== undefined;
+  }
+
   /** Aborts the signal. */
   cancel(reason: Error): void {
     if (this.#reason !== undefined) return;

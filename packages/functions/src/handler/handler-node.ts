@@ -14,6 +14,7 @@ import {
   toError,
 } from '@mosaik/primitives';
 import { safeCall } from '@mosaik/streams';
+import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { FunctionError } from '../errors.ts';
@@ -40,6 +41,7 @@ interface HandlerNodeOptions {
   /** Catalog information about a peer, this node included. */
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   readonly scope: Scope;
+  readonly budgets: CallBudgets;
   readonly log: Log;
   readonly metrics: FunctionMetrics;
   /** Removes the function from the catalog entry of this node. */
@@ -224,10 +226,16 @@ export class HandlerNode extends Closable implements Handler {
     if (this.#running === 0) this.#onIdle?.();
     if (this.#queue.size === 0) return;
     const next = this.#queue.take(this.#mayRun);
-    if (next === undefined) return;
-    const nextCounts = this.#begin(next);
+    if (next !== undefined) void this.#runQueued(next, this.#begin(next));
+  }
+
+  async #runQueued(call: HandledCall, counts: CallerCounts): Promise<void> {
     // Not at once, because many calls that end without waiting would exceed the size of the stack.
-    queueMicrotask(() => void this.#run(next, nextCounts));
+    await Promise.resolve();
+    const pause = this.#options.budgets.queued.check();
+    if (pause !== undefined) await pause;
+    if (call.isAborted) this.#onEnded(call, counts);
+    else void this.#run(call, counts);
   }
 
   /** Runs a call to its end. Never rejects. It waits only for promises, because each one takes a considerable part of the time of a call. */

@@ -1,6 +1,7 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import type { FunctionId, PeerId, Runtime } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
+import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { streamSide } from '../definition.ts';
 import { decodeCall, encodeFailure, Flag, type Frame, Kind } from '../link/frame.ts';
@@ -20,6 +21,7 @@ export interface CallTarget {
 
 interface ServeOptions {
   readonly runtime: Runtime;
+  readonly budgets: CallBudgets;
   readonly find: (id: FunctionId) => CallTarget | undefined;
   /** Adds the signed entry of a caller to the catalog. */
   readonly introduce: (entry: Uint8Array, peer: PeerId) => Promise<void>;
@@ -29,7 +31,7 @@ interface ServeOptions {
 
 /** Receives the calls of one peer, until its link has ended. */
 export async function serveCalls(link: Link<Uint8Array>, options: ServeOptions): Promise<void> {
-  const multiplexer: Multiplexer = new Multiplexer(options.runtime, (frame) => {
+  const multiplexer: Multiplexer = new Multiplexer(options.runtime, options.budgets, (frame) => {
     if (frame.kind === Kind.Entry) return options.introduce(frame.body, link.peer);
     // Other frames belong to calls that have ended before the caller knew.
     return frame.kind === Kind.Call ? begin(frame, { link, multiplexer, options }) : undefined;

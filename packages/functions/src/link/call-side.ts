@@ -67,8 +67,12 @@ export abstract class CallSide implements LinkCall {
       Symbol.asyncIterator in messages ? messages[Symbol.asyncIterator]() : messages[Symbol.iterator]();
     if (this.#isOver) return close(source);
     this.#source = source;
-    for (let next = await source.next(); next.done !== true; next = await source.next())
+    for (let next = await source.next(); next.done !== true; next = await source.next()) {
       if (!(await this.push(await encode(await next.value)))) return;
+      const pause = this.multiplexer.budgets.messages.check();
+      if (pause !== undefined) await pause;
+      if (this.isFinished) return;
+    }
     this.#source = undefined;
     this.finishWith(encodeFrame(Kind.Data | Flag.Last | Flag.Empty, this.id));
   }

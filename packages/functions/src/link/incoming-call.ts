@@ -37,7 +37,7 @@ export class IncomingCall extends CallSide {
   /** Receives the first frame of the call. */
   begin(part: Uint8Array, flags: number): void {
     if (flags === Flag.Empty) {
-      this.#stream = new ReceivedMessages();
+      this.#stream = new ReceivedMessages(this.multiplexer.budgets.messages);
       this.closeWindow();
       this.#listener.onRequest(this, undefined);
     } else this.#receivePart(part, flags);

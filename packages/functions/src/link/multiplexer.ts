@@ -4,15 +4,13 @@ import {
   InFlightMap,
   inTurns,
   type Runtime,
-  TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
+import type { CallBudgets } from '../budgets.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import { LargeMessages } from './large-messages.ts';
 
-/** Number of received frames after which other events run. Each takes about 10 µs. */
-const FRAMES_PER_TURN = 1_024;
 /** Number of calls that end with an error in one turn of the event loop. */
 export const FAILURES_PER_TURN = 512;
 
@@ -38,6 +36,7 @@ export type UnknownFrameHandler = (frame: Frame) => Promise<void> | undefined;
 export class Multiplexer {
   /** Total size of the requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
+  readonly budgets: CallBudgets;
   readonly #runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
   readonly #calls = new InFlightMap<number, LinkCall>();
@@ -53,7 +52,8 @@ export class Multiplexer {
   #accepted: Promise<void> | undefined;
   #lastId = 0;
 
-  constructor(runtime: Runtime, onUnknown: UnknownFrameHandler) {
+  constructor(runtime: Runtime, budgets: CallBudgets, onUnknown: UnknownFrameHandler) {
+    this.budgets = budgets;
     this.#runtime = runtime;
     this.#onUnknown = onUnknown;
   }
@@ -115,12 +115,13 @@ export class Multiplexer {
   async run(link: Link<Uint8Array>, options?: WaitOptions): Promise<string> {
     this.#link = link;
     this.#flush();
-    const budget = new TurnBudget(this.#runtime, FRAMES_PER_TURN);
     try {
       for await (const batch of link.batches(options)) {
         for (const frame of batch) {
-          const waiting = this.#take(decodeFrame(frame)) ?? budget.spendItems();
-          if (waiting !== undefined) await waiting;
+          const pause = this.budgets.frames.check();
+          if (pause !== undefined) await pause;
+          // Also waits without a promise, so that the time of the code that earlier frames have continued is counted.
+          await this.#take(decodeFrame(frame));
         }
       }
     } catch (thrown) {

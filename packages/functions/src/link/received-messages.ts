@@ -1,10 +1,17 @@
+import type { TimeSlices } from '@mosaik/primitives';
+
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
+  readonly #slices: TimeSlices;
   #messages: Uint8Array[] = [];
   #next = 0;
   #isEnded = false;
   #error: Error | Promise<Error> | undefined;
   #wake: (() => void) | undefined;
+
+  constructor(slices: TimeSlices) {
+    this.#slices = slices;
+  }
 
   /** Whether the end of the stream has arrived. */
   get isComplete(): boolean {
@@ -26,6 +33,8 @@ export class ReceivedMessages {
 
   /** Returns the next message, or undefined at the end. Throws the error of the stream after the messages before it. */
   async take(): Promise<Uint8Array | undefined> {
+    const pause = this.#next < this.#messages.length ? this.#slices.check() : undefined;
+    if (pause !== undefined) await pause;
     while (this.#next === this.#messages.length) {
       if (this.#isEnded) return undefined;
       if (this.#error !== undefined) throw await this.#error;

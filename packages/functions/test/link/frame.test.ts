@@ -1,6 +1,7 @@
 import { DecodeError, idFromBytes, systemRuntime, TRACE_BYTES } from '@mosaik/primitives';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { createBudgets } from '../../src/budgets.ts';
 import type { CallSide } from '../../src/link/call-side.ts';
 import {
   decodeCall,
@@ -26,7 +27,7 @@ const ignored = (): void => {};
 function callWith(request: Uint8Array | undefined): OutgoingCall {
   const events = { onAccepted: ignored, onResponse: ignored, onFailure: ignored, onLost: ignored };
   return new OutgoingCall({
-    multiplexer: new Multiplexer(systemRuntime, () => undefined),
+    multiplexer: new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined),
     functionId: new Uint8Array(32),
     trace: undefined,
     request,
@@ -134,7 +135,7 @@ describe('a peer that ignores the credit of a stream', () => {
     const listener = { onRequest: ignored, onCancelled: ignored };
     const call = new IncomingCall({
       id: 1,
-      multiplexer: new Multiplexer(systemRuntime, () => undefined),
+      multiplexer: new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined),
       listener,
     });
     call.begin(new Uint8Array(0), Flag.Empty);

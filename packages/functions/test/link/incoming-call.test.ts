@@ -1,5 +1,6 @@
 import { systemRuntime } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
+import { createBudgets } from '../../src/budgets.ts';
 import { FunctionCode } from '../../src/codes.ts';
 import { decodeFailure, decodeFrame, Flag } from '../../src/link/frame.ts';
 import { IncomingCall } from '../../src/link/incoming-call.ts';
@@ -7,7 +8,7 @@ import { Multiplexer } from '../../src/link/multiplexer.ts';
 import { REQUEST_BYTES_MAX } from '../../src/link/window.ts';
 
 it('a handler refuses the request of a caller that ignores the limit of 64 MiB', () => {
-  const multiplexer = new Multiplexer(systemRuntime, () => undefined);
+  const multiplexer = new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined);
   multiplexer.requestBytes = REQUEST_BYTES_MAX;
   const listener = { onRequest: vi.fn(), onCancelled: vi.fn() };
   const call = new IncomingCall({ id: 1, multiplexer, listener });

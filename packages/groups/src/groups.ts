@@ -163,6 +163,7 @@ class GroupsNode implements Groups {
   readonly #joins: TurnBudget;
   readonly #leaves: TurnBudget;
   readonly #applying: TurnBudget;
+  readonly #querying: TurnBudget;
   readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
@@ -182,6 +183,7 @@ class GroupsNode implements Groups {
     this.#ticker = new Ticker(this.#scope, tickMs);
     this.#joins = new TurnBudget(transport.runtime, JOINS_PER_TURN);
     this.#applying = new TurnBudget(transport.runtime, OUTPUTS_PER_YIELD);
+    this.#querying = new TurnBudget(transport.runtime);
     this.#leaves = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
   }
 
@@ -259,6 +261,7 @@ class GroupsNode implements Groups {
       leaves: this.#leaves,
       lastChunk: this.#lastChunk,
       applying: this.#applying,
+      querying: this.#querying,
       identityConflictSinceMs: () => discovery.stats.identityConflict?.sinceMs,
       discovery,
       connect: (address, until) => transport.connect(address, until),

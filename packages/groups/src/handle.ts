@@ -2,7 +2,6 @@ import {
   type Condition,
   createWatch,
   type GroupId,
-  InvalidArgumentError,
   type PeerId,
   requireKnownOptions,
   requireWaitOptions,
@@ -13,7 +12,6 @@ import {
   type WaitOptions,
   type Watch,
   type WatchSource,
-  waitFor,
 } from '@mosaik/primitives';
 import type { Configuration, LogIndex, Term } from '@mosaik/raft';
 import type { Durability } from '@mosaik/raft-log';
@@ -22,7 +20,6 @@ import { Commands } from './client/commands.ts';
 import {
   GroupClosedError,
   GroupFailedError,
-  GroupOverloadedError,
   LeadershipError,
   outcomesOfUnsent,
   ReadOnlyError,
@@ -45,6 +42,7 @@ import type {
 import { BondViews, roleOf } from './member/bond-views.ts';
 import { diagnose } from './member/diagnosis.ts';
 import type { Member } from './member/member.ts';
+import { Queries } from './queries.ts';
 
 const NOBODY: Configuration = { voters: [], learners: [] };
 
@@ -66,6 +64,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   readonly durability: Durability;
   readonly #member: Member;
   readonly #options: HandleOptions;
+  readonly #queries: Queries;
   readonly #commands: Commands;
   readonly #bonds: BondViews;
   readonly #log: WatchSource<LogView>;
@@ -94,6 +93,11 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
         this.#requireOpen(unsent);
       },
     });
+    this.#queries = new Queries(
+      member,
+      () => this.#requireOpen([]),
+      () => this.#end([]),
+    );
     this.#log = createWatch(this.#logView(), { equals: isSameLog });
     member.changes.subscribe(() => this.#refresh());
   }
@@ -128,23 +132,8 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     return { from: first?.index ?? applied, to: last?.index ?? applied };
   }
 
-  async query(query: Query, consistency: Consistency, options: WaitOptions = {}): Promise<Queried<Answer>> {
-    this.#requireOpen([]);
-    if (consistency !== 'weak' && consistency !== 'strong')
-      throw new InvalidArgumentError('consistency', 'must be "weak" or "strong"', consistency);
-    requireWaitOptions(options);
-    if (consistency === 'strong') {
-      const { reads, settings } = this.#member;
-      if (reads.length >= settings.maxPendingCommands)
-        throw new GroupOverloadedError(
-          `${reads.length} strong queries are already pending (maxPendingCommands)`,
-        );
-      await this.#untilFresh(options);
-    } else if (!this.#member.startup.isReadable) await this.#untilReadable(options);
-    const applier = this.#member.works?.applier;
-    // The log was replaced while the query waited.
-    if (applier === undefined) return await this.query(query, consistency, options);
-    return { result: applier.query(query) as Answer, at: applier.applied.index };
+  query(query: Query, consistency: Consistency, options?: WaitOptions): Promise<Queried<Answer>> {
+    return this.#queries.run(query, consistency, options) as Promise<Queried<Answer>>;
   }
 
   when(): GroupConditions {
@@ -321,37 +310,6 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     return state === 'closed'
       ? new GroupClosedError('the group is closed', outcomesOfUnsent(unsent))
       : undefined;
-  }
-
-  #untilFresh({ signal }: WaitOptions): Promise<void> {
-    const { reads, changes } = this.#member;
-    return waitFor<void>('a strong query', signal, (resolve, reject) => {
-      const read = reads.begin(resolve);
-      const unsubscribe = changes.subscribe(() => {
-        try {
-          this.#requireOpen([]);
-        } catch (thrown) {
-          reject(thrown as Error);
-        }
-      });
-      // The read is requested at the end of this turn of the event loop, together with all others that begin in it.
-      this.#member.works?.replica.poke();
-      return () => {
-        unsubscribe();
-        read.cancel();
-      };
-    });
-  }
-
-  #untilReadable(options: WaitOptions): Promise<void> {
-    const { changes, startup } = this.#member;
-    return changes
-      .condition(
-        'this member has a state to show',
-        () => startup.isReadable,
-        () => this.#end([]),
-      )
-      .wait(options);
   }
 
   #refresh(): void {

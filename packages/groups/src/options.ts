@@ -55,6 +55,8 @@ export interface GroupsTestOptions {
     readonly remindsMembers?: boolean;
     /** A leader notifies leaving members that are not in its configuration. Default true. */
     readonly releasesLeavers?: boolean;
+    /** With 0, a member pauses within all log entries, although simulated commands take no time. */
+    readonly sliceMs?: number | undefined;
     /** A group only switches to a version of its state machine that all members have. Default true. */
     readonly asksBeforeSwitch?: boolean;
   };

@@ -86,6 +86,8 @@ export interface Applier<Result, Query, Answer> {
   readonly isUnused: boolean;
   /** Whether a large state is being read for a snapshot or a hash. Nothing may be applied in the meantime. */
   readonly isCapturing: boolean;
+  /** Whether the state includes only some commands of the entry after `applied`. It must not be queried or captured in the meantime. */
+  readonly isMidEntry: boolean;
   /** If the state is large, runs of entries should not cross multiples of this index, so that the state can be hashed in steps there. */
   readonly pauseEvery: number | undefined;
   /**
@@ -96,6 +98,8 @@ export interface Applier<Result, Query, Answer> {
   /**
    * Applies committed entries. The first one must directly follow `applied`. Entries that only concern the Raft core advance the position.
    *
+   * Stops early when `isLate` returns true, possibly within an entry. The next call must then begin with the entry after `applied`.
+   *
    * After an error, the state must not be used any more.
    *
    * @throws {NondeterminismError} when the guard detects a nondeterministic call.
@@ -103,7 +107,7 @@ export interface Applier<Result, Query, Answer> {
    * @throws {MachineVersionError} when this program does not have the version that the group applies from here on.
    * @throws {MigrationError} when the migration to another version fails.
    */
-  apply(entries: readonly Entry[]): void;
+  apply(entries: readonly Entry[], isLate?: () => boolean): void;
   /**
    * Answers a query. The answer is a copy.
    *

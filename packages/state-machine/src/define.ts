@@ -129,6 +129,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
   implements MachineInstance<Command, Result, Query, Answer>, WithState<State>
 {
   readonly #definition: MachineDefinition<State, Command, Result, Query, Answer>;
+  readonly allowsPauses = true;
   readonly hash?: () => Uint8Array;
   readonly applyEncoded?: (command: ByteSpan, context: ApplyContext) => EncodedResult<Result>;
   readonly #stateCheck: StateCheck | undefined;

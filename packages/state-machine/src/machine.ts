@@ -65,6 +65,11 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
    * @throws {DecodeError} when the command is malformed. Nothing may have changed then.
    */
   applyEncoded?(command: ByteSpan, context: ApplyContext): EncodedResult<Result>;
+  /**
+   * Whether other events may run between the commands of a slow log entry. Queries wait for the end of the entry, so set it unless other code
+   * reads the state. Default false. The helper `machine` sets it.
+   */
+  readonly allowsPauses?: boolean;
   /** Reads the state. Must not change it. */
   query(query: Query, context: QueryContext): Answer;
   /**

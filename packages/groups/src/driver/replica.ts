@@ -57,6 +57,8 @@ export interface ReplicaOptions {
   readonly runtime: Runtime;
   /** Counts the runs of entries that all groups of the node apply, and their time, because a single command may change thousands of entries. */
   readonly applying: TurnBudget;
+  /** Replaces {@link SLICE_MS} in tests. */
+  readonly sliceMs?: number | undefined;
 }
 
 /**
@@ -67,6 +69,8 @@ export interface ReplicaOptions {
  */
 const BYTES_PER_TURN = 16 * 1024;
 const ENTRIES_PER_TURN = 512;
+/** Time after which slow commands let other events run, in ms. */
+const SLICE_MS = 10;
 /** Size above which an entry may have a command with thousands of writes, which takes tens of milliseconds to create and to apply. */
 const LARGE_ENTRY_BYTES = 2 * BYTES_PER_TURN;
 /**
@@ -304,7 +308,7 @@ export class Replica {
 
   #apply(): void {
     if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
-    const { raft, applier, observer, runtime, applying } = this.#options;
+    const { raft, applier, observer, runtime, applying, sliceMs = SLICE_MS } = this.#options;
     const next = this.#backlog[0] as Entry;
     // Only applying waits for other groups. Delayed messages would cause elections.
     const mustWait = !this.#hasYielded && applying.spendItems() !== undefined;
@@ -315,18 +319,20 @@ export class Replica {
     }
     const entries = this.#nextEntries();
     const beganAtMs = runtime.now();
-    applier.apply(entries);
+    applier.apply(entries, () => runtime.now() - beganAtMs >= sliceMs);
     void applying.spendMs(runtime.now() - beganAtMs);
-    for (const { data } of entries) this.#appliedBytes += data.length;
+    const count = applier.applied.index - this.#applied;
+    for (const { data } of this.#backlog.splice(0, count)) this.#appliedBytes += data.length;
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
-    observer.onApplied(this.#applied);
+    // The observer may take a snapshot.
+    if (!applier.isMidEntry) observer.onApplied(this.#applied);
     // The core may now return entries that it held back until these were applied.
     if (this.#backlog.length > 0) this.#yield();
     this.poke();
   }
 
-  /** Takes the entries to apply in one run from the backlog. */
+  /** Returns the entries of the backlog to apply in one run. */
   #nextEntries(): readonly Entry[] {
     const { pauseEvery, bytesUntilPause, applier } = this.#options;
     const pauses = [pauseEvery, applier.pauseEvery ?? pauseEvery];
@@ -341,9 +347,7 @@ export class Replica {
       if (count > 0 && isSwitch(data)) break;
       bytes += isSwitch(data) ? BYTES_PER_TURN : data.length;
     }
-    const entries = count === this.#backlog.length ? this.#backlog : this.#backlog.slice(0, count);
-    this.#backlog = count === this.#backlog.length ? [] : this.#backlog.slice(count);
-    return entries;
+    return this.#backlog.slice(0, count);
   }
 
   /**

@@ -332,6 +332,7 @@ export class LogIncarnation {
       pauseEvery: settings.snapshotEvery,
       runtime,
       applying: host.options.applying,
+      sliceMs: host.options.rules?.sliceMs,
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,
       restore: async () => {
         this.#restoredBytes = await restoreFrom(this.opened.log, applier, runtime);

@@ -42,6 +42,8 @@ export interface MemberOptions {
   readonly lastChunk: { atMs: number };
   /** Limits the entries that all groups of the node apply in one turn of the event loop. */
   readonly applying: TurnBudget;
+  /** Limits the waiting queries that all groups of the node answer in one turn of the event loop. */
+  readonly querying: TurnBudget;
   /** Time since which another process runs with this node's key, by the monotonic clock. Undefined if there is none. */
   readonly identityConflictSinceMs: () => number | undefined;
   readonly discovery: Pick<Discovery, 'catalog' | 'stats' | 'wallNow' | 'watch'>;

@@ -90,7 +90,7 @@ export class Upgrades {
   review(): void {
     const { applier, replica } = this.#options;
     if (applier.version === this.#newest || applier.isUnused) return;
-    if (this.#isTrying || replica.isBusyWithSnapshot) return;
+    if (this.#isTrying || replica.isBusyWithSnapshot || applier.isMidEntry) return;
     if (this.#failure !== undefined && !this.#mayRetry) return;
     if (!this.#hasTried || this.#failure !== undefined)
       void this.#try(this.#newest).then(() => this.#options.onReady());

@@ -86,7 +86,13 @@ it.for([
       takeOutput: () => ({ committed: committed.splice(0), messages: [], reads: [], refusedReads: [] }),
       appliedTo: () => {},
     },
-    applier: { applied: { index: 0, term: 0 }, apply: () => applied.resolve(yields) },
+    applier: {
+      applied: { index: 0, term: 0 },
+      apply() {
+        this.applied.index++;
+        applied.resolve(yields);
+      },
+    },
     observer: { beforeOutput: () => {}, onApplied: () => {}, onFailed: applied.reject },
     pauseEvery: 1_000,
     bytesUntilPause: () => 0,

@@ -1,5 +1,5 @@
 import type { Discovery } from '@mosaik/discovery';
-import type { PeerId } from '@mosaik/primitives';
+import type { PeerId, Runtime } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import {
   keyValue,
@@ -59,6 +59,13 @@ export function slowToRestore(wait: () => Promise<void>): ReturnType<typeof keyV
   return { ...values, create };
 }
 
+/** Makes paced work take virtual time, so that messages, timers and faults occur between its slices. */
+export function delayPacedWork(runtime: Runtime): void {
+  const yieldTo = runtime.yieldTo.bind(runtime);
+  runtime.yieldTo = (callback, options) =>
+    options?.isPaced === true ? void runtime.setTimer(1, callback) : yieldTo(callback);
+}
+
 /** Starts a node on a host and joins the group. */
 export async function startNode(world: World, name: string, options: NodeOptions = {}): Promise<Node> {
   const host = world.hosts.find((known) => known.name === name) ?? world.host(name);
@@ -66,6 +73,7 @@ export async function startNode(world: World, name: string, options: NodeOptions
   const { secretKey, bonds, tickMs } = options;
   const transport = secretKey === undefined ? {} : { transport: host.transport({ secretKey }) };
   const base = await startBase(host, bootstrap, transport);
+  if (rules?.sliceMs === 0) delayPacedWork(host.runtime);
   const groups = createGroupsWith({ ...base, ...(rules && { rules }), watchCore, bonds, tickMs });
   const group = await groups.join({
     key: 'sim',

@@ -13,7 +13,8 @@ describe('a swarm of whole nodes', () => {
     await eachSeed(HOW_MANY, async (seed) => {
       if (process.env['SWARM_VERBOSE']) process.stderr.write(`seed ${seed}\n`);
       // The ticks of the presets `local` and `lan`. With the longer one, a member can wake and rest between two ticks.
-      results.push(await runSwarm(seed, { plan: { tickMs: seed % 2 === 0 ? 100 : 50 } }));
+      const plan = { tickMs: seed % 2 === 0 ? 100 : 50 };
+      results.push(await runSwarm(seed, { plan, rules: { sliceMs: seed % 3 === 0 ? 0 : undefined } }));
     });
     const total = (field: Count): number => results.reduce((sum, result) => sum + result[field], 0);
     console.log(

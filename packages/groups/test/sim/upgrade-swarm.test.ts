@@ -11,7 +11,7 @@ describe('a rolling upgrade of a state machine under load', () => {
     const results: UpgradeResult[] = [];
     await eachSeed({ count: 2, long: 10_000 }, async (seed) => {
       // The run of seed 1 takes three times as long as the next two together.
-      results.push(await runUpgrade(seed + 1));
+      results.push(await runUpgrade(seed + 1, { sliceMs: seed % 2 === 0 ? 0 : undefined }));
     });
     const total = (field: keyof UpgradeResult): number =>
       results.reduce((sum, result) => sum + result[field], 0);

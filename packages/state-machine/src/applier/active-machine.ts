@@ -74,7 +74,7 @@ export class ActiveMachine {
     return this.#running;
   }
 
-  run(commands: EncodedCommands, skipped: number, place: ApplyPlace): SettledRun {
+  run(commands: EncodedCommands, skipped: number, place: ApplyPlace): Sliced<SettledRun> {
     return this.require().runner.run(commands, skipped, place);
   }
 

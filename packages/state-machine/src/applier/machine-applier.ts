@@ -7,12 +7,10 @@ import {
   runAtOnce,
   type Sliced,
   toError,
-  unreachable,
 } from '@mosaik/primitives';
 import type { Entry, LogIndex, LogPosition, Term } from '@mosaik/raft';
 import type { AppliedSnapshot, Applier, ApplierOptions, ApplyObserver, Outcome } from '../applier.ts';
 import {
-  type DecodedRecord,
   type DecodedRun,
   decodeEntry,
   decodeSkip,
@@ -56,6 +54,15 @@ export function nextTime(beforeMs: number, leaderMs: number): number {
   return leaderMs < beforeMs - CLOCK_SKEW_MS ? leaderMs : Math.max(beforeMs, leaderMs);
 }
 
+/** Outcomes of consecutive commands of a session. */
+interface RunReport<Result> {
+  readonly session: number;
+  readonly first: number;
+  readonly outcomes: readonly Outcome<Result>[];
+}
+
+const isNever = (): boolean => false;
+
 export class MachineApplier<Command, Result, Query, Answer> implements Applier<Result, Query, Answer> {
   readonly #signature: string;
   readonly #machine: ActiveMachine;
@@ -79,6 +86,9 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   readonly #hashEvery: number | undefined;
   /** The version switch of the next entry, if `prepareSwitch` has begun it. */
   #switching: Sliced<void> | undefined;
+  /** The remaining commands of the next entry, if a slice has ended within it. */
+  #unfinished: Sliced<void> | undefined;
+  #isLate = isNever;
 
   constructor(options: ApplierOptions<Command, Result, Query, Answer> & ApplierTestOptions) {
     const { machine } = options;
@@ -140,6 +150,10 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     return this.#captures.isRunning;
   }
 
+  get isMidEntry(): boolean {
+    return this.#unfinished !== undefined;
+  }
+
   prepareSwitch(entry: Entry): boolean {
     if (entry.kind !== 'command') return true;
     this.#switching ??= this.#switch(entry);
@@ -152,19 +166,24 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     if (version !== undefined) yield* this.#machine.switchTo({ version, index }, this.isUnused);
   }
 
-  apply(entries: readonly Entry[]): void {
+  apply(entries: readonly Entry[], isLate: () => boolean = isNever): void {
     invariant(!this.isCapturing, 'entries cannot be applied while the state is being read');
     invariant(!this.#isRestoring, 'entries cannot be applied while a snapshot is being restored');
+    this.#isLate = isLate;
     this.#guard.around(() => this.#applyAll(entries));
   }
 
   #applyAll(entries: readonly Entry[]): void {
     for (const [place, entry] of entries.entries()) {
       invariant(entry.index === this.#applied.index + 1, `entry ${entry.index} is not next to be applied`);
+      const isResumed = this.isMidEntry;
       if (entry.kind === 'command') this.#applyEntry(entry);
+      if (this.isMidEntry) return;
       this.#applied = { index: entry.index, term: entry.term };
-      this.#isMidRun = place < entries.length - 1;
+      // Queries wait for the end of a resumed entry, so the next one must not begin before they have run.
+      this.#isMidRun = place < entries.length - 1 && !isResumed && !this.#isLate();
       this.#hashes?.applied(entry.index);
+      if (!this.#isMidRun) return;
     }
   }
 
@@ -174,18 +193,28 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     else if (isSwitch(data)) {
       runAtOnce(this.#switching ?? this.#switch(entry));
       this.#switching = undefined;
-    } else this.#applyCommands(entry);
+    } else {
+      const commands = this.#unfinished ?? this.#applyCommands(entry);
+      this.#unfinished = commands.next().done === true ? undefined : commands;
+    }
   }
 
-  #applyCommands(entry: Entry): void {
+  *#applyCommands(entry: Entry): Sliced<void> {
     const decoded = this.#decode(entry.index, () => decodeEntry(entry.data));
     if (decoded === undefined) return;
     this.#nowMs = nextTime(this.#nowMs, decoded.nowMs);
     let place = 0;
+    const reports: RunReport<Result>[] = [];
     for (const record of decoded.records) {
-      this.#applyRecord(record, entry, place);
-      if (record.kind === 'run') place += record.commands.length;
+      if (record.kind === 'open') this.#open(record.nonce, entry.index);
+      else if (record.kind === 'close') this.#sessions.close(record.session);
+      else {
+        reports.push(yield* this.#applyRun(record, entry, place));
+        place += record.commands.length;
+      }
     }
+    // Only now, because a caller that has its result expects the entry to be applied.
+    for (const report of reports) this.#report(report);
     this.#commands += place;
     this.#sessions.expire({ index: entry.index, nowMs: this.#nowMs });
   }
@@ -200,43 +229,36 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     }
   }
 
-  #applyRecord(record: DecodedRecord, entry: Entry, place: number): void {
-    const moment = { index: entry.index, nowMs: this.#nowMs };
-    switch (record.kind) {
-      case 'open': {
-        // The state matters from now on, so a program without this version must stop here.
-        this.#machine.require();
-        // Must not be inlined into the optional call, which does not evaluate its arguments if there is no observer.
-        const session = this.#sessions.open(moment);
-        this.#observer.opened?.(nonceText(record.nonce), session);
-        break;
-      }
-      case 'close':
-        this.#sessions.close(record.session);
-        break;
-      case 'run':
-        this.#applyRun(record, entry, place);
-        break;
-      default:
-        unreachable(record);
-    }
+  #open(nonce: Uint8Array, index: LogIndex): void {
+    // The state matters from now on, so a program without this version must stop here.
+    this.#machine.require();
+    // Must not be inlined into the optional call, which does not evaluate its arguments if there is no observer.
+    const session = this.#sessions.open({ index, nowMs: this.#nowMs });
+    this.#observer.opened?.(nonceText(nonce), session);
   }
 
-  #applyRun(run: DecodedRun, entry: Entry, place: number): void {
+  #report({ session, first, outcomes }: RunReport<Result>): void {
+    let sequence = first;
+    for (const outcome of outcomes) this.#observer.outcome?.(session, sequence++, outcome);
+  }
+
+  *#applyRun(run: DecodedRun, entry: Entry, place: number): Sliced<RunReport<Result>> {
     const session = this.#sessionOf(run, entry.index);
     const before = session?.next ?? 0;
     session?.forgetUpTo(run.settled);
-    const fresh = session && this.#applyFresh(run, { session, entry, place });
-    if (this.#observer.wants?.(run.session) !== true) return;
+    const fresh = session && (yield* this.#applyFresh(run, { session, entry, place }));
     // An empty run requests the outcome of the command before it, so that its sender can detect a loss without sending the commands again.
     const first = run.commands.length === 0 ? run.sequence - 1 : run.sequence;
-    for (let sequence = first; sequence < run.sequence + run.commands.length; sequence++) {
+    const end = this.#observer.wants?.(run.session) === true ? run.sequence + run.commands.length : first;
+    const outcomes: Outcome<Result>[] = [];
+    for (let sequence = first; sequence < end; sequence++) {
       const outcome =
         fresh !== undefined && sequence >= before && sequence - before < fresh.results.length
           ? this.#outcomeOf(fresh, sequence - before)
           : this.#outcomeIn(session, sequence);
-      this.#observer.outcome?.(run.session, sequence, outcome);
+      outcomes.push(outcome);
     }
+    return { session: run.session, first, outcomes };
   }
 
   #sessionOf({ session, sequence }: DecodedRun, index: LogIndex): Session | undefined {
@@ -247,16 +269,22 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   }
 
   /** Applies the commands of a run that come next in their session, and stores their outcomes in case they are sent again. */
-  #applyFresh(
+  *#applyFresh(
     run: DecodedRun,
     { session, entry, place }: { readonly session: Session; readonly entry: Entry; readonly place: number },
-  ): SettledRun | undefined {
+  ): Sliced<SettledRun | undefined> {
     // The commands were encoded for another version. Their sender encodes them again for this one.
     if (this.#rules.matchesVersions && (run.version ?? 1) !== this.version) return undefined;
     const skipped = this.#rules.appliesOnce ? session.next - run.sequence : 0;
     if (skipped < 0 || skipped >= run.commands.length) return undefined;
-    const where = { entry, commandsBefore: this.#commands, first: place, nowMs: this.#nowMs };
-    const settled = this.#machine.run(run.commands, skipped, where);
+    const where = {
+      entry,
+      commandsBefore: this.#commands,
+      first: place,
+      nowMs: this.#nowMs,
+      isLate: () => this.#isLate(),
+    };
+    const settled = yield* this.#machine.run(run.commands, skipped, where);
     session.settle(settled, this.#sessions.limits);
     for (const result of settled.results)
       if (result instanceof StoredError && result.cause !== undefined && !isExpected(result.cause))
@@ -295,6 +323,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   }
 
   query(query: Query): Answer {
+    invariant(!this.isMidEntry, 'the state cannot be queried within an entry');
     const moment = { index: this.#applied.index, isUnused: this.isUnused };
     const { answer, codec } = this.#machine.query(query, moment);
     return (isShareable(answer) ? answer : codec.decode(copyingCodec(codec).encode(answer))) as Answer;
@@ -311,6 +340,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
   }
 
   #header(): Uint8Array {
+    invariant(!this.isMidEntry, 'the state cannot be captured within an entry');
     const held = this.#rules.snapshotHoldsSessions ? this.#sessions : new SessionTable(this.#sessions.limits);
     const switches = this.#rules.snapshotHoldsVersion ? this.#machine.encodeSwitches() : new Uint8Array(0);
     const header = { switches, sessions: held, nowMs: this.#nowMs, commands: this.#commands };
@@ -335,6 +365,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
         free: freeMemory,
       });
       for await (const _ of own);
+      this.#unfinished = undefined;
       this.#sessions = header.sessions;
       this.#nowMs = header.nowMs;
       this.#commands = header.commands;

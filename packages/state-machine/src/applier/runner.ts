@@ -6,6 +6,7 @@ import {
   invariant,
   isThenable,
   onRejection,
+  type Sliced,
   toError,
 } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
@@ -24,6 +25,9 @@ import { randomAt } from './random.ts';
 import type { SettledRun } from './session.ts';
 import { StoredError, type StoredResult } from './stored-result.ts';
 
+/** Number of commands between two readings of the clock. */
+const CLOCK_EVERY = 4;
+
 /** The entry in which commands are applied, and its time. */
 export interface ApplyPlace {
   readonly entry: Pick<Entry, 'index' | 'term'>;
@@ -32,6 +36,8 @@ export interface ApplyPlace {
   /** Position of the first command of the run in its entry. */
   readonly first: number;
   readonly nowMs: number;
+  /** Returns whether the time of the current slice has passed. */
+  readonly isLate: () => boolean;
 }
 
 /** Applies commands to a state machine under the guard. Catches their errors. */
@@ -57,13 +63,14 @@ export class CommandRunner<Command, Result, Query, Answer> {
    * @throws {NondeterminismError} when the guard detects a nondeterministic call.
    * @throws {StateNotRestorableError} when a snapshot could not restore the state.
    */
-  run(encoded: EncodedCommands, skipped: number, place: ApplyPlace): SettledRun {
+  *run(encoded: EncodedCommands, skipped: number, place: ApplyPlace): Sliced<SettledRun> {
     const context = new PlacedContext(place);
     const commands = this.#instance.applyEncoded === undefined ? this.#decode(encoded, skipped) : undefined;
     const results = new Array<StoredResult>(encoded.length - skipped);
     const { index, sequence } = context.movedTo(place.first + skipped);
-    this.#guard.run(() => {
-      for (let at = 0; at < results.length; at++) {
+    let at = 0;
+    const applySome = (): void => {
+      for (const end = Math.min(at + CLOCK_EVERY, results.length); at < end; at++) {
         context.movedTo(place.first + skipped + at);
         try {
           results[at] =
@@ -74,7 +81,11 @@ export class CommandRunner<Command, Result, Query, Answer> {
           results[at] = failed(thrown);
         }
       }
-    });
+    };
+    while (at < results.length) {
+      if (this.#instance.allowsPauses === true && place.isLate()) yield;
+      this.#guard.run(applySome);
+    }
     return { index, sequence, results };
   }
 

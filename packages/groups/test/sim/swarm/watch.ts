@@ -112,6 +112,7 @@ class NodeWatch {
         this.#watch.judge(() => note(context.index, command, result.value()));
         return result;
       },
+      allowsPauses: true,
       query: (query, context) => instance.query(query, context),
       snapshot: () => instance.snapshot(),
       restore: (chunks) => {

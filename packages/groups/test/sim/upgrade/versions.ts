@@ -6,6 +6,7 @@ import type { Group } from '../../../src/group.ts';
 import { createGroupsWith } from '../../../src/groups.ts';
 import type { ConsensusOptions, GroupsTestOptions } from '../../../src/options.ts';
 import { startBase } from '../../support/world.ts';
+import { delayPacedWork } from '../cluster.ts';
 
 interface Numbers {
   readonly ids: number[];
@@ -78,6 +79,7 @@ export interface StartOptions {
 export async function startProgram(host: Host, options: StartOptions): Promise<Running> {
   const { program, bootstrap, storage, rules = {}, watchCore } = options;
   const base = await startBase(host, bootstrap);
+  if (rules.sliceMs === 0) delayPacedWork(host.runtime);
   const groups = createGroupsWith({ ...base, rules, watchCore });
   const close = async (): Promise<void> => {
     await groups.close();

@@ -1,0 +1,101 @@
+import {
+  InvalidArgumentError,
+  requireWaitOptions,
+  throwIfAborted,
+  type WaitOptions,
+  waitFor,
+} from '@mosaik/primitives';
+import { GroupOverloadedError } from './errors.ts';
+import type { Consistency, Queried } from './group.ts';
+import type { Member } from './member/member.ts';
+
+/** Answers the queries of a member. Those that have waited together are spread over several turns of the event loop. */
+export class Queries {
+  readonly #member: Member;
+  readonly #requireOpen: () => void;
+  /** Returns the error for waiting queries once the member has ended. */
+  readonly #end: () => Error | undefined;
+  /** Number of strong queries that are not answered yet. */
+  #strong = 0;
+
+  constructor(member: Member, requireOpen: () => void, end: () => Error | undefined) {
+    this.#end = end;
+    this.#member = member;
+    this.#requireOpen = requireOpen;
+  }
+
+  async run(query: unknown, consistency: Consistency, options: WaitOptions = {}): Promise<Queried<unknown>> {
+    this.#requireOpen();
+    if (consistency !== 'weak' && consistency !== 'strong')
+      throw new InvalidArgumentError('consistency', 'must be "weak" or "strong"', consistency);
+    requireWaitOptions(options);
+    const { startup, works, settings } = this.#member;
+    if (consistency === 'weak') {
+      if (startup.isReadable && works?.applier.isMidEntry === false)
+        return { result: works.applier.query(query), at: works.applier.applied.index };
+      return await this.#answerAfter(
+        () => this.#until('this member has a state to show', () => startup.isReadable, options),
+        query,
+        options,
+      );
+    }
+    if (this.#strong >= settings.maxPendingCommands)
+      throw new GroupOverloadedError(
+        `${this.#strong} strong queries are already pending (maxPendingCommands)`,
+      );
+    this.#strong++;
+    try {
+      return await this.#answerAfter(() => this.#untilFresh(options), query, options);
+    } finally {
+      this.#strong--;
+    }
+  }
+
+  /** A later state of the same log is as good as the one for which `ready` has waited. That of a replaced log may be older. */
+  async #answerAfter(
+    ready: () => Promise<void>,
+    query: unknown,
+    options: WaitOptions,
+  ): Promise<Queried<unknown>> {
+    const member = this.#member;
+    const { querying } = member.options;
+    await ready();
+    const applier = member.works?.applier;
+    while (applier !== undefined && applier === member.works?.applier) {
+      if (querying.pause !== undefined) await querying.pause;
+      else if (applier.isMidEntry)
+        await this.#until('an entry is applied', () => member.works?.applier.isMidEntry !== true, options);
+      else return { result: querying.measure(() => applier.query(query)), at: applier.applied.index };
+      throwIfAborted(options.signal, 'a query');
+      // The state of a failed member must not be used.
+      const end = this.#end();
+      if (end !== undefined) throw end;
+    }
+    this.#requireOpen();
+    return await this.#answerAfter(ready, query, options);
+  }
+
+  #untilFresh({ signal }: WaitOptions): Promise<void> {
+    const { reads, changes } = this.#member;
+    return waitFor<void>('a strong query', signal, (resolve, reject) => {
+      const read = reads.begin(resolve);
+      const unsubscribe = changes.subscribe(() => {
+        try {
+          this.#requireOpen();
+        } catch (thrown) {
+          reject(thrown as Error);
+        }
+      });
+      // The read is requested at the end of this turn of the event loop, together with all others that begin in it.
+      this.#member.works?.replica.poke();
+      return () => {
+        unsubscribe();
+        read.cancel();
+      };
+    });
+  }
+
+  #until(description: string, check: () => boolean, options: WaitOptions): Promise<void> {
+    return this.#member.changes.condition(description, check, this.#end).wait(options);
+  }
+}

@@ -1,0 +1,89 @@
+import { yieldNow } from '@mosaik/primitives';
+import { machine } from '@mosaik/state-machine';
+import { type World, workPerTurn } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { createGroups } from '../../src/groups.ts';
+import { inWorld, startBase } from '../support/world.ts';
+
+const ones = new Array<number>(500).fill(1);
+
+/** Starts the only member of a group whose commands and queries take 1 ms each. */
+async function startSlowGroup(world: World) {
+  const host = world.host('member');
+  const work = workPerTurn(host.runtime, 1);
+  const progress = { commands: 0, queries: 0 };
+  const sum = machine({
+    signature: 'sum',
+    initial: () => ({ sum: 0 }),
+    apply(state, addend: number) {
+      work.count();
+      progress.commands++;
+      state.sum += addend;
+      return state.sum;
+    },
+    query(state, _: null) {
+      work.count();
+      progress.queries++;
+      return state.sum;
+    },
+  });
+  const consensus = { founders: 1, guardDeterminism: false, maxPendingCommands: ones.length };
+  const groups = createGroups(await startBase(host, []));
+  const group = await groups.join({ key: 'slow', machine: sum, consensus, waitUntilCaughtUp: true });
+  const untilBegun = async (kind: keyof typeof progress): Promise<void> => {
+    while (progress[kind] === 0) await yieldNow(host.runtime);
+    expect(progress[kind]).toBeLessThan(ones.length);
+  };
+  return { group, work, progress, untilBegun };
+}
+
+describe('an entry with many slow commands', () => {
+  it('is applied over several turns of the event loop, and no query sees a part of it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, work, untilBegun } = await startSlowGroup(world);
+      const executing = group.executeMany(ones);
+      await untilBegun('commands');
+      const answer = await group.query(null, 'weak');
+      const executed = await executing;
+      expect(answer).toEqual({ result: 500, at: executed[0]?.index });
+      expect(executed.map(({ result }) => result)).toEqual(ones.map((_, index) => index + 1));
+      expect(work.max).toBeLessThan(30);
+    }));
+
+  it('does not keep a query waiting after the group is closed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, untilBegun } = await startSlowGroup(world);
+      const executing = group.executeMany(ones);
+      await untilBegun('commands');
+      const [answer] = await Promise.allSettled([
+        group.query(null, 'weak'),
+        executing,
+        group.close({ signal: AbortSignal.abort() }),
+      ]);
+      expect(answer).toMatchObject({ reason: { code: 'ERR_GROUP_CLOSED' } });
+    }));
+});
+
+describe('slow strong queries that are confirmed together', () => {
+  it('are answered over several turns of the event loop', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, work } = await startSlowGroup(world);
+      await Promise.all(ones.map(() => group.query(null, 'strong')));
+      expect(work.max).toBeLessThan(30);
+    }));
+
+  it('count as pending until their answers, and can be aborted', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, untilBegun, progress } = await startSlowGroup(world);
+      const abort = new AbortController();
+      const ask = () =>
+        Promise.allSettled(ones.map(() => group.query(null, 'strong', { signal: abort.signal })));
+      const first = ask();
+      await untilBegun('queries');
+      const second = ask();
+      abort.abort();
+      expect((await first).at(-1)).toMatchObject({ reason: { code: 'ERR_ABORTED' } });
+      expect((await second).at(-1)).toMatchObject({ reason: { code: 'ERR_GROUP_OVERLOADED' } });
+      expect(progress.queries).toBeLessThan(30);
+    }));
+});

@@ -2,9 +2,10 @@ import { PACED, type Runtime, TurnBudget } from '@mosaik/primitives';
 
 /** Number of changes that all subscribers together receive before other events run. */
 const CHANGES_PER_TURN = 2_048;
-/** Writes do not wait for subscribers. Those that are far behind therefore receive up to this many changes in a turn, for up to 10 ms. */
+/** Writes do not wait for subscribers. Those that are far behind therefore receive up to this many changes in a turn. */
 const CATCH_UP_CHANGES = 8 * CHANGES_PER_TURN;
-const CATCH_UP_MS = 10;
+/** Time after which other events run if the subscribers are slow, in ms. */
+const TURN_MS = 15;
 
 /** A subscriber that waits for a change. */
 interface Waiting {
@@ -18,8 +19,8 @@ export class SubscriberScheduler {
   readonly #budget: TurnBudget;
   readonly #ready = new Set<Waiting>();
   #isRunning = false;
-  /** When the first subscriber that is far behind received a change after the last pause. */
-  #catchUpSinceMs: number | undefined;
+  /** When the first change after the last pause was received. */
+  #sinceMs: number | undefined;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -33,14 +34,11 @@ export class SubscriberScheduler {
 
   /** Counts a change that a subscriber receives. */
   spend(isFarBehind: boolean): void {
-    let cost = 1;
-    if (isFarBehind) {
-      const nowMs = this.#runtime.now();
-      this.#catchUpSinceMs ??= nowMs;
-      cost =
-        nowMs - this.#catchUpSinceMs < CATCH_UP_MS ? CHANGES_PER_TURN / CATCH_UP_CHANGES : CHANGES_PER_TURN;
-    }
-    if (this.#budget.spendItems(cost) !== undefined) this.#catchUpSinceMs = undefined;
+    const nowMs = this.#runtime.now();
+    this.#sinceMs ??= nowMs;
+    const cost = isFarBehind ? CHANGES_PER_TURN / CATCH_UP_CHANGES : 1;
+    const isLate = nowMs - this.#sinceMs >= TURN_MS;
+    if (this.#budget.spendItems(isLate ? CHANGES_PER_TURN : cost) !== undefined) this.#sinceMs = undefined;
   }
 
   /** Calls `serve` later, at a moment when the budget is not used up. */
@@ -56,6 +54,8 @@ export class SubscriberScheduler {
       while (this.isPaused) await this.#budget.pause;
       this.#ready.delete(subscriber);
       subscriber.serve();
+      // Lets earlier subscribers process their changes, so that their time is counted.
+      await Promise.resolve();
     }
     this.#isRunning = false;
   }

@@ -11,6 +11,13 @@ import type { CallBudgets } from '../budgets.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import { LargeMessages } from './large-messages.ts';
 
+/** Numbers of received frames in a run. */
+const RUN_MIN = 4;
+const RUN_MAX = 256;
+/** Time within which the next run must begin in order to be longer, in ms. */
+const QUICK_RUN_MS = 4;
+/** Number of microtasks after a run. This suffices for a few nested async functions. */
+const MICROTASKS = 8;
 /** Number of calls that end with an error in one turn of the event loop. */
 export const FAILURES_PER_TURN = 512;
 
@@ -51,6 +58,8 @@ export class Multiplexer {
   /** Resolves when the link has accepted the last frame that had to wait. */
   #accepted: Promise<void> | undefined;
   #lastId = 0;
+  #runLength = RUN_MIN;
+  #runAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime, budgets: CallBudgets, onUnknown: UnknownFrameHandler) {
     this.budgets = budgets;
@@ -116,14 +125,7 @@ export class Multiplexer {
     this.#link = link;
     this.#flush();
     try {
-      for await (const batch of link.batches(options)) {
-        for (const frame of batch) {
-          const pause = this.budgets.frames.check();
-          if (pause !== undefined) await pause;
-          // Also waits without a promise, so that the time of the code that earlier frames have continued is counted.
-          await this.#take(decodeFrame(frame));
-        }
-      }
+      for await (const batch of link.batches(options)) await this.#takeAll(batch);
     } catch (thrown) {
       if (thrown instanceof DecodeError) void link.close(CloseCode.Malformed, thrown.message);
       else if (!(thrown instanceof LinkEndedError || thrown instanceof AbortedError)) throw thrown;
@@ -138,6 +140,30 @@ export class Multiplexer {
     return inTurns(this.#runtime, this.#calls.values(), (call) => call.lose(reason), {
       perTurn: FAILURES_PER_TURN,
     });
+  }
+
+  /** Handles frames in runs. The handlers and callers that a run has resumed continue before the next one, so that their time is counted. */
+  async #takeAll(frames: readonly Uint8Array[]): Promise<void> {
+    let left = this.#beginRun();
+    for (const frame of frames) {
+      if (left-- === 0) {
+        for (let count = 0; count < MICROTASKS; count++) await Promise.resolve();
+        left = this.#beginRun();
+      }
+      const pause = this.budgets.frames.check();
+      if (pause !== undefined) await pause;
+      const waiting = this.#take(decodeFrame(frame));
+      if (waiting !== undefined) await waiting;
+    }
+  }
+
+  /** Returns the length of the next run. It grows while runs follow each other quickly, because short ones cost a third of the highest rate. */
+  #beginRun(): number {
+    const nowMs = this.#runtime.now();
+    const isQuick = nowMs - this.#runAtMs < QUICK_RUN_MS;
+    this.#runAtMs = nowMs;
+    this.#runLength = isQuick ? Math.min(2 * this.#runLength, RUN_MAX) : RUN_MIN;
+    return this.#runLength;
   }
 
   #take(frame: Frame): Promise<void> | undefined {

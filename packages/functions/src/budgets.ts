@@ -1,6 +1,6 @@
 import { type Runtime, TimeSlices } from '@mosaik/primitives';
 
-const SLICE = { ms: 10, resumed: 256 };
+const SLICE = { ms: 10, resumed: 256, renewsAtOnce: true };
 
 /** Limits the time that the calls of a node take in a turn of the event loop. The parts are separate, so that busy streams do not delay single calls. */
 export interface CallBudgets {

@@ -31,12 +31,14 @@ import type { CallContext, Handler, HandlerOptions } from './handler/handler.ts'
 import { HandlerNode, type RunCall } from './handler/handler-node.ts';
 import { serveCalls } from './handler/serve.ts';
 import { handlerSettings } from './handler/settings.ts';
-import { FAILURES_PER_TURN } from './link/multiplexer.ts';
+import { FAILURES_PER_TURN, type Multiplexer } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
 import { functionMetrics } from './metrics.ts';
 
 /** A peer needs two links. Further ones may open while the previous ones end. */
 const LIMITS = { maxLinks: 4 } as const;
+/** Maximum time for which a closing node refuses the calls that it has received, in ms. */
+const REFUSING_MS = 1_000;
 
 /** The handlers and callers of a node. */
 export class FunctionsNode extends Closable implements Functions {
@@ -50,6 +52,7 @@ export class FunctionsNode extends Closable implements Functions {
   /** Links for calls with streams. Busy streams fill the buffers of a link with thousands of messages, for which other calls would wait. */
   readonly #streamLinks: CallLinks;
   readonly #pending = new InFlightSet<PendingCall>();
+  readonly #served = new Set<Multiplexer>();
   readonly #aborts: TurnBudget;
   readonly #budgets: CallBudgets;
   /** Changes with the catalog, and with the entry and the handlers of this node. */
@@ -178,8 +181,10 @@ export class FunctionsNode extends Closable implements Functions {
   }
 
   protected override async onClose(): Promise<void> {
+    const refusing = this.#refuseReceived();
     // The running calls of the handlers may need other functions until they have ended.
     await inTurns(this.#scope.runtime, this.#running, (handler) => handler.close());
+    await refusing;
     this.#refusesCalls = true;
     const closed = new ClosedError('the functions of this node are closed');
     await inTurns(this.#scope.runtime, this.#pending, (call) => call.abort(closed), {
@@ -187,6 +192,14 @@ export class FunctionsNode extends Closable implements Functions {
     });
     await this.#scope.close();
     this.#changes.close();
+  }
+
+  /** Waits until the calls that have arrived and not begun are refused. Otherwise their callers could not know that they may repeat them. */
+  async #refuseReceived(): Promise<void> {
+    const limit = new AbortController();
+    const timer = this.#scope.after(REFUSING_MS, () => limit.abort());
+    await Promise.allSettled(Array.from(this.#served, (served) => served.drained({ signal: limit.signal })));
+    timer.cancel();
   }
 
   #handlersOf(id: FunctionId): readonly PeerInfo[] {
@@ -200,6 +213,7 @@ export class FunctionsNode extends Closable implements Functions {
     return serveCalls(link, {
       runtime: transport.runtime,
       budgets: this.#budgets,
+      served: this.#served,
       // The handlers of a closing node end over several turns.
       find: (id) => (this.isClosing ? undefined : this.#handlers.get(id)),
       // An entry that is not newer than the known one is refused before its signature is checked.

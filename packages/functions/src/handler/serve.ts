@@ -22,6 +22,8 @@ export interface CallTarget {
 interface ServeOptions {
   readonly runtime: Runtime;
   readonly budgets: CallBudgets;
+  /** Contains the multiplexer of each link while it is served. */
+  readonly served: Set<Multiplexer>;
   readonly find: (id: FunctionId) => CallTarget | undefined;
   /** Adds the signed entry of a caller to the catalog. */
   readonly introduce: (entry: Uint8Array, peer: PeerId) => Promise<void>;
@@ -36,7 +38,8 @@ export async function serveCalls(link: Link<Uint8Array>, options: ServeOptions):
     // Other frames belong to calls that have ended before the caller knew.
     return frame.kind === Kind.Call ? begin(frame, { link, multiplexer, options }) : undefined;
   });
-  await multiplexer.lose(await multiplexer.run(link));
+  options.served.add(multiplexer);
+  await multiplexer.lose(await multiplexer.run(link).finally(() => options.served.delete(multiplexer)));
 }
 
 /** What is known about a call before its request is complete. */
@@ -85,7 +88,7 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   }
   const partFlags = flags & ~(Flag.Traced | Flag.Responses);
   const stream = streamSide(partFlags === Flag.Empty, (flags & Flag.Responses) !== 0);
-  const deadlineMs = options.runtime.now() + remainingMs;
+  const deadlineMs = multiplexer.receivedAtMs + remainingMs;
   const listener = new TargetListener(target, { stream, deadlineMs, trace, peer: link.peer }, options);
   const incoming = new IncomingCall({ id, multiplexer, listener });
   if ((flags & Flag.Continued) !== 0) target.refuseIfFull({ incoming, peer: link.peer });

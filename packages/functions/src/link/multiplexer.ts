@@ -1,10 +1,12 @@
 import {
   AbortedError,
+  abortable,
   DecodeError,
   InFlightMap,
   inTurns,
   type Runtime,
   type WaitOptions,
+  yieldNow,
 } from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
@@ -43,6 +45,8 @@ export type UnknownFrameHandler = (frame: Frame) => Promise<void> | undefined;
 export class Multiplexer {
   /** Total size of the requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
+  /** Monotonic time by which the current frame had arrived. */
+  receivedAtMs = 0;
   readonly budgets: CallBudgets;
   readonly #runtime: Runtime;
   readonly #onUnknown: UnknownFrameHandler;
@@ -58,6 +62,8 @@ export class Multiplexer {
   /** Resolves when the link has accepted the last frame that had to wait. */
   #accepted: Promise<void> | undefined;
   #lastId = 0;
+  /** Pending while received frames are being handled. */
+  #taking: Promise<void> | undefined;
   #runLength = RUN_MIN;
   #runAtMs = Number.NEGATIVE_INFINITY;
 
@@ -125,7 +131,11 @@ export class Multiplexer {
     this.#link = link;
     this.#flush();
     try {
-      for await (const batch of link.batches(options)) await this.#takeAll(batch);
+      for await (const batch of link.batches(options)) {
+        this.#taking = this.#takeAll(batch);
+        await this.#taking;
+        this.#taking = undefined;
+      }
     } catch (thrown) {
       if (thrown instanceof DecodeError) void link.close(CloseCode.Malformed, thrown.message);
       else if (!(thrown instanceof LinkEndedError || thrown instanceof AbortedError)) throw thrown;
@@ -133,6 +143,15 @@ export class Multiplexer {
       void link.close();
     }
     return describeLinkEnd(await link.ended);
+  }
+
+  /** Resolves when the frames that wait for their turn are handled, and their answers are sent. Rejects if the link ends. */
+  async drained(options: WaitOptions): Promise<void> {
+    while (this.#taking !== undefined) {
+      await abortable(this.#taking, 'handling received calls', options);
+      await this.#link?.flushed(options);
+      await yieldNow(this.#runtime);
+    }
   }
 
   /** Ends all calls, because the link has ended or could not be opened. */
@@ -145,6 +164,7 @@ export class Multiplexer {
   /** Handles frames in runs. The handlers and callers that a run has resumed continue before the next one, so that their time is counted. */
   async #takeAll(frames: readonly Uint8Array[]): Promise<void> {
     let left = this.#beginRun();
+    this.receivedAtMs = this.#runAtMs;
     for (const frame of frames) {
       if (left-- === 0) {
         for (let count = 0; count < MICROTASKS; count++) await Promise.resolve();

@@ -54,3 +54,37 @@ describe.each(['server', 'client'] as const)('slow code of the %s lets other eve
       expect(work.max).toBeLessThan(PER_TURN_MAX);
     }));
 });
+
+it('a node that closes during a burst refuses the calls that have not begun, and another handler runs them', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { closing, other, client } = await startNodes(world, 'closing', 'other', 'client');
+    const work = workPerTurn(closing.host.runtime, 1);
+    const begun = Promise.withResolvers<void>();
+    closing.functions.handler(Echo, (request) => {
+      work.count();
+      if (request === 20) begun.resolve();
+      return request;
+    });
+    const echo = client.functions.caller(Echo);
+    await echo(0);
+    const calls = Promise.all(numbers.map((request) => echo(request)));
+    await begun.promise;
+    other.functions.handler(Echo, (request) => request);
+    await closing.functions.close();
+    await closing.transport.close();
+    expect(await calls).toEqual(numbers);
+  }));
+
+it('a call whose deadline passes behind slow ones does not run', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { server, client } = await startNodes(world, 'server', 'client');
+    const work = workPerTurn(server.host.runtime, 1);
+    const handler = server.functions.handler(Echo, (request) => {
+      work.count();
+      return request;
+    });
+    const echo = client.functions.caller(Echo);
+    await echo(0);
+    await Promise.allSettled(numbers.slice(0, 200).map((request) => echo(request, { timeoutMs: 50 })));
+    expect(handler.stats.ended).toBeLessThan(60);
+  }));

@@ -8,6 +8,8 @@ interface SliceLimits {
   readonly ms: number;
   /** Maximum number of paused loops that continue in one turn. */
   readonly resumed: number;
+  /** Whether the first work of a later turn begins a new slice. Otherwise it pauses first, which delays it by a turn. Default false. */
+  readonly renewsAtOnce?: boolean;
 }
 
 /**
@@ -23,6 +25,8 @@ export class TimeSlices {
   readonly #paused = new IndexedQueue<() => void>();
   #renewedAtMs: number;
   #isResuming = false;
+  /** Number of renewals whose turn has not ended. Only counted for `renewsAtOnce`. */
+  #recentRenewals = 0;
 
   constructor(runtime: Runtime, limits: SliceLimits = { ms: 5, resumed: ITEMS_PER_TURN }) {
     this.#limits = limits;
@@ -33,6 +37,10 @@ export class TimeSlices {
   /** Reads the clock. Returns undefined if time is left, and otherwise a promise that resolves when the caller may continue. */
   check(): Promise<void> | undefined {
     if (this.#hasTime) return undefined;
+    if (this.#limits.renewsAtOnce === true && this.#recentRenewals === 0 && !this.#isResuming) {
+      this.#renew();
+      return undefined;
+    }
     const pause = new Promise<void>((resolve) => this.#paused.push(resolve));
     if (!this.#isResuming) void this.#resumeAll();
     return pause;
@@ -40,6 +48,13 @@ export class TimeSlices {
 
   get #hasTime(): boolean {
     return this.#runtime.now() - this.#renewedAtMs < this.#limits.ms;
+  }
+
+  #renew(): void {
+    this.#renewedAtMs = this.#runtime.now();
+    if (this.#limits.renewsAtOnce !== true) return;
+    this.#recentRenewals++;
+    this.#runtime.yieldTo(() => this.#recentRenewals--);
   }
 
   async #resumeAll(): Promise<void> {
@@ -51,7 +66,7 @@ export class TimeSlices {
       for (const event of events) {
         await event;
         const isFirst = event === events[0];
-        if (isFirst) this.#renewedAtMs = this.#runtime.now();
+        if (isFirst) this.#renew();
         if (isFirst || this.#hasTime) this.#paused.shift()?.();
       }
     }

@@ -45,7 +45,7 @@ export class TurnBudget {
     return this.#spentMs < TURN_MS ? this.#pause : this.#beginPause();
   }
 
-  /** Runs synchronous work, and counts its duration. Callers first wait while {@link pause} is pending. */
+  /** Runs synchronous work, and counts its duration. */
   measure<T>(work: () => T): T {
     const startMs = this.#runtime.now();
     try {

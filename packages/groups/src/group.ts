@@ -34,8 +34,8 @@ export interface Queried<Answer> {
  * Consistency of a query.
  *
  * - `strong`: linearizable. The answer includes every command that was acknowledged to any member before the query began. Needs a quorum.
- * - `weak`: the answer is computed at once from what this member has applied. Right after a start, a weak query waits until this member has
- *   caught up. A member that still has its state from an earlier run waits at most two election timeouts.
+ * - `weak`: the answer is computed from what this member has applied, after the entry that it is applying. Right after a start, a weak query
+ *   waits until this member has caught up. A member that still has its state from an earlier run waits at most two election timeouts.
  */
 export type Consistency = 'weak' | 'strong';
 

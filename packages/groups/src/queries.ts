@@ -7,6 +7,7 @@ import {
 } from '@mosaik/primitives';
 import { GroupOverloadedError } from './errors.ts';
 import type { Consistency, Queried } from './group.ts';
+import type { Components } from './member/log-incarnation.ts';
 import type { Member } from './member/member.ts';
 
 /** Answers the queries of a member. Those that have waited together are spread over several turns of the event loop. */
@@ -31,8 +32,11 @@ export class Queries {
     requireWaitOptions(options);
     const { startup, works, settings } = this.#member;
     if (consistency === 'weak') {
-      if (startup.isReadable && works?.applier.isMidEntry === false)
-        return { result: works.applier.query(query), at: works.applier.applied.index };
+      if (startup.isReadable && works?.applier.isMidEntry === false) {
+        const answer = this.#evaluate(works.applier, query);
+        // A loop of weak queries would otherwise never let other events run.
+        return this.#member.options.querying.pause?.then(() => answer) ?? answer;
+      }
       return await this.#answerAfter(
         () => this.#until('this member has a state to show', () => startup.isReadable, options),
         query,
@@ -57,22 +61,49 @@ export class Queries {
     query: unknown,
     options: WaitOptions,
   ): Promise<Queried<unknown>> {
+    while (true) {
+      await ready();
+      const { works } = this.#member;
+      const answer = works && (await this.#answer(works, query, options));
+      if (answer !== undefined) return answer;
+      this.#requireOpen();
+    }
+  }
+
+  /** Answers between two entries, in a turn that has time left. Returns undefined if the log is replaced before that. */
+  async #answer(
+    { applier, replica }: Components,
+    query: unknown,
+    options: WaitOptions,
+  ): Promise<Queried<unknown> | undefined> {
     const member = this.#member;
     const { querying } = member.options;
-    await ready();
-    const applier = member.works?.applier;
-    while (applier !== undefined && applier === member.works?.applier) {
-      if (querying.pause !== undefined) await querying.pause;
-      else if (applier.isMidEntry)
-        await this.#until('an entry is applied', () => member.works?.applier.isMidEntry !== true, options);
-      else return { result: querying.measure(() => applier.query(query)), at: applier.applied.index };
-      throwIfAborted(options.signal, 'a query');
-      // The state of a failed member must not be used.
-      const end = this.#end();
-      if (end !== undefined) throw end;
+    const isCurrent = (): boolean => member.works?.applier === applier;
+    let waits = 0;
+    try {
+      while (isCurrent()) {
+        if (applier.isMidEntry) {
+          waits++;
+          replica.waitingQueries++;
+          await this.#until('an entry is applied', () => !(isCurrent() && applier.isMidEntry), options);
+        } else if (querying.pause !== undefined) await querying.pause;
+        else return this.#evaluate(applier, query);
+        throwIfAborted(options.signal, 'a query');
+        // The state of a failed member must not be used.
+        const end = this.#end();
+        if (end !== undefined) throw end;
+      }
+      return undefined;
+    } finally {
+      replica.waitingQueries -= waits;
     }
-    this.#requireOpen();
-    return await this.#answerAfter(ready, query, options);
+  }
+
+  #evaluate(applier: Components['applier'], query: unknown): Queried<unknown> {
+    return {
+      result: this.#member.options.querying.measure(() => applier.query(query)),
+      at: applier.applied.index,
+    };
   }
 
   #untilFresh({ signal }: WaitOptions): Promise<void> {

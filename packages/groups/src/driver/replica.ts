@@ -87,6 +87,8 @@ export const OUTPUTS_PER_YIELD = 128;
  * frame, and all commands of one turn of the event loop, share one output.
  */
 export class Replica {
+  /** Number of queries that have waited for the end of an entry. The next entry waits for their answers, as they would otherwise starve. */
+  waitingQueries = 0;
   readonly #options: ReplicaOptions;
   readonly #writer: LogWriter;
   /** Committed entries that are not applied yet, because a snapshot is being restored or other events are processed first. */
@@ -313,7 +315,8 @@ export class Replica {
     // Only applying waits for other groups. Delayed messages would cause elections.
     const mustWait = !this.#hasYielded && applying.spendItems() !== undefined;
     this.#hasYielded = false;
-    if (mustWait || applier.isCapturing || (isSwitch(next.data) && !applier.prepareSwitch(next))) {
+    const isBeingRead = applier.isCapturing || (this.waitingQueries > 0 && !applier.isMidEntry);
+    if (mustWait || isBeingRead || (isSwitch(next.data) && !applier.prepareSwitch(next))) {
       this.#yield();
       return;
     }

@@ -378,6 +378,7 @@ export class LogIncarnation {
     if (this.#haveVersionsChanged() || isNew) this.#host.onStatusChanged();
     this.#host.onApplied(index);
     this.#works?.snapshots.applied(index);
+    this.#works?.upgrades.applied();
   }
 
   #haveVersionsChanged(): boolean {

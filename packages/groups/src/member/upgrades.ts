@@ -46,6 +46,7 @@ export class Upgrades {
   /** The last switch that this member proposed. */
   #proposed: { readonly term: Term; readonly version: number } | undefined;
   #isTrying = false;
+  #isReviewDue = false;
   /** Whether the migration was tried on a copy of the state. */
   #hasTried = false;
   #failure: MigrationError | undefined;
@@ -89,12 +90,18 @@ export class Upgrades {
   /** Tries the migration, or starts the switch, if it is time. Must be called regularly. */
   review(): void {
     const { applier, replica } = this.#options;
-    if (applier.version === this.#newest || applier.isUnused) return;
-    if (this.#isTrying || replica.isBusyWithSnapshot || applier.isMidEntry) return;
+    this.#isReviewDue = applier.isMidEntry;
+    if (applier.version === this.#newest || applier.isUnused || applier.isMidEntry) return;
+    if (this.#isTrying || replica.isBusyWithSnapshot) return;
     if (this.#failure !== undefined && !this.#mayRetry) return;
     if (!this.#hasTried || this.#failure !== undefined)
       void this.#try(this.#newest).then(() => this.#options.onReady());
     else if (this.#next() !== undefined) void this.#switch();
+  }
+
+  /** Must be called between entries. With slow commands, few of the regular reviews happen there. */
+  applied(): void {
+    if (this.#isReviewDue) this.review();
   }
 
   get #mayRetry(): boolean {

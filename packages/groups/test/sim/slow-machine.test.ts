@@ -1,4 +1,4 @@
-import { yieldNow } from '@mosaik/primitives';
+import { cborCodec, yieldNow } from '@mosaik/primitives';
 import { machine } from '@mosaik/state-machine';
 import { type World, workPerTurn } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
@@ -8,13 +8,19 @@ import { inWorld, startBase } from '../support/world.ts';
 const ones = new Array<number>(500).fill(1);
 
 /** Starts the only member of a group whose commands and queries take 1 ms each. */
-async function startSlowGroup(world: World) {
+async function startSlowGroup(world: World, { isDecodingSlow = false } = {}) {
   const host = world.host('member');
   const work = workPerTurn(host.runtime, 1);
   const progress = { commands: 0, queries: 0 };
+  const numbers = cborCodec<number>();
+  const decode = (bytes: Uint8Array): number => {
+    if (isDecodingSlow) work.count();
+    return numbers.decode(bytes);
+  };
   const sum = machine({
     signature: 'sum',
     initial: () => ({ sum: 0 }),
+    codecs: { command: { ...numbers, decode } },
     apply(state, addend: number) {
       work.count();
       progress.commands++;
@@ -48,6 +54,16 @@ describe('an entry with many slow commands', () => {
       expect(answer).toEqual({ result: 500, at: executed[0]?.index });
       expect(executed.map(({ result }) => result)).toEqual(ones.map((_, index) => index + 1));
       expect(work.max).toBeLessThan(30);
+    }));
+
+  it('is followed by the next one only after all queries that have waited for it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group, untilBegun } = await startSlowGroup(world);
+      const executing = group.executeMany(ones).then(() => group.executeMany(ones));
+      await untilBegun('commands');
+      const answers = await Promise.all(ones.map(() => group.query(null, 'weak')));
+      expect(new Set(answers.map(({ result }) => result))).toEqual(new Set([500]));
+      await executing;
     }));
 
   it('does not keep a query waiting after the group is closed', () =>
@@ -87,3 +103,17 @@ describe('slow strong queries that are confirmed together', () => {
       expect(progress.queries).toBeLessThan(30);
     }));
 });
+
+it('the commands of an entry are decoded over several turns of the event loop if that is slow', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group, work } = await startSlowGroup(world, { isDecodingSlow: true });
+    await group.executeMany(ones);
+    expect(work.max).toBeLessThan(30);
+  }));
+
+it('a loop of slow weak queries lets other events run', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { group, work } = await startSlowGroup(world);
+    for (const _ of ones) await group.query(null, 'weak');
+    expect(work.max).toBeLessThan(30);
+  }));

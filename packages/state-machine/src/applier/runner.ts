@@ -65,7 +65,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
    */
   *run(encoded: EncodedCommands, skipped: number, place: ApplyPlace): Sliced<SettledRun> {
     const context = new PlacedContext(place);
-    const commands = this.#instance.applyEncoded === undefined ? this.#decode(encoded, skipped) : undefined;
+    let commands: (Command | CommandMalformedError)[] | undefined;
     const results = new Array<StoredResult>(encoded.length - skipped);
     const { index, sequence } = context.movedTo(place.first + skipped);
     let at = 0;
@@ -76,7 +76,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
           results[at] =
             commands === undefined
               ? this.#applyEncoded(encoded.spanAt(skipped + at), context)
-              : this.#apply(commands[at] as Command, context);
+              : this.#apply(commands[at % CLOCK_EVERY] as Command, context);
         } catch (thrown) {
           results[at] = failed(thrown);
         }
@@ -84,6 +84,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
     };
     while (at < results.length) {
       if (this.#instance.allowsPauses === true && place.isLate()) yield;
+      if (this.#instance.applyEncoded === undefined) commands = this.#decode(encoded, skipped + at);
       this.#guard.run(applySome);
     }
     return { index, sequence, results };
@@ -99,11 +100,13 @@ export class CommandRunner<Command, Result, Query, Answer> {
     }
   }
 
+  /** Decodes the next few commands. A schema may take as long as `apply`. */
   #decode(encoded: EncodedCommands, skipped: number): (Command | CommandMalformedError)[] {
     const codec = this.#codecs.command;
     const inPlace = inPlaceOf(codec);
-    const commands = new Array<Command | CommandMalformedError>(encoded.length - skipped);
-    for (let at = skipped; at < encoded.length; at++) {
+    const end = Math.min(skipped + CLOCK_EVERY, encoded.length);
+    const commands = new Array<Command | CommandMalformedError>(end - skipped);
+    for (let at = skipped; at < end; at++) {
       try {
         commands[at - skipped] =
           inPlace === undefined

@@ -151,7 +151,9 @@ export class ChangeSubscription {
       const item = this.#step();
       if (item === undefined) break;
       void this.#budget.spendItems();
-      this.#options.scheduler.spend(this.#backlog > BACKLOG_MAX);
+      const isHalfFull =
+        this.#backlog > DELAYED_BACKLOG_MAX / 2 || this.#backlogBytes > BACKLOG_BYTES_MAX / 2;
+      this.#options.scheduler.spend(this.#backlog > BACKLOG_MAX, isHalfFull && this.#overflow === undefined);
       if (item !== UNCHANGED) return item;
     }
     return undefined;

@@ -24,7 +24,7 @@ import { conditionEndingLater, rejectLater } from './end-later.ts';
 import { HandleLeases } from './handle-leases.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
-import { reportIfSlow } from './slow-wait.ts';
+import { explainMigrationWait, reportIfSlow } from './slow-wait.ts';
 import { TiedEntries } from './tied-entries.ts';
 import { writeAgain } from './write-again.ts';
 
@@ -133,13 +133,7 @@ export class CollectionsReplica {
   why(): GroupReason {
     const reason = this.group.why();
     if (reason.code === 'ok' && this.#migrationWaits > 0 && !this.isMigrated)
-      return {
-        ...reason,
-        code: 'version',
-        text: `the values still have version ${this.state.dataVersion}, and this process writes version ${this.#dataVersion}`,
-        remedy:
-          'upgrade or close the processes with the earlier version; a process that was killed counts until forgetAfterMs has passed',
-      };
+      return { ...reason, ...explainMigrationWait(this.group.stats) };
     if (reason.code !== 'noQuorum' || this.group.durability !== 'memory') return reason;
     const remedy =
       'restore the connection, or start these processes again if they store the collection on disk. Only if they had it in memory, call recover() in one that still has it open: it keeps its data, and the others join it';

@@ -1,4 +1,5 @@
-import { createLog, type Runtime, type Timer } from '@mosaik/primitives';
+import type { GroupReason, GroupStats } from '@mosaik/groups';
+import { createLog, type Runtime, shortId, type Timer } from '@mosaik/primitives';
 import type { CollectionReason } from '../collection.ts';
 
 /** Time after which a wait is reported, in ms. */
@@ -34,4 +35,15 @@ function countReport(runtime: Pick<Runtime, 'now'>): number {
     last !== undefined && nowMs - last.sinceMs < REPORT_AFTER_MS ? last : { sinceMs: nowMs, count: 0 };
   reports.set(runtime, current);
   return ++current.count;
+}
+
+/** Explains why writes wait although the group works. */
+export function explainMigrationWait({ version }: GroupStats): Pick<GroupReason, 'code' | 'text' | 'remedy'> {
+  const peers = version.awaited.map((peer) => shortId(peer)).join(', ');
+  if (peers === '') return { code: 'version', text: 'the nodes are converting the values', remedy: 'wait' };
+  return {
+    code: 'version',
+    text: `these nodes are not ready for version ${version.own} of the definition: ${peers}`,
+    remedy: 'upgrade or close them; a process that was killed counts until forgetAfterMs has passed',
+  };
 }

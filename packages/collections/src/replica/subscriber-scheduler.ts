@@ -6,6 +6,8 @@ const CHANGES_PER_TURN = 2_048;
 const CATCH_UP_CHANGES = 8 * CHANGES_PER_TURN;
 /** Time after which other events run if the subscribers are slow, in ms. */
 const TURN_MS = 15;
+/** The same time if a subscriber is about to lose changes. Longer turns slow down the writers, and this stays below the timeouts of groups. */
+const URGENT_TURN_MS = 200;
 
 /** A subscriber that waits for a change. */
 interface Waiting {
@@ -33,11 +35,11 @@ export class SubscriberScheduler {
   }
 
   /** Counts a change that a subscriber receives. */
-  spend(isFarBehind: boolean): void {
+  spend(isFarBehind: boolean, isUrgent: boolean): void {
     const nowMs = this.#runtime.now();
     this.#sinceMs ??= nowMs;
     const cost = isFarBehind ? CHANGES_PER_TURN / CATCH_UP_CHANGES : 1;
-    const isLate = nowMs - this.#sinceMs >= TURN_MS;
+    const isLate = nowMs - this.#sinceMs >= (isUrgent ? URGENT_TURN_MS : TURN_MS);
     if (this.#budget.spendItems(isLate ? CHANGES_PER_TURN : cost) !== undefined) this.#sinceMs = undefined;
   }
 

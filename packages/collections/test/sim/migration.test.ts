@@ -52,7 +52,11 @@ describe('a new version of a definition', () => {
       const writes = [users.set('ann', ann), users.set('bob', bob)];
       await world.sleep(20_000);
       expect(users.why().code).toBe('version');
-      expect(alerts).toEqual([expect.stringMatching(/"users" wait .* Remedy: upgrade or close/)]);
+      expect(alerts).toEqual([
+        expect.stringMatching(
+          /"users" wait .* version 2 of the definition: [0-9a-f]+\. Remedy: upgrade or close/,
+        ),
+      ]);
       await old.close();
       await Promise.all(writes);
       expect(users.why().code).toBe('ok');

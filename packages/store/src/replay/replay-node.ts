@@ -102,6 +102,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       description: `the replay of ${definition.name} is caught up`,
       closed: `the replay of ${definition.name} is closed`,
     });
+    const createdMs = begin.kind === 'end' ? Math.max(0, Math.floor(discovery.wallNow())) : undefined;
     this.replicas = new Replicas({
       scope: scope.child('replicas'),
       reach,
@@ -110,7 +111,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       store: options.store,
       ticketRules: definition.producersNeed,
       includesSelf,
-      sinceMs: begin.kind === 'since' ? begin.sinceMs : undefined,
+      sinceMs: begin.kind === 'since' ? begin.sinceMs : createdMs,
       maxBusyMs: settings.maxBusyMs,
     });
     scope.onClose(this.replicas.changes.subscribe(() => this.#evaluate()));
@@ -267,7 +268,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const newFrom = newFromOf(offers);
     const isLate = scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
     const mayHaveMissed = isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
-    if (mayHaveMissed && (kind === 'start' || !Number.isFinite(newFrom))) return 0;
+    const isOldRemoved = kind !== 'start' && (Number.isFinite(newFrom) || sinceOf(offers) > firstOf(offers));
+    if (mayHaveMissed && !isOldRemoved) return 0;
     return Math.min(firstOf(offers), newFrom);
   }
 

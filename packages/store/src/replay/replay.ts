@@ -21,7 +21,8 @@ import type { Cursor } from './cursor.ts';
  * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
  * removed from them is reported as a gap. Otherwise this holds from 10 s after the begin, for logs that were written since the begin.
  *
- * If a producer calls `retain` after the replay was created, its new data is delivered or reported as a gap, also with `'end'`.
+ * If a producer calls `retain` after the replay was created, its new data is delivered or reported as a gap, also with `'end'`. This does not
+ * hold within the time that a request to the producer takes.
  */
 export type ReplayFrom =
   | 'start'

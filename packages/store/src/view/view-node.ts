@@ -285,7 +285,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#replay = replay;
     try {
       // The batches are small, because other events only run between them.
-      for await (const run of replay.recordBatches({ signal, maxRecords: 32 }))
+      for await (const run of replay.recordBatches({ signal, maxRecords: 16 }))
         if (!(await this.#takeAll(run, signal))) return;
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;

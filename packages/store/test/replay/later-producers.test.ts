@@ -79,3 +79,18 @@ describe.each(['start', 'end', { since: 0 }] as const)('a replay from %j', (from
       expect(replay.stats).toMatchObject({ gaps: 0, datums: from === 'end' ? 0 : 2 });
     }));
 });
+
+it('a replay from the end reports no gap if an unreachable producer has only removed older data', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second, reader } = await startNodes(world, 'first', 'second', 'reader');
+    const cut = world.faults.isolate(second.host);
+    await sendBurst(first);
+    const { producer } = await sendBurst(second);
+    await world.sleep(1_000);
+    const replay = reader.store.replay(Numbers, { from: 'end' });
+    await takeToMark(replay);
+    await world.sleep(60_000);
+    await producer.send(10);
+    cut.heal();
+    expect(await takeUntil(replay, () => true)).toMatchObject([{ type: 'datum' }]);
+  }));

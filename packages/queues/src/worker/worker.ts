@@ -51,6 +51,8 @@ export interface SharedByWorkers {
 }
 
 const STARTS_PER_TURN = 128;
+/** Number of handlers that start between two readings of the clock. */
+const STARTS_AT_ONCE = 8;
 const COMMANDS_PER_TURN = 64;
 /** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
 const RESULT_BYTES_MAX = 2 * 1024 * 1024;
@@ -199,11 +201,14 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
       };
       const postponed: Job[] = [];
-      await this.#options.starts.forEach(this.#received.splice(0), (job) => {
+      const start = (job: Job): void => {
         if (!this.#isWaiting(job, lease)) return;
         if (postponed.length > 0 || !lease.canStart) postponed.push(job);
         else this.#start(job, options);
-      });
+      };
+      const jobs = this.#received.splice(0);
+      for (let first = 0; first < jobs.length; first += STARTS_AT_ONCE)
+        await this.#options.starts.forEach(jobs.slice(first, first + STARTS_AT_ONCE), start);
       if (postponed.length === 0) continue;
       // The worker had no jobs for a while, and does not know how old the lease is.
       await lease.renew();

@@ -19,8 +19,8 @@ export class SendBudget extends TurnBudget {
   /** Datums since the last reading of the clock. */
   #untimed = 0;
   #clockEvery = CLOCK_EVERY_MIN;
-  /** Time of the first reading since the last pause. */
-  #sinceMs: number | undefined;
+  /** The reading from which the time counts, and whether no other events have run since. */
+  #slice: { readonly sinceMs: number; readonly isSameTurn: boolean } | undefined;
 
   constructor(runtime: Runtime) {
     super(runtime, DATUMS_PER_TURN);
@@ -35,7 +35,7 @@ export class SendBudget extends TurnBudget {
       this.#untimed >= this.#clockEvery && this.#isLate() ? DATUMS_PER_TURN : count,
     );
     if (pause === undefined) return undefined;
-    this.#sinceMs = undefined;
+    this.#slice = undefined;
     this.#clockEvery = CLOCK_EVERY_MIN;
     return pause;
   }
@@ -43,8 +43,18 @@ export class SendBudget extends TurnBudget {
   #isLate(): boolean {
     const nowMs = this.#runtime.now();
     this.#untimed = 0;
-    if (this.#sinceMs !== undefined) this.#clockEvery = Math.min(2 * this.#clockEvery, CLOCK_EVERY);
-    this.#sinceMs ??= nowMs;
-    return nowMs - this.#sinceMs >= SENDING_MS;
+    if (this.#slice !== undefined && nowMs - this.#slice.sinceMs < SENDING_MS) {
+      this.#clockEvery = Math.min(2 * this.#clockEvery, CLOCK_EVERY);
+      return false;
+    }
+    if (this.#slice?.isSameTurn === true) return true;
+    // The producers may have been idle. A needless pause of `sendMany` would make `trySend` fail.
+    const slice = { sinceMs: nowMs, isSameTurn: true };
+    this.#slice = slice;
+    this.#clockEvery = CLOCK_EVERY_MIN;
+    this.#runtime.yieldTo(() => {
+      slice.isSameTurn = false;
+    });
+    return false;
   }
 }

@@ -1,4 +1,4 @@
-import { systemRuntime } from '@mosaik/primitives';
+import { systemRuntime, yieldNow } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { SendBudget } from '../../src/producer/send-budget.ts';
 
@@ -18,4 +18,13 @@ it.each([
     return count;
   };
   expect([await sendUntilPause(), await sendUntilPause()]).toEqual([expected.datums, expected.datums]);
+});
+
+it('producers do not pause because of the time in which they were idle', async () => {
+  let nowMs = 0;
+  const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });
+  for (; nowMs < 10_000; nowMs += 20) {
+    expect(budget.spendDatum(100)).toBeUndefined();
+    await yieldNow(systemRuntime);
+  }
 });

@@ -26,6 +26,8 @@ interface ProposalsOptions {
   readonly wallNow: () => number;
   /** Returns the highest applied index. */
   readonly applied: () => number;
+  /** Whether more than this number of committed entries wait for a slow state machine. */
+  readonly isBehind?: (entries: number) => boolean;
 }
 
 /** The records that a leader has received and not yet proposed. Combines records of many members into few entries. */
@@ -58,6 +60,8 @@ export class Proposals {
   /** Proposes the waiting records, unless it is better to collect more. */
   flush(): void {
     this.#measure();
+    // Faster members would otherwise add to the backlog of this leader without a limit, and all later commands would wait for it.
+    if (this.#options.isBehind?.(ENTRIES_IN_FLIGHT) === true) return;
     while (this.#bytes > 0 && this.#isDue()) if (!this.#proposeOne()) return;
   }
 

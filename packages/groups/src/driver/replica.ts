@@ -1,13 +1,10 @@
 import { PACED, type Runtime, TurnBudget, toError } from '@mosaik/primitives';
 import type {
-  CatchUpNeed,
   CommittedRange,
   Configuration,
-  ConfigurationInForce,
   ConfigurationResult,
   ConfirmedRead,
   Entry,
-  Leadership,
   LogIndex,
   MemberId,
   Message,
@@ -23,25 +20,7 @@ import type {
 import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 import { type Applier, isSwitch } from '@mosaik/state-machine/applier';
 import { LogWriter } from './log-writer.ts';
-
-/** Receives the events of a replica. All methods are called synchronously and must not throw. */
-export interface ReplicaObserver {
-  send(message: Message): void;
-  /** Called just before the core's output is taken: the last opportunity to propose commands for it. */
-  beforeOutput(): void;
-  onLeadership(leadership: Leadership): void;
-  onConfiguration(configuration: ConfigurationInForce): void;
-  onCatchUp(need: CatchUpNeed): void;
-  /** The state machine has applied all entries up to this index. */
-  onApplied(index: LogIndex): void;
-  /** The state was replaced by a snapshot. Outcomes of commands may have been skipped. */
-  onRestored(index: LogIndex): void;
-  /** The state machine has applied the index of these reads. */
-  onReads(contexts: readonly number[]): void;
-  onRefusedReads(contexts: readonly number[]): void;
-  /** The replica has failed and stopped. No method is called after this one. */
-  onFailed(error: Error): void;
-}
+import type { ReplicaObserver } from './observer.ts';
 
 export interface ReplicaOptions {
   readonly raft: Raft;
@@ -111,6 +90,8 @@ export class Replica {
   #commit: LogIndex;
   #applied: LogIndex;
   #appliedBytes = 0;
+  /** Monotonic time since which each entry has needed several slices. */
+  #slowSinceMs: number | undefined;
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
@@ -146,6 +127,13 @@ export class Replica {
   /** Size of the entries that were applied since the log was opened, in bytes. */
   get appliedBytes(): number {
     return this.#appliedBytes;
+  }
+
+  /** Returns since when the state machine has been slow, if more than this number of committed entries wait for it. */
+  behindSinceMs(entries: number): number | undefined {
+    return this.#slowSinceMs !== undefined && this.status.commit - this.#applied > entries
+      ? this.#slowSinceMs
+      : undefined;
   }
 
   get isOver(): boolean {
@@ -322,7 +310,9 @@ export class Replica {
     }
     const entries = this.#nextEntries();
     const beganAtMs = runtime.now();
+    const isResumed = applier.isMidEntry;
     applier.apply(entries, () => runtime.now() - beganAtMs >= sliceMs);
+    this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
     void applying.spendMs(runtime.now() - beganAtMs);
     const count = applier.applied.index - this.#applied;
     for (const { data } of this.#backlog.splice(0, count)) this.#appliedBytes += data.length;

@@ -326,10 +326,15 @@ function explainElection({ leading, peers, works }: Member): Cause {
   return { code: 'electing', text: 'no leader is known', remedy, sinceMs: leading.sinceMs };
 }
 
+/** Number of entries that may wait for a slow state machine before this is reported. The commands of a single burst take fewer. */
+const LAG_ENTRIES = 512;
+
 /** Reports how far this member is behind. The numbers show whether it makes progress. */
 function explainLag(member: Member): Cause | undefined {
   const { startup, lineages } = member;
-  const sinceMs = startup.isCaughtUp ? member.works?.fetcher.activeSinceMs : lineages.startedAtMs;
+  const behindSinceMs =
+    member.works?.fetcher.activeSinceMs ?? member.works?.replica.behindSinceMs(LAG_ENTRIES);
+  const sinceMs = startup.isCaughtUp ? behindSinceMs : lineages.startedAtMs;
   if (sinceMs === undefined) return undefined;
   const { applied, commit } = member.works?.replica ?? {};
   const text = `catching up: applied ${applied}, committed at least ${commit}`;

@@ -275,6 +275,7 @@ export class LogIncarnation {
       // Corrected if most clocks agree that this one is wrong.
       wallNow: () => this.#host.options.discovery.wallNow(),
       applied: () => replica.applied,
+      isBehind: (entries) => replica.behindSinceMs(entries) !== undefined,
     });
     const server = new CatchUpServer({ runtime, log: opened, replica, leases });
     const upgrades = new Upgrades({

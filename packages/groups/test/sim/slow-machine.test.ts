@@ -4,6 +4,7 @@ import { type World, workPerTurn } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { createGroups } from '../../src/groups.ts';
 import { inWorld, startBase } from '../support/world.ts';
+import { isFormed, leaderOf, startNode } from './cluster.ts';
 
 const ones = new Array<number>(500).fill(1);
 
@@ -117,3 +118,34 @@ it('a loop of slow weak queries lets other events run', () =>
     for (const _ of ones) await group.query(null, 'weak');
     expect(work.max).toBeLessThan(30);
   }));
+
+describe('a member that applies commands more slowly than the others', () => {
+  /** Lets a fast member write one entry after the other, which is full if the slow member leads. Returns the group of the slow member. */
+  async function writeBeside(world: World, role: 'leader' | 'follower') {
+    const consensus = { founders: 3, compareStateEvery: 0 };
+    const [own, others] =
+      role === 'leader' ? (['normal', { reluctant: 3 }] as const) : ([{ reluctant: 3 }, 'normal'] as const);
+    const slow = await startNode(world, 'slow', { consensus, leadership: own, rules: { sliceMs: 0 } });
+    const options = { consensus, leadership: others, bootstrap: ['sim://slow'] };
+    const writer = await startNode(world, 'writer', options);
+    const nodes = [slow, writer, await startNode(world, 'third', options)];
+    await world.until(() => isFormed(nodes, 3) && (leaderOf(nodes) === slow) === (role === 'leader'));
+    const commands = ones
+      .slice(0, 120)
+      .map((value, index) => ({ put: 'k'.repeat(index >= 116 && role === 'leader' ? 4_096 : 1), value }));
+    for (let count = 0; count < (role === 'leader' ? 20 : 700); count++)
+      await writer.group.executeMany(commands);
+    return slow.group;
+  }
+
+  it('slows down the writers if it leads', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { committed, applied } = (await writeBeside(world, 'leader')).log().value;
+      expect(committed - applied).toBeLessThan(5);
+    }));
+
+  it('reports that it is catching up if it follows', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      expect((await writeBeside(world, 'follower')).why().code).toBe('catchingUp');
+    }));
+});

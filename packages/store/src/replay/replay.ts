@@ -19,7 +19,8 @@ import type { Cursor } from './cursor.ts';
  * - a cursor: where another replay stopped.
  *
  * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
- * removed from them is reported as a gap. Otherwise this holds from 10 s after the begin, for logs that were written since the begin.
+ * removed from them is reported as a gap. Otherwise this holds from 10 s after the begin, for logs that were written since the begin
+ * by the wall clocks. Such a gap may include data from before the begin.
  *
  * If a producer calls `retain` after the replay was created, its new data is delivered or reported as a gap, also with `'end'`. This does not
  * hold within the time that a request to the producer takes.

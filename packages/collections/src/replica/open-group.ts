@@ -269,8 +269,9 @@ export class OpenGroup {
     await joining;
     // Throws if the old group was joined again.
     await recovered;
+    // Reads must show the recovered copy before its lineage changes. Otherwise the previous copy would count as discarded.
+    await replica.fresh();
     // Begins a new lineage, because positions of lost writes are used again.
-    await replica.loaded({});
     for (const [part, { kind, limits }] of replica.state.collections.entries().take(1))
       await replica.create([{ in: part, kind, limits }], {});
   }

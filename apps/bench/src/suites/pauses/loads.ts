@@ -1,4 +1,15 @@
-import { type JobQueue, map, type Network, priorityQueue, queue, register, space, stream } from 'mosaik';
+import {
+  fn,
+  type JobQueue,
+  machine,
+  map,
+  type Network,
+  priorityQueue,
+  queue,
+  register,
+  space,
+  stream,
+} from 'mosaik';
 import { inTurns, systemRuntime } from 'mosaik/primitives';
 import { sqlite } from 'mosaik/sqlite';
 import { memory } from 'mosaik/store';
@@ -57,6 +68,26 @@ export const loads: Readonly<Record<string, Load>> = {
       return () => tasks.takeMax({ count: 5_000 });
     },
   },
+  'slow-calls-2000': {
+    async prepare(node) {
+      const Count = fn<number, number>('count');
+      const { rows } = initialRows();
+      node.functions.handler(Count, (value) => countIn({ rows }, value));
+      const count = node.functions.caller(Count);
+      await count(0);
+      return () => Promise.all(range(2_000).map((value) => count(value)));
+    },
+  },
+  'slow-machine-2000': {
+    async prepare(node) {
+      const scan = machine({ signature: 'bench.scan', initial: initialRows, apply: countIn, query: countIn });
+      const group = await node.groups.join({ key: 'scan', machine: scan, waitUntilCaughtUp: true, ...ALONE });
+      return async () => {
+        await group.executeMany(range(2_000));
+        await Promise.all(range(2_000).map((value) => group.query(value, 'strong')));
+      };
+    },
+  },
   'workers-1000': {
     async prepare(node) {
       const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
@@ -108,6 +139,15 @@ export const loads: Readonly<Record<string, Load>> = {
     await node.store.view(Numbers, sum).when().reaches(100);
   }),
 };
+
+function initialRows(): { rows: number[] } {
+  return { rows: range(50_000) };
+}
+
+/** Stands for code of an application that takes about half a millisecond. */
+function countIn({ rows }: { rows: number[] }, value: number): number {
+  return rows.filter((row) => row === value).length;
+}
 
 function openMap(node: Network, file: string) {
   return node.collections.open(map<string>('large'), { ...ALONE, storage: sqlite(file) });

@@ -8,6 +8,7 @@ import type {
   MachineCodecs,
   MachineInstance,
   QueryContext,
+  SnapshotChunks,
   StateChunks,
   StateMachine,
 } from './machine.ts';
@@ -51,7 +52,7 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
    * wait for any other iterable, such as `{ [Symbol.iterator]: () => encode(copy) }` or an async one. It must read only a copy that was made
    * during the call. An async generator function is therefore refused.
    */
-  snapshot?(state: State): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  snapshot?(state: State): SnapshotChunks;
   /** Restores the state from the chunks of `snapshot`, and must read all of them. Required if `snapshot` is defined. */
   restore?(chunks: StateChunks): Promise<State>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
@@ -166,7 +167,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
     return requireSynchronous('query', ask(this.#state, query, context));
   }
 
-  snapshot(): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
+  snapshot(): SnapshotChunks {
     const { snapshot } = this.#definition;
     return snapshot === undefined
       ? (this.#stateCheck as StateCheck).encode(this.#state)

@@ -38,6 +38,12 @@ export interface QueryContext {
   readonly index: LogIndex;
 }
 
+/** The chunks of a captured state. */
+export type SnapshotChunks = (AsyncIterable<Uint8Array> | Iterable<Uint8Array>) & {
+  /** Called when a chunk has been copied. Freeing its memory saves garbage collections while a large state is written. */
+  free?(chunk: Uint8Array): void;
+};
+
 /** The chunks from which a state is restored. */
 export interface StateChunks extends AsyncIterable<Uint8Array> {
   /** Frees the memory of a chunk that the state does not refer to. This saves garbage collections while a large state is restored. */
@@ -77,7 +83,7 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
    * must not affect them: copy a small state, and keep a large one in a structure that can be cloned cheaply. Equal states must produce
    * equal bytes on all members, so that a member can fetch one snapshot from several others.
    */
-  snapshot(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  snapshot(): SnapshotChunks;
   /** Replaces the state by one that `snapshot` returned, in the same chunks. */
   restore(chunks: StateChunks): Promise<void>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */

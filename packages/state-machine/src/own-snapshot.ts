@@ -1,7 +1,7 @@
 /** Runs the functions `snapshot` and `restore` of a definition. A mistake in them would otherwise lose the state without an error. */
 import { InvalidArgumentError, requireSynchronous, typeText } from '@mosaik/primitives';
-import type { StateChunks } from './machine.ts';
-import { type CapturedPiece, type Chunks, LiveChunks } from './state-pieces.ts';
+import type { SnapshotChunks, StateChunks } from './machine.ts';
+import { type CapturedPiece, LiveChunks } from './state-pieces.ts';
 import { requireState } from './upgrade.ts';
 
 /** Size of the chunks of an iterator after which other events run. */
@@ -18,7 +18,7 @@ export function requireSnapshotFunction(snapshot: unknown): void {
 }
 
 /** Returns the chunks of a state. An iterator may read the state later, so commands have to wait until it has ended. */
-export function chunksOf<State>(snapshot: (state: State) => Chunks, state: State): Chunks {
+export function chunksOf<State>(snapshot: (state: State) => SnapshotChunks, state: State): SnapshotChunks {
   const chunks = requireSynchronous('snapshot', snapshot(state));
   if (typeof chunks !== 'object' || chunks === null)
     throw new InvalidArgumentError('snapshot', 'must return a list of chunks', typeText(chunks));

@@ -44,9 +44,6 @@ type StatePiece =
 
 const CREATE: readonly (() => Container)[] = [() => ({}), () => [], () => new Map(), () => new Set()];
 
-/** The chunks of a state, as `snapshot` returns them. */
-export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-
 /** The chunks of a piece. They do not depend on the state any more, but may be encoded only when they are read. */
 export interface CapturedPiece {
   readonly chunks: Iterable<Uint8Array>;

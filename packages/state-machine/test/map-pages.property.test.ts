@@ -1,7 +1,8 @@
 import { ByteWriter, DecodeError, encodeCbor, freeMemory, spanOf, textCodec } from '@mosaik/primitives';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { keyValue } from '../src/builtin/map.ts';
+import { MapPage } from '../src/builtin/map-page.ts';
 import type { ApplyContext } from '../src/machine.ts';
 
 interface Stored {
@@ -43,7 +44,16 @@ const change = fc.oneof(
   { weight: 2, arbitrary: fc.record({ keys, length: fc.constant(undefined) }) },
 );
 
-type Change = typeof change extends fc.Arbitrary<infer T> ? T : never;
+interface Change {
+  readonly keys: {
+    readonly prefix: string;
+    readonly first: number;
+    readonly count: number;
+    readonly step: number;
+  };
+  /** Length of the values. Undefined deletes the keys. */
+  readonly length: number | undefined;
+}
 type Instance = ReturnType<ReturnType<typeof keyValue<string>>['create']>;
 
 /** Writes or deletes keys in both maps. */
@@ -59,6 +69,21 @@ function applyTo(map: Instance, model: Model, { keys: some, length }: Change, ve
     if (value === undefined) model.delete(key);
     else model.set(key, { value, version });
   }
+}
+
+/** Captures a snapshot. Each step compares one of its chunks with the model as it is now, and frees the chunk. */
+function readerOf(map: Instance, model: Model): Generator<void, void, void> {
+  const chunks = map.snapshot();
+  let rest = snapshotOf(model);
+  return (function* () {
+    for (const chunk of chunks as Iterable<Uint8Array>) {
+      expect(rest.subarray(0, chunk.length).equals(chunk)).toBe(true);
+      rest = rest.subarray(chunk.length);
+      chunks.free?.(chunk);
+      yield;
+    }
+    expect(rest.length).toBe(0);
+  })();
 }
 
 function expectRanges(map: Instance, model: Model): void {
@@ -107,6 +132,51 @@ describe('the replicated map with many pages', () => {
       }),
       { numRuns: 30 },
     );
+  });
+
+  it('keeps the state of each snapshot while commands run between its chunks, and other snapshots are abandoned', () => {
+    const few = fc.record({
+      keys: keys.map((some) => ({ ...some, prefix: '', count: some.count % 8 })),
+      length: fc.constantFrom(undefined, 1, 700, 900),
+    });
+    const action = fc.oneof({ weight: 8, arbitrary: few }, change, {
+      weight: 6,
+      arbitrary: fc.tuple(fc.constantFrom('begin', 'read', 'read', 'abandon'), fc.nat()),
+    });
+    fc.assert(
+      fc.property(fc.array(action, { maxLength: 60, size: 'max' }), (actions) => {
+        const map = keyValue<string>().create();
+        const model: Model = new Map();
+        applyTo(map, model, { keys: { prefix: '', first: 0, count: 400, step: 1 }, length: 700 }, 1);
+        const readers = [readerOf(map, model)];
+        const reading = {
+          begin: () => readers.push(readerOf(map, model)),
+          read: (place: number) => readers[place % readers.length]?.next(),
+          abandon: (place: number) => readers[place % readers.length]?.return(),
+        };
+        for (const [index, each] of actions.entries()) {
+          if (Array.isArray(each)) reading[each[0]](each[1]);
+          else applyTo(map, model, each, 2 + index);
+        }
+        for (const reader of [...readers, readerOf(map, model)]) reader.toArray();
+      }),
+      { numRuns: 100 },
+    );
+  });
+
+  it('copies a page that a snapshot has not read only after many changes', () => {
+    const map = keyValue<string>().create();
+    const model: Model = new Map();
+    const write = (count: number, step: number): void =>
+      applyTo(map, model, { keys: { prefix: '', first: 0, count, step }, length: 1_000 }, 1);
+    write(2_000, 1);
+    map.snapshot();
+    using copies = vi.spyOn(MapPage.prototype, 'slice');
+    write(50, 40);
+    expect(copies).not.toHaveBeenCalled();
+    // The same key, again and again.
+    write(1_000, 0);
+    expect(copies).toHaveBeenCalledOnce();
   });
 
   it.for([[['b', 'a']], [['a', 'a']], [['k'.repeat(20_000)]]])(

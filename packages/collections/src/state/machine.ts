@@ -1,4 +1,10 @@
-import type { ApplyContext, MachineInstance, StateMachine } from '@mosaik/groups';
+import type {
+  ApplyContext,
+  MachineInstance,
+  SnapshotChunks,
+  StateChunks,
+  StateMachine,
+} from '@mosaik/groups';
 import { cborCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
@@ -37,11 +43,11 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
     return null;
   }
 
-  snapshot(): Iterable<Uint8Array> {
+  snapshot(): SnapshotChunks {
     return captureState(this.state);
   }
 
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async restore(chunks: StateChunks): Promise<void> {
     const restored = await restoreState(chunks);
     restored.dataVersion = this.state.dataVersion;
     const before = this.state;

@@ -1,4 +1,5 @@
-import { cborEncoder, DecodeError, decodeCbor, validateSync } from '@mosaik/primitives';
+import type { SnapshotChunks, StateChunks } from '@mosaik/groups';
+import { cborEncoder, DecodeError, decodeCbor, freeMemory, validateSync } from '@mosaik/primitives';
 import { concatBytes } from '@noble/hashes/utils.js';
 import * as v from 'valibot';
 import { collectionKind, limits } from './command.ts';
@@ -64,8 +65,13 @@ const chunk = v.variant('type', [
 type WholeChunk = Exclude<v.InferOutput<typeof chunk>, { type: 'part' }>;
 
 /** Captures a state; the chunks may be read while the state changes. */
-export function captureState(state: GroupState): Iterable<Uint8Array> {
-  return chunksOf(state.clone()).flatMap(partsOf);
+export function captureState(state: GroupState): SnapshotChunks & Iterable<Uint8Array> {
+  return Object.assign(chunksOf(state.clone()).flatMap(partsOf), { free: freeChunk });
+}
+
+/** Small chunks share their memory with other encoded values. */
+function freeChunk(chunk: Uint8Array): void {
+  if (chunk.length >= CHUNK_BYTES) freeMemory(chunk);
 }
 
 function* partsOf(bytes: Uint8Array): Generator<Uint8Array, void, undefined> {
@@ -77,7 +83,7 @@ function* partsOf(bytes: Uint8Array): Generator<Uint8Array, void, undefined> {
 }
 
 /** Decodes chunks, and joins those that were divided. */
-async function* decodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<WholeChunk, void, void> {
+async function* decodeChunks(chunks: StateChunks): AsyncGenerator<WholeChunk, void, void> {
   const decode = (bytes: Uint8Array) => validateSync(chunk, decodeCbor(bytes, UNLIMITED));
   const parts: Uint8Array[] = [];
   for await (const bytes of chunks) {
@@ -87,11 +93,13 @@ async function* decodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
       if (decoded.isLast) decoded = decode(concatBytes(...parts.splice(0)));
     }
     if (decoded.type !== 'part') yield decoded;
+    // A table copies its records. Rows may refer to their chunk.
+    if (decoded.type === 'records') chunks.free?.(bytes);
   }
 }
 
 /** @throws {DecodeError} when the chunks are not a valid snapshot. */
-export async function restoreState(chunks: AsyncIterable<Uint8Array>): Promise<GroupState> {
+export async function restoreState(chunks: StateChunks): Promise<GroupState> {
   const state = new GroupState();
   let current: StoredCollection | undefined;
   for await (const part of decodeChunks(chunks)) {
@@ -143,7 +151,11 @@ function* chunksOf({
 }
 
 function* chunksOfTable(table: Table): Generator<Uint8Array, void, void> {
-  for (const records of table.records()) yield encode({ type: 'records', ...records });
+  for (const records of table.records()) {
+    const chunk = encode({ type: 'records', ...records });
+    freeMemory(records.bytes);
+    yield chunk;
+  }
 }
 
 function* chunksOfRows(all: Iterable<Row>): Generator<Uint8Array, void, void> {

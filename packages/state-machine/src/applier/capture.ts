@@ -1,5 +1,6 @@
 import { PACED, type Runtime, yieldNow } from '@mosaik/primitives';
-import { type CapturedPiece, type Chunks, LiveChunks } from '../state-pieces.ts';
+import type { SnapshotChunks } from '../machine.ts';
+import { type CapturedPiece, LiveChunks } from '../state-pieces.ts';
 
 /** Reads large states in steps, between which other events run. */
 export class Captures {
@@ -17,7 +18,7 @@ export class Captures {
   }
 
   /** Begins to read a state. Other chunks do not depend on it, and are returned unchanged. */
-  begin(state: Chunks): Chunks {
+  begin(state: SnapshotChunks): SnapshotChunks {
     if (!(state instanceof LiveChunks)) return state;
     return this.#runtime === undefined ? [...state] : this.#inSteps(state, this.#runtime);
   }

@@ -20,7 +20,7 @@ import {
   nonceText,
 } from '../commands.ts';
 import { createGuard, type DeterminismGuard, noGuard } from '../guard.ts';
-import type { StateMachine } from '../machine.ts';
+import type { SnapshotChunks, StateMachine } from '../machine.ts';
 import { LiveChunks } from '../state-pieces.ts';
 import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
@@ -333,7 +333,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     return this.#snapshotOf(this.#captures.begin(this.#machine.instance.snapshot()));
   }
 
-  #snapshotOf(state: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AppliedSnapshot {
+  #snapshotOf(state: SnapshotChunks): AppliedSnapshot {
     invariant(!this.#isRestoring, 'the state cannot be captured while a snapshot is being restored');
     const chunks = writeStream(this.#header(), state, this.#chunkBytes);
     return { position: this.#applied, chunks };

@@ -10,6 +10,7 @@ import {
   yieldNow,
 } from '@mosaik/primitives';
 import { SnapshotFormatError } from '../errors.ts';
+import type { SnapshotChunks } from '../machine.ts';
 
 /** Maximum size of a chunk that a state machine returns, in bytes. Creating a snapshot with a larger chunk fails. */
 const MACHINE_CHUNK_BYTES_MAX = 16 * 1024 * 1024;
@@ -30,7 +31,7 @@ const LENGTH_BYTES = 4;
 /** Writes a header and the chunks of a state machine as chunks of `chunkBytes`. The last one may be shorter. */
 export async function* writeStream(
   header: Uint8Array,
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  chunks: SnapshotChunks,
   chunkBytes: number,
 ): AsyncGenerator<Uint8Array, void, void> {
   const splitter = new ChunkSplitter(chunkBytes);
@@ -54,6 +55,7 @@ export async function* writeStream(
     }
     yield* splitter.push(lengthBytes(chunk.length + 1));
     yield* splitter.push(chunk);
+    chunks.free?.(chunk);
   }
   yield* splitter.push(lengthBytes(0));
   yield* splitter.rest();

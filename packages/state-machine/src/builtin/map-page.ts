@@ -3,6 +3,7 @@ import {
   copySpan,
   freeMemory,
   readVarint,
+  spanOf,
   varintBytes,
   writeVarint,
 } from '@mosaik/primitives';
@@ -24,14 +25,22 @@ export interface MapRecord {
   readonly value: ByteSpan;
 }
 
+/** The previous value of a key that did not exist. No encoded value is empty. */
+const ABSENT = spanOf(new Uint8Array(0));
+
 /**
  * Consecutive records of the replicated map in one buffer, in the order of their keys and in the format of snapshots:
  *
  *     length of the key | key | version | length of the value | value      (numbers as varints)
+ *
+ * While a snapshot has yet to read the page, an undo log keeps the previous record of each change. With a copy of the page instead, random
+ * writes of 1 KiB allocated 30 times their size.
  */
 export class MapPage {
-  /** Number of snapshots that have not read this page yet. It must not change while there are any. */
-  readers = 0;
+  /** Number of snapshots that have not read this page yet. */
+  #readers = 0;
+  /** The previous records, in the order of the changes. */
+  #undoLog: MapPage | undefined;
   /** The memory, and the position at which varints are read. */
   readonly #cursor: { bytes: Uint8Array; offset: number };
   /** Offset of each record, followed by the end of the last one. */
@@ -53,6 +62,49 @@ export class MapPage {
 
   get isTooLarge(): boolean {
     return !this.#fits(0, this.size);
+  }
+
+  /** Whether a copy should replace the page before it changes, because that takes less memory than a longer undo log. */
+  get needsCopy(): boolean {
+    if (this.#readers === 0) return false;
+    const log = this.#undoLog;
+    return this.size <= 1 || (log !== undefined && 2 * log.startOf(log.size) > this.startOf(this.size));
+  }
+
+  /** Keeps the current records for a snapshot. Returns the position in the undo log that {@link MapPage.release} needs. */
+  retain(): number {
+    this.#readers++;
+    return this.#undoLog?.size ?? 0;
+  }
+
+  /** Ends a {@link MapPage.retain}. `read` receives the records of that time, which are valid until it returns. */
+  release(position: number, read?: (page: MapPage) => void): void {
+    const log = this.#undoLog;
+    if (log === undefined || log.size === position) read?.(this);
+    else if (read !== undefined) {
+      const page = this.slice();
+      for (let index = log.size - 1; index >= position; index--) page.#undo(log.recordAt(index));
+      read(page);
+      page.#free();
+    }
+    if (--this.#readers > 0 || log === undefined) return;
+    log.#free();
+    this.#undoLog = undefined;
+  }
+
+  #undo(previous: MapRecord): void {
+    const found = this.find(previous.key);
+    if (previous.value.start === previous.value.end) this.remove(found);
+    else this.write(found, previous);
+  }
+
+  #logChange(previous: MapRecord): void {
+    this.#undoLog ??= new MapPage();
+    this.#undoLog.write(~this.#undoLog.size, previous);
+  }
+
+  #free(): void {
+    freeMemory(this.#cursor.bytes);
   }
 
   /** Returns the offset of a record. For `size`, it is the end of the last one. */
@@ -123,6 +175,8 @@ export class MapPage {
 
   /** Replaces or inserts a record. `found` is the result of {@link MapPage.find} for its key. */
   write(found: number, { key, version, value }: MapRecord): void {
+    if (this.#readers > 0)
+      this.#logChange(found < 0 ? { key, version, value: ABSENT } : this.recordAt(found));
     const index = found < 0 ? ~found : found;
     if (found < 0) this.#starts.splice(index, 0, this.startOf(index));
     const keyLength = key.end - key.start;
@@ -137,6 +191,7 @@ export class MapPage {
   }
 
   remove(index: number): void {
+    if (this.#readers > 0) this.#logChange(this.recordAt(index));
     this.#resize(index, 0);
     this.#starts.splice(index, 1);
   }
@@ -156,10 +211,10 @@ export class MapPage {
     return [...this.parts(from, middle), ...this.parts(middle, to)];
   }
 
-  /** Like {@link MapPage.parts}, and frees the memory of this page. */
+  /** Like {@link MapPage.parts}, and frees the memory of this page unless a snapshot needs it. */
   divide(): MapPage[] {
     const parts = this.parts();
-    freeMemory(this.#cursor.bytes);
+    if (this.#readers === 0) this.#free();
     return parts;
   }
 

@@ -3,10 +3,11 @@ import {
   type ByteSpan,
   ByteWriter,
   DecodeError,
+  freeMemory,
   SlabAllocator,
   textCodec,
 } from '@mosaik/primitives';
-import type { StateChunks } from '../machine.ts';
+import type { SnapshotChunks, StateChunks } from '../machine.ts';
 import { KEY_BYTES_MAX, MapPage, type MapRecord } from './map-page.ts';
 
 /** Target size of a snapshot chunk, in bytes. A chunk ends with the record that exceeds it. */
@@ -18,7 +19,7 @@ const CHUNK_MEMORY_BYTES = CHUNK_BYTES + 4 * 1024;
  * The state of the replicated map: records in the order of their keys, in pages. With objects for each key, garbage collections of a million
  * keys paused the event loop for hundreds of milliseconds.
  *
- * Invariant: no page is empty, unless it is the only one. A page that a snapshot has to read is replaced, never modified.
+ * Invariant: no page is empty, unless it is the only one.
  */
 export class MapState {
   readonly #pages: MapPage[];
@@ -69,11 +70,14 @@ export class MapState {
   }
 
   /** Captures the state. The chunks may be read while it changes. Equal states have equal chunks, however their pages are divided. */
-  snapshot(): Iterable<Uint8Array> {
-    for (const page of this.#pages) page.readers++;
-    const chunks = chunksOf(this.#pages.toReversed());
+  snapshot(): SnapshotChunks & Iterable<Uint8Array> {
+    const pages = this.#pages.toReversed();
+    const chunks = chunksOf(
+      pages,
+      pages.map((page) => page.retain()),
+    );
     // Commands would wait for an iterator.
-    return { [Symbol.iterator]: () => chunks };
+    return { [Symbol.iterator]: () => chunks, free: freeMemory };
   }
 
   /** @throws {DecodeError} */
@@ -115,7 +119,7 @@ export class MapState {
   }
 
   #writable(place: number): MapPage {
-    if (this.#pageAt(place).readers > 0) this.#pages[place] = this.#pageAt(place).slice();
+    if (this.#pageAt(place).needsCopy) this.#pages[place] = this.#pageAt(place).slice();
     return this.#pageAt(place);
   }
 }
@@ -131,20 +135,28 @@ function readKeyAfter(previous: string | undefined, reader: ByteReader): string 
   return key;
 }
 
-/** Reads and releases pages, beginning with the last one in the list. */
-function* chunksOf(pages: MapPage[]): Generator<Uint8Array, void, void> {
+/** Reads and releases retained pages, beginning with the last one in the list. `positions` are those in their undo logs. */
+function* chunksOf(pages: MapPage[], positions: number[]): Generator<Uint8Array, void, void> {
+  const full: Uint8Array[] = [];
   let writer = new ByteWriter(CHUNK_MEMORY_BYTES);
-  for (let page = pages.pop(); page !== undefined; page = pages.pop()) {
+  const read = (page: MapPage): void => {
     let from = 0;
     for (let to = 1; to <= page.size; to++) {
       if (writer.length + page.startOf(to) - page.startOf(from) < CHUNK_BYTES) continue;
       writer.raw(page.bytesOf(from, to));
       from = to;
-      yield writer.finish();
+      full.push(writer.finish());
       writer = new ByteWriter(CHUNK_MEMORY_BYTES);
     }
     writer.raw(page.bytesOf(from, page.size));
-    page.readers--;
+  };
+  try {
+    while (pages.length > 0) {
+      pages.pop()?.release(positions.pop() as number, read);
+      yield* full.splice(0);
+    }
+  } finally {
+    for (const page of pages) page.release(0);
   }
   if (writer.length > 0) yield writer.finish();
 }

@@ -1,4 +1,4 @@
-import { IndexedQueue } from '@mosaik/primitives';
+import { freeMemory, IndexedQueue } from '@mosaik/primitives';
 import type { Entry, LogIndex } from '@mosaik/raft';
 
 /** Segments grow from the first size to the full one, because most groups of a node are idle. */
@@ -64,4 +64,9 @@ export class EntryMemory {
 /** Returns an entry that was kept, with data that stays valid. */
 export function copyEntry({ index, term, kind, data }: Entry): Entry {
   return { index, term, kind, data: data.length > ENTRY_BYTES_MAX ? data : data.slice() };
+}
+
+/** Frees the memory of an entry that {@link copyEntry} has returned. */
+export function freeCopy({ data }: Entry): void {
+  if (data.length > 0 && data.length <= ENTRY_BYTES_MAX) freeMemory(data);
 }

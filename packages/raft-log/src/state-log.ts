@@ -3,6 +3,7 @@ import type { Entry, LogIndex, SnapshotMeta, Term } from '@mosaik/raft';
 import { bytesOf } from './batch.ts';
 import { ChunkReader } from './chunk-reader.ts';
 import { ChunkVerifier } from './chunk-verifier.ts';
+import { freeCopy } from './entry-memory.ts';
 import type { KeptSnapshot, LogState } from './log-state.ts';
 import { StagedSnapshot } from './stage.ts';
 import type {
@@ -102,6 +103,10 @@ export class StateLog extends Closable implements LogStorage {
   async read(range: ReadRange): Promise<readonly Entry[]> {
     this.#requireOpen();
     return this.#state.read(range, this.#where);
+  }
+
+  free(entries: readonly Entry[]): void {
+    for (const entry of entries) freeCopy(entry);
   }
 
   async stageSnapshot(meta: SnapshotMeta, options: StageOptions = {}): Promise<SnapshotStage> {

@@ -1,4 +1,12 @@
-import { createLog, type GroupId, PACED, type PeerId, type Runtime, yieldNow } from '@mosaik/primitives';
+import {
+  ClosedError,
+  createLog,
+  type GroupId,
+  PACED,
+  type PeerId,
+  type Runtime,
+  yieldNow,
+} from '@mosaik/primitives';
 import {
   type Configuration,
   decodeConfiguration,
@@ -21,6 +29,7 @@ import {
 import type { Applier } from '@mosaik/state-machine/applier';
 import { decodeLineage, encodeLineage, type Lineage } from '../wire/lineage.ts';
 import { incarnationOf, memberId } from '../wire/member.ts';
+import type { SnapshotPacer } from './snapshot-pacer.ts';
 
 const log = createLog('groups:log');
 
@@ -30,8 +39,8 @@ const READ_BYTES = 4 * 1024 * 1024;
 const READ_ENTRIES = 4_096;
 
 /**
- * Number of chunks that are written in one transaction. With one, a log can grow faster than the snapshot is written. With many, other writes
- * wait for them.
+ * Maximum number of chunks that are written in one transaction. With one, a log can grow faster than the snapshot is written. With many,
+ * other writes wait for them.
  */
 const CHUNKS_TOGETHER = 8;
 
@@ -210,13 +219,21 @@ export async function* inSlices(
 }
 
 /** A state of the state machine that is written as a snapshot. */
-interface Capture {
+export interface Capture {
   readonly meta: SnapshotMeta;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly runtime: Runtime;
+  /** Default: the snapshot is written as fast as possible. */
+  readonly pacer?: SnapshotPacer;
+  /** Returns whether the rest of a large snapshot is no longer needed. */
+  readonly isAbandoned?: () => boolean;
 }
 
-/** Writes a snapshot of the state machine and makes it the current one. Entries remain until they are pruned. Returns its size in bytes. */
+/**
+ * Writes a snapshot of the state machine and makes it the current one. Entries remain until they are pruned. Returns its size in bytes.
+ *
+ * @throws {ClosedError} when the snapshot was abandoned. The previous one then stays.
+ */
 export async function writeSnapshot(opened: LogStorage, lineage: Lineage, capture: Capture): Promise<number> {
   await using stage = await opened.stageSnapshot(capture.meta);
   await stage.write(encodeLineage(lineage));
@@ -226,8 +243,15 @@ export async function writeSnapshot(opened: LogStorage, lineage: Lineage, captur
     chunks = [];
     await Promise.all(together.map((chunk) => stage.write(chunk)));
   };
-  for await (const chunk of inSlices(capture.chunks, capture.runtime))
-    if (chunks.push(chunk) === CHUNKS_TOGETHER) await write();
+  let bytes = 0;
+  for await (const chunk of inSlices(capture.chunks, capture.runtime)) {
+    bytes += chunk.length;
+    const isAhead = capture.pacer?.isAhead(bytes) === true;
+    if (chunks.push(chunk) < CHUNKS_TOGETHER && !isAhead) continue;
+    if (capture.isAbandoned?.() === true) throw new ClosedError('the snapshot is no longer needed');
+    await write();
+    if (isAhead) await capture.pacer?.rest();
+  }
   await write();
   return (await stage.commit()).bytes;
 }

@@ -1,12 +1,13 @@
 import { createLog, type Runtime, toError } from '@mosaik/primitives';
-import type { LogIndex, SnapshotMeta } from '@mosaik/raft';
+import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage } from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
 import type { RetentionLeases } from '../catch-up/retention-leases.ts';
 import type { Replica } from '../driver/replica.ts';
 import type { ConsensusSettings } from '../options.ts';
 import type { Lineage } from '../wire/lineage.ts';
-import { writeSnapshot } from './log-recovery.ts';
+import { type Capture, writeSnapshot } from './log-recovery.ts';
+import { SnapshotPacer } from './snapshot-pacer.ts';
 
 const log = createLog('groups:snapshots');
 
@@ -75,6 +76,11 @@ export class Snapshots {
     return Math.max(1, this.#bytes / 2 / LOG_BYTES);
   }
 
+  /** Number of entries between snapshots. With a power of two, members whose snapshots have different sizes still use mostly the same indices. */
+  get #every(): number {
+    return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(this.#factor));
+  }
+
   /** Prevents new snapshots until the returned object is disposed. Returns undefined while a snapshot is being written. */
   lock(): Disposable | undefined {
     if (this.#isLocked) return undefined;
@@ -90,16 +96,16 @@ export class Snapshots {
    * Takes a snapshot if one is due. All members take them at the same indices, so that a member can fetch one snapshot from several others.
    */
   applied(index: LogIndex): void {
-    const { replica, settings, applier } = this.#options;
+    const { replica, applier } = this.#options;
     const isLarge = this.bytesLeft <= 0;
-    // With a power of two, members whose snapshots have different sizes still take most of them at the same indices.
-    const every = settings.snapshotEvery * 2 ** Math.floor(Math.log2(this.#factor));
+    const every = this.#every;
     const isDue = isLarge || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
     // After a switch to another version of the state machine, a snapshot is due at once: earlier entries need the earlier version.
     if (!isDue && applier.versionSince <= this.#lastIndex) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
+    const pace = this.#paceAfter(this.#lastIndex);
     // Large entries are only kept since the previous snapshot.
     const unneeded = isLarge ? this.#lastIndex : 0;
     this.#lastIndex = index;
@@ -107,7 +113,29 @@ export class Snapshots {
     const unpruned = this.#recent.filter((snapshot) => snapshot.index > this.#pruned);
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
-    this.#writing = this.#write(meta, chunks, unneeded);
+    this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
+  }
+
+  /** Returns how fast to write the snapshot that follows the one at `previous`, and when to give it up. */
+  #paceAfter(previous: number): Pick<Capture, 'pacer' | 'isAbandoned'> {
+    const { runtime, replica, applier } = this.#options;
+    // A program that has only the new version of the state machine cannot start without this snapshot.
+    const isUrgent = (): boolean => applier.versionSince > previous;
+    const dueBytes = (): number => (isUrgent() || replica.isOver ? Number.POSITIVE_INFINITY : this.#dueBytes);
+    return {
+      pacer: new SnapshotPacer({ runtime, applied: () => applier.applied.index, dueBytes }),
+      // Each process completes one snapshot. Otherwise the log of a program that runs only briefly would never be pruned.
+      isAbandoned: () => replica.isOver && this.taken > 0 && !isUrgent(),
+    };
+  }
+
+  /** How much of the newest snapshot must be written by now, so that it is complete halfway to the next one. */
+  get #dueBytes(): number {
+    const { applied } = this.#options.applier;
+    const logBytes = LOG_BYTES * this.#factor;
+    const progress = Math.max(1 - this.bytesLeft / logBytes, (applied.index - this.#lastIndex) / this.#every);
+    const stateBytes = 2 * logBytes;
+    return 2 * progress * stateBytes;
   }
 
   /**
@@ -126,11 +154,12 @@ export class Snapshots {
     await this.#writing;
   }
 
-  async #write(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, unneeded: number): Promise<void> {
+  async #write(capture: Omit<Capture, 'runtime'>, unneeded: number): Promise<void> {
+    const { meta } = capture;
     const { log: opened, lineage, replica, runtime } = this.#options;
     this.#isLocked = true;
     try {
-      this.#bytes = await writeSnapshot(opened, lineage, { meta, chunks, runtime });
+      this.#bytes = await writeSnapshot(opened, lineage, { ...capture, runtime });
       this.taken++;
       const upTo = this.#prunable(meta.index, unneeded);
       if (upTo > this.#pruned && !replica.isOver) {

@@ -9,7 +9,7 @@ import type { SuiteContext } from '../../suite.ts';
 /** What holds the state: the built-in `keyValue`, a map of the collections, or a user's state machine with a `Map`. */
 export type StateKind = 'keyValue' | 'map' | 'machine';
 
-interface Setup {
+export interface Setup {
   readonly kind: StateKind;
   /** Number of keys. Each value has 1 KiB. */
   readonly keys: number;
@@ -87,15 +87,24 @@ async function measureLargeState(context: SuiteContext, state: State): Promise<R
   );
 }
 
-async function measureJoin({ kind, keys, storage }: Setup, writes: number): Promise<Figures> {
-  await using stack = new AsyncDisposableStack();
+/** Returns a function that starts a process for a member. The processes and their files are removed with `stack`. */
+export async function memberStarter(
+  stack: AsyncDisposableStack,
+  { kind, storage }: Setup,
+): Promise<(name: string, bootstrap: string) => Promise<Child>> {
   const folder = stack.use(await createFolder());
-  const start = async (name: string, bootstrap: string): Promise<Child> => {
+  return async (name, bootstrap) => {
     const file = storage === 'sqlite' ? join(folder.path, `${name}.db`) : '';
     return stack.use(
       await startChild(new URL('./large-state-member.ts', import.meta.url), [name, bootstrap, kind, file]),
     );
   };
+}
+
+async function measureJoin(setup: Setup, writes: number): Promise<Figures> {
+  const { keys } = setup;
+  await using stack = new AsyncDisposableStack();
+  const start = await memberStarter(stack, setup);
   /** Returns the longest pause since the last call. */
   const pauseOf = async (child: Child): Promise<number> => {
     await child.cpuSeconds();

@@ -8,6 +8,7 @@ import { largeStateNames, measureLargeStates } from './large-state.ts';
 import { measureMembers, membersGrowth, membersNames } from './members.ts';
 import { measureRates, rateNames } from './rates.ts';
 import { sideNames, sideResults, startSides } from './sides.ts';
+import { measureSnapshots, snapshotNames } from './snapshots.ts';
 
 /** Pending commands in pipelined runs. From 256 on, etcd was not faster on the test machine. */
 const IN_FLIGHT = 1_024;
@@ -84,7 +85,13 @@ function isExtra(name: string): boolean {
 }
 
 /** Results that are measured with their own processes. */
-const apart: readonly string[] = [ARRAYS_NAME, ...membersNames, ...crowdNames, ...largeStateNames];
+const apart: readonly string[] = [
+  ARRAYS_NAME,
+  ...membersNames,
+  ...crowdNames,
+  ...largeStateNames,
+  ...snapshotNames,
+];
 
 /** Failover depends only on the servers, so it is measured with one client. */
 function namesOf({ about: { name } }: Measurement): string[] {
@@ -113,6 +120,7 @@ export const groupsSuite: Suite = {
     await context.measure(membersNames, () => measureMembers(context));
     await context.measure(crowdNames, () => measureCrowds(context));
     await measureLargeStates(context);
+    await measureSnapshots(context);
   },
 };
 

@@ -4,8 +4,10 @@ import {
   type DecodeOptions,
   decodeCbor,
   EncodeError,
+  freeMemory,
   RestorableParts,
 } from '@mosaik/primitives';
+import type { StateChunks } from './machine.ts';
 import { type Container, DEPTH_MAX, isContainer, PIECE_VALUES, ValueCounter } from './value-counter.ts';
 
 /** The decoder accepts everything that the encoder wrote, because the sizes of commands, results and snapshots are limited elsewhere. */
@@ -20,6 +22,8 @@ const { encode } = cborEncoder(STATE_LIMITS);
 
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
+/** Smaller encodings may share their memory with others. */
+const FREED_BYTES_MIN = 1024;
 
 /*
  * A small state is one CBOR item. A large one is a sequence of pieces, each of which is a CBOR array:
@@ -44,7 +48,7 @@ type StatePiece =
 
 const CREATE: readonly (() => Container)[] = [() => ({}), () => [], () => new Map(), () => new Set()];
 
-/** The chunks of a piece. They do not depend on the state any more, but may be encoded only when they are read. */
+/** The chunks of a piece. Each has its own memory. They do not depend on the state any more, but may be encoded only when they are read. */
 export interface CapturedPiece {
   readonly chunks: Iterable<Uint8Array>;
   /** Approximate time that reading the piece from the state has taken, as a share of the time for encoding a full piece. */
@@ -87,13 +91,15 @@ function encodedNow(piece: StatePiece, effort: number): CapturedPiece {
 }
 
 function* chunksOf(piece: () => StatePiece): Generator<Uint8Array, void, void> {
-  const parts = [...split(encode(piece()))];
+  const encoded = encode(piece());
+  const parts = [...split(encoded)];
   for (const [index, part] of parts.entries()) {
     const chunk = new Uint8Array(1 + part.length);
     chunk[0] = index < parts.length - 1 ? PIECE_CONTINUES : PIECE_ENDS;
     chunk.set(part, 1);
     yield chunk;
   }
+  if (encoded.length >= FREED_BYTES_MIN) freeMemory(encoded);
 }
 
 /** The items of a container for the next piece. */
@@ -210,15 +216,18 @@ function* otherItemsOf(
  *
  * @throws {DecodeError} when they are malformed.
  */
-export async function decodeState(chunks: AsyncIterable<Uint8Array>): Promise<object> {
+export async function decodeState(chunks: StateChunks): Promise<object> {
   let parts: Uint8Array[] = [];
   let isWhole: boolean | undefined;
   const builder = new Builder();
   for await (const chunk of chunks) {
     isWhole ??= chunk[0] !== PIECE_ENDS && chunk[0] !== PIECE_CONTINUES;
-    parts.push(isWhole ? chunk : chunk.subarray(1));
+    parts.push(chunk);
     if (isWhole || chunk[0] === PIECE_CONTINUES) continue;
-    builder.take(decodeCbor(joined(parts), STATE_LIMITS) as StatePiece);
+    const piece = joined(parts.map((part) => part.subarray(1)));
+    builder.take(decodeCbor(piece, STATE_LIMITS) as StatePiece);
+    freeMemory(piece);
+    for (const part of parts) chunks.free?.(part);
     parts = [];
   }
   return isWhole === false ? builder.finish() : (decodeCbor(joined(parts), STATE_LIMITS) as object);

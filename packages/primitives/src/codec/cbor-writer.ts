@@ -1,3 +1,4 @@
+import { freeMemory } from '../memory.ts';
 import { SlabAllocator } from '../slab-allocator.ts';
 import {
   ARGUMENT_FOLLOWS,
@@ -221,6 +222,7 @@ export class CborWriter {
     // The memory doubles for encodings that grow in small steps. A large value gets about the size it needs.
     const larger = new Uint8Array(needed + Math.min(needed, Math.max(FIRST_BYTES, 2 * this.#end)));
     larger.set(this.#bytes.subarray(0, this.#end));
+    if (this.#bytes.length > REUSED_BYTES_MAX) freeMemory(this.#bytes);
     this.#bytes = larger;
     this.#view = viewOf(larger);
   }

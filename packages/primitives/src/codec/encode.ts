@@ -46,7 +46,7 @@ export interface CborEncoder {
  * another class becomes a plain object with its own fields. `requireLossless` detects these. Numbers are encoded as integers of up to 32
  * bits, or as 64-bit floats. The order of keys is preserved, so equal objects may have different encodings; see `encodeCanonical`.
  *
- * The result is never written again, but may share its underlying buffer with other results.
+ * The result is never written again. If it has less than 1 KiB, it may share its underlying buffer with other results.
  *
  * @throws {EncodeError} with the path to the value, for functions, symbols, errors, regular expressions, platform objects (such as a Blob
  * or a Promise), strings with a lone surrogate, the key `__proto__`, bigints of more than 2,048 bits, and values that exceed the default

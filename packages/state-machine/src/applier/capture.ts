@@ -1,4 +1,4 @@
-import { PACED, type Runtime, yieldNow } from '@mosaik/primitives';
+import { freeMemory, PACED, type Runtime, yieldNow } from '@mosaik/primitives';
 import type { SnapshotChunks } from '../machine.ts';
 import { type CapturedPiece, LiveChunks } from '../state-pieces.ts';
 
@@ -23,17 +23,18 @@ export class Captures {
     return this.#runtime === undefined ? [...state] : this.#inSteps(state, this.#runtime);
   }
 
-  #inSteps(state: LiveChunks, runtime: Runtime): AsyncIterable<Uint8Array> {
+  #inSteps(state: LiveChunks, runtime: Runtime): SnapshotChunks {
     const reading = this.#read(state, runtime);
     // The reader of the chunks gets the error.
     reading.catch(() => {});
-    return (async function* () {
+    const chunks = (async function* () {
       const pieces = (await reading).reverse();
       for (let piece = pieces.pop(); piece !== undefined; piece = pieces.pop()) {
         yield* piece.chunks;
         await yieldNow(runtime, PACED);
       }
     })();
+    return Object.assign(chunks, { free: freeMemory });
   }
 
   async #read(state: LiveChunks, runtime: Runtime): Promise<CapturedPiece[]> {

@@ -29,6 +29,7 @@ import type {
 import { checked, decodeEntries, encodeEntries, withChecksum } from './layout.ts';
 import type { OpenedState, OpenWork, Value, Work } from './messages.ts';
 import type { WorkerPort } from './pool.ts';
+import { Removals } from './removals.ts';
 
 /** A snapshot in the database, its number, and how many readers it has. */
 interface Held extends SnapshotRecord {
@@ -57,6 +58,7 @@ export class SqliteLog extends Closable implements LogStorage {
   readonly #port: WorkerPort;
   readonly #fullSince: OpenWork['fullSince'];
   readonly #shape: LogMetadata;
+  readonly #removals: Removals;
   #snapshot: Held | undefined;
   #stage: StagedSnapshot | undefined;
   #nextSnapshot: number;
@@ -68,6 +70,11 @@ export class SqliteLog extends Closable implements LogStorage {
     this.#where = where;
     this.#port = port;
     this.#fullSince = fullSince;
+    this.#removals = new Removals({
+      runtime: systemRuntime,
+      step: (removal) => port.send(removal),
+      isClosing: () => this.isClosing,
+    });
     this.incarnation = opened.incarnation;
     this.#nextSnapshot = opened.nextSnapshot;
     if (opened.snapshot !== undefined) {
@@ -108,6 +115,7 @@ export class SqliteLog extends Closable implements LogStorage {
     const run = first && last && bytes && { first: first.index, last: last.index, bytes };
     const size = bytesOf(entries);
     this.#pendingBytes += size;
+    this.#removals.added(size);
     try {
       const work = { kind: 'append', hardState, truncateFrom, run, commit, addresses } as const;
       await this.#port.send(work, bytes?.buffer);
@@ -146,6 +154,7 @@ export class SqliteLog extends Closable implements LogStorage {
     this.#stage = new StagedSnapshot(meta, verifier, {
       write: (position, bytes) => {
         this.#requireOpen();
+        this.#removals.added(bytes.length);
         const own = bytes.buffer.byteLength === bytes.byteLength ? bytes : bytes.slice();
         const work: Work = { kind: 'chunk', snapshot: number, position, bytes: own };
         return this.#port.send(work, own.buffer as ArrayBuffer);
@@ -153,7 +162,7 @@ export class SqliteLog extends Closable implements LogStorage {
       commit: (manifest) => this.#adopt({ number, readers: 0, meta, manifest }),
       end: (wasCommitted) => {
         this.#stage = undefined;
-        if (!wasCommitted) this.#remove({ kind: 'drop', snapshot: number });
+        if (!wasCommitted) this.#removals.start({ kind: 'drop', snapshot: number });
       },
     });
     return this.#stage;
@@ -170,23 +179,8 @@ export class SqliteLog extends Closable implements LogStorage {
     const record = withChecksum(encodeSnapshot({ meta, manifest }));
     if (this.#commit < meta.index) this.#commit = meta.index;
     const committed = this.#port.send({ kind: 'commit', snapshot: number, record, position, holdsLog });
-    if (before !== undefined && before.readers === 0) this.#remove({ kind: 'drop', snapshot: before.number });
+    if (before !== undefined && before.readers === 0) this.#removals.start({ kind: 'drop', snapshot: before.number });
     return committed;
-  }
-
-  /**
-   * Removes a snapshot or entries in the background, in small steps, so that writes do not wait for it. If the log is closed first, the rest
-   * of a snapshot is removed when the log is opened again, and the rest of the entries with the next ones.
-   */
-  #remove(work: Extract<Work, { kind: 'drop' | 'prune' }>): void {
-    if (this.isClosing) return;
-    this.#port.send(work).then(
-      (more) => {
-        if (more === 'more') this.#remove(work);
-      },
-      // The next write reports the failure.
-      () => {},
-    );
   }
 
   async openSnapshot(): Promise<SnapshotReader | undefined> {
@@ -200,7 +194,7 @@ export class SqliteLog extends Closable implements LogStorage {
       () => {
         held.readers--;
         if (held.readers === 0 && held !== this.#snapshot)
-          this.#remove({ kind: 'drop', snapshot: held.number });
+          this.#removals.start({ kind: 'drop', snapshot: held.number });
       },
     );
   }
@@ -224,7 +218,7 @@ export class SqliteLog extends Closable implements LogStorage {
     this.#requireOpen();
     if (!this.#shape.prune(upTo)) return;
     const work = { kind: 'prune', base: this.#shape.base } as const;
-    if ((await this.#port.send(work)) === 'more') this.#remove(work);
+    if ((await this.#port.send(work)) === 'more') this.#removals.start(work);
   }
 
   protected override async onClose(): Promise<void> {

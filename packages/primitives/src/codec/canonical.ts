@@ -15,6 +15,8 @@ const UINT64_END = 1n << 64n;
 const SLICE_VALUES = 4_096;
 /** Maximum number of keys that are sorted without a pause. */
 const SORTED_AT_ONCE = 1_024;
+/** Maximum number of keys of an object that are remembered for the next one. */
+const KNOWN_KEYS_MAX = 256;
 
 /** Options of {@link encodeCanonical}. */
 export interface CanonicalOptions {
@@ -62,13 +64,17 @@ export function* encodeCanonicalInSlices(value: unknown, options?: CanonicalOpti
   return yield* concatInSlices([...parts, encoder.writer.take()]);
 }
 
-/** The entries of a map, in their original order. */
-interface MapEntries {
+/** The keys of a map, in their original order. */
+interface EncodedKeys {
   readonly keys: readonly unknown[];
-  readonly values: readonly unknown[];
   /** The encoded keys. The key with index `i` lies between `bounds[i]` and `bounds[i + 1]`. */
   readonly keyBytes: Uint8Array;
   readonly bounds: readonly number[];
+}
+
+interface SortedKeys extends EncodedKeys {
+  /** The indexes of the keys, in the order of their encodings. */
+  readonly order: readonly number[];
 }
 
 class CanonicalEncoder {
@@ -76,6 +82,8 @@ class CanonicalEncoder {
   /** Number of maps whose keys are in the writer only until they are sorted. */
   unsortedMaps = 0;
   readonly #path: (string | number)[] = [];
+  /** The keys of the latest small object at each depth. Most objects of a large value have the same keys as the one before. */
+  readonly #lastKeys: (SortedKeys | undefined)[] = [];
   /** Number of values in the current slice. */
   #values = 0;
   readonly #maps: CanonicalOptions['maps'];
@@ -165,16 +173,20 @@ class CanonicalEncoder {
   }
 
   *#writeMap(map: object): Sliced<void> {
-    const entries = yield* this.#entriesOf(map);
-    const { keys, values, keyBytes, bounds } = entries;
-    const compare = (a: number, b: number): number => compareKeys(entries, a, b);
+    const names = map instanceof Map ? undefined : Object.keys(map);
+    const known = this.#lastKeys[this.#path.length];
+    const values: unknown[] = [];
+    const isKnown = names !== undefined && known !== undefined && readFields(map, names, known, values);
+    const sorted = isKnown ? known : yield* this.#sortKeys(map, names, values);
+    const { keys, keyBytes, bounds, order } = sorted;
     this.writer.head(MAP, keys.length);
     let previous: number | undefined;
-    for (const index of yield* this.#sorted(0, keys.length, compare)) {
+    for (const index of order) {
       const value = values[index];
       this.#path.push(String(keys[index]));
-      if (previous !== undefined && compare(previous, index) === 0) throw this.#error('a key twice');
-      this.writer.raw(keyBytes.subarray(bounds[index], bounds[index + 1]));
+      if (previous !== undefined && compareKeys(sorted, previous, index) === 0)
+        throw this.#error('a key twice');
+      this.writer.span({ bytes: keyBytes, start: bounds[index] as number, end: bounds[index + 1] as number });
       if (isContainer(value)) yield* this.writeContainer(value);
       else this.writeScalar(value);
       this.#path.pop();
@@ -183,18 +195,28 @@ class CanonicalEncoder {
     }
   }
 
+  /** Puts the values of a map into `values`, in their original order. `names` are the keys of an object. */
+  *#sortKeys(map: object, names: readonly string[] | undefined, values: unknown[]): Sliced<SortedKeys> {
+    const encoded = yield* this.#encodeKeys(map, names, values);
+    const { keys, keyBytes, bounds } = encoded;
+    const order = yield* this.#sorted(0, keys.length, (a, b) => compareKeys(encoded, a, b));
+    const sorted = { keys, keyBytes, bounds, order };
+    if (names !== undefined && keys.length <= KNOWN_KEYS_MAX) this.#lastKeys[this.#path.length] = sorted;
+    return sorted;
+  }
+
   /** Encodes all keys into one array, because an array for each key would cause long garbage collections. */
-  *#entriesOf(map: object): Sliced<MapEntries> {
-    const isMap = map instanceof Map;
+  *#encodeKeys(map: object, names: readonly string[] | undefined, values: unknown[]): Sliced<EncodedKeys> {
     const start = this.writer.end;
     const keys: unknown[] = [];
-    const values: unknown[] = [];
     const bounds = [0];
+    const ofMap = map instanceof Map ? map.values() : undefined;
+    values.length = 0;
     this.unsortedMaps++;
-    for (const key of isMap ? map.keys() : Object.keys(map)) {
+    for (const key of names ?? (map as Map<unknown, unknown>).keys()) {
       if (this.#endsSlice()) yield;
-      const value: unknown = isMap ? map.get(key) : (map as Record<string, unknown>)[key];
-      if (value === undefined && !isMap) continue;
+      const value: unknown = ofMap ? ofMap.next().value : (map as Record<string, unknown>)[key as string];
+      if (value === undefined && ofMap === undefined) continue;
       this.#writeKey(key);
       keys.push(key);
       values.push(value);
@@ -203,7 +225,7 @@ class CanonicalEncoder {
     const keyBytes = this.writer.slice(start);
     this.writer.seek(start);
     this.unsortedMaps--;
-    return { keys, values, keyBytes, bounds };
+    return { keys, keyBytes, bounds };
   }
 
   #writeKey(key: unknown): void {
@@ -248,6 +270,23 @@ class CanonicalEncoder {
   }
 }
 
+/** Puts the fields of an object into `values`. Returns false unless it has exactly the known keys. */
+function readFields(
+  object: object,
+  names: readonly string[],
+  { keys }: EncodedKeys,
+  values: unknown[],
+): boolean {
+  if (names.length !== keys.length) return false;
+  for (let index = 0; index < names.length; index++) {
+    const name = names[index] as string;
+    const value = name === keys[index] ? (object as Record<string, unknown>)[name] : undefined;
+    if (value === undefined) return false;
+    values.push(value);
+  }
+  return true;
+}
+
 function isContainer(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !(value instanceof Uint8Array);
 }
@@ -258,7 +297,7 @@ function isPlain(value: object): boolean {
 }
 
 /** Compares the encoded keys with two indexes bytewise. No CBOR item is a prefix of another one. */
-function compareKeys({ keyBytes, bounds }: MapEntries, a: number, b: number): number {
+function compareKeys({ keyBytes, bounds }: EncodedKeys, a: number, b: number): number {
   const end = bounds[a + 1] as number;
   for (let inA = bounds[a] as number, inB = bounds[b] as number; inA < end; inA++, inB++) {
     const difference = (keyBytes[inA] as number) - (keyBytes[inB] as number);

@@ -1,3 +1,4 @@
+import { type ByteSpan, copySpan } from '../byte-span.ts';
 import { freeMemory } from '../memory.ts';
 import { SlabAllocator } from '../slab-allocator.ts';
 import {
@@ -163,6 +164,13 @@ export class CborWriter {
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#end);
     this.#end += bytes.length;
+  }
+
+  /** Like {@link CborWriter.raw}, without a view of the bytes. */
+  span(span: ByteSpan): void {
+    this.#reserve(span.end - span.start);
+    copySpan(span, this.#bytes, this.#end);
+    this.#end += span.end - span.start;
   }
 
   /** Writes a string as UTF-8. Returns false, and writes nothing, if it has a lone surrogate. */

@@ -122,6 +122,18 @@ describe('encodeCanonical', () => {
     expect(encoded({ a: 1, b: undefined })).toBe(encoded({ a: 1 }));
   });
 
+  it('encodes each object of a list as it would encode it alone, whatever keys the previous one had', () => {
+    const names = fc.constantFrom('a', 'b', 'aa');
+    const scalar = fc.constantFrom(undefined, 1, 'x');
+    const object = fc.dictionary(names, fc.oneof(scalar, fc.dictionary(names, scalar)));
+    fc.assert(
+      fc.property(fc.array(object, { minLength: 20, maxLength: 20 }), (objects) => {
+        const alone = objects.flatMap((each) => [...encodeCanonical(each)]);
+        expect([...encodeCanonical(objects).subarray(1)]).toEqual(alone);
+      }),
+    );
+  });
+
   it('encodes a Map with string keys like an object', () => {
     expect(encoded(new Map(Object.entries({ b: 1, a: 2 })))).toBe(encoded({ a: 2, b: 1 }));
   });

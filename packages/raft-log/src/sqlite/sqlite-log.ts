@@ -179,7 +179,8 @@ export class SqliteLog extends Closable implements LogStorage {
     const record = withChecksum(encodeSnapshot({ meta, manifest }));
     if (this.#commit < meta.index) this.#commit = meta.index;
     const committed = this.#port.send({ kind: 'commit', snapshot: number, record, position, holdsLog });
-    if (before !== undefined && before.readers === 0) this.#removals.start({ kind: 'drop', snapshot: before.number });
+    if (before !== undefined && before.readers === 0)
+      this.#removals.start({ kind: 'drop', snapshot: before.number });
     return committed;
   }
 

@@ -34,6 +34,7 @@ import { isEnd, ViewPositions } from './positions.ts';
 import type { ViewSettings } from './settings.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
+import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewPeers } from './view-peers.ts';
@@ -64,12 +65,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #options: ViewNodeOptions<State, Out>;
   readonly #slot: SnapshotSlot;
   readonly #history: SnapshotHistory;
+  readonly #schedule: SnapshotSchedule;
   readonly #peers: ViewPeers;
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
   readonly #loaded: Promise<void>;
   #state: State;
   #positions = new ViewPositions();
-  #nextSnapshotAt: number;
   #isCaughtUp = false;
   /** Number of missing datums for which the view has last asked other nodes for a snapshot. */
   #askedAtMissing = 0;
@@ -92,7 +93,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
     this.#history = new SnapshotHistory(scope.runtime);
     this.#state = settings.initial();
-    this.#nextSnapshotAt = settings.snapshotEvery;
+    this.#schedule = new SnapshotSchedule(scope.runtime, settings.snapshotEvery);
     this.#peers = new ViewPeers({
       ...options,
       view: this.id,
@@ -269,8 +270,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     while (this.#making !== undefined) await this.#making.catch(() => {});
     this.#state = decoded;
     this.#positions = new ViewPositions(positions);
-    this.#nextSnapshotAt =
-      this.offset - (this.offset % this.settings.snapshotEvery) + this.settings.snapshotEvery;
+    this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
     this.#stats.restored = this.offset;
@@ -317,8 +317,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       if (record === firstEnd) this.#dropEndedLogs();
       if (record.type === 'datum') {
         this.#apply(record);
-        // Snapshots are made at the same offsets on all nodes, so that they can be compared.
-        if (this.offset >= this.#nextSnapshotAt) await this.#makeSnapshot();
+        if (this.#schedule.isDue(this.offset)) await this.#makeSnapshot();
       } else if (!(await this.#takeOther(record, signal))) return false;
     }
     this.#changed();
@@ -363,11 +362,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #encode(): Promise<void> {
-    const { codec, snapshotEvery } = this.settings;
+    const { codec } = this.settings;
     const { runtime } = this.#options.scope;
-    this.#nextSnapshotAt = this.offset - (this.offset % snapshotEvery) + snapshotEvery;
+    const sinceMs = runtime.now();
     const state = await runInSlices(runtime, codec.encode(this.#state));
     const offer = await runInSlices(runtime, offerOf({ positions: this.#positions.forSnapshot(), state }));
+    this.#schedule.record(this.offset, runtime.now() - sinceMs);
     this.#current = offer;
     if (this.#isNextServed) this.#history.add(offer);
     this.#stats.snapshots++;

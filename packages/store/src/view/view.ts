@@ -29,7 +29,10 @@ export interface ViewOptions<State, Out> {
    * unless that of `initial` is, too.
    */
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
-  /** Number of datums after which a snapshot is made. Another one is made when the view is caught up. Default 100,000. */
+  /**
+   * Number of datums after which a snapshot is made. Another one is made when the view is caught up. If snapshots take longer than 100 ms,
+   * the view skips those that would take more than a fifth of its time. Default 100,000.
+   */
   readonly snapshotEvery?: number | undefined;
   /**
    * Time in ms after which the view no longer waits for a replica that stays busy. Data that only this replica has is then reported as

@@ -133,7 +133,9 @@ export class Snapshots {
   get #dueBytes(): number {
     const { applied } = this.#options.applier;
     const logBytes = LOG_BYTES * this.#factor;
-    const progress = Math.max(1 - this.bytesLeft / logBytes, (applied.index - this.#lastIndex) / this.#every);
+    // A member that is still writing at the next multiple would take its next snapshot at another index than the others.
+    const untilNext = this.#every - (this.#lastIndex % this.#every);
+    const progress = Math.max(1 - this.bytesLeft / logBytes, (applied.index - this.#lastIndex) / untilNext);
     const stateBytes = 2 * logBytes;
     return 2 * progress * stateBytes;
   }
@@ -156,7 +158,7 @@ export class Snapshots {
 
   async #write(capture: Omit<Capture, 'runtime'>, unneeded: number): Promise<void> {
     const { meta } = capture;
-    const { log: opened, lineage, replica, runtime } = this.#options;
+    const { log: opened, lineage, replica, runtime, applier } = this.#options;
     this.#isLocked = true;
     try {
       this.#bytes = await writeSnapshot(opened, lineage, { ...capture, runtime });
@@ -173,6 +175,9 @@ export class Snapshots {
     } finally {
       this.#isLocked = false;
     }
+    // The version may have been switched in the meantime, by the last entry before the group became idle.
+    if (applier.versionSince > meta.index && !applier.isMidEntry && !replica.isOver)
+      this.applied(applier.applied.index);
   }
 
   /**

@@ -97,6 +97,24 @@ describe('a member that writes a large snapshot', () => {
       expect(await snapshotUnderLoad(100)).toBeLessThan(1.1 * FULL_SPEED_MS);
     }));
 
+  it('takes the one after a version switch when an earlier one has ended, without further entries', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { apply, applier, snapshots } = await startMember(world);
+      apply(16 * MIB);
+      applier.versionSince = 2;
+      apply(1);
+      await world.until(() => snapshots.taken === 2, { withinMs: 10_000 });
+      expect(snapshots.lastIndex).toBe(2);
+    }));
+
+  it('finishes before the next multiple of snapshotEvery, at which all members take one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { snapshotUnderLoad, apply, applier } = await startMember(world, 1_000);
+      while (applier.applied.index < 900) apply(1);
+      await snapshotUnderLoad(100);
+      expect(applier.applied.index).toBeLessThan(1_000);
+    }));
+
   it.for([
     { title: 'finishes its first one', isFirst: true, isSwitch: false, taken: 1 },
     { title: 'abandons a later one', isFirst: false, isSwitch: false, taken: 1 },

@@ -4,6 +4,8 @@ import type { Runtime } from '@mosaik/primitives';
 const SLOW_MS = 100;
 /** Minimum time between two slow snapshots, as a multiple of their duration. */
 const REST_FACTOR = 4;
+/** Number of rests within which a steady stream reaches the next suitable multiple. */
+const OVERDUE_RESTS = 3;
 
 /**
  * Decides at which offsets a view makes a snapshot: at the multiples of `snapshotEvery`, so that nodes can compare them. A view applies no
@@ -16,7 +18,11 @@ export class SnapshotSchedule {
   /** Number of the multiples that the latest snapshot covers. */
   #covered = 0;
   #nextOffset: number;
-  #restUntilMs = Number.NEGATIVE_INFINITY;
+  /** Duration of the rest after the latest snapshot, in ms. 0 if that was quick. */
+  #restMs = 0;
+  #madeAtMs = 0;
+  /** Whether a snapshot was skipped since the last overdue one. */
+  #hasSkipped = false;
 
   constructor(runtime: Pick<Runtime, 'now'>, snapshotEvery: number) {
     this.#runtime = runtime;
@@ -28,17 +34,30 @@ export class SnapshotSchedule {
   isDue(offset: number): boolean {
     if (offset < this.#nextOffset) return false;
     const multiple = this.#pass(offset);
-    if (this.#restUntilMs === Number.NEGATIVE_INFINITY) return true;
+    if (this.#restMs === 0) return true;
     // Nodes of different speed skip different snapshots. With powers of two, they still make some at the same offsets.
     const stride = 2 ** Math.floor(Math.log2(multiple - this.#covered));
-    return multiple % stride === 0 && this.#runtime.now() >= this.#restUntilMs;
+    const isDue = multiple % stride === 0 && this.#runtime.now() >= this.#madeAtMs + this.#restMs;
+    this.#hasSkipped ||= !isDue;
+    return isDue;
+  }
+
+  /**
+   * Whether to make one snapshot now, because some were skipped and the stream has become too slow to reach a later one. A crash would
+   * otherwise lose the whole burst. Idle nodes make it at the same offset, so they can compare it.
+   */
+  takeOverdue(): boolean {
+    if (!this.#hasSkipped || this.#runtime.now() < this.#madeAtMs + OVERDUE_RESTS * this.#restMs)
+      return false;
+    this.#hasSkipped = false;
+    return true;
   }
 
   /** Records a snapshot that was just made in this time, or restored. */
   record(offset: number, durationMs = 0): void {
     this.#covered = this.#pass(offset);
-    this.#restUntilMs =
-      durationMs < SLOW_MS ? Number.NEGATIVE_INFINITY : this.#runtime.now() + REST_FACTOR * durationMs;
+    this.#madeAtMs = this.#runtime.now();
+    this.#restMs = durationMs < SLOW_MS ? 0 : REST_FACTOR * durationMs;
   }
 
   /** Continues with the next multiple after an offset. Returns the number of the multiples up to it. */

@@ -208,9 +208,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       scope.every(COMPARE_EVERY_MS, () => {
         const peers = context.discovery.catalog.offering(this.id).length;
         if (this.#history.countInterval(peers)) scope.spawn('compare', (ended) => this.#compare(ended));
-        // Other nodes could not compare this snapshot, because they make theirs at other offsets.
-        if (this.#current === undefined && this.#slot.isDue && this.#maySnapshot)
-          this.#makeSnapshot(false).catch((error) => this.#slot.reportUnsaved(error));
+        this.#snapshotIfDue();
       });
       while (!signal.aborted && !this.isClosing) await this.#follow(unofferedWaitMs, signal);
     } catch (thrown) {
@@ -220,6 +218,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       this.#changed();
       throw thrown;
     }
+  }
+
+  /** Makes a snapshot that is due by time. Only an overdue one is served, because other nodes make the rest at other offsets. */
+  #snapshotIfDue(): void {
+    if (!this.#maySnapshot) return;
+    const isOverdue = this.#schedule.takeOverdue();
+    if (isOverdue || (this.#current === undefined && this.#slot.isDue))
+      this.#makeSnapshot(isOverdue).catch((error) => this.#slot.reportUnsaved(error));
   }
 
   async #restoreSaved(signal: AbortSignal): Promise<void> {

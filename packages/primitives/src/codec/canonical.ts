@@ -210,13 +210,13 @@ class CanonicalEncoder {
     const start = this.writer.end;
     const keys: unknown[] = [];
     const bounds = [0];
-    const ofMap = map instanceof Map ? map.values() : undefined;
+    const isMap = map instanceof Map;
     values.length = 0;
     this.unsortedMaps++;
     for (const key of names ?? (map as Map<unknown, unknown>).keys()) {
       if (this.#endsSlice()) yield;
-      const value: unknown = ofMap ? ofMap.next().value : (map as Record<string, unknown>)[key as string];
-      if (value === undefined && ofMap === undefined) continue;
+      const value: unknown = isMap ? map.get(key) : (map as Record<string, unknown>)[key as string];
+      if (value === undefined && !isMap) continue;
       this.#writeKey(key);
       keys.push(key);
       values.push(value);

@@ -41,7 +41,7 @@ export interface QueryContext {
 /** The chunks of a captured state. */
 export type SnapshotChunks = (AsyncIterable<Uint8Array> | Iterable<Uint8Array>) & {
   /** Called when a chunk has been copied. Freeing its memory saves garbage collections while a large state is written. */
-  free?(chunk: Uint8Array): void;
+  freeChunk?(chunk: Uint8Array): void;
 };
 
 /** The chunks from which a state is restored. */

@@ -79,7 +79,7 @@ function readerOf(map: Instance, model: Model): Generator<void, void, void> {
     for (const chunk of chunks as Iterable<Uint8Array>) {
       expect(rest.subarray(0, chunk.length).equals(chunk)).toBe(true);
       rest = rest.subarray(chunk.length);
-      chunks.free?.(chunk);
+      chunks.freeChunk?.(chunk);
       yield;
     }
     expect(rest.length).toBe(0);

@@ -66,7 +66,7 @@ type WholeChunk = Exclude<v.InferOutput<typeof chunk>, { type: 'part' }>;
 
 /** Captures a state; the chunks may be read while the state changes. */
 export function captureState(state: GroupState): SnapshotChunks & Iterable<Uint8Array> {
-  return Object.assign(chunksOf(state.clone()).flatMap(partsOf), { free: freeChunk });
+  return Object.assign(chunksOf(state.clone()).flatMap(partsOf), { freeChunk });
 }
 
 /** Small chunks share their memory with other encoded values. */

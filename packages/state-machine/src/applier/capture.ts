@@ -34,7 +34,7 @@ export class Captures {
         await yieldNow(runtime, PACED);
       }
     })();
-    return Object.assign(chunks, { free: freeMemory });
+    return Object.assign(chunks, { freeChunk: freeMemory });
   }
 
   async #read(state: LiveChunks, runtime: Runtime): Promise<CapturedPiece[]> {

@@ -55,7 +55,7 @@ export async function* writeStream(
     }
     yield* splitter.push(lengthBytes(chunk.length + 1));
     yield* splitter.push(chunk);
-    chunks.free?.(chunk);
+    chunks.freeChunk?.(chunk);
   }
   yield* splitter.push(lengthBytes(0));
   yield* splitter.rest();

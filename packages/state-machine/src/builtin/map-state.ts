@@ -77,7 +77,7 @@ export class MapState {
       pages.map((page) => page.retain()),
     );
     // Commands would wait for an iterator.
-    return { [Symbol.iterator]: () => chunks, free: freeMemory };
+    return { [Symbol.iterator]: () => chunks, freeChunk: freeMemory };
   }
 
   /** @throws {DecodeError} */

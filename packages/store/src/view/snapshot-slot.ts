@@ -42,16 +42,33 @@ export class SnapshotSlot {
     return this.#options.storage !== undefined && this.#options.runtime.now() >= this.#dueAtMs;
   }
 
-  async load(): Promise<Uint8Array | undefined> {
-    return await this.#options.storage?.loadSnapshot(this.#options.key);
+  /** Passes the stored snapshot to `restore`, if there is one. If it cannot be used, returns its version, which a damaged one lacks. */
+  async load(
+    restore: (snapshot: ViewSnapshot) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<{ readonly version: string | undefined } | undefined> {
+    const { storage, key, log, name } = this.#options;
+    const saved = await storage?.loadSnapshot(key);
+    if (saved === undefined) return undefined;
+    try {
+      const found = await this.#verify(saved, signal);
+      if (typeof found === 'string') return { version: found };
+      await restore(found);
+      return undefined;
+    } catch (error) {
+      if (signal.aborted) throw error;
+      // The view can still be computed from the log.
+      log.alert('the saved snapshot of "%s" is damaged: %s', name, String(error));
+      return { version: undefined };
+    }
   }
 
   /**
-   * Verifies the result of {@link load}. Returns the snapshot, or only the version if it belongs to another one.
+   * Verifies a stored snapshot. Returns the snapshot, or only the version if it belongs to another one.
    *
    * @throws {DecodeError} when the snapshot is damaged.
    */
-  async verify(saved: Uint8Array, signal: AbortSignal): Promise<ViewSnapshot | string> {
+  async #verify(saved: Uint8Array, signal: AbortSignal): Promise<ViewSnapshot | string> {
     const { runtime } = this.#options;
     const { version, hash, data } = await runInSlices(runtime, decodeSaved(saved), { signal });
     if (version !== this.#options.version) return version;

@@ -229,18 +229,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #restoreSaved(signal: AbortSignal): Promise<void> {
-    const saved = await this.#slot.load();
-    if (saved === undefined) return;
-    try {
-      const found = await this.#slot.verify(saved, signal);
-      if (typeof found === 'string') this.events.emit({ type: 'rebuilt', version: found });
-      else await this.#restore(found, 'storage', signal);
-    } catch (error) {
-      if (signal.aborted) throw error;
-      // The view can still be computed from the log.
-      this.#options.context.log.alert('the saved snapshot of "%s" is damaged: %s', this.name, String(error));
-      this.events.emit({ type: 'rebuilt', version: undefined });
-    }
+    const unusable = await this.#slot.load((saved) => this.#restore(saved, 'storage', signal), signal);
+    if (unusable !== undefined) this.events.emit({ type: 'rebuilt', version: unusable.version });
   }
 
   /** Returns whether a snapshot was restored, because it was ahead of `positions`. */

@@ -21,6 +21,7 @@ function slowCodec(runtime: Runtime, encodingMs: number, bytes = 8): Codec<numbe
   let spentMs = 0;
   runtime.now = () => now() + spentMs;
   return {
+    name: 'slow',
     encode(total) {
       spentMs += encodingMs;
       const encoded = new Uint8Array(bytes);

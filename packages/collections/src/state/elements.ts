@@ -80,6 +80,17 @@ export class Elements {
       for (; index < span.end; index++) yield elementOf(span.page.entryAt(index - span.start));
   }
 
+  /** Yields the current elements with their indexes, but may skip those that a clone has unchanged. Yields undefined for runs of them. */
+  *itemsNotIn(other: Elements): Generator<[number, Element] | undefined, void, void> {
+    const pages = this.clone().#pages;
+    for (let span = pages.at(0); span !== undefined; span = pages.at(span.end)) {
+      const { page, start } = span;
+      const middle = other.countBefore(elementOf(page.entryAt(page.size >>> 1)).place);
+      for (const index of page.indexesNotIn(other.#pages.at(Math.min(middle, other.size - 1))?.page))
+        yield index === undefined ? undefined : [start + index, elementOf(page.entryAt(index))];
+    }
+  }
+
   /** Stores a copy of an element, and returns the copy. */
   insert(index: number, element: Element): Element {
     const key = keyOf(element);

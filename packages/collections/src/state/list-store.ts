@@ -4,7 +4,13 @@ import type { ElementReference, OperationResult, StoreOperation } from './comman
 import { type Element, Elements, sizeOfElement } from './elements.ts';
 import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
 import { compareBytes, type SortKey } from './sort-key.ts';
-import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
+import {
+  type EntryChange,
+  type EntryStore,
+  eachCandidate,
+  type OperationContext,
+  type Row,
+} from './store.ts';
 import { fullError } from './table.ts';
 
 /** The amount by which a write enlarges a list. */
@@ -98,19 +104,18 @@ export class ListStore implements EntryStore {
   /** Yields deletions first, then the other changes from the start of the list. Each index is valid when the change is replayed in this order. */
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof ListStore ? earlier : new ListStore();
-    let index = 0;
-    for (const before of old.elements()) {
-      const isKept = this.get(idOf(before)) !== undefined;
-      yield isKept ? undefined : { key: idOf(before), index, before, after: undefined };
-      if (isKept) index++;
-    }
-    index = 0;
-    for (const after of this.elements()) {
+    let deleted = 0;
+    yield* eachCandidate(old.#elements.itemsNotIn(this.#elements), ([index, before]) => {
+      const key = idOf(before);
+      return this.get(key) === undefined
+        ? { key, index: index - deleted++, before, after: undefined }
+        : undefined;
+    });
+    yield* eachCandidate(this.#elements.itemsNotIn(old.#elements), ([index, after]) => {
       const before = old.get(idOf(after));
       const isSame = before !== undefined && isSameValue(before, after);
-      yield isSame ? undefined : { key: idOf(after), index, before, after };
-      index++;
-    }
+      return isSame ? undefined : { key: idOf(after), index, before, after };
+    });
   }
 
   *rows(): Generator<Row, void, void> {

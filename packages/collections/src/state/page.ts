@@ -29,6 +29,9 @@ const NONE = -9;
 /** Maximum distance between entries that were added one after the other, if their keys are in order. */
 const NEXT_MAX = 2;
 
+/** Number of shared records that take as long to skip as one entry takes to compare. */
+const SHARED_PER_STEP = 64;
+
 /** Entries whose keys follow each other, in order. */
 export class Page {
   /** The table that may change the page. All others copy it first. */
@@ -133,6 +136,21 @@ export class Page {
 
   entryAt(index: number): StoredEntry {
     return new StoredEntry(this.memory, this.#starts[index] as number);
+  }
+
+  /**
+   * Yields the indexes of the records that the page does not share with another one. Only a clone shares records. Yields undefined for runs of
+   * shared ones, so that the caller can let other events run.
+   */
+  *indexesNotIn(other: Page | undefined): Generator<number | undefined, void, void> {
+    if (other === this) return yield undefined;
+    const shared = new Set(
+      other?.memory === this.memory ? other.#starts.subarray(0, other.#size) : undefined,
+    );
+    for (let index = 0; index < this.#size; index++) {
+      if (!shared.has(this.#starts[index] as number)) yield index;
+      else if (index % SHARED_PER_STEP === 0) yield undefined;
+    }
   }
 
   /** Adds an entry at an index, and returns it. Returns undefined if there is no room. */

@@ -10,7 +10,13 @@ import {
   keyBytes,
   type SortKey,
 } from './sort-key.ts';
-import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
+import {
+  type EntryChange,
+  type EntryStore,
+  eachCandidate,
+  type OperationContext,
+  type Row,
+} from './store.ts';
 import { fullError, Table } from './table.ts';
 import { isSameEntry } from './table-store.ts';
 import { createTree, type Tree } from './tree.ts';
@@ -124,13 +130,16 @@ export class QueueStore implements EntryStore {
 
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof QueueStore ? earlier : new QueueStore();
-    for (const before of old.entries())
-      yield this.get(before.key) === undefined ? { key: before.key, before, after: undefined } : undefined;
-    for (const after of this.entries()) {
+    yield* eachCandidate(old.#table.entriesNotIn(this.#table), ([place, entry]) => {
+      const before = queueEntry(place as QueuePlace, entry);
+      return this.get(before.key) === undefined ? { key: before.key, before, after: undefined } : undefined;
+    });
+    yield* eachCandidate(this.#table.entriesNotIn(old.#table), ([place, entry]) => {
+      const after = queueEntry(place as QueuePlace, entry);
       const before = old.get(after.key);
       const isSame = before?.since === after.since && isSameEntry(before, after);
-      yield isSame ? undefined : { key: after.key, before, after };
-    }
+      return isSame ? undefined : { key: after.key, before, after };
+    });
   }
 
   *rows(): Generator<Row, void, void> {

@@ -49,11 +49,19 @@ export interface EntryStore {
   createEmpty(): EntryStore;
   /**
    * Yields the changes from an earlier state to this one. Without an earlier state, starts from an empty one. Yields undefined for entries
-   * that are unchanged, so that the caller can let other events run.
+   * that are unchanged, so that the caller can let other events run. If one state is a clone of the other, most of them are not read.
    */
   differencesFrom(earlier: EntryStore | undefined): Iterable<EntryChange | undefined>;
   /** All entries in order, for a snapshot. */
   rows(): Iterable<Row>;
   /** @throws {DecodeError} when the row is not valid for this store. */
   restore(row: Row): void;
+}
+
+/** Yields the change of each entry that may differ between two states, or undefined. Undefined candidates stand for skipped entries. */
+export function* eachCandidate<Candidate>(
+  candidates: Iterable<Candidate | undefined>,
+  changeOf: (candidate: Candidate) => EntryChange | undefined,
+): Generator<EntryChange | undefined, void, void> {
+  for (const candidate of candidates) yield candidate === undefined ? undefined : changeOf(candidate);
 }

@@ -3,7 +3,13 @@ import { DecodeError } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import type { OperationResult, StoreOperation } from './command.ts';
 import { compareBytes, isSortKey, type SortKey } from './sort-key.ts';
-import type { EntryChange, EntryStore, OperationContext, Row } from './store.ts';
+import {
+  type EntryChange,
+  type EntryStore,
+  eachCandidate,
+  type OperationContext,
+  type Row,
+} from './store.ts';
 import { Table } from './table.ts';
 
 const NO_VALUE = new Uint8Array(0);
@@ -58,12 +64,13 @@ export class TableStore implements EntryStore {
 
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const [old, now] = [earlier instanceof TableStore ? earlier.table : Table.create(), this.table];
-    for (const [key, before] of old.entries())
-      yield now.get(key) === undefined ? { key, before, after: undefined } : undefined;
-    for (const [key, after] of now.entries()) {
+    yield* eachCandidate(old.entriesNotIn(now), ([key, before]) =>
+      now.get(key) === undefined ? { key, before, after: undefined } : undefined,
+    );
+    yield* eachCandidate(now.entriesNotIn(old), ([key, after]) => {
       const before = old.get(key);
-      yield before === undefined || !isSameEntry(before, after) ? { key, before, after } : undefined;
-    }
+      return before === undefined || !isSameEntry(before, after) ? { key, before, after } : undefined;
+    });
   }
 
   *rows(): Generator<Row, void, void> {

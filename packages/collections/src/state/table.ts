@@ -105,6 +105,15 @@ export class Table {
     return range.reverse === true ? entriesReversed(pages, range) : entriesOf(pages, range);
   }
 
+  /** Like {@link Table.entries}, but may skip the entries that a clone has unchanged. Yields undefined for runs of them. */
+  *entriesNotIn(other: Table): Generator<[SortKey, EncodedEntry] | undefined, void, void> {
+    for (const page of this.clone().#pages.values()) {
+      const counterpart = other.#pages.getPairOrNextLower(page.keyAt(page.size >>> 1))?.[1];
+      for (const index of page.indexesNotIn(counterpart))
+        yield index === undefined ? undefined : [page.keyAt(index), page.entryAt(index)];
+    }
+  }
+
   /** Yields all entries for a snapshot. Equal tables give equal records. */
   records(): Iterable<SnapshotRecords> {
     return Page.blocksOf(this.#pages.values());

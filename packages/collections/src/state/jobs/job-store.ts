@@ -1,7 +1,13 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import type { OperationResult, StoreOperation } from '../command.ts';
 import type { SortKey } from '../sort-key.ts';
-import type { EntryChange, EntryStore, OperationContext, Row } from '../store.ts';
+import {
+  type EntryChange,
+  type EntryStore,
+  eachCandidate,
+  type OperationContext,
+  type Row,
+} from '../store.ts';
 import { fullError } from '../table.ts';
 import { type Job, type JobRules, type StoredJobState, type Worker, workerKey } from './job.ts';
 import { JobChanges } from './job-changes.ts';
@@ -77,14 +83,13 @@ export class JobStore implements EntryStore {
 
   *differencesFrom(earlier: EntryStore | undefined): Generator<EntryChange | undefined, void, void> {
     const old = earlier instanceof JobStore ? earlier.table : new JobTable();
-    for (const before of old.jobs())
-      yield this.table.job(before.id) === undefined
-        ? { key: before.id, before, after: undefined }
-        : undefined;
-    for (const after of this.table.jobs()) {
+    yield* eachCandidate(old.jobsNotIn(this.table), (before) =>
+      this.table.job(before.id) === undefined ? { key: before.id, before, after: undefined } : undefined,
+    );
+    yield* eachCandidate(this.table.jobsNotIn(old), (after) => {
       const before = old.job(after.id);
-      yield before?.at === after.at && before.by === after.by ? undefined : { key: after.id, before, after };
-    }
+      return before?.at === after.at && before.by === after.by ? undefined : { key: after.id, before, after };
+    });
   }
 
   rows(): Generator<Row, void, void> {

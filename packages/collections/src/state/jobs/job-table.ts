@@ -114,6 +114,11 @@ export class JobTable {
     return this.#content.jobs.all();
   }
 
+  /** Yields all jobs, but may skip those that a clone has unchanged. Yields undefined for runs of them. */
+  jobsNotIn(other: JobTable): Generator<Job | undefined, undefined, void> {
+    return this.#content.jobs.notIn(other.#content.jobs);
+  }
+
   /** Yields the jobs with a later time than `nowMs`, which shows that the clock was ahead. */
   jobsAfter(nowMs: number): Generator<Job, undefined, void> {
     return this.#content.jobs.after(nowMs);

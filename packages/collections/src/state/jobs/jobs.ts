@@ -65,6 +65,14 @@ export class Jobs {
     for (const state of STORED_STATES) yield* jobs.jobsIn(state);
   }
 
+  /** Yields the current jobs, but may skip those in pages that a clone has unchanged. Yields undefined for runs of them. */
+  *notIn(other: Jobs): Generator<Job | undefined, undefined, void> {
+    if (other.#paged === undefined) return yield* this.all();
+    const jobs = this.clone();
+    for (const state of STORED_STATES) yield* jobs.#index.jobsIn(state);
+    yield* jobs.#paged?.notIn(other.#paged) ?? [];
+  }
+
   /** Yields the current jobs in a state. Later changes do not affect the iteration. */
   *jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
     const objects = this.#index.jobsIn(state);

@@ -73,6 +73,11 @@ export class PagedJobs {
     return this.#jobs.entries(range).map(([, entry]) => this.#read(entry));
   }
 
+  /** See {@link Table.entriesNotIn}. */
+  *notIn(other: PagedJobs): Generator<Job | undefined, undefined, void> {
+    for (const found of this.#jobs.entriesNotIn(other.#jobs)) yield found && this.#read(found[1]);
+  }
+
   /** Yields the jobs whose {@link clockTimeOf} is after `nowMs`. Does not decode the others. */
   *after(nowMs: number): Generator<Job, undefined, void> {
     for (const [, entry] of this.#jobs.entries()) if (entry.at > nowMs) yield this.#read(entry);

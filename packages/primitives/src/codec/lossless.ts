@@ -1,4 +1,5 @@
 import { EncodeError } from './errors.ts';
+import { SeenObjects } from './seen-objects.ts';
 import { BIGNUM_BYTES_MAX, typedArrayTag } from './tags.ts';
 
 /** Maximum depth, which is the highest that `encodeCbor` allows. A cycle exceeds it. */
@@ -39,7 +40,7 @@ export function requireLossless(value: unknown): void {
  * @throws {EncodeError} with the path to the first value that would not be restored unchanged.
  */
 export function requireRestorable(state: unknown): number {
-  const check = new LosslessCheck(new Set());
+  const check = new LosslessCheck(new SeenObjects());
   const flaw = check.flawIn(state, 0);
   if (flaw !== undefined) throw errorOf(flaw);
   return check.count;
@@ -47,7 +48,7 @@ export function requireRestorable(state: unknown): number {
 
 /** Makes the same checks as {@link requireRestorable} for the parts of one large value, so that other events can run in between. */
 export class RestorableParts {
-  readonly #check = new LosslessCheck(new Set());
+  readonly #check = new LosslessCheck(new SeenObjects());
 
   /** Whether a container can be restored, apart from its keys and its content. */
   acceptsContainer(container: object, depth: number): boolean {
@@ -73,9 +74,9 @@ class LosslessCheck {
   /** Number of values checked so far. */
   count = 0;
   /** Objects checked so far. Undefined when a message is checked, not a state. */
-  readonly #seen: Set<object> | undefined;
+  readonly #seen: SeenObjects | undefined;
 
-  constructor(seen?: Set<object>) {
+  constructor(seen?: SeenObjects) {
     this.#seen = seen;
   }
 
@@ -126,10 +127,7 @@ class LosslessCheck {
 
   /** Whether an object occurs a second time. Frozen objects may, because sharing them has no visible effect. */
   #isRepeated(value: object): boolean {
-    if (this.#seen === undefined) return false;
-    if (this.#seen.has(value)) return !Object.isFrozen(value);
-    this.#seen.add(value);
-    return false;
+    return this.#seen?.add(value) === false && !Object.isFrozen(value);
   }
 
   #isBytes(value: object, prototype: unknown): boolean {

@@ -86,6 +86,8 @@ export interface Applier<Result, Query, Answer> {
   readonly isUnused: boolean;
   /** Whether a large state is being read for a snapshot or a hash. Nothing may be applied in the meantime. */
   readonly isCapturing: boolean;
+  /** Number of steps of about 10 ms in which the state was read last. 0 if entries did not have to wait. */
+  readonly captureSteps: number;
   /** Whether the state includes only some commands of the entry after `applied`. It must not be queried or captured in the meantime. */
   readonly isMidEntry: boolean;
   /** If the state is large, runs of entries should not cross multiples of this index, so that the state can be hashed in steps there. */

@@ -87,6 +87,7 @@ describe('a large state', () => {
       await new Promise((resolve) => setImmediate(resolve));
     }
     expect(queries).toBeGreaterThan(5);
+    expect(applier.captureSteps).toBeGreaterThan(5);
     applier.apply([commandEntry(2, [run(1, 2, [{ add: 1 }])])]);
     const copy = new MachineApplier({ machine: Journal, runtime: systemRuntime });
     await copy.restore(position, chunks);

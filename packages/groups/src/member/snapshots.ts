@@ -24,6 +24,13 @@ const LOG_BYTES = 16 * 1024 ** 2;
  */
 const FETCHED_BYTES = 256 * 1024 ** 2;
 
+/**
+ * Number of steps of about 10 ms for which commands may wait at each `snapshotEvery` entries. A state of many small objects needs more, although
+ * its snapshot is small. Such snapshots are rarer, by up to the second number.
+ */
+const CAPTURE_STEPS = 8;
+const CAPTURE_FACTOR_MAX = 32;
+
 interface SnapshotsOptions {
   readonly runtime: Runtime;
   readonly log: LogStorage;
@@ -45,6 +52,8 @@ export class Snapshots {
   #lastIndex: number;
   /** Size of the newest snapshot, in bytes. */
   #bytes: number;
+  /** Number of steps for which commands waited at the last snapshot that this member took. */
+  #captureSteps = 0;
   /** `appliedBytes` of the replica at the time of the newest snapshot. */
   #appliedBytes = 0;
   /** The snapshots whose entries are not pruned yet, with `appliedBytes` of the replica at that time. */
@@ -78,7 +87,8 @@ export class Snapshots {
 
   /** Number of entries between snapshots. With a power of two, members whose snapshots have different sizes still use mostly the same indices. */
   get #every(): number {
-    return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(this.#factor));
+    const factor = Math.max(this.#factor, Math.min(this.#captureSteps / CAPTURE_STEPS, CAPTURE_FACTOR_MAX));
+    return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(factor));
   }
 
   /** Prevents new snapshots until the returned object is disposed. Returns undefined while a snapshot is being written. */
@@ -162,6 +172,7 @@ export class Snapshots {
     this.#isLocked = true;
     try {
       this.#bytes = await writeSnapshot(opened, lineage, { ...capture, runtime });
+      this.#captureSteps = applier.captureSteps;
       this.taken++;
       const upTo = this.#prunable(meta.index, unneeded);
       if (upTo > this.#pruned && !replica.isOver) {

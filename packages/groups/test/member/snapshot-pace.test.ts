@@ -29,7 +29,12 @@ async function startMember(world: World, snapshotEvery = 10_000) {
   async function* encode(): AsyncGenerator<Uint8Array> {
     for (let chunk = 0; chunk < CHUNKS; chunk++) yield await sleep(runtime, CHUNK_MS).then(() => CHUNK);
   }
-  const applier = { applied: { index: 0 }, versionSince: 0, snapshot: () => ({ chunks: encode() }) };
+  const applier = {
+    applied: { index: 0 },
+    versionSince: 0,
+    captureSteps: 0,
+    snapshot: () => ({ chunks: encode() }),
+  };
   const snapshots = new Snapshots({
     runtime,
     log,

@@ -16,6 +16,7 @@ interface Run {
   /** Size of the snapshot from which the member has started. */
   readonly snapshotBytes?: number;
   readonly snapshotEvery?: number;
+  readonly captureSteps?: number;
   /** Number of entries to keep for another member that fetches the state from the beginning. Default: no member does. */
   readonly retainFetchedEntries?: number;
 }
@@ -27,6 +28,7 @@ async function snapshotsOf({
   stateBytes,
   snapshotBytes = stateBytes,
   snapshotEvery = 10_000,
+  captureSteps = 0,
   retainFetchedEntries = 0,
 }: Run): Promise<unknown[]> {
   const runtime = systemRuntime;
@@ -37,7 +39,12 @@ async function snapshotsOf({
     compacted: (upTo: LogIndex) => taken.push({ removed: upTo }),
   };
   const state = [new Uint8Array(stateBytes)];
-  const applier = { applied: { index: 0 }, versionSince: 0, snapshot: () => ({ chunks: state }) };
+  const applier = {
+    applied: { index: 0 },
+    versionSince: 0,
+    captureSteps,
+    snapshot: () => ({ chunks: state }),
+  };
   const taken: unknown[] = [];
   const leases = new RetentionLeases(runtime);
   if (retainFetchedEntries > 0) leases.asked(0 as LogIndex);
@@ -82,6 +89,12 @@ it('takes a snapshot of a large state after more entries than usual, so that sma
   const small = { entries: 45, entryBytes: 1, stateBytes: 1, snapshotEvery: 10 };
   expect(await snapshotsOf(small)).toEqual([10, 20, 30, 40]);
   expect(await snapshotsOf({ ...small, snapshotBytes: 128 * MIB })).toEqual([40]);
+});
+
+it('takes fewer snapshots of a small state for which commands have to wait long', async () => {
+  const small = { entries: 85, entryBytes: 1, stateBytes: 1, snapshotEvery: 10 };
+  expect(await snapshotsOf({ ...small, captureSteps: 40 })).toEqual([10, 40, 80]);
+  expect(await snapshotsOf({ ...small, captureSteps: 1e6, snapshotEvery: 1 })).toEqual([1, 32, 64]);
 });
 
 it('keeps more entries for a member that fetches a large state, as this takes longer', async () => {

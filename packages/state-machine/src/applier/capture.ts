@@ -6,6 +6,7 @@ import { type CapturedPiece, LiveChunks } from '../state-pieces.ts';
 export class Captures {
   readonly #runtime: Runtime | undefined;
   #running = 0;
+  #steps = 0;
 
   /** @param runtime Without it, a state is read at once. */
   constructor(runtime: Runtime | undefined) {
@@ -17,9 +18,17 @@ export class Captures {
     return this.#running > 0;
   }
 
+  /** Number of the steps in which the latest state was read. It is the same for equal states. */
+  get steps(): number {
+    return this.#steps;
+  }
+
   /** Begins to read a state. Other chunks do not depend on it, and are returned unchanged. */
   begin(state: SnapshotChunks): SnapshotChunks {
-    if (!(state instanceof LiveChunks)) return state;
+    if (!(state instanceof LiveChunks)) {
+      this.#steps = 0;
+      return state;
+    }
     return this.#runtime === undefined ? [...state] : this.#inSteps(state, this.#runtime);
   }
 
@@ -39,7 +48,7 @@ export class Captures {
 
   async #read(state: LiveChunks, runtime: Runtime): Promise<CapturedPiece[]> {
     const pieces: CapturedPiece[] = [];
-    let effort = 1;
+    let [effort, steps] = [1, 0];
     this.#running++;
     try {
       for (const piece of state.pieces) {
@@ -47,8 +56,10 @@ export class Captures {
         effort += piece.effort;
         if (effort < 1) continue;
         effort = 0;
+        steps++;
         await yieldNow(runtime, PACED);
       }
+      this.#steps = steps;
       return pieces;
     } finally {
       this.#running--;

@@ -25,6 +25,7 @@ import { LiveChunks } from '../state-pieces.ts';
 import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
 import { decodeError } from './error-codec.ts';
+import { nextTime } from './log-time.ts';
 import { isExpected } from './runner.ts';
 import type { Session, SettledRun } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
@@ -44,14 +45,6 @@ const DEFAULT_CHUNK_BYTES = 256 * 1024;
 export interface ApplierTestOptions {
   readonly rules?: Partial<ApplierRules> | undefined;
   readonly limits?: Partial<SessionLimits> | undefined;
-}
-
-/** `now` does not go back when the clock of a new leader is behind by up to this time, in ms. */
-const CLOCK_SKEW_MS = 10_000;
-
-/** The time that machines see, from the one before and the leader's clock. It goes back only after a clock that was wrong is right again. */
-export function nextTime(beforeMs: number, leaderMs: number): number {
-  return leaderMs < beforeMs - CLOCK_SKEW_MS ? leaderMs : Math.max(beforeMs, leaderMs);
 }
 
 /** Outcomes of consecutive commands of a session. */
@@ -148,6 +141,10 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
 
   get isCapturing(): boolean {
     return this.#captures.isRunning;
+  }
+
+  get captureSteps(): number {
+    return this.#captures.steps;
   }
 
   get isMidEntry(): boolean {

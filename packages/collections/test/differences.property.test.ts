@@ -82,11 +82,7 @@ describe.for(['map', 'list', 'priorityQueue', 'queue'] as const)('the difference
       fc.property(writes, (all) => {
         const earlier = store.clone();
         for (const [choice, number] of all) write(choice, number);
-        const [found, expected] = [changesOf(store, earlier), changesOf(store, rebuilt(earlier))];
-        // Jobs have no order of their own.
-        expect(kind === 'queue' ? found.sort() : found).toEqual(
-          kind === 'queue' ? expected.sort() : expected,
-        );
+        expect(changesOf(store, earlier)).toEqual(changesOf(store, rebuilt(earlier)));
       }),
       { numRuns: 4, endOnFailure: true },
     );
@@ -100,4 +96,19 @@ describe.for(['map', 'list', 'priorityQueue', 'queue'] as const)('the difference
     expect(changesOf(store, earlier)).toHaveLength(6);
     expect([...store.differencesFrom(earlier)].length - objects).toBeLessThan(SIZE / 5);
   });
+});
+
+it('the differences of a queue keep the order of its jobs, whether they are stored as objects or in pages', () => {
+  const { store, write } = createCollection('queue');
+  const earlier = store.clone();
+  const added = [SIZE, SIZE + 1, SIZE + 2, SIZE + 3];
+  for (const id of added) {
+    // This makes room for one more object.
+    if (id % 2 === 1) write(1, id - SIZE);
+    write(0, id);
+  }
+  const keys = [...store.differencesFrom(earlier)].flatMap((change) =>
+    change && !change.before ? `${change.key}` : [],
+  );
+  expect(keys).toEqual(added.map(String));
 });

@@ -65,12 +65,23 @@ export class Jobs {
     for (const state of STORED_STATES) yield* jobs.jobsIn(state);
   }
 
-  /** Yields the current jobs, but may skip those in pages that a clone has unchanged. Yields undefined for runs of them. */
+  /** Like {@link Jobs.all}, but may skip the jobs in pages that a clone has unchanged. Yields undefined for runs of them. */
   *notIn(other: Jobs): Generator<Job | undefined, undefined, void> {
     if (other.#paged === undefined) return yield* this.all();
     const jobs = this.clone();
-    for (const state of STORED_STATES) yield* jobs.#index.jobsIn(state);
-    yield* jobs.#paged?.notIn(other.#paged) ?? [];
+    const objects = STORED_STATES.values().flatMap((state) => jobs.#index.jobsIn(state));
+    let object = objects.next().value;
+    for (const paged of jobs.#paged?.notIn(other.#paged) ?? []) {
+      for (
+        ;
+        object !== undefined && paged !== undefined && precedes(object, paged);
+        object = objects.next().value
+      )
+        yield object;
+      yield paged;
+    }
+    if (object !== undefined) yield object;
+    yield* objects;
   }
 
   /** Yields the current jobs in a state. Later changes do not affect the iteration. */
@@ -130,4 +141,9 @@ export class Jobs {
 function earlier(a: Job | undefined, b: Job | undefined): Job | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return compareJobs(a, b) < 0 ? a : b;
+}
+
+/** Whether a job comes before another one that is not active, in the order of {@link Jobs.all}. */
+function precedes(a: Job, b: Job): boolean {
+  return (STORED_STATES.indexOf(a.state) - STORED_STATES.indexOf(b.state) || compareJobs(a, b)) < 0;
 }

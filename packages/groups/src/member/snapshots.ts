@@ -186,9 +186,17 @@ export class Snapshots {
     } finally {
       this.#isLocked = false;
     }
-    // The version may have been switched in the meantime, by the last entry before the group became idle.
-    if (applier.versionSince > meta.index && !applier.isMidEntry && !replica.isOver)
-      this.applied(applier.applied.index);
+    if (applier.versionSince > meta.index) this.#takeMissed();
+  }
+
+  /** Takes the snapshot of a version switch that was applied during the previous one. No further entry may follow. */
+  #takeMissed(): void {
+    const { applier, replica, fail } = this.#options;
+    try {
+      if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
+    } catch (thrown) {
+      fail(toError(thrown));
+    }
   }
 
   /**

@@ -35,6 +35,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
     captureSteps: 0,
     snapshot: () => ({ chunks: encode() }),
   };
+  const failures: string[] = [];
   const snapshots = new Snapshots({
     runtime,
     log,
@@ -44,7 +45,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
     settings: { snapshotEvery, retainEntries: 10_000, retainFetchedEntries: 0 },
     bytes: 32 * MIB,
     leases: new RetentionLeases(runtime),
-    fail: (error: Error) => expect.unreachable(error.message),
+    fail: (error: Error) => failures.push(error.message),
   } as unknown as ConstructorParameters<typeof Snapshots>[0]);
   const apply = (bytes: number): void => {
     const index = ++applier.applied.index as LogIndex;
@@ -65,7 +66,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
     }
     return runtime.now() - sinceMs;
   };
-  return { replica, applier, snapshots, apply, snapshotUnderLoad };
+  return { replica, applier, snapshots, failures, apply, snapshotUnderLoad };
 }
 
 describe('a member that writes a large snapshot', () => {
@@ -112,6 +113,19 @@ describe('a member that writes a large snapshot', () => {
       expect(snapshots.lastIndex).toBe(2);
     }));
 
+  it('fails if the state machine throws in the one that it makes up for', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { apply, applier, snapshots, failures } = await startMember(world);
+      apply(16 * MIB);
+      applier.versionSince = 2;
+      applier.snapshot = () => {
+        throw new Error('no snapshot');
+      };
+      apply(1);
+      await snapshots.idle();
+      expect(failures).toEqual(['no snapshot']);
+    }));
+
   it('finishes before the next multiple of snapshotEvery, at which all members take one', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { snapshotUnderLoad, apply, applier } = await startMember(world, 1_000);
@@ -126,7 +140,7 @@ describe('a member that writes a large snapshot', () => {
     { title: 'finishes the one after a switch of the version', isFirst: false, isSwitch: true, taken: 2 },
   ])('$title when it closes', ({ isFirst, isSwitch, taken }) =>
     inWorld({ seed: 1 }, async (world) => {
-      const { snapshotUnderLoad, apply, applier, replica, snapshots } = await startMember(world);
+      const { snapshotUnderLoad, apply, applier, replica, snapshots, failures } = await startMember(world);
       if (!isFirst) await snapshotUnderLoad(100);
       if (isSwitch) applier.versionSince = applier.applied.index + 1;
       apply(17 * MIB);
@@ -134,7 +148,7 @@ describe('a member that writes a large snapshot', () => {
       replica.isOver = true;
       const sinceMs = world.runtime.now();
       await snapshots.idle();
-      expect(snapshots.taken).toBe(taken);
+      expect([snapshots.taken, failures]).toEqual([taken, []]);
       expect(world.runtime.now() - sinceMs).toBeLessThan(FULL_SPEED_MS);
     }),
   );

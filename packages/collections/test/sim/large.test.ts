@@ -85,13 +85,14 @@ describe('a large collection', () => {
       const scores = await node.collections.open(Scores);
       const changes = scores.changes();
       await scores.setAll(entries);
-      await scores.set('later', 1);
+      // The search for deleted entries has to look at each of these.
+      await scores.setAll(entries.map(([key]) => [key, -1] as const));
       expect((await take(changes, COUNT + 1)).at(-1)).toMatchObject({ type: 'reset' });
       const difference = changes.next();
       expect(await Promise.race([difference, yieldNow(node.host.runtime).then(() => 'another event')])).toBe(
         'another event',
       );
-      expect((await difference).value).toMatchObject({ type: 'set', key: 'later' });
+      expect((await difference).value).toMatchObject({ type: 'set', key: 'key 0', after: -1 });
     }));
 
   it('is converted over many turns of the event loop, in which reads show each value converted once', () =>

@@ -71,7 +71,7 @@ function applyTo(map: Instance, model: Model, { keys: some, length }: Change, ve
   }
 }
 
-/** Captures a snapshot. Each step compares one of its chunks with the model as it is now, and frees the chunk. */
+/** Captures a snapshot. Each step compares one of its chunks with the current model, and frees the chunk. */
 function readerOf(map: Instance, model: Model): Generator<void, void, void> {
   const chunks = map.snapshot();
   let rest = snapshotOf(model);

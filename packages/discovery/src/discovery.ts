@@ -4,6 +4,7 @@ import type { Catalog } from './catalog/catalog.ts';
 import type { PeerClock } from './catalog/clocks.ts';
 import type { PeerInfo } from './catalog/peer-info.ts';
 import type { Claim, ClaimOptions } from './claims/claims.ts';
+import type { Liveness } from './detector/contract.ts';
 import type { Offer } from './entry/own-entry.ts';
 import type { PeerEntry, Ticket } from './entry/peer-entry.ts';
 import type { DiscoveryEvent } from './events.ts';
@@ -45,6 +46,12 @@ export interface IdentityConflict {
   readonly sinceMs: number;
 }
 
+/** New evidence about whether a peer runs. */
+export interface LivenessReport {
+  readonly peer: PeerId;
+  readonly liveness: Liveness;
+}
+
 /** Peer discovery: a catalog of the network's peers that keeps itself up to date. */
 export interface Discovery extends AsyncDisposable {
   /** The current entry of this node. */
@@ -66,6 +73,11 @@ export interface Discovery extends AsyncDisposable {
   watch(): Watch<Catalog>;
   /** Reports peers that are discovered, updated or departed. A subscriber that is too slow gets the number of events it missed. */
   events(): EventStream<DiscoveryEvent>;
+  /**
+   * Calls a listener with the findings of the failure detector, until the returned function is called. A suspicion arrives about two seconds
+   * before the catalog drops the peer, but may be wrong.
+   */
+  onLiveness(listener: (report: LivenessReport) => void): () => void;
   /**
    * Connects to an address, or to a peer of the catalog, and compares catalogs with it. Resolves with the id of the peer.
    *

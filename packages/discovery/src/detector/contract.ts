@@ -34,7 +34,19 @@ export interface DetectorHost {
   refute(): void;
   /** Closes a connection that was made only to probe a peer, unless it is needed. */
   spare(peer: PeerId): void;
+  /** Reports new evidence about a peer. */
+  report(peer: PeerId, liveness: Liveness): void;
 }
+
+/**
+ * What the failure detector has found out about a peer:
+ *
+ * - `suspected`: it has not answered a probe of this node or of another one. This node itself is suspected if no helper has replied
+ *   either, because it may be cut off.
+ * - `dead`: it has not answered this node for the whole suspicion time, and is removed from the catalog.
+ * - `alive`: it has answered a probe or announced a newer entry. This is also reported if the peer was not suspected.
+ */
+export type Liveness = 'suspected' | 'dead' | 'alive';
 
 /**
  * A claim that a peer does not answer. Rumours are not signed, so a node that receives one probes the peer itself and removes nothing

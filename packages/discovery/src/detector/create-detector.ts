@@ -99,6 +99,7 @@ class SwimDetector implements Detector {
     if (held === undefined || compareVersions(version, held) < 0) return 'stale';
     if (this.#isKnownAlive(peer)) return 'doubted';
     // The rumour may name any version, even one that does not exist. So it is counted for the version that this node holds.
+    this.#reportSuspicion(peer);
     this.#suspicions.confirm(peer, held, rumour);
     this.#verify(peer);
     this.#sleep();
@@ -137,6 +138,7 @@ class SwimDetector implements Detector {
 
   onEntry(peer: PeerId, version: EntryVersion): void {
     this.#suspicions.clear(peer, version);
+    if (!this.#suspicions.isInDoubt(peer)) this.#host.report(peer, 'alive');
   }
 
   onGone(peer: PeerId): void {
@@ -211,6 +213,7 @@ class SwimDetector implements Detector {
     this.#aliveAtMs.set(target, this.#host.runtime.now());
     this.#suspicions.clear(target);
     this.#suspicions.review();
+    this.#host.report(target, 'alive');
     if (reason === 'rumour') this.#host.spare(target);
   }
 
@@ -231,11 +234,17 @@ class SwimDetector implements Detector {
     const { target, version, reason } = run.plan;
     const isFirstHand = reason !== 'rumour';
     this.#aliveAtMs.delete(target);
+    if (run.lacksAllNacks && !this.#suspicions.has(target)) this.#host.report(this.#host.self, 'suspected');
+    this.#reportSuspicion(target);
     this.#suspicions.raise(target, version, { isLost: reason !== 'turn' && isRefused, isFirstHand });
     if (isFirstHand && !this.#seemsCutOff(run) && this.#suspicions.markReported(target)) {
       this.#host.spread({ kind: 'suspect', peer: target, version, by: this.#host.self });
     }
     this.#probeAgain(run);
+  }
+
+  #reportSuspicion(peer: PeerId): void {
+    if (!this.#suspicions.isInDoubt(peer)) this.#host.report(peer, 'suspected');
   }
 
   /**
@@ -260,6 +269,7 @@ class SwimDetector implements Detector {
     if (isFirstHand) this.#host.spread({ kind: 'dead', peer, version, by: this.#host.self });
     this.onGone(peer);
     this.#host.declareDead(peer, version);
+    this.#host.report(peer, 'dead');
   }
 
   #onStall(stalledMs: number): void {

@@ -70,6 +70,11 @@ export class Suspicions {
     return this.#suspicions.size === 0 && this.#confirmations.size === 0;
   }
 
+  /** Whether this node or another one suspects a peer. */
+  isInDoubt(peer: PeerId): boolean {
+    return this.has(peer) || this.isRumoured(peer);
+  }
+
   /** Whether other nodes suspect the held version of a peer. */
   isRumoured(peer: PeerId): boolean {
     return this.#confirmations.has(peer);

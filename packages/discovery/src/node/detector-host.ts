@@ -7,7 +7,7 @@ import type { EntryVersion } from '../entry/peer-entry.ts';
 import type { PlannedDisconnects } from './planned-disconnects.ts';
 
 interface DetectorHostOptions
-  extends Pick<DetectorHost, 'scope' | 'spread' | 'declareDead' | 'refute' | 'spare'> {
+  extends Pick<DetectorHost, 'scope' | 'spread' | 'declareDead' | 'refute' | 'spare' | 'report'> {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly state: CatalogState;
@@ -33,6 +33,7 @@ export function detectorHost(options: DetectorHostOptions): DetectorHost {
     declareDead: options.declareDead,
     refute: options.refute,
     spare: options.spare,
+    report: options.report,
   };
 }
 

@@ -4,6 +4,7 @@ import {
   type EventStream,
   isUniqueId,
   type PeerId,
+  safeListener,
   type WaitOptions,
   type Watch,
 } from '@mosaik/primitives';
@@ -11,7 +12,7 @@ import type { Address } from '@mosaik/transport';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type PeerInfo, peerInfo } from '../catalog/peer-info.ts';
 import type { Claim, ClaimOptions } from '../claims/claims.ts';
-import type { Discovery, DiscoveryStats } from '../discovery.ts';
+import type { Discovery, DiscoveryStats, LivenessReport } from '../discovery.ts';
 import type { Offer } from '../entry/own-entry.ts';
 import type { PeerEntry, Ticket } from '../entry/peer-entry.ts';
 import { readSignedEntry } from '../entry/signed-entry.ts';
@@ -93,6 +94,12 @@ export class DiscoveryNode extends Closable implements Discovery {
 
   events(): EventStream<DiscoveryEvent> {
     return this.#parts.events;
+  }
+
+  onLiveness(listener: (report: LivenessReport) => void): () => void {
+    const own = safeListener(listener);
+    this.#parts.livenessListeners.add(own);
+    return () => void this.#parts.livenessListeners.delete(own);
   }
 
   async dial(target: Address | PeerId, options: WaitOptions = {}): Promise<PeerId> {

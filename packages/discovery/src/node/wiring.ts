@@ -18,6 +18,7 @@ import type { Detector, DetectorOptions } from '../detector/contract.ts';
 import { createDetector } from '../detector/create-detector.ts';
 import { nackAfterMs, resolveDetectorOptions } from '../detector/options.ts';
 import { Probes } from '../detector/probes.ts';
+import type { LivenessReport } from '../discovery.ts';
 import { createProcessNumber, OwnEntry } from '../entry/own-entry.ts';
 import { haveSameContent, type PeerEntry, type SignedEntry } from '../entry/peer-entry.ts';
 import type { Verify } from '../entry/signed-entry.ts';
@@ -50,6 +51,7 @@ export class DiscoveryWiring {
   readonly scope: Scope;
   readonly state: CatalogState;
   readonly events: EventSource<DiscoveryEvent> = createEventStream<DiscoveryEvent>();
+  readonly livenessListeners: Set<(report: LivenessReport) => void> = new Set();
   readonly own: OwnEntry;
   readonly announcer: Announcer;
   readonly guard: IdentityGuard;
@@ -278,6 +280,9 @@ export class DiscoveryWiring {
       declareDead: (peer, version) => this.updates.addTombstone(peer, version),
       refute: () => this.announcer.announce(),
       spare: (peer) => this.overlay.spare(peer),
+      report: (peer, liveness) => {
+        for (const listener of this.livenessListeners) listener({ peer, liveness });
+      },
     });
     return createDetector(host, timings);
   }

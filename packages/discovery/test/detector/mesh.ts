@@ -180,6 +180,8 @@ export class MeshNode implements DetectorHost {
   /** Links are static here. */
   spare(): void {}
 
+  report(): void {}
+
   #take(peer: PeerId, version: EntryVersion): void {
     const known = this.held.get(peer) ?? this.#tombstones.get(peer);
     if (known !== undefined && compareVersions(version, known) <= 0) return;

@@ -1,6 +1,12 @@
 import { compareIds, createScope, type PeerId, type Runtime, type Scope, uniqueId } from '@mosaik/primitives';
 import { createWorld, type Host, type World } from '@mosaik/testing';
-import type { Detector, DetectorHost, DetectorOptions, Rumour } from '../../src/detector/contract.ts';
+import type {
+  Detector,
+  DetectorHost,
+  DetectorOptions,
+  Liveness,
+  Rumour,
+} from '../../src/detector/contract.ts';
 import { createDetector } from '../../src/detector/create-detector.ts';
 import type { EntryVersion } from '../../src/entry/peer-entry.ts';
 
@@ -32,6 +38,7 @@ export class ScriptedHost implements DetectorHost {
   readonly self: PeerId = peerNamed('self');
   readonly detector: Detector;
   readonly acts: Act[] = [];
+  readonly reports: { readonly peer: PeerId; readonly liveness: Liveness }[] = [];
   readonly versions: Map<PeerId, EntryVersion> = new Map();
   readonly pings: Map<PeerId, PingScript> = new Map();
   readonly helpers: Map<PeerId, HelperScript> = new Map();
@@ -134,6 +141,10 @@ export class ScriptedHost implements DetectorHost {
 
   spare(peer: PeerId): void {
     this.#note({ what: 'spare', peer });
+  }
+
+  report(peer: PeerId, liveness: Liveness): void {
+    this.reports.push({ peer, liveness });
   }
 
   /** Deliveries belong to the network, and do not count as timers. */

@@ -34,6 +34,23 @@ describe('a suspect', () => {
     });
   });
 
+  it.each([
+    ['dead', 'silent'],
+    ['alive', 5],
+  ] as const)('is reported once, and then as %s', async (end, answer) => {
+    const host = withSilent();
+    await host.run(async () => {
+      host.detector.start();
+      await host.next('suspect', target);
+      await host.world.sleep(1100);
+      host.pings.set(target, answer);
+      await host.world.sleep(1500);
+      const reports = host.reports.filter(({ peer }) => peer === target).map(({ liveness }) => liveness);
+      expect(reports.slice(0, 2)).toEqual(['suspected', end]);
+      expect(host.reports.some(({ peer }) => peer === host.self)).toBe(false);
+    });
+  });
+
   it('is probed each interval, and cleared when it answers', async () => {
     const host = withSilent();
     await host.run(async () => {

@@ -125,7 +125,7 @@ class Liveness {
   #isRelaxed = false;
   #timer: Timer | undefined;
   /** The first frame after which no other link has received anything, while only idle links use the connection. */
-  #unanswered: { readonly received: number; readonly timer: Timer } | undefined;
+  #unanswered: { readonly received: number; readonly sentAtMs: number } | undefined;
   #dataAtMs = Number.NEGATIVE_INFINITY;
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #receivedAtMs: number;
@@ -233,17 +233,27 @@ class Liveness {
     const { scope, traffic, silenceMs } = this.#options;
     const { received } = traffic;
     if (this.#unanswered?.received === received) return;
-    this.#unanswered?.timer.cancel();
-    const timer = scope.after(silenceMs / 2, () => {
-      this.#unanswered = undefined;
-      // A received beat does not count, because it may have been on its way when the frame was sent.
-      if (traffic.received !== received) return;
-      const nowMs = scope.runtime.now();
-      // The frame may need no answer, and the peer may have stalled just now. It gets three intervals to answer, as with active links.
-      this.#onNeeded(nowMs - silenceMs / 3);
-      this.#send(nowMs);
-    });
-    this.#unanswered = { received, timer };
+    // A busy connection keeps its timer, because a new one for each frame would cost more than the frame.
+    if (this.#unanswered === undefined) scope.after(silenceMs / 2, () => this.#checkAnswer());
+    this.#unanswered = { received, sentAtMs: scope.runtime.now() };
+  }
+
+  #checkAnswer(): void {
+    const { scope, traffic, silenceMs } = this.#options;
+    const unanswered = this.#unanswered;
+    this.#unanswered = undefined;
+    // A received beat does not count, because it may have been on its way when the frame was sent.
+    if (traffic.received !== unanswered?.received) return;
+    const nowMs = scope.runtime.now();
+    const leftMs = unanswered.sentAtMs + silenceMs / 2 - nowMs;
+    if (leftMs >= 1) {
+      this.#unanswered = unanswered;
+      scope.after(leftMs, () => this.#checkAnswer());
+      return;
+    }
+    // The frame may need no answer, and the peer may have stalled just now. It gets three intervals to answer, as with active links.
+    this.#onNeeded(nowMs - silenceMs / 3);
+    this.#send(nowMs);
   }
 }
 

@@ -8,7 +8,7 @@ export const GroupCode = {
   GroupNotFound: 30404,
   /** The proof of the group key is invalid: it was made for another key, group, connection or role. */
   WrongProof: 30405,
-  /** The handshake took too long, or the peer stopped sending heartbeats. */
+  /** The handshake took too long. */
   Timeout: 30408,
   /** The two nodes already have a bond over another link. */
   AlreadyBonded: 30409,

@@ -24,7 +24,6 @@ import {
 import { memory, type Storage } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
 import { BondManager } from './bonds/bond-manager.ts';
-import { silentAfterMs } from './bonds/heartbeat.ts';
 import { type GroupKey, groupIdOf, groupKey } from './bonds/key.ts';
 import { proofKeyOf } from './bonds/proof.ts';
 import { OUTPUTS_PER_YIELD } from './driver/replica.ts';
@@ -256,7 +255,6 @@ class GroupsNode implements Groups {
       rules: this.#options.rules,
       watchCore: this.#options.watchCore,
       bond: (group) => this.#manager.join(group),
-      silentAfterMs: silentAfterMs(this.#manager.settings),
       ticking: () => ticking,
       leaves: this.#leaves,
       lastChunk: this.#lastChunk,

@@ -83,6 +83,12 @@ export interface ConsensusOptions {
    * Default `true`, in browsers `false`.
    */
   readonly mayVote?: boolean | undefined;
+  /**
+   * Whether an idle group may stop its heartbeats. If its leader then hangs or loses power, a new one is elected within five seconds, or about
+   * one second after the next command. With `false`, this takes about one second in any case, and each member exchanges five messages per
+   * second with the leader. Default `true`.
+   */
+  readonly mayRest?: boolean | undefined;
   /** Interval between leader heartbeats, in ms. Commits are announced at once, not with the next heartbeat. Default 200. */
   readonly heartbeatMs?: number | undefined;
   /**
@@ -228,6 +234,7 @@ export function consensusSettings(options: ConsensusOptions = {}, times: GroupTi
     founders: options.founders ?? 1,
     maxVoters: options.maxVoters ?? 5,
     mayVote: options.mayVote ?? MAY_VOTE,
+    mayRest: options.mayRest ?? true,
     heartbeatMs: options.heartbeatMs ?? times.heartbeatMs ?? 200,
     electionTimeoutMs,
     demoteAfterMs: options.demoteAfterMs ?? 3 * electionTimeoutMs,

@@ -45,7 +45,6 @@ export const presets: Readonly<Record<Preset, PresetTimes>> = {
       tickMs: 250,
       heartbeatMs: 500,
       electionTimeoutMs: 2_500,
-      bonds: { beatIntervalMs: 1_000 },
     },
   },
 };

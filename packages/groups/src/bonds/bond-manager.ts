@@ -11,7 +11,6 @@ import {
   TurnBudget,
 } from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
-import { Alarm } from '../alarm.ts';
 import { GroupCode } from '../codes.ts';
 import type { Bond, BondAdmission, BondedGroup, BondRefusal, GroupBonds } from './bond.ts';
 import { BulkLinks } from './bulk-links.ts';
@@ -26,8 +25,6 @@ import { type BondedMember, PeerReview, REVIEW_MS, type RefusedJoin } from './pe
 import { bondProtocol } from './protocol.ts';
 import { safeCallbacks } from './safe-callbacks.ts';
 
-/** Regular ticks per heartbeat interval, during handshakes and dials, and while a peer is silent. */
-const TICKS_PER_BEAT = 2;
 /**
  * Time after which a join that the peer did not allow is tried again, in ms. The peer joins by itself when it allows it. The time has no
  * jitter, so that all groups try on one connection.
@@ -47,7 +44,6 @@ interface BondManagerOptions {
 export class BondManager implements ConnectionHost<BondConnection> {
   readonly scope: Scope;
   readonly settings: BondSettings;
-  readonly ticks: Alarm;
   readonly self: PeerId;
   readonly instance: Uint8Array;
   readonly left: Map<GroupId, true> = new Map();
@@ -66,7 +62,6 @@ export class BondManager implements ConnectionHost<BondConnection> {
   constructor({ scope, transport, discovery, options }: BondManagerOptions) {
     this.scope = scope;
     this.settings = bondSettings(options);
-    this.ticks = new Alarm(scope, (nowMs, lateMs) => this.#tick(nowMs, lateMs));
     this.self = transport.local.peerId;
     this.instance = transport.runtime.randomBytes(INSTANCE_BYTES);
     this.#transport = transport;
@@ -84,7 +79,6 @@ export class BondManager implements ConnectionHost<BondConnection> {
       connections: this.#connections,
       dials: this.#dials,
       entries: this.#entries,
-      keepTicking: () => this.ticks.runBy(this.regularTickAtMs),
     });
     this.#bulkLinks = new BulkLinks({
       scope,
@@ -106,7 +100,12 @@ export class BondManager implements ConnectionHost<BondConnection> {
     };
     const unwatch = this.#discovery.watch().subscribe(onChange);
     const unwatchMe = this.#discovery.watchMe().subscribe(onChange);
+    const unlisten = this.#discovery.onLiveness(({ peer, liveness }) => {
+      if (peer !== this.self) this.#connections.get(peer)?.onLiveness(liveness);
+      else for (const connection of this.#connections.inForce) connection.reportSuspicion();
+    });
     this.scope.onClose(() => {
+      unlisten();
       accepted[Symbol.dispose]();
       unwatch();
       unwatchMe();
@@ -203,14 +202,6 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#review.schedule();
   }
 
-  isListed(peer: PeerId): boolean {
-    return this.#discovery.catalog.get(peer) !== undefined;
-  }
-
-  get regularTickAtMs(): number {
-    return this.scope.runtime.now() + this.settings.beatIntervalMs / TICKS_PER_BEAT;
-  }
-
   get entry(): Uint8Array {
     return this.#entries.own;
   }
@@ -227,7 +218,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
 
   #onDialled(link: Link<Uint8Array>): void {
     if (this.scope.isClosing) link.abort('closing');
-    else this.#begin(new BondConnection(this, link));
+    else this.#connections.begin(new BondConnection(this, link));
   }
 
   #onAccepted(link: Link<Uint8Array>): void {
@@ -237,13 +228,8 @@ export class BondManager implements ConnectionHost<BondConnection> {
       this.count(GroupCode.TooMany);
       void link.close(GroupCode.TooMany, 'too many handshakes');
     } else {
-      this.#begin(new BondConnection(this, link));
+      this.#connections.begin(new BondConnection(this, link));
     }
-  }
-
-  #begin(connection: BondConnection): void {
-    this.ticks.runBy(this.regularTickAtMs);
-    this.#connections.begin(connection);
   }
 
   #leave(member: BondedMember, reason: string): void {
@@ -254,16 +240,5 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#members.delete(id);
     setNewest(this.left, id, true, LEFT_MAX);
     this.#review.schedule();
-  }
-
-  /** Returns the monotonic time of the next tick. */
-  #tick(nowMs: number, lateMs: number): number {
-    for (const connection of this.#connections.all) {
-      connection.heartbeat.suspended(lateMs);
-      connection.tick(nowMs);
-    }
-    if (this.#review.isIncomplete) this.#review.run();
-    const reviewAtMs = this.#review.isIncomplete ? this.regularTickAtMs : Number.POSITIVE_INFINITY;
-    return this.#connections.all.reduce((atMs, { tickDueAtMs }) => Math.min(atMs, tickDueAtMs), reviewAtMs);
   }
 }

@@ -4,12 +4,6 @@ import type { Direction } from '@mosaik/transport';
 import type { BulkQueue } from './bulk-queue.ts';
 import type { Writers } from './writer-keys.ts';
 
-/**
- * The component that has to notice the failure of a peer. `heartbeats` of the bond report silence within an election timeout. `discovery`
- * notices within seconds that the node has failed, and costs no messages. A dead connection is then noticed when either side sends on it.
- */
-export type FailureDetector = 'heartbeats' | 'discovery';
-
 /** An authenticated connection to another member of a group. Both sides have proven that they have the group's key. */
 export interface Bond {
   readonly peer: PeerId;
@@ -23,10 +17,8 @@ export interface Bond {
   /** The status that the other member sent last. */
   readonly status: Uint8Array;
   readonly isAlive: boolean;
-  /** Time since the last message of the peer in any group, in ms. Heartbeats count as messages. 0 while no group wants any. */
-  readonly silentMs: number;
-  /** Whether the peer has missed heartbeats. Time during which this process was suspended does not count. */
-  readonly isSilent: boolean;
+  /** Monotonic time since which discovery suspects that the peer has failed, in ms. Undefined if it does not, or a message has arrived since. */
+  readonly suspectedAtMs: number | undefined;
   /**
    * Sends a frame whose first bytes are the group's message head. It overtakes bulk messages.
    *
@@ -40,8 +32,6 @@ export interface Bond {
   sendBulk(frame: Uint8Array): boolean;
   /** The queue of bulk messages, which all groups share. Undefined before the connection has a bulk link. */
   readonly bulkQueue: Pick<BulkQueue, 'isCongested' | 'defer'> | undefined;
-  /** Chooses the failure detector that this group needs, which is `heartbeats` at first. Another group may need a faster one. */
-  detectBy(detector: FailureDetector): void;
   /** Ends the bond. The other side receives the code and may try again. */
   end(code: number, reason: string): void;
 }
@@ -84,8 +74,8 @@ export interface BondedGroup {
   readonly isSelective: boolean;
   onBonded(bond: Bond): void;
   onEnded(bond: Bond, end: BondEnd): void;
-  /** Called when the peer has missed heartbeats. The bond remains until the transport ends the connection. */
-  onSilent(bond: Bond): void;
+  /** Called when discovery suspects that the peer has failed, or that this node is cut off. */
+  onSuspected(bond: Bond): void;
   /** Called when the other member has sent a new status. */
   onStatus(bond: Bond): void;
   /** Called for each message. `payload` is a view of the received frame, which is not reused. */

@@ -8,23 +8,21 @@ import {
   idToBytes,
   textCodec,
 } from '@mosaik/primitives';
-import { bytes, type Field, flag, record, rest, restUpTo, uint32 } from '../fields.ts';
+import { bytes, type Field, record, rest, restUpTo, uint32 } from '../fields.ts';
 import { NONCE_BYTES, PROOF_BYTES } from './proof.ts';
 import { SIGNATURE_BYTES } from './writer-keys.ts';
 
 /*
  * Encoding of bond messages: one byte for the kind, then fields of fixed length. Only the last field may vary. Numbers are big-endian.
  *
- *   hello    00 | nonce (32) | bulk link token (16) | instance (16) | interval between heartbeats (4)
+ *   hello    00 | nonce (32) | bulk link token (16) | instance (16)
  *   join     01 | channel (4) | group (32) | proof (32) | status (rest)
- *   beat     02
- *   status   03 | channel (4) | status (rest)
- *   leave    04 | group (32)
- *   refuse   05 | group (32) | code (4) | reason (rest, UTF-8)
+ *   status   02 | channel (4) | status (rest)
+ *   leave    03 | group (32)
+ *   refuse   04 | group (32) | code (4) | reason (rest, UTF-8)
+ *   entry    05 | signed entry of discovery (rest)
  *   message  06 | channel (4) | payload (rest)
- *   entry    07 | signed entry of discovery (rest)
- *   watch    08 | whether the sender wants heartbeats (1)
- *   join     09 | channel (4) | group (32) | proof (32) | signature (64) | status (rest)
+ *   join     07 | channel (4) | group (32) | proof (32) | signature (64) | status (rest)
  *
  * The first frame of a bulk link is the token. All further frames are messages of kind 06.
  */
@@ -48,8 +46,6 @@ export type BondMessage =
       readonly token: Uint8Array;
       /** Random id of the sender's process. It distinguishes a restarted node from its former process. */
       readonly instance: Uint8Array;
-      /** Interval between the sender's heartbeats, in ms. */
-      readonly beatIntervalMs: number;
     }
   | {
       readonly kind: 'join';
@@ -61,13 +57,11 @@ export type BondMessage =
       readonly signature?: Uint8Array;
       readonly status: Uint8Array;
     }
-  | { readonly kind: 'beat' }
   | { readonly kind: 'status'; readonly channel: number; readonly status: Uint8Array }
   | { readonly kind: 'leave'; readonly group: GroupId }
   | { readonly kind: 'refuse'; readonly group: GroupId; readonly code: number; readonly reason: string }
   | { readonly kind: 'message'; readonly channel: number; readonly payload: Uint8Array }
-  | { readonly kind: 'entry'; readonly signed: Uint8Array }
-  | { readonly kind: 'watch'; readonly isWatching: boolean };
+  | { readonly kind: 'entry'; readonly signed: Uint8Array };
 
 type BondMessageKind = BondMessage['kind'];
 type BondMessageBody<Name extends BondMessageKind> = Omit<Extract<BondMessage, { kind: Name }>, 'kind'>;
@@ -89,16 +83,13 @@ const BODIES: { readonly [Name in BondMessageKind]: Field<BondMessageBody<Name>>
     nonce: bytes(NONCE_BYTES),
     token: bytes(TOKEN_BYTES),
     instance: bytes(INSTANCE_BYTES),
-    beatIntervalMs: uint32,
   }),
   join: record<Omit<BondMessageBody<'join'>, 'signature'>>({ channel: uint32, group, proof, status }),
-  beat: record({}),
   status: record({ channel: uint32, status }),
   leave: record({ group }),
   refuse: record({ group, code: uint32, reason }),
-  message: record({ channel: uint32, payload: rest }),
   entry: record({ signed: restUpTo(ENTRY_BYTES_MAX) }),
-  watch: record({ isWatching: flag }),
+  message: record({ channel: uint32, payload: rest }),
 };
 /** The position of a kind is its code. */
 const KINDS = Object.keys(BODIES) as BondMessageKind[];

@@ -1,5 +1,4 @@
 import type { GroupId, PeerId, Scope } from '@mosaik/primitives';
-import type { Alarm } from '../alarm.ts';
 import type { BondAdmission, BondedGroup, BondRefusal } from './bond.ts';
 import type { BondSettings } from './options.ts';
 
@@ -10,10 +9,6 @@ export const LEFT_MAX = 16_384;
 export interface ConnectionHost<Connection> {
   readonly scope: Scope;
   readonly settings: BondSettings;
-  /** Ticks all connections. */
-  readonly ticks: Alarm;
-  /** Monotonic time of the next tick for a connection that has no deadline of its own. */
-  readonly regularTickAtMs: number;
   readonly self: PeerId;
   readonly instance: Uint8Array;
   /**
@@ -29,8 +24,6 @@ export interface ConnectionHost<Connection> {
   /** Called when either side refuses a bond in this group. */
   onRefused(connection: Connection, group: GroupId, refusal: BondRefusal): void;
   onEnded(connection: Connection): void;
-  /** Whether a peer is in the catalog, so that discovery watches it. */
-  isListed(peer: PeerId): boolean;
   /** This node's signed catalog entry. */
   readonly entry: Uint8Array;
   /** Called when the peer has sent its signed catalog entry. The peer has proven that it shares a group with this node. */

@@ -1,24 +1,20 @@
-import type { PeerInfo } from '@mosaik/discovery';
-import { DecodeError, type GroupId, type PeerId, TurnBudget, toError } from '@mosaik/primitives';
+import type { Liveness, PeerInfo } from '@mosaik/discovery';
+import { DecodeError, type GroupId, type PeerId, type Timer, TurnBudget, toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { BondEnd, BondedGroup } from './bond.ts';
 import { BulkQueue } from './bulk-queue.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
 import type { ConnectionHost } from './connection-host.ts';
-import { DetectorChoice } from './detector-choice.ts';
 import type { GroupSession } from './group-session.ts';
 import { GroupSessions } from './group-sessions.ts';
 import { Handshake } from './handshake.ts';
-import { Heartbeat } from './heartbeat.ts';
 import type { BondRole } from './proof.ts';
 import { RateLimit } from './rate-limit.ts';
 
 /** Maximum number of attempts per {@link REFUSALS_WITHIN_MS} to join groups of which this node is not a member. */
 const REFUSALS_MAX = 64;
 const REFUSALS_WITHIN_MS = 60_000;
-
-const BEAT = encodeBondMessage({ kind: 'beat' });
 
 /**
  * The connection to a peer, shared by all groups of which both nodes are members. Both sides first exchange hellos with nonces. Then each
@@ -32,10 +28,10 @@ const BEAT = encodeBondMessage({ kind: 'beat' });
 export class BondConnection {
   readonly peer: PeerId;
   readonly role: BondRole;
-  readonly openedAtMs: number;
   readonly link: Link<Uint8Array>;
   readonly sessions: GroupSessions;
-  readonly heartbeat: Heartbeat;
+  /** See `Bond.suspectedAtMs`. */
+  suspectedAtMs: number | undefined;
   /** The peer's last catalog entry. It stays when the catalog drops the peer, so that its tickets still expire. */
   info: PeerInfo | undefined;
   readonly #host: ConnectionHost<BondConnection>;
@@ -46,9 +42,9 @@ export class BondConnection {
   #bulkQueue: BulkQueue | undefined;
   #isEnded = false;
   #hasBonded = false;
-  readonly #detector: DetectorChoice;
-  /** Monotonic time at which the last bond ended, or at which the connection was opened. */
-  #idleSinceMs: number;
+  #bonds = 0;
+  /** Closes the connection unless it gets a bond, or unless the peer closes the control link after the bulk link. */
+  #deadline: Timer | undefined;
   readonly #refusals: RateLimit;
 
   constructor(host: ConnectionHost<BondConnection>, link: Link<Uint8Array>) {
@@ -57,36 +53,14 @@ export class BondConnection {
     this.link = link;
     this.peer = link.peer;
     this.role = link.direction === 'outbound' ? 'dialler' : 'acceptor';
-    const own = { self: host.self, instance: host.instance, beatIntervalMs: host.settings.beatIntervalMs };
+    const own = { self: host.self, instance: host.instance };
     this.#handshake = new Handshake({ ...own, runtime, peer: this.peer, role: this.role });
-    this.openedAtMs = runtime.now();
-    const beat = (): void => void this.#send(BEAT);
-    this.heartbeat = new Heartbeat({ runtime, settings: host.settings, beat });
-    this.#detector = new DetectorChoice({
-      heartbeat: this.heartbeat,
-      isListed: () => host.isListed(this.peer),
-      setIdle: (isIdle) => {
-        link.setIdle(isIdle);
-        this.#bulkLink?.setIdle(isIdle);
-      },
-      reportWatch: (isWatching) => this.#report({ kind: 'watch', isWatching }),
-    });
-    this.#idleSinceMs = this.openedAtMs;
-    this.#refusals = new RateLimit({
-      max: REFUSALS_MAX,
-      withinMs: REFUSALS_WITHIN_MS,
-      nowMs: this.openedAtMs,
-    });
+    this.#refusals = new RateLimit({ max: REFUSALS_MAX, withinMs: REFUSALS_WITHIN_MS, nowMs: runtime.now() });
     this.sessions = new GroupSessions({
       connection: this,
       runtime,
-      onDetector: (before, now) => {
-        this.#hasBonded = true;
-        this.#idleSinceMs = runtime.now();
-        this.#detector.replace(before, now);
-        this.reviewDetector();
-      },
-      send: (frame) => this.#sendControl(frame),
+      onBonds: (change) => this.#onBonds(change),
+      send: (frame) => this.#send(frame),
     });
   }
 
@@ -117,6 +91,7 @@ export class BondConnection {
   }
 
   start(): void {
+    this.#setDeadline();
     this.#report(this.#handshake.hello);
     this.#host.scope.spawn('bond', () => this.#read(this.link, (bytes) => this.#onFrame(bytes)));
   }
@@ -133,6 +108,8 @@ export class BondConnection {
     }
     this.#bulkLink = bulkLink;
     this.#bulkQueue = new BulkQueue(bulkLink);
+    this.link.setIdle(true);
+    bulkLink.setIdle(true);
     this.#host.scope.spawn('bulk link', () => this.#read(bulkLink, (bytes) => this.#onBulkFrame(bytes)));
     for (const session of this.sessions.all) session.establish();
   }
@@ -179,36 +156,20 @@ export class BondConnection {
     this.#report({ kind: 'entry', signed: entry });
   }
 
-  /** Handles everything that depends on time: heartbeats, silence and stalled handshakes. */
-  tick(nowMs: number): void {
-    const { handshakeTimeoutMs } = this.#host.settings;
-    if (this.#isEnded) return;
-    if (this.heartbeat.takeSilence(nowMs)) this.#reportOfSilence();
-    if (this.#bulkLink === undefined && nowMs - this.openedAtMs > handshakeTimeoutMs) {
-      this.fail(GroupCode.Timeout, 'the handshake stalled');
-    } else if (this.#detector.needed === undefined && nowMs - this.#idleSinceMs > handshakeTimeoutMs) {
-      this.#endIdle();
-    } else if (this.#detector.hasPeerFailed) {
-      this.#abort('discovery has dropped the peer, and it does not respond');
-    } else {
-      this.#detector.apply();
-      this.heartbeat.tick();
+  /** Handles a finding of discovery about the peer. A peer whose messages still arrive keeps its bonds. */
+  onLiveness(liveness: Liveness): void {
+    if (liveness === 'alive') {
+      this.suspectedAtMs = undefined;
+    } else if (this.suspectedAtMs === undefined) {
+      this.suspectedAtMs = this.#host.scope.runtime.now();
+      this.reportSuspicion();
+    } else if (liveness === 'dead') {
+      this.#abort('discovery has declared the peer dead');
     }
   }
 
-  /** Monotonic time at which the next tick is needed. Only a connection with bonds and a responding peer can do without regular ticks. */
-  get tickDueAtMs(): number {
-    const { heartbeat } = this;
-    const isSteady =
-      this.#bulkLink !== undefined && this.#detector.needed !== undefined && !heartbeat.isSilent;
-    return isSteady ? heartbeat.tickDueAtMs : Math.min(heartbeat.tickDueAtMs, this.#host.regularTickAtMs);
-  }
-
-  /** Call this when the catalog may have added or dropped the peer. */
-  reviewDetector(): void {
-    if (this.#isEnded) return;
-    this.#detector.apply();
-    this.#host.ticks.runBy(this.tickDueAtMs);
+  reportSuspicion(): void {
+    for (const { bond, group } of this.sessions.all) if (bond !== undefined) group.onSuspected(bond);
   }
 
   /** Closes the connection because the peer misbehaved or did not respond in time. The code is counted. */
@@ -233,14 +194,22 @@ export class BondConnection {
     this.#finish({ kind: 'lost', code: 0, reason });
   }
 
-  /** Closes a connection on which no group has had a bond for `handshakeTimeoutMs`. If there never was one, the handshake has failed. */
-  #endIdle(): void {
-    if (this.#hasBonded) this.close(0, 'no group in common');
-    else this.fail(GroupCode.Timeout, 'no group was joined');
+  #onBonds(change: 1 | -1): void {
+    this.#hasBonded = true;
+    this.#bonds += change;
+    if (this.#bonds === 0) this.#setDeadline();
+    else if (this.#bulkLink !== undefined) this.#deadline?.cancel();
   }
 
-  #reportOfSilence(): void {
-    for (const { bond, group } of this.sessions.all) if (bond !== undefined) group.onSilent(bond);
+  #setDeadline(): void {
+    const { scope, settings } = this.#host;
+    this.#deadline?.cancel();
+    if (this.#isEnded || scope.isClosing) return;
+    this.#deadline = scope.after(settings.handshakeTimeoutMs, () => {
+      if (this.#bulkLink === undefined) this.fail(GroupCode.Timeout, 'the handshake stalled');
+      else if (this.#hasBonded) this.close(0, 'no group in common');
+      else this.fail(GroupCode.Timeout, 'no group was joined');
+    });
   }
 
   async #read(link: Link<Uint8Array>, onFrame: (bytes: Uint8Array) => void): Promise<void> {
@@ -248,7 +217,7 @@ export class BondConnection {
     const handle = (bytes: Uint8Array): unknown => this.#isEnded || onFrame(bytes);
     try {
       for await (const batch of link.batches()) {
-        this.heartbeat.received();
+        this.suspectedAtMs = undefined;
         // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
         await budget.forEach(batch, handle, () => this.link.end === undefined);
         if (this.#isEnded) return;
@@ -269,9 +238,9 @@ export class BondConnection {
     const { end } = link;
     if (link !== this.link && end?.kind === 'closed' && end.code === 0) {
       // A peer that closes the connection closes both links. The control link may still deliver its last messages, such as that the member
-      // leaves. If that link stays open, `tick` closes the connection, because it has no bulk link.
+      // leaves. If that link stays open, the connection is closed after the deadline.
       this.#bulkLink = undefined;
-      this.reviewDetector();
+      this.#setDeadline();
       return;
     }
     const other = link === this.link ? this.#bulkLink : this.link;
@@ -283,6 +252,7 @@ export class BondConnection {
   #finish(end: BondEnd): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    this.#deadline?.cancel();
     this.sessions.endAll(end);
     this.#host.onEnded(this);
   }
@@ -305,14 +275,6 @@ export class BondConnection {
       case 'message':
         this.sessions.onChannel(message.channel)?.receive(message.payload);
         break;
-      case 'beat':
-        if (this.heartbeat.mayBeat) this.#host.ticks.runNow();
-        break;
-      case 'watch':
-        this.heartbeat.watched(message.isWatching);
-        this.heartbeat.tick();
-        this.reviewDetector();
-        break;
       case 'join':
         this.#onJoin(message);
         break;
@@ -333,7 +295,6 @@ export class BondConnection {
 
   #onHello(hello: BondMessage & { kind: 'hello' }): void {
     this.#handshake.greeted(hello);
-    this.heartbeat.expect(hello);
     this.#host.onGreeted(this);
   }
 
@@ -385,13 +346,8 @@ export class BondConnection {
   }
 
   #report(message: BondMessage): void {
-    if (!this.#sendControl(encodeBondMessage(message)) && this.link.end === undefined)
+    if (!this.#send(encodeBondMessage(message)) && this.link.end === undefined)
       this.fail(GroupCode.TooMany, 'the peer does not read');
-  }
-
-  #sendControl(frame: Uint8Array): boolean {
-    this.heartbeat.sent();
-    return this.#send(frame);
   }
 
   #send(frame: Uint8Array): boolean {

@@ -48,6 +48,10 @@ export class BondConnections {
     return this.#inForce.has(peer);
   }
 
+  get(peer: PeerId): BondConnection | undefined {
+    return this.#inForce.get(peer);
+  }
+
   begin(connection: BondConnection): void {
     this.#pending.add(connection);
     connection.start();

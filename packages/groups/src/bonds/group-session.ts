@@ -1,7 +1,7 @@
 import { type GroupId, invariant, type PeerId, type Runtime } from '@mosaik/primitives';
 import type { Direction, Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
-import type { Bond, BondEnd, BondedGroup, FailureDetector } from './bond.ts';
+import type { Bond, BondEnd, BondedGroup } from './bond.ts';
 import type { BulkQueue } from './bulk-queue.ts';
 
 /** A connection, as its group sessions use it. */
@@ -10,7 +10,7 @@ interface SessionConnection {
   readonly link: Link<Uint8Array>;
   readonly bulkLink: Link<Uint8Array> | undefined;
   readonly bulkQueue: BulkQueue | undefined;
-  readonly heartbeat: Pick<Bond, 'silentMs' | 'isSilent'>;
+  readonly suspectedAtMs: number | undefined;
   refuse(group: GroupId, code: number, reason: string): void;
 }
 
@@ -18,8 +18,8 @@ interface SessionConnection {
 export interface GroupSessionHost {
   readonly connection: SessionConnection;
   readonly runtime: Runtime;
-  /** Called when a bond begins, ends, or needs another failure detector. */
-  readonly onDetector: (before: FailureDetector | undefined, now: FailureDetector | undefined) => void;
+  /** Called with 1 when a bond begins, and with -1 when it ends. */
+  readonly onBonds: (change: 1 | -1) => void;
   readonly send: (frame: Uint8Array) => boolean;
 }
 
@@ -36,7 +36,6 @@ export class GroupSession {
   readonly #host: GroupSessionHost;
   #status: Uint8Array = new Uint8Array(0);
   #bond: LiveBond | undefined;
-  #detector: FailureDetector | undefined;
   #isOver = false;
 
   constructor(group: BondedGroup, host: GroupSessionHost) {
@@ -68,15 +67,8 @@ export class GroupSession {
     if (!isProven || this.#bond !== undefined || this.#isOver) return;
     if (this.#host.connection.bulkLink === undefined) return;
     this.#bond = new LiveBond(this, this.#host);
-    this.detectBy('heartbeats');
+    this.#host.onBonds(1);
     this.group.onBonded(this.#bond);
-  }
-
-  /** Sets the failure detector that the bond needs. Undefined when it ends. */
-  detectBy(detector: FailureDetector | undefined): void {
-    const before = this.#detector;
-    this.#detector = detector;
-    if (detector !== before) this.#host.onDetector(before, detector);
   }
 
   /** Records whether the other side has the tickets that writers need. */
@@ -99,8 +91,9 @@ export class GroupSession {
   end(end: BondEnd): void {
     invariant(!this.#isOver, 'the group session has already ended');
     this.#isOver = true;
-    this.detectBy(undefined);
-    if (this.#bond !== undefined) this.group.onEnded(this.#bond, end);
+    if (this.#bond === undefined) return;
+    this.#host.onBonds(-1);
+    this.group.onEnded(this.#bond, end);
   }
 }
 
@@ -139,12 +132,8 @@ class LiveBond implements Bond {
     return !this.#session.isOver;
   }
 
-  get silentMs(): number {
-    return this.#host.connection.heartbeat.silentMs;
-  }
-
-  get isSilent(): boolean {
-    return this.#host.connection.heartbeat.isSilent;
+  get suspectedAtMs(): number | undefined {
+    return this.#host.connection.suspectedAtMs;
   }
 
   send(frame: Uint8Array): boolean {
@@ -157,10 +146,6 @@ class LiveBond implements Bond {
 
   get bulkQueue(): BulkQueue | undefined {
     return this.#host.connection.bulkQueue;
-  }
-
-  detectBy(detector: FailureDetector): void {
-    if (this.isAlive) this.#session.detectBy(detector);
   }
 
   end(code: number, reason: string): void {

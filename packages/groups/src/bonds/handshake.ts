@@ -13,7 +13,6 @@ interface HandshakeOptions {
   readonly role: BondRole;
   /** Random id of this process. */
   readonly instance: Uint8Array;
-  readonly beatIntervalMs: number;
 }
 
 /** The exchange of hellos on one link, and the proofs that are based on it. */
@@ -32,7 +31,6 @@ export class Handshake {
       nonce: runtime.randomBytes(NONCE_BYTES),
       token: runtime.randomBytes(TOKEN_BYTES),
       instance,
-      beatIntervalMs: Math.min(Math.ceil(options.beatIntervalMs), 0xffff_ffff),
     };
   }
 

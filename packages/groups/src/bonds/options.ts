@@ -2,8 +2,6 @@ import { InvalidArgumentError, requireKnownOptions, requirePositive } from '@mos
 
 /** Options for bonds between nodes. Durations are in ms. Members may use different values. */
 export interface BondOptions {
-  /** Interval between heartbeats to a peer that wants them and was sent no other message, jittered by 10 %. Default 250. */
-  readonly beatIntervalMs?: number;
   /** Maximum duration of a handshake. Default 5000. */
   readonly handshakeTimeoutMs?: number;
   /** Maximum delay before the first reconnection attempt. It doubles with each attempt, up to `retryMaxMs`. Default 100. */
@@ -25,7 +23,6 @@ export type BondSettings = Required<BondOptions>;
  */
 export function bondSettings(options: BondOptions = {}): BondSettings {
   const settings = {
-    beatIntervalMs: options.beatIntervalMs ?? 250,
     handshakeTimeoutMs: options.handshakeTimeoutMs ?? 5_000,
     retryBaseMs: options.retryBaseMs ?? 100,
     retryMaxMs: options.retryMaxMs ?? 3_000,

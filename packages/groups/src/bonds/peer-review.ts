@@ -24,6 +24,8 @@ import type { SafeGroup } from './safe-callbacks.ts';
 export const REVIEW_MS = 900;
 /** Interval between reviews while no join is due and no group checks its peers, in ms. They are a fallback in case a change was missed. */
 const RARE_REVIEW_MS = 15_000;
+/** Interval between reviews while a wanted peer has no connection, in ms. They repeat the dials that are due. */
+const DIAL_REVIEW_MS = 125;
 /** Changes of the catalog within this time are handled in one review, in ms. */
 const REVIEW_AFTER_MS = 10;
 /** Number of groups that are joined with a peer before a pause of {@link REVIEW_AFTER_MS}. Each needs a proof. */
@@ -53,7 +55,6 @@ interface PeerReviewOptions {
   readonly connections: BondConnections;
   readonly dials: Dialer;
   readonly entries: PeerRecords;
-  readonly keepTicking: () => void;
 }
 
 /** Work that other events may interrupt at each `yield`. A yielded number is a pause, in ms. */
@@ -73,8 +74,6 @@ interface Work {
  * the current state. A change during a review causes another one.
  */
 export class PeerReview {
-  /** Whether at least one wanted peer has no connection. */
-  isIncomplete = false;
   readonly #options: PeerReviewOptions;
   /** Reviews have a budget of their own, so that joins do not delay the end of a peer's access. */
   readonly #reviewBudget: TurnBudget;
@@ -104,19 +103,16 @@ export class PeerReview {
     const atMs = scope.runtime.now() + delayMs;
     if (scope.isClosing || (this.#next !== undefined && this.#next.atMs <= atMs)) return;
     this.#next?.timer.cancel();
-    this.#next = { atMs, timer: scope.after(delayMs, () => this.run()) };
+    this.#next = { atMs, timer: scope.after(delayMs, () => this.#run()) };
   }
 
-  /** Begins a review now. */
-  run(): void {
-    this.#next?.timer.cancel();
+  #run(): void {
     this.#next = undefined;
     this.#start(this, { steps: this.#review(), budget: this.#reviewBudget, again: () => this.schedule() });
   }
 
   /** Begins to join the missing groups on a connection. */
   joinGroups(connection: BondConnection): void {
-    connection.reviewDetector();
     // Only the joins are repeated. A review would request those of other connections again, and so on without end.
     const again = (): void => this.joinGroups(connection);
     this.#start(connection, { steps: this.#joins(connection), budget: this.#joinBudget, again });
@@ -167,7 +163,7 @@ export class PeerReview {
   }
 
   *#review(): Steps {
-    const { scope, connections, dials, entries, keepTicking } = this.#options;
+    const { scope, connections, dials, entries } = this.#options;
     const startMs = scope.runtime.now();
     const wanted = yield* this.#wantedPeers();
     let isIncomplete = false;
@@ -176,7 +172,6 @@ export class PeerReview {
       dials.want(peer, scope.runtime.now());
       isIncomplete = true;
     }
-    this.isIncomplete = isIncomplete;
     dials.forget((peer) => wanted.has(peer));
     for (const connection of connections.inForce) {
       yield* this.#admissions(connection);
@@ -184,7 +179,7 @@ export class PeerReview {
     }
     this.#protected.update(wanted, (peer) => connections.has(peer));
     entries.reportIfChanged(connections.inForce);
-    if (isIncomplete) keepTicking();
+    if (isIncomplete) this.schedule(DIAL_REVIEW_MS);
     if (isIncomplete || this.isIdle) return;
     // The interval counts from the start, because a review takes longer on a busy event loop.
     const dueMs = startMs + (yield* this.#delayMs(startMs));
@@ -213,7 +208,7 @@ export class PeerReview {
     return wanted;
   }
 
-  /** Whether a peer is worth dialling. A connection without bonds costs heartbeats until it is closed. */
+  /** Whether a peer is worth dialling. A connection without bonds is soon closed again. */
   *#hasDueJoin(peer: PeerId): Sliced<boolean> {
     const info = this.#options.discovery.catalog.get(peer);
     return info !== undefined && (yield* this.#hasGroup(info, (member) => this.#isJoinDue(member, peer)));

@@ -4,12 +4,11 @@ import { type Protocol, protocol } from '@mosaik/transport';
 const KIB = 1024;
 
 /**
- * Control messages of all groups that two nodes share: handshakes, heartbeats, catalog entries and small urgent messages. The bond decodes
- * them.
+ * Control messages of all groups that two nodes share: handshakes, catalog entries and small urgent messages. The bond decodes them.
  */
 export const bondProtocol: Protocol<Uint8Array> = protocol({
   name: 'groups/bond',
-  version: 4,
+  version: 5,
   codec: bytesCodec,
   priority: 'control',
   maxFrameBytes: 256 * KIB,

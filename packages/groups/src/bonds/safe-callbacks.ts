@@ -5,7 +5,7 @@ const log = createLog('groups:bonds');
 
 interface SafeCallbacksOptions {
   readonly bonds: Map<PeerId, Bond>;
-  /** Shared by all groups of the node, because the loss or silence of one peer may concern thousands of them. */
+  /** Shared by all groups of the node, because the failure of one peer may concern thousands of them. */
   readonly budget: TurnBudget;
   readonly onBonded: (peer: PeerId) => void;
 }
@@ -20,7 +20,7 @@ export interface SafeGroup extends BondedGroup {
  * Wraps a group for use by connections. It keeps `bonds` up to date and catches exceptions of the group's callbacks. An exception is
  * reported to that group and does not end the bonds of other groups.
  *
- * The end or silence of a bond is reported in a later turn if the budget is used up. An end always precedes the next bond with that peer.
+ * The end of a bond or a suspicion is reported in a later turn if the budget is used up. An end always precedes the next bond with that peer.
  */
 export function safeCallbacks(
   group: BondedGroup,
@@ -57,9 +57,9 @@ export function safeCallbacks(
     onFault: (error) => group.onFault(error),
     onStatus: (bond) => guarded(() => group.onStatus(bond)),
     onMessage: (bond, payload) => guarded(() => group.onMessage(bond, payload)),
-    onSilent: (bond) =>
+    onSuspected: (bond) =>
       withinBudget(() => {
-        if (bond.isAlive && bond.isSilent) guarded(() => group.onSilent(bond));
+        if (bond.isAlive) guarded(() => group.onSuspected(bond));
       }),
     onRefused: (peer, refusal) => guarded(() => group.onRefused(peer, refusal)),
     onBonded: (bond) => {

@@ -316,8 +316,11 @@ function explainMigration({ works, standing }: Member): Cause | undefined {
 }
 
 /** A member that is cut off from the leader alone cannot distinguish this from an election. */
-function explainElection({ leading, peers, works }: Member): Cause {
-  const missing = peers.unreachable(works?.replica.status.configuration.configuration.voters ?? []);
+function explainElection({ leading, peers, works, lastLeader }: Member): Cause {
+  const { voters = [] } = works?.replica.status.configuration.configuration ?? {};
+  // The transport needs seconds to notice that only the connection to the leader has failed.
+  const isSilent = (id: MemberId): boolean => id === lastLeader || !peers.isReachable(id);
+  const missing = voters.filter((id) => id !== peers.self?.member && isSilent(id));
   const names = missing.map((id) => shortId(peers.peerOf(id))).join(', ');
   const remedy =
     missing.length === 0

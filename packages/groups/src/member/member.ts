@@ -16,7 +16,6 @@ import { MemberContext } from './context.ts';
 import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
-import { chooseDetectors } from './failure-detectors.ts';
 import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
 import { awaitsNewcomer, awaitsReconnect } from './handover.ts';
 import { LineageResolution } from './lineage-resolution.ts';
@@ -64,6 +63,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   /** Called when this member has stopped for good because of an error. */
   afterFailure: (() => void) | undefined;
   leaderChanges = 0;
+  /** The current leader, or else the previous one. */
+  lastLeader: MemberId | undefined;
   #ticks = 0;
   #maintenanceRuns = 0;
   #needsReview = true;
@@ -163,7 +164,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     const incarnation = this.current;
     if (incarnation === undefined || this.replacement.isRunning) return;
     if (incarnation.works === undefined) {
-      chooseDetectors(this, this.quiescence);
       this.lineages.found(incarnation);
       if (this.lineages.isWaitingAlone) this.options.ticking()?.pause(WAITING_PAUSE_MS);
       return;
@@ -195,7 +195,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
     releaseLeavers(this, replica.status);
-    chooseDetectors(this, this.quiescence);
     this.startup.addresses.review(incarnation.opened.log, replica.status.configuration.configuration);
     this.#acknowledgements.report();
     this.#partition.review();
@@ -244,9 +243,9 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.admission.refused(peer, refusal);
   }
 
-  onSilent(bond: Bond): void {
+  onSuspected(bond: Bond): void {
     this.#needsReview = true;
-    this.quiescence.silent(bond);
+    this.quiescence.suspected(bond);
   }
 
   onMessage(bond: Bond, payload: Uint8Array): void {
@@ -394,6 +393,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.leading.value = leader;
     if (leader === undefined) return;
     this.leaderChanges++;
+    this.lastLeader = leader;
     log('%s: %s leads', shortId(this.id), leader);
     this.session.restart();
   }

@@ -32,8 +32,6 @@ export interface MemberOptions {
   readonly watchCore: GroupsTestOptions['watchCore'];
   /** Starts to connect to the other members. */
   readonly bond: (group: BondedGroup) => GroupBonds;
-  /** Time without a message after which a bond reports silence, in ms. */
-  readonly silentAfterMs: number;
   /** Pauses and resumes the ticks. Undefined until the member has started. */
   readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
   /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */

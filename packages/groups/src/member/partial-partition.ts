@@ -66,6 +66,6 @@ export class PartialPartition {
   #reachable(): BondedPeer[] {
     return this.#member.peers
       .all()
-      .filter(({ bond, status }) => !bond.isSilent && this.#member.isOurs(status.member));
+      .filter(({ bond, status }) => bond.suspectedAtMs === undefined && this.#member.isOurs(status.member));
   }
 }

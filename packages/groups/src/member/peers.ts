@@ -18,7 +18,7 @@ export interface BondedPeer {
 
 /** A peer whose bond has ended. */
 interface GonePeer {
-  /** Monotonic time at which the bond ended, or at which the peer became silent before that, in ms. */
+  /** Monotonic time at which the bond ended, or at which discovery suspected the peer before that, in ms. */
   readonly atMs: number;
   /** The last status it sent. */
   readonly status: MemberStatus;
@@ -100,7 +100,7 @@ export class Peers {
     // A member that leaves at once does not report this in its status before.
     const status = { ...known.status, isLeaving: known.status.isLeaving || kind === 'left' };
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
-    const atMs = bond.isSilent ? nowMs - bond.silentMs : nowMs;
+    const atMs = bond.suspectedAtMs ?? nowMs;
     setNewest(this.#gone, bond.peer, { atMs, status, isLost: kind === 'lost' }, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
   }
@@ -116,7 +116,7 @@ export class Peers {
     const peer = this.peerOf(member);
     const known = this.#byPeer.get(peer);
     if (known === undefined) return this.#gone.get(peer)?.atMs;
-    return known.status.member === member ? nowMs - known.bond.silentMs : known.predecessorGoneAtMs;
+    return known.status.member === member ? (known.bond.suspectedAtMs ?? nowMs) : known.predecessorGoneAtMs;
   }
 
   /** Returns the last status of a member, whether or not it is connected. Undefined if the member is unknown. */
@@ -167,9 +167,10 @@ export class Peers {
     return this.all().filter(({ bond }) => bond.isWriter);
   }
 
-  /** Whether there is a bond with a member, and the member is not silent. */
+  /** Whether there is a bond with a member, and discovery does not suspect it. */
   isReachable(member: MemberId): boolean {
-    return this.of(member)?.bond.isSilent === false;
+    const bond = this.of(member)?.bond;
+    return bond !== undefined && bond.suspectedAtMs === undefined;
   }
 
   /** Returns the voters that this member cannot reach. */

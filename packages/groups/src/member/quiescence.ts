@@ -4,7 +4,6 @@ import type { Bond } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
 import type { GroupMessage } from '../wire/messages.ts';
 import type { MemberContext } from './context.ts';
-import { chooseDetectors } from './failure-detectors.ts';
 import type { Components } from './log-incarnation.ts';
 import type { LogReplacement } from './log-replacement.ts';
 import { type QuiescenceRules, safeQuiescenceRules } from './test-overrides.ts';
@@ -17,6 +16,10 @@ const LOOKS_AFTER_PAUSE = 3;
 const LONG_REST_MS = 1_000;
 /** Number of rest periods without a message from the leader after which a follower checks for it. */
 const RESTS_MISSED = 3;
+/** Number of members that a leader checks in each `restMs`. Larger groups rest longer, so that the checks cost their leader no more. */
+const MEMBERS_PER_REST = 5;
+/** Maximum factor by which a large group rests longer. Idle sessions are only closed while it is awake. */
+const REST_FACTOR_MAX = 5;
 
 interface QuiescenceParts {
   readonly replacement: LogReplacement;
@@ -42,7 +45,8 @@ function presentFollowers({ replica, manager }: Components) {
  *   while. It notifies each of them.
  * - Any event wakes a resting member.
  * - A member that wakes notifies the members with which it rests.
- * - A bond that ends or becomes silent wakes both sides.
+ * - A member wakes when such a bond ends, or when discovery suspects the peer.
+ * - A follower whose leader does not answer the notification wakes the voters.
  *
  * See docs/internals/raft.md, "Quiescence".
  */
@@ -60,6 +64,8 @@ export class Quiescence {
   #restingSinceMs = 0;
   /** Last index during the last rest, if this member led and the next rest may begin early. Infinity otherwise. */
   #restedAtIndex = Number.POSITIVE_INFINITY;
+  /** Monotonic time at which this follower woke, until its leader is known to be awake as well, in ms. */
+  #unansweredSinceMs: number | undefined;
 
   constructor(member: MemberContext, parts: QuiescenceParts) {
     this.#member = member;
@@ -69,12 +75,6 @@ export class Quiescence {
 
   get isResting(): boolean {
     return this.#state !== 'awake';
-  }
-
-  /** Whether bonds detect silence within an election timeout. Otherwise the group never rests. */
-  get #isPossible(): boolean {
-    const { options, settings } = this.#member;
-    return options.silentAfterMs <= settings.electionTimeoutMs;
   }
 
   /** Undefined unless this member is running and belongs to a log lineage. */
@@ -94,6 +94,7 @@ export class Quiescence {
       this.#idleChecks = 0;
       return this.isResting;
     }
+    this.#wakeVotersIfDue(works);
     const isQuiet = this.#isUnchanged(works) && this.#isDone(works);
     this.#idleChecks = isQuiet ? this.#idleChecks + 1 : 0;
     // All followers have acknowledged an entry since the rest, which proves as much as answers to heartbeats. Another second of ticks would
@@ -124,6 +125,14 @@ export class Quiescence {
     return this.#state === 'leading' && type === 'heartbeatResponse' && term === this.#seenTerm;
   }
 
+  /** Handles the message that another member is awake. */
+  woken(from: MemberId): void {
+    const isLeader = from === this.#member.leader;
+    if (isLeader && this.#state === 'following') this.#others = [];
+    this.wake();
+    if (isLeader) this.#unansweredSinceMs = undefined;
+  }
+
   /** Resumes the ticks, because there is work or something has changed. */
   wake(): void {
     if (!this.isResting) return;
@@ -132,6 +141,8 @@ export class Quiescence {
       this.#member.works?.manager.resumed(others);
       if (this.#member.runtime.now() - this.#restingSinceMs >= LONG_REST_MS)
         this.#restedAtIndex = this.#seenIndex;
+    } else {
+      this.#unansweredSinceMs = this.#member.runtime.now();
     }
     this.#state = 'awake';
     this.#others = [];
@@ -147,20 +158,11 @@ export class Quiescence {
     this.#restedAtIndex = Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Handles the silence of a peer. A follower counts the silent time towards its election timeout, so that it detects a failed leader as
-   * early as if that had been sending heartbeats.
-   */
-  silent({ peer, silentMs }: Bond): void {
-    const { settings, peers } = this.#member;
-    if (!this.#rules.wakesOnSilence) return;
-    const isFollowing = this.#state === 'following';
-    if (isFollowing && !this.#others.some((id) => peers.of(id)?.bond.peer === peer)) return;
-    this.wake();
-    const replica = this.#works?.replica;
-    const missedMs = Math.min(silentMs, settings.electionTimeoutMs) - settings.heartbeatMs;
-    for (let ms = settings.tickMs; isFollowing && ms <= missedMs; ms += settings.tickMs)
-      if (replica?.status.role === 'follower') replica.tick();
+  /** Handles the suspicion that a peer has failed. Raft's own timeouts then decide. */
+  suspected({ peer }: Bond): void {
+    const { peers } = this.#member;
+    const isConcerned = this.#others.some((id) => peers.peerOf(id) === peer);
+    if (isConcerned && this.#rules.wakesOnSuspicion) this.changed();
   }
 
   /** Handles the end of a long rest. A leader exchanges a heartbeat with all followers, and a follower checks for its leader. */
@@ -168,6 +170,16 @@ export class Quiescence {
     const wasLeading = this.#state === 'leading';
     this.wake();
     if (wasLeading) this.#idleChecks = QUIET_LOOKS - LOOKS_AFTER_PAUSE;
+  }
+
+  /** Starts the election timers of the voters if the leader has not answered. They would otherwise wait for discovery. */
+  #wakeVotersIfDue({ replica }: Components): void {
+    const { runtime, settings, peers, leader } = this.#member;
+    const sinceMs = this.#unansweredSinceMs;
+    if (sinceMs === undefined || runtime.now() - sinceMs < settings.heartbeatMs) return;
+    this.#unansweredSinceMs = undefined;
+    for (const id of replica.status.configuration.configuration.voters)
+      if (id !== leader && peers.of(id) !== undefined) this.#send(id, { kind: 'awake' });
   }
 
   #begin(works: Components): boolean {
@@ -192,8 +204,9 @@ export class Quiescence {
     this.#state = state;
     this.#others = others;
     this.#restingSinceMs = runtime.now();
-    chooseDetectors(this.#member, this);
-    const restMs = jitter(runtime, this.#rules.restMs, 1 / 3);
+    this.#unansweredSinceMs = undefined;
+    const factor = Math.min(Math.max(1, (peers.size + 1) / MEMBERS_PER_REST), REST_FACTOR_MAX);
+    const restMs = jitter(runtime, factor * this.#rules.restMs, 1 / 3);
     const forgetsInMs = this.#works?.manager.forgetsInMs ?? restMs;
     options.ticking()?.pause(state === 'leading' ? Math.min(restMs, forgetsInMs) : restMs * RESTS_MISSED);
   }
@@ -211,7 +224,7 @@ export class Quiescence {
   #isDone(works: Components): boolean {
     const { replica, proposals } = works;
     const { role, lastIndex, commit, durable } = replica.status;
-    if (!this.#isPossible || role !== 'leader' || this.#isBusy(works)) return false;
+    if (!this.#member.settings.mayRest || role !== 'leader' || this.#isBusy(works)) return false;
     if (commit !== lastIndex || durable !== lastIndex || replica.applied !== lastIndex) return false;
     return proposals.bytes === 0 && presentFollowers(works).every(({ match }) => match === lastIndex);
   }
@@ -238,7 +251,12 @@ export class Quiescence {
 
   #mayFollow(from: MemberId, term: Term, index: LogIndex): boolean {
     const works = this.#works;
-    if (!this.#isPossible || this.#state === 'leading' || works === undefined || this.#isBusy(works))
+    if (
+      !this.#member.settings.mayRest ||
+      this.#state === 'leading' ||
+      works === undefined ||
+      this.#isBusy(works)
+    )
       return false;
     const { status, applied } = works.replica;
     if (status.role !== 'follower' || status.leader !== from || status.term !== term) return false;
@@ -246,10 +264,10 @@ export class Quiescence {
     return [lastIndex, commit, durable, applied].every((own) => own === index) && this.#isResponding(from);
   }
 
-  /** Whether the bond with a member is alive and has not reported silence yet, so that it would still report it. */
+  /** Whether the bond with a member is alive and not suspected yet, so that a suspicion would still be reported. */
   #isResponding(id: MemberId): boolean {
     const bond = this.#member.peers.of(id)?.bond;
-    return bond?.isAlive === true && !bond.isSilent;
+    return bond?.isAlive === true && bond.suspectedAtMs === undefined;
   }
 
   /** Sends a message that the peer must receive. If its buffer is full, the bond is ended instead. */

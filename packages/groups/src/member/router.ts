@@ -97,7 +97,7 @@ export class Router {
         this.#parts.quiescence.asked(from, message.term, message.index);
         break;
       case 'awake':
-        this.#parts.quiescence.wake();
+        this.#parts.quiescence.woken(from);
         break;
       case 'acknowledged':
         this.#parts.acknowledgements.received(message);

@@ -56,7 +56,7 @@ describe('a peer without the key', () => {
       await scene.world.sleep(2_000);
       scene.link.abort();
       await reading.catch(() => {});
-      expect([...received]).toEqual(['beat']);
+      expect([...received]).toEqual([]);
     }));
 
   it('cannot send anything to the group', () =>
@@ -102,7 +102,7 @@ describe('a catalog entry', () => {
       const sentAtMs = scene.world.now;
       while (received.at(-1)?.kind !== 'entry') received.push(await readMessage(scene.link));
       expect(scene.world.now - sentAtMs).toBeLessThan(100);
-      expect(received.map(({ kind }) => kind).filter((kind) => kind !== 'beat')).toEqual(['join', 'entry']);
+      expect(received.map(({ kind }) => kind)).toEqual(['join', 'entry']);
       expect(received.at(-1)).toEqual({ kind: 'entry', signed: scene.nodes[0]?.discovery.signedMe });
       await scene.link.send(encodeBondMessage({ kind: 'entry', signed }));
       await scene.world.until(() => knows(scene, peer), { withinMs: 1_000 });
@@ -147,8 +147,7 @@ describe('a handshake', () => {
       const group = deriveId(idOf('g'), 'another') as ReturnType<typeof idOf>;
       const join: BondMessage = { kind: 'join', channel: 1, group, proof: NONCE, status: TOKEN };
       await scene.link.send(encodeBondMessage(join));
-      let received = await readMessage(scene.link);
-      while (received.kind === 'beat') received = await readMessage(scene.link);
+      const received = await readMessage(scene.link);
       expect(received).toMatchObject({ kind: 'refuse', group, code: GroupCode.GroupNotFound });
       expect(counted(scene, GroupCode.GroupNotFound)).toBe(1);
       scene.link.abort();
@@ -177,14 +176,14 @@ describe('a handshake', () => {
       await expectClosed(scene, GroupCode.Timeout);
     }));
 
-  it('that consists only of heartbeats is aborted', () =>
+  it('that continues with messages but no join is aborted', () =>
     scene(async (scene) => {
       await scene.link.send(HELLO);
       const bulkLink = await scene.transport.open(scene.victim, bulkProtocol);
       await bulkLink.send(scene.theirs.token);
-      const beat = encodeBondMessage({ kind: 'beat' });
+      const status = encodeBondMessage({ kind: 'status', channel: 1, status: TOKEN });
       while (scene.link.end === undefined) {
-        await scene.link.send(beat).catch(() => {});
+        await scene.link.send(status).catch(() => {});
         await scene.world.sleep(200);
       }
       await expectClosed(scene, GroupCode.Timeout);
@@ -204,7 +203,7 @@ describe('a handshake', () => {
     ['an unknown kind', Uint8Array.of(99)],
     ['a short hello', HELLO.subarray(0, 20)],
     ['a join before the hello', joinWith(NONCE)],
-    ['a beat before the hello', encodeBondMessage({ kind: 'beat' })],
+    ['a status before the hello', encodeBondMessage({ kind: 'status', channel: 1, status: TOKEN })],
   ])('that begins with %s is refused as malformed', (_, bytes) =>
     scene(async (scene) => {
       await scene.link.send(bytes);

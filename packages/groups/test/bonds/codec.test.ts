@@ -18,7 +18,6 @@ const message: fc.Arbitrary<BondMessage> = fc.oneof(
     nonce: bytes(32),
     token: bytes(16),
     instance: bytes(16),
-    beatIntervalMs: fc.nat(),
   }),
   fc.record({ kind: fc.constant('join' as const), channel, group, proof: bytes(32), status: rest(64) }),
   fc.record({
@@ -29,7 +28,6 @@ const message: fc.Arbitrary<BondMessage> = fc.oneof(
     signature: bytes(64),
     status: rest(64),
   }),
-  fc.record({ kind: fc.constant('beat' as const) }),
   fc.record({ kind: fc.constant('status' as const), channel, status: rest(64) }),
   fc.record({ kind: fc.constant('leave' as const), group }),
   fc.record({

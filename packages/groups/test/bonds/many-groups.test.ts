@@ -28,7 +28,7 @@ const areBonded = (members: readonly Member[]): boolean =>
 function callsPerTurn(
   runtime: Runtime,
   members: Member[],
-  method: 'onBonded' | 'onEnded' | 'onSilent',
+  method: 'onBonded' | 'onEnded' | 'onSuspected',
 ): number[] {
   const counts = [0];
   for (const member of members)
@@ -40,7 +40,7 @@ function callsPerTurn(
 }
 
 describe('the many groups of one connection', () => {
-  it.for(['onSilent', 'onEnded'] as const)('receive %s over several turns of the event loop', (method) =>
+  it.for(['onSuspected', 'onEnded'] as const)('receive %s over several turns of the event loop', (method) =>
     inWorld({ seed: 1 }, async (world) => {
       const { node, other, members } = await joinMany(world);
       await world.until(() => areBonded(members));

@@ -41,7 +41,7 @@ export class Member implements BondedGroup {
   readonly received: { readonly from: PeerId; readonly text: string }[] = [];
   readonly ends: BondEnd[] = [];
   readonly refusals: { readonly peer: PeerId; readonly code: number }[] = [];
-  readonly silences: PeerId[] = [];
+  readonly suspicions: PeerId[] = [];
   readonly statuses: Map<PeerId, string> = new Map();
   readonly handle: GroupBonds;
   readonly #advertised: Disposable;
@@ -84,8 +84,8 @@ export class Member implements BondedGroup {
     this.received.push({ from: bond.peer, text: decoder.decode(payload) });
   }
 
-  onSilent(bond: Bond): void {
-    this.silences.push(bond.peer);
+  onSuspected(bond: Bond): void {
+    this.suspicions.push(bond.peer);
   }
 
   onFault(error: Error): void {

@@ -88,7 +88,7 @@ describe('members that find each other through the catalog', () => {
   );
 });
 
-describe('a node without a group', () => {
+describe('an idle node', () => {
   /** Two nodes, which cause more than a thousand events a minute by themselves. */
   const eventsOfAMinute = async (world: World): Promise<number> => {
     const { events } = world.stats;
@@ -96,7 +96,7 @@ describe('a node without a group', () => {
     return world.stats.events - events;
   };
 
-  it('causes no work for bonds, before it has joined the first group and after it has left the last', async () => {
+  it('causes no work for bonds before it joins a group, as a member, and after it has left', async () => {
     let without = 0;
     await inWorld({ seed: 3 }, async (world) => {
       const first = await startBase(world.host('a'), []);
@@ -110,8 +110,7 @@ describe('a node without a group', () => {
       expect(Math.abs((await eventsOfAMinute(world)) - without)).toBeLessThan(100);
       const members = joinAll(nodes);
       await world.until(() => isFullMesh(nodes, members));
-      // Each checks every 125 ms, and sends a heartbeat every 250 ms.
-      expect((await eventsOfAMinute(world)) - without).toBeGreaterThan(900);
+      expect(Math.abs((await eventsOfAMinute(world)) - without)).toBeLessThan(100);
       for (const member of members) member.leave();
       await world.sleep(30_000);
       expect(Math.abs((await eventsOfAMinute(world)) - without)).toBeLessThan(100);
@@ -143,15 +142,17 @@ describe('a bond that is lost', () => {
     LONG_MS,
   );
 
-  it('to a silent peer ends on both sides when the transport declares the connection dead', async () => {
+  it('to a silent peer is suspected first, and then ends on both sides', async () => {
     await inWorld({ seed: 3 }, async (world) => {
       const nodes = await startNodes(world, 2);
       const members = joinAll(nodes);
       await world.until(() => isFullMesh(nodes, members));
+      await world.sleep(5_000);
       world.faults.partition(...nodes.map(({ host }) => [host]));
-      await world.sleep(4_500);
+      await world.until(() => members.every(({ suspicions }) => suspicions.length > 0), { withinMs: 3_100 });
       expect(isFullMesh(nodes, members)).toBe(true);
-      await world.sleep(1_000);
+      // Without a third node that confirms the suspicion, discovery waits longer than five seconds.
+      await world.sleep(4_500);
       for (const { handle, ends } of members) {
         expect(handle.bonds.size).toBe(0);
         expect(ends).toMatchObject([{ kind: 'lost' }]);
@@ -165,9 +166,12 @@ describe('a bond that is lost', () => {
       const members = joinAll(nodes);
       await world.until(() => isFullMesh(nodes, members));
       const made = members.map((member) => member.made);
-      nodes[0]?.host.stall(4_000);
+      nodes[0]?.host.stall(2_900);
       await world.sleep(10_000);
       expect(members.map((member) => member.made)).toEqual(made);
+      expect(members.map(({ suspicions }) => suspicions.length > 0)).toEqual([false, true, true]);
+      for (const { handle } of members)
+        for (const bond of handle.bonds.values()) expect(bond.suspectedAtMs).toBeUndefined();
     });
   });
 

@@ -27,7 +27,6 @@ export const NONCE: Uint8Array = new Uint8Array(32).fill(7);
 export const TOKEN: Uint8Array = new Uint8Array(16).fill(7);
 export const HELLO: Uint8Array = encodeBondMessage({
   kind: 'hello',
-  beatIntervalMs: 250,
   nonce: NONCE,
   token: TOKEN,
   instance: TOKEN,
@@ -38,7 +37,7 @@ export async function readMessage(link: Link<Uint8Array>): Promise<BondMessage> 
 }
 
 /** A peer that has opened a link to the first of two members. */
-export async function approach(visit: Attack): Promise<void> {
+async function approach(visit: Attack): Promise<void> {
   await inWorld({ seed: 1 }, async (world) => {
     const nodes = await startNodes(world, 2);
     const members = nodes.map((node) => node.join('g'));

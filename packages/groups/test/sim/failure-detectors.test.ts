@@ -1,10 +1,12 @@
 import type { World } from '@mosaik/testing';
+import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
+import { safeQuiescenceRules } from '../../src/member/test-overrides.ts';
 import { voterTarget } from '../../src/membership/reconfiguration.ts';
-import { inWorld } from '../support/world.ts';
+import { inWorld, startBase } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
 
-const IDLE_MS = 60_000;
+const IDLE_MS = 300_000;
 
 interface IdleGroup {
   readonly nodes: readonly Node[];
@@ -14,9 +16,23 @@ interface IdleGroup {
   readonly learners: readonly Node[];
 }
 
-async function startIdleGroup(world: World, count: number, restMs = 15_000): Promise<IdleGroup> {
-  const nodes = await startCluster(world, count, { rules: { quiescence: { restMs } } });
-  await world.until(() => isFormed(nodes, voterTarget(count, 5)), { withinMs: 30_000, everyMs: 100 });
+async function startIdleGroup(
+  world: World,
+  count: number,
+  restMs = safeQuiescenceRules.restMs,
+): Promise<IdleGroup> {
+  return untilIdle(world, await startCluster(world, count, { rules: { quiescence: { restMs } } }));
+}
+
+/** Starts three members among twenty other nodes. Only events wake the group. */
+async function startInLargeNetwork(world: World): Promise<IdleGroup> {
+  const nodes = await startCluster(world, 3, { rules: { quiescence: { restMs: Number.POSITIVE_INFINITY } } });
+  for (let index = 0; index < 20; index++) await startBase(world.host(`other${index}`), ['sim://n0']);
+  return untilIdle(world, nodes);
+}
+
+async function untilIdle(world: World, nodes: readonly Node[]): Promise<IdleGroup> {
+  await world.until(() => isFormed(nodes, voterTarget(nodes.length, 5)), { withinMs: 30_000, everyMs: 100 });
   await world.sleep(10_000);
   await world.until(() => nodes.every(({ group }) => group.stats.isResting));
   const leader = leaderOf(nodes) as Node;
@@ -39,22 +55,50 @@ async function highestRate(world: World, nodes: readonly Node[]): Promise<number
 }
 
 describe('the bonds of an idle group', () => {
-  it('carry the heartbeats of one peer to each of three members', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { nodes } = await startIdleGroup(world, 3);
-      const rate = await highestRate(world, nodes);
-      expect(rate).toBeGreaterThan(3.5);
-      expect(rate).toBeLessThan(5.5);
-    }));
-
-  it.each([7, 25])('cost followers the same, whatever the number of members: %d', (count) =>
+  it.each([3, 7, 25])('carry less than one message in two seconds to any of %d members', (count) =>
     inWorld({ seed: count }, async (world) => {
-      const { voters, learners } = await startIdleGroup(world, count);
-      expect(await highestRate(world, voters)).toBeLessThan(5);
-      expect(await highestRate(world, learners)).toBeLessThan(1);
+      const { leader, voters, learners } = await startIdleGroup(world, count);
+      expect(await highestRate(world, [leader])).toBeLessThan(0.5);
+      expect(await highestRate(world, [...voters, ...learners])).toBeLessThan(0.1);
     }),
   );
 });
+
+describe('an idle group whose leader loses power', () => {
+  it.each(['voters', 'learners'] as const)(
+    'executes a command of its %s without waiting for discovery',
+    (role) =>
+      eachSeed({ count: 5, long: 200 }, (seed) =>
+        inWorld({ seed }, async (world) => {
+          // Without this rule, only the command can cause an election before the leader's bonds end.
+          const nodes = await startCluster(world, 4, { rules: { quiescence: { wakesOnSuspicion: false } } });
+          const group = await untilIdle(world, nodes);
+          group.leader.host.crash({ mode: 'powerLoss' });
+          const sinceMs = world.now;
+          await (group[role][0] as Node).group.execute({ put: 'x', value: 1 });
+          expect(world.now - sinceMs).toBeLessThan(1_700);
+        }),
+      ),
+  );
+
+  it('elects another one within five seconds, also if other nodes watch the leader', () =>
+    eachSeed({ count: 2, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { leader, voters } = await startInLargeNetwork(world);
+        leader.host.crash({ mode: 'powerLoss' });
+        await world.until(() => leaderOf(voters) !== undefined, { withinMs: 5_000, everyMs: 50 });
+      }),
+    ));
+});
+
+it('an idle leader that is cut off steps down within five seconds, also if it watches other nodes than its followers', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { leader } = await startInLargeNetwork(world);
+      world.faults.isolate(leader.host);
+      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 5_000, everyMs: 50 });
+    }),
+  ));
 
 describe('an idle group with learners', () => {
   it.each(['leader', 'voter', 'learner'] as const)('ends all bonds with a %s that loses power', (role) =>
@@ -83,7 +127,7 @@ describe('an idle group with learners', () => {
     inWorld({ seed: 2 }, async (world) => {
       const { leader, voters, learners } = await startIdleGroup(world, 9);
       leader.host.crash({ mode: 'powerLoss' });
-      await world.until(() => leaderOf(voters) !== undefined, { withinMs: 3_000 });
+      await world.until(() => leaderOf(voters) !== undefined, { withinMs: 5_000 });
       await world.until(() => leaderOf([...voters, ...learners]) !== undefined, { withinMs: 50 });
     }));
 
@@ -92,7 +136,6 @@ describe('an idle group with learners', () => {
       const { nodes, learners } = await startIdleGroup(world, 9);
       const [learner] = learners as [Node];
       const cut = world.faults.isolate(learner.host);
-      // Discovery drops the first peer after 5 to 6.5 s. The learner then misses the heartbeats of the voters for 0.5 s.
       await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 7_200 });
       cut.heal();
       await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
@@ -133,7 +176,7 @@ describe.each([5, 7])('an idle group of %d members', (count) => {
     inWorld({ seed: 4 }, async (world) => {
       const { leader, voters } = await startIdleGroup(world, count);
       for (const index of lost) voters[index]?.host.crash({ mode: 'powerLoss' });
-      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 2_000 });
+      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 5_000 });
     }),
   );
 });

@@ -139,7 +139,7 @@ const mutants: Readonly<Record<string, Planted>> = {
     // An idle group has no other guarantee.
     breaks: ['progress'],
     pattern: /a leader that is cut off steps down/,
-    rules: { quiescence: { wakesOnSilence: false } },
+    rules: { quiescence: { wakesOnSuspicion: false } },
     plan: { ...HUSHED, count: 3 },
   },
 };

@@ -18,6 +18,8 @@ import {
 /** Only events end the idle state here. */
 const RULES = { quiescence: { restMs: Number.POSITIVE_INFINITY } };
 const ELECTION_TIMEOUT_MS = 600;
+/** Time until discovery suspects a peer that it watches: an interval, a direct probe and an indirect one. */
+const SUSPICION_MS = 3_000;
 /** Time until an unused group is idle: a second, and the time to notice it. */
 const TO_REST_MS = 3_000;
 
@@ -101,13 +103,16 @@ describe('an idle group', () => {
       expect(Math.max(...nodes.map(({ group }) => group.stats.leaderChanges))).toBe(1);
     }));
 
-  it('keeps its heartbeats if its election timeout is shorter than the time to detect silence', () =>
+  it('keeps its heartbeats without mayRest, and replaces a leader that loses power within two election timeouts', () =>
     inWorld({ seed: 12 }, async (world) => {
-      const consensus = { heartbeatMs: 100, electionTimeoutMs: 300 };
-      const nodes = await startCluster(world, 3, { rules: RULES, consensus });
+      const nodes = await startCluster(world, 3, { rules: RULES, consensus: { mayRest: false } });
       await untilTrue(world, nodes, () => isFormed(nodes, 3));
       await world.sleep(10_000);
       expect(nodes.some(({ group }) => group.stats.isResting)).toBe(false);
+      const leader = leaderOf(nodes) as Node;
+      leader.host.crash({ mode: 'powerLoss' });
+      const others = nodes.filter((node) => node !== leader);
+      await untilTrue(world, others, () => leaderOf(others) !== undefined, 2 * ELECTION_TIMEOUT_MS);
     }));
 
   it('wakes up for a member that joins, and becomes idle with it', () =>
@@ -157,7 +162,7 @@ describe('an idle group without heartbeats', () => {
   const within = 2 * ELECTION_TIMEOUT_MS;
 
   it.each(['kill', 'powerLoss'] as const)(
-    'detects the loss of its leader by %s',
+    'executes a command soon after the loss of its leader by %s',
     async (mode) => {
       const recoveredAfterMs: number[] = [];
       for (let seed = 1; seed <= 20; seed++) {
@@ -166,7 +171,6 @@ describe('an idle group without heartbeats', () => {
           await world.sleep(world.runtime.random() * 1_000);
           leader.host.crash({ mode });
           const crashedAtMs = world.now;
-          await untilTrue(world, followers, () => leaderOf(followers) !== undefined);
           await followers[0].group.execute({ put: 'x', value: 2 });
           recoveredAfterMs.push(world.now - crashedAtMs);
         });
@@ -217,7 +221,7 @@ describe('an idle group without heartbeats', () => {
     inWorld({ seed: 23 }, async (world) => {
       const { leader, followers, nodes } = await resting(world, 3);
       world.faults.isolate(leader.host);
-      await untilTrue(world, nodes, () => leader.group.stats.role !== 'leader', within + 300);
+      await untilTrue(world, nodes, () => leader.group.stats.role !== 'leader', SUSPICION_MS + within + 300);
       await untilTrue(world, followers, () => leaderOf(followers) !== undefined, 3 * within);
     }));
 
@@ -281,7 +285,7 @@ describe('an idle group without heartbeats', () => {
       const [a, b] = followers as readonly [Node, Node];
       // The new leader cannot reach the other follower, and only the old leader can notify it.
       world.faults.partition([leader.host, a.host], [leader.host, b.host]);
-      // Idle followers do not watch each other, so their connection ends with its long timeout.
+      // Idle followers send nothing to each other, so their connection ends with its long timeout.
       await world.until(() => b.group.stats.bonds === 1, { withinMs: 60_000 });
       await untilTrue(world, nodes, () => isResting([leader, b]));
       const { term } = leader.group.stats;

@@ -61,7 +61,7 @@ describe.each(['leader', 'voter'])('a %s with a log on disk that closes', (role)
         take('learner').host.crash({ mode: 'powerLoss' });
         const sinceMs = world.now;
         await leaving.close();
-        expect(world.now - sinceMs).toBeLessThan(1_500);
+        expect(world.now - sinceMs).toBeLessThan(2_000);
         await staying.group.execute({ put: 'x', value: 1 });
       }),
     ));

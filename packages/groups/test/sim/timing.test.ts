@@ -24,10 +24,10 @@ it('an idle group rests although a round trip takes longer than the interval of 
 it('an idle group rests and replaces a failed leader although its members send heartbeats at different intervals', () =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes: Node[] = [];
-    for (const [index, beatIntervalMs] of [1_000, 250, 100].entries()) {
+    for (const [index, heartbeatMs] of [800, 250, 100].entries()) {
       const bootstrap = index === 0 ? [] : ['sim://n0'];
-      const consensus = { electionTimeoutMs: 2_500 };
-      nodes.push(await startNode(world, `n${index}`, { bootstrap, consensus, bonds: { beatIntervalMs } }));
+      const consensus = { electionTimeoutMs: 2_500, heartbeatMs };
+      nodes.push(await startNode(world, `n${index}`, { bootstrap, consensus }));
     }
     expect(await restingShare(world, nodes)).toBeGreaterThan(0.85);
     const leader = leaderOf(nodes) as Node;

@@ -148,13 +148,13 @@ describe('why() of a group', () => {
       expect(remedy).toContain('The group then starts empty, because its state is in memory');
     }));
 
-  it('reports a lost quorum on both members of a minority that contains the leader, before the leader steps down', () =>
+  it('reports a lost quorum on both members of a minority that contains the leader, before the follower gives the leader up', () =>
     // With this round trip, a leader steps down after 4 s without a quorum, and its followers wait even longer.
     inWorld({ seed: 8, network: { latencyMs: 200 } }, async (world) => {
       const [leader, follower, ...others] = (await formed(world, 5)) as [Node, Node, ...Node[]];
       await world.sleep(10_000);
       world.faults.isolate(leader.host, follower.host);
-      await world.sleep(2_000);
+      await world.sleep(6_000);
       expect(follower.group.stats.leader).toBe(leader.peer);
       for (let ms = 0; ms < 15_000; ms += 100) {
         for (const { group } of [leader, follower]) expect(group.why().code).toBe('noQuorum');

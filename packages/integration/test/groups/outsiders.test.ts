@@ -13,11 +13,11 @@ const KIB = 1_024;
 /** As documented in docs/wire.md, because an attacker uses other software. */
 const Bond: Protocol<Uint8Array> = protocol({
   name: 'groups/bond',
-  version: 4,
+  version: 5,
   codec: bytesCodec,
   maxFrameBytes: 256 * KIB,
 });
-const HELLO = Uint8Array.of(0, ...new Uint8Array(32 + 16 + 16).fill(7), 0, 0, 0, 250);
+const HELLO = Uint8Array.of(0, ...new Uint8Array(32 + 16 + 16).fill(7));
 
 function joinWith(group: GroupId, proof: Uint8Array): Uint8Array {
   return Uint8Array.of(1, 0, 0, 0, 9, ...idToBytes(group), ...proof);

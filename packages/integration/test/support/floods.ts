@@ -43,7 +43,7 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   // The last byte is the request, the number 7.
   'function/1': (n) =>
     message(0x22, Uint8Array.of(0, 0, n >> 8, n, ...idToBytes(Double.id), 0, 0, 255, 255, 7)),
-  'groups/bond/4': (n) => message(Math.min(n, 1), new Uint8Array(68)),
+  'groups/bond/5': (n) => message(Math.min(n, 1), new Uint8Array(64)),
   'groups/lane/1': () => new Uint8Array(60_000),
   'mosaik/inspection/1': () => ID,
   'store/log/6': () => message(1, encodeCbor([idToBytes(Ticks.id), EMPTY, null])),

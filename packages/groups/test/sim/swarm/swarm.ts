@@ -204,8 +204,8 @@ class Swarm {
     this.#nodes.note(`${leader.host.name} is cut off`);
     const cut = this.#world.faults.isolate(leader.host);
     await this.#nodes.until(() => leader.group.stats.role !== 'leader', {
-      // Silence is noticed after half a second, and then an election timeout passes. This is earlier than the end of the bond.
-      withinMs: 1_700,
+      // Discovery suspects a peer within three seconds, and then an election timeout passes. This is earlier than the end of the bond.
+      withinMs: 4_200,
       what: 'a leader that is cut off steps down',
     });
     if (this.#nodes.voters > 2)

@@ -39,6 +39,7 @@ export interface HeldLock extends AsyncDisposable {
 const KEY_BYTES = 16;
 const NEVER = Number.MAX_SAFE_INTEGER;
 const CLOSED = 'the collection of the lock is closed';
+const WAITING = 'waiting until the lock is free';
 const NO_VALUE = new Uint8Array(0);
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
@@ -50,9 +51,10 @@ interface LockClaimOptions extends WaitOptions {
 }
 
 /**
- * A position in the queue for a lock. Regular renewals keep it.
+ * A position in the queue for a lock. Only the holder renews its lease, because each renewal reaches all members. The others keep their
+ * positions while their nodes are in the catalog.
  *
- * Invariant: `signal` fires before the group can remove the entry. The group keeps the entry for at least `leaseMs` after it received the
+ * Invariant: once the lock is held, `signal` fires before the group can remove the entry. The group keeps the entry for at least `leaseMs` after it received the
  * last renewal. `signal` fires less than `leaseMs` after this process sent that renewal.
  */
 export class LockClaim implements HeldLock {
@@ -61,11 +63,10 @@ export class LockClaim implements HeldLock {
   readonly #key: string;
   readonly #leaseMs: number;
   readonly #lost = new AbortController();
-  #expiresAtMs = 0;
+  /** Monotonic time at which the command that added the entry was sent. */
+  readonly #sentAtMs: number;
   #expiry: Timer | undefined;
   #renewal: Timer | undefined;
-  /** Monotonic time from which a change of the state starts the next renewal. Infinity while one is in progress. */
-  #renewableAtMs = Number.POSITIVE_INFINITY;
   #released: Promise<void> | undefined;
 
   private constructor(
@@ -81,11 +82,10 @@ export class LockClaim implements HeldLock {
     this.#key = options.key;
     this.#leaseMs = options.leaseMs;
     this.token = options.token;
+    this.#sentAtMs = options.sentAtMs;
     const closing = writer.live?.closing;
     const end = (): void => this.#lose(new ClosedError(CLOSED));
     onAbort(this.signal, onAbort(closing, end));
-    // Not earlier: it aborts the signal if the lease has already ended, and the listener would then never be removed.
-    this.#confirm(options.sentAtMs);
     if (closing?.aborted === true) end();
   }
 
@@ -110,7 +110,7 @@ export class LockClaim implements HeldLock {
       // The group may still add the position. It would block all other processes until its lease ends.
       if (effect === 'unknown') void leave(writer, { key, leaseMs });
       if (code === 'ERR_SESSION_EXPIRED') return await LockClaim.create(writer, { leaseMs, signal });
-      if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, 'waiting until the lock is free');
+      if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, WAITING);
       throw thrown;
     }
     // Without an entry, the position is already lost, and the token is not used.
@@ -122,38 +122,36 @@ export class LockClaim implements HeldLock {
     return this.#lost.signal;
   }
 
-  get isFirst(): boolean {
-    // After a pause of the process, this may run before the timer.
-    if (this.#writer.runtime.now() >= this.#expiresAtMs) this.#lose();
-    return !this.signal.aborted && this.#store.entries().next().value?.key === this.#key;
+  /** Whether other entries precede this one. */
+  get isBehind(): boolean {
+    return this.#isInLine && this.#store.entries().next().value?.key !== this.#key;
   }
 
   /**
-   * Waits until this claim is first in the queue. Resolves with false if the claim has lost its position.
+   * Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position.
    *
    * @param turns Shared by the claims of a handle. Only the earliest one that still waits examines each change of the queue.
    */
   async isServed(turns: Conflicts, { signal }: WaitOptions): Promise<boolean> {
     try {
-      const isOver = (): boolean => this.isFirst || this.signal.aborted || !this.#isInLine;
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
       using turn = turns.begin([ended]);
-      await turn.take({ in: 'lock' });
-      throwIfAborted(ended, 'waiting until the lock is free');
-      this.watchState();
-      await this.#writer.until('the lock is free', isOver, { signal: ended });
+      if (this.isBehind) await turn.take({ in: 'lock' });
+      throwIfAborted(ended, WAITING);
+      await this.#writer.until('the lock is free', () => !this.isBehind, { signal: ended });
+      await this.#hold(ended);
+      throwIfAborted(ended, WAITING);
+      return true;
     } catch (thrown) {
+      const isLost = this.signal.aborted && signal?.aborted !== true && thrown instanceof AbortedError;
       void this.release();
       if (this.signal.reason instanceof ClosedError) throw this.signal.reason;
-      if (this.signal.aborted && signal?.aborted !== true && thrown instanceof AbortedError) return false;
+      if (isLost) return false;
       throw toError(thrown);
     }
-    if (this.isFirst) return true;
-    await this.release();
-    return false;
   }
 
-  /** Leaves the queue. Without a quorum, this takes effect when the lease ends. */
+  /** Leaves the queue. Without a quorum, it resolves after the duration of a lease. */
   release(): Promise<void> {
     this.#released ??= this.#release();
     return this.#released;
@@ -184,67 +182,63 @@ export class LockClaim implements HeldLock {
     this.#lost.abort(reason);
   }
 
+  /** Begins the renewals of a claim that is no longer behind others. One that has waited for long has to renew its lease first. */
+  async #hold(signal: AbortSignal): Promise<void> {
+    this.#watchLineage();
+    if (!this.#isInLine) this.#lose();
+    else if (this.#writer.runtime.now() - this.#sentAtMs < this.#leaseMs / RENEWALS)
+      this.#confirm(this.#sentAtMs);
+    else if (lockRules.renewsAtTurn) await this.#renew(signal);
+  }
+
   /** Extends the lease after the group has confirmed a renewal that was sent at `sentAtMs`. */
   #confirm(sentAtMs: number): void {
     const { runtime } = this.#writer;
-    this.#expiresAtMs = sentAtMs + lockRules.safeShare * this.#leaseMs;
     this.#expiry?.cancel();
-    this.#renewal?.cancel();
-    const leftMs = this.#expiresAtMs - runtime.now();
+    if (this.signal.aborted) return;
+    const leftMs = sentAtMs + lockRules.safeShare * this.#leaseMs - runtime.now();
     if (leftMs <= 0) {
       this.#lose();
       return;
     }
     this.#expiry = runtime.setTimer(leftMs, () => this.#lose(), { isUrgent: true });
-    const nowMs = runtime.now();
-    const intervalMs = this.#leaseMs / RENEWALS;
-    const earlyMs = (nowMs + intervalMs) % Math.ceil(GRID_SHARE * this.#leaseMs);
-    this.#renewal = runtime.setTimer(intervalMs - earlyMs, () => void this.#renew());
-    this.#renewableAtMs = nowMs + intervalMs / 2;
+    const dueMs = sentAtMs + this.#leaseMs / RENEWALS;
+    const earlyMs = dueMs % Math.ceil(GRID_SHARE * this.#leaseMs);
+    const delayMs = Math.max(0, dueMs - earlyMs - runtime.now());
+    this.#renewal = runtime.setTimer(delayMs, () => void this.#renew(this.signal));
   }
 
-  /**
-   * Reports the loss of the position at once if the log is discarded.
-   *
-   * Also renews the lease early if the state changes in the second half of an interval. The renewals of all nodes then move to the same moment and
-   * share a few log entries. Otherwise each of n waiting nodes would send an entry of its own to all n.
-   */
-  watchState(): void {
-    const { live, runtime, lineage } = this.#writer;
+  /** Reports the loss of the lock at once if the log is discarded. */
+  #watchLineage(): void {
+    const { live, lineage } = this.#writer;
     if (live === undefined || this.signal.aborted) return;
     const unsubscribe = live.subscribe(() => {
       if (this.#writer.lineage !== lineage && !this.#isInLine)
         this.#lose(new AbortedError('the lock was lost, because its group has continued with another log'));
-      else if (runtime.now() >= this.#renewableAtMs) void this.#renew();
     });
     onAbort(this.signal, unsubscribe);
   }
 
-  async #renew(): Promise<void> {
-    this.#renewal?.cancel();
-    this.#renewableAtMs = Number.POSITIVE_INFINITY;
+  async #renew(signal: AbortSignal): Promise<void> {
     const sentAtMs = this.#writer.runtime.now();
     try {
-      const { results } = await this.#writer.run([{ type: 'renew', key: this.#key }], {
-        signal: this.signal,
-      });
-      if (this.signal.aborted) return;
+      const { results } = await this.#writer.run([{ type: 'renew', key: this.#key }], { signal });
       if (results[0]?.changed === 1) this.#confirm(sentAtMs);
       else this.#lose();
     } catch {
-      // The handle or the group member is closed, so the lease can no longer be renewed.
+      // The wait was aborted, or the handle or the group member is closed.
       this.#lose();
     }
   }
 }
 
-/** Removes a position from the queue. Gives up when its lease has ended anyway. Never rejects. */
+/** Removes a position from the queue. Resolves after `leaseMs` at the latest, but the command stays pending. Never rejects. */
 async function leave(
   writer: Writer,
   { key, leaseMs }: { readonly key: string; readonly leaseMs: number },
 ): Promise<void> {
-  const limit = new AbortController();
-  const timer = writer.runtime.setTimer(leaseMs, () => limit.abort());
-  await writer.run([{ type: 'delete', key }], { signal: limit.signal }).catch(() => {});
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const timer = writer.runtime.setTimer(leaseMs, resolve);
+  await Promise.race([promise, writer.run([{ type: 'delete', key }]).catch(() => {})]);
   timer.cancel();
 }

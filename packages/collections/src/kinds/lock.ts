@@ -37,7 +37,7 @@ export interface LockReads {
 export interface AcquireOptions extends WaitOptions {
   /**
    * Duration of the lease in milliseconds. If the holder does not renew the lease for this long, the next waiting process gets the lock. The
-   * holder sends three renewals per lease. Short leases require a reliable network and processes without long pauses. Default 10,000.
+   * holder sends three renewals per lease, and waiting processes send none. Short leases require a reliable network and processes without long pauses. Default 10,000.
    */
   readonly leaseMs?: number | undefined;
 }
@@ -124,21 +124,19 @@ export function lockWrites(writer: Writer): LockWrites {
     async acquire(options = {}) {
       while (true) {
         const own = await claim(options);
-        // The lease expired while this process was waiting, so it joins the end of the queue again.
+        // A process that was unreachable may have lost its position, and joins the end of the queue again.
         if (await own.isServed(turns, options)) return own;
       }
     },
     async tryAcquire(options = {}) {
       while (true) {
         const own = await claim(options);
-        if (own.isFirst) {
-          own.watchState();
-          return own;
+        if (own.isBehind) {
+          await own.release();
+          return undefined;
         }
         // The lease may have expired while the group had no quorum. This does not show that another process holds the lock.
-        const isExpired = own.signal.aborted;
-        await own.release();
-        if (!isExpired) return undefined;
+        if (await own.isServed(turns, options)) return own;
       }
     },
   };

@@ -2,6 +2,7 @@ import type { Discovery } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Lease } from '../state/lease.ts';
 import type { LeaseAges } from './lease-ages.ts';
+import type { LockPosition } from './lock-lines.ts';
 
 /** Default time for which a peer may be missing from the catalog before entries tied to it are removed. */
 const GRACE_MS = 5_000;
@@ -45,6 +46,8 @@ export class LeaseDeadlines {
   readonly #knownSince = new LeaseTimes();
   /** Monotonic time since when the process that the lease is tied to has been missing from the catalog. */
   readonly #missingSince = new LeaseTimes();
+  /** Monotonic time since when the entry of a lease has been first in the queue of a lock. */
+  readonly #firstSince = new LeaseTimes();
   /** By peer id. Deadlines are based on these, and not on the current catalog. */
   readonly #owners = new Map<string, Owner>();
 
@@ -66,6 +69,25 @@ export class LeaseDeadlines {
     return forMs === undefined
       ? orphanedMs
       : Math.min(orphanedMs, this.#ages.sinceMs(lease, this.#knownSince.first(lease, nowMs)) + forMs);
+  }
+
+  /**
+   * Like {@link of}, for an entry of a lock. It never ends earlier than `forMs` after its last renewal. If the process runs, the time only counts
+   * while the entry is first.
+   */
+  ofLock(lease: Lease, position: LockPosition, nowMs: number): number {
+    const { forMs = Number.POSITIVE_INFINITY, process } = lease;
+    const knownSinceMs = this.#knownSince.first(lease, nowMs);
+    const expiredMs = this.#ages.sinceMs(lease, knownSinceMs) + forMs;
+    const unusedMs =
+      position === 'first' ? this.#firstSince.first(lease, nowMs) + forMs : Number.POSITIVE_INFINITY;
+    const owner = this.#owners.get(lease.by) ?? this.#readOwner(lease.by);
+    if (owner.isMember && owner.process === process?.[1]) {
+      this.#missingSince.delete(lease);
+      return unusedMs;
+    }
+    const goneMs = this.#missingSince.first(lease, nowMs) + Math.min(forMs / 2, GRACE_MS);
+    return Math.min(unusedMs, Math.max(expiredMs, goneMs));
   }
 
   /** Reads the catalog again. Returns whether deadlines may have changed. */

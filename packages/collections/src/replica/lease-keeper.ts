@@ -8,6 +8,7 @@ import type { SortKey } from '../state/sort-key.ts';
 import { LeaseAges } from './lease-ages.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
+import { LockLines } from './lock-lines.ts';
 import type { CollectionsReplica } from './replica.ts';
 
 const log = createLog('collections');
@@ -23,13 +24,14 @@ const SLICE_MS = 10;
  * earlier leaders have measured a part of it. So
  * neither a wrong clock nor an outdated leader can end a lease too early.
  *
- * A lease is checked when it is granted, and at its deadline. All leases are scanned only if the state was replaced, if a node with tied entries
+ * A lease is checked when it is granted, when its entry becomes first in a lock, and at its deadline. All leases are scanned only if the state was replaced, if a node with tied entries
  * has changed in the catalog, or if most of the schedule is obsolete.
  */
 export class LeaseKeeper {
   readonly ages: LeaseAges;
   readonly #replica: CollectionsReplica;
   readonly #deadlines: LeaseDeadlines;
+  readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
   /** Leases that ended while a command was pending, oldest first. At a fixed later time, they could meet a pending command again and again. */
@@ -89,12 +91,21 @@ export class LeaseKeeper {
       state.newLeases = [];
       this.#needsScan ||= state.leases.size > 0;
     }
+    for (const row of this.#locks.takePromoted(state)) state.newLeases.push(row);
     if (state.newLeases.length > 0) {
       const now = runtime.now();
-      for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlines.of(row[1], now));
+      for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlineOf(row, now));
     }
     this.#needsScan ||= this.#schedule.size > 2 * state.leases.size + LEASES_AT_ONCE;
     this.#setTimer();
+  }
+
+  #deadlineOf(row: LeaseRow, nowMs: number): number {
+    const position = this.#locks.positionOf(this.#replica.state, row);
+    const [, lease] = row;
+    return position === undefined
+      ? this.#deadlines.of(lease, nowMs)
+      : this.#deadlines.ofLock(lease, position, nowMs);
   }
 
   /** Sets the timer for the next check, unless an earlier one is set. */
@@ -145,7 +156,7 @@ export class LeaseKeeper {
     for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
       const [place, lease] = row;
       const [name, key] = place as readonly [string, SortKey];
-      const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlines.of(lease, now);
+      const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
       if (endMs > now) this.#schedule.add(row, endMs);
       else if (this.#isEnding) this.#postponed.push(row);
       else {

@@ -138,7 +138,7 @@ it('a subscriber is notified once for all changes of a command, and not for thos
 it('many waiters get a lock in order, and only the first one examines each change', () =>
   onNode(async ({ collections }) => {
     const door = await collections.open(lock('door'));
-    using examined = vi.spyOn(LockClaim.prototype, 'isFirst', 'get');
+    using examined = vi.spyOn(LockClaim.prototype, 'isBehind', 'get');
     const order: number[] = [];
     const aborted = new AbortController();
     const waits = times(COUNT, async (index) => {

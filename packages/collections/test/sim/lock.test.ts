@@ -54,25 +54,6 @@ describe('a lock', () => {
       expect(await trying).toBeDefined();
     }));
 
-  it('needs few log entries for the renewals of 12 waiting nodes', () =>
-    inWorld({ seed: 6 }, async (world) => {
-      const open = async (name: string) => (await startNode(world, name)).collections.open(Migration);
-      const first = await open('first');
-      const waiting = new AbortController();
-      for (let index = 0; index < 12; index++) {
-        const own = index === 0 ? first : await open(`n${index}`);
-        own.acquire({ leaseMs, signal: waiting.signal }).catch(() => {});
-        await world.sleep(1_083);
-      }
-      await world.sleep(5_000);
-      const [{ holder }, before] = [first, first.stats.group.log.lastIndex];
-      await world.sleep(10 * leaseMs);
-      expect(first.holder).toEqual(holder);
-      // Each node renews 30 times.
-      expect(first.stats.group.log.lastIndex - before).toBeLessThan(30 * 5);
-      waiting.abort();
-    }));
-
   it('continues with larger tokens after all processes have closed it and lost its state', () =>
     inWorld({ seed: 5 }, async (world) => {
       const { collections } = await startNode(world, 'node');

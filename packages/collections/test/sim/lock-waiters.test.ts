@@ -1,0 +1,159 @@
+import type { World } from '@mosaik/testing';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  type Collection,
+  type LockChange,
+  type LockReads,
+  type LockWrites,
+  leader,
+  lock,
+} from '../../src/index.ts';
+import { lockRules } from '../../src/kinds/lock-rules.ts';
+import { inWorld, type Node, startNode } from '../support/cluster.ts';
+
+const Door = lock('door');
+const leaseMs = 3_000;
+
+interface Member extends Node {
+  readonly door: Collection<LockReads, LockChange> & LockWrites & LockReads;
+}
+
+/** Starts nodes that open the lock. Only the first one votes, so that the others can fail. */
+async function startMembers(world: World, count: number): Promise<[Member, Member, Member, ...Member[]]> {
+  const members: Member[] = [];
+  for (let index = 0; index < count; index++) {
+    const node = await startNode(world, `n${index}`);
+    const door = await node.collections.open(Door, { consensus: { mayVote: index === 0 } });
+    members.push({ ...node, door });
+  }
+  return members as [Member, Member, Member, ...Member[]];
+}
+
+async function untilWaiting(world: World, { door }: Member, count: number): Promise<void> {
+  await world.until(() => door.waiting === count, { withinMs: 10_000, everyMs: 10 });
+}
+
+describe('processes that wait for a lock', () => {
+  it('send no renewals, and keep their order for many leases', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [first, ...others] = await startMembers(world, 8);
+      const held = await first.door.acquire({ leaseMs });
+      const order: number[] = [];
+      const waits: Promise<void>[] = [];
+      for (const [index, { door }] of others.entries()) {
+        const use = async (): Promise<void> => {
+          await using own = await door.acquire({ leaseMs });
+          await world.sleep(2 * leaseMs);
+          if (!own.signal.aborted) order.push(index);
+        };
+        waits.push(use());
+        await untilWaiting(world, first, index + 1);
+      }
+      const before = first.door.stats.group.log.lastIndex;
+      await world.sleep(10 * leaseMs);
+      // The holder renews three times in each lease, and slightly early.
+      expect(first.door.stats.group.log.lastIndex - before).toBeLessThanOrEqual(32);
+      await held.release();
+      await Promise.all(waits);
+      expect(order).toEqual(others.map((_, index) => index));
+    }));
+
+  it('keep their positions in an election without renewals', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const node = await startNode(world, 'a');
+      const chief = await node.collections.open(leader('chief'));
+      const task = (): Promise<void> => world.sleep(11 * leaseMs);
+      const leads = [1, 2, 3].map(() => chief.whileLeading(task, { leaseMs }));
+      await world.sleep(100);
+      const before = chief.stats.group.log.lastIndex;
+      await world.sleep(10 * leaseMs);
+      expect(chief.stats.group.log.lastIndex - before).toBeLessThanOrEqual(32);
+      await Promise.all(leads);
+    }));
+
+  it.each(['kill', 'powerLoss'] as const)('are removed before their turn if they fail by %s', (mode) =>
+    inWorld({ seed: 3 }, async (world) => {
+      const [first, ...others] = await startMembers(world, 4);
+      await first.door.acquire({ leaseMs });
+      for (const { door } of others) door.acquire({ leaseMs }).catch(() => {});
+      await untilWaiting(world, first, 3);
+      for (const { host } of others.slice(1)) host.crash({ mode });
+      await untilWaiting(world, first, 1);
+    }),
+  );
+
+  it('are removed if their node has restarted and opened the lock again', () =>
+    inWorld({ seed: 4 }, async (world) => {
+      const [first, second] = await startMembers(world, 3);
+      await first.door.acquire({ leaseMs });
+      second.door.acquire({ leaseMs }).catch(() => {});
+      await untilWaiting(world, first, 1);
+      second.host.crash({ mode: 'kill' });
+      second.host.restart();
+      const { collections } = await startNode(world, second.host.name);
+      await collections.open(Door, { consensus: { mayVote: false } });
+      await untilWaiting(world, first, 0);
+    }));
+
+  it('are skipped one lease after their turn has come if they run but cannot write', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      const [first, stuck, next] = await startMembers(world, 3);
+      const held = await first.door.acquire({ leaseMs });
+      let isStuckServed = false;
+      stuck.door.acquire({ leaseMs }).then(
+        () => {
+          isStuckServed = true;
+        },
+        () => {},
+      );
+      await untilWaiting(world, first, 1);
+      const acquiring = next.door.acquire({ leaseMs });
+      await untilWaiting(world, first, 2);
+      world.faults.partition([first.host, next.host], [stuck.host, next.host]);
+      await world.sleep(5 * leaseMs);
+      await held.release();
+      const releasedAtMs = world.now;
+      await acquiring;
+      expect(world.now - releasedAtMs).toBeLessThan(leaseMs + 500);
+      expect(isStuckServed).toBe(false);
+    }));
+
+  it.each([true, false])(
+    'that learn of their turn too late get the lock only without a renewal (renews: %s)',
+    (renews) =>
+      inWorld({ seed: 6 }, async (world) => {
+        onTestFinished(() => void Object.assign(lockRules, { renewsAtTurn: true }));
+        lockRules.renewsAtTurn = renews;
+        const [first, late, next] = await startMembers(world, 3);
+        const held = await first.door.acquire({ leaseMs: 1_000 });
+        const acquiringLate = late.door.acquire({ leaseMs: 1_000 });
+        await untilWaiting(world, first, 1);
+        const acquiring = next.door.acquire({ leaseMs: 1_000 });
+        await untilWaiting(world, first, 2);
+        await world.sleep(5_000);
+        world.faults.slow(first.host, late.host, { latencyMs: 1_500 });
+        await held.release();
+        const { token } = await acquiring;
+        const outcome = await Promise.race([acquiringLate.catch(() => {}), world.sleep(5_000)]);
+        expect(first.door.holder?.token).toBe(token);
+        expect(outcome === undefined).toBe(renews);
+      }),
+  );
+
+  it('leave the queue after a wait that was aborted while they could not write', () =>
+    inWorld({ seed: 7 }, async (world) => {
+      const [first, second, third] = await startMembers(world, 3);
+      await first.door.acquire({ leaseMs });
+      const waiting = new AbortController();
+      const acquiring = second.door.acquire({ leaseMs, signal: waiting.signal });
+      await untilWaiting(world, first, 1);
+      const cut = world.faults.partition([first.host, third.host], [second.host, third.host]);
+      await world.sleep(70_000);
+      waiting.abort();
+      await expect(acquiring).rejects.toMatchObject({ code: 'ERR_ABORTED' });
+      await world.sleep(3 * leaseMs);
+      expect(first.door.waiting).toBe(1);
+      cut.heal();
+      await untilWaiting(world, first, 0);
+    }));
+});

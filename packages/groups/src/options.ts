@@ -84,9 +84,9 @@ export interface ConsensusOptions {
    */
   readonly mayVote?: boolean | undefined;
   /**
-   * Whether an idle group may stop its heartbeats. If its leader then hangs or loses power, a new one is elected within five seconds, or about
-   * one second after the next command. With `false`, this takes about one second in any case, and each member exchanges five messages per
-   * second with the leader. Default `true`.
+   * Whether an idle group may stop its heartbeats. If its leader then hangs or loses power, a new one is elected within five seconds with
+   * the default timing, or about one second after the next command. With `false`, this takes about one second in any case, and each member
+   * exchanges five messages per second with the leader. Default `true`.
    */
   readonly mayRest?: boolean | undefined;
   /** Interval between leader heartbeats, in ms. Commits are announced at once, not with the next heartbeat. Default 200. */

@@ -42,11 +42,10 @@ export interface DetectorHost {
  * What the failure detector has found out about a peer:
  *
  * - `suspected`: it has not answered a probe of this node or of another one. This node itself is suspected if no helper has replied
- *   either, because it may be cut off.
- * - `dead`: it has not answered this node for the whole suspicion time, and is removed from the catalog.
+ *   either, because it may be cut off. The suspicion is reported again when the catalog drops the peer.
  * - `alive`: it has answered a probe or announced a newer entry. This is also reported if the peer was not suspected.
  */
-export type Liveness = 'suspected' | 'dead' | 'alive';
+export type Liveness = 'suspected' | 'alive';
 
 /**
  * A claim that a peer does not answer. Rumours are not signed, so a node that receives one probes the peer itself and removes nothing

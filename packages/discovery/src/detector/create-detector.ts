@@ -269,7 +269,7 @@ class SwimDetector implements Detector {
     if (isFirstHand) this.#host.spread({ kind: 'dead', peer, version, by: this.#host.self });
     this.onGone(peer);
     this.#host.declareDead(peer, version);
-    this.#host.report(peer, 'dead');
+    this.#host.report(peer, 'suspected');
   }
 
   #onStall(stalledMs: number): void {

@@ -35,9 +35,9 @@ describe('a suspect', () => {
   });
 
   it.each([
-    ['dead', 'silent'],
+    ['suspected', 'silent'],
     ['alive', 5],
-  ] as const)('is reported once, and then as %s', async (end, answer) => {
+  ] as const)('is reported at first, and as %s at the end', async (end, answer) => {
     const host = withSilent();
     await host.run(async () => {
       host.detector.start();
@@ -47,6 +47,7 @@ describe('a suspect', () => {
       await host.world.sleep(1500);
       const reports = host.reports.filter(({ peer }) => peer === target).map(({ liveness }) => liveness);
       expect(reports.slice(0, 2)).toEqual(['suspected', end]);
+      expect(reports.filter((liveness) => liveness === 'suspected')).toHaveLength(end === 'alive' ? 1 : 2);
       expect(host.reports.some(({ peer }) => peer === host.self)).toBe(false);
     });
   });

@@ -156,15 +156,16 @@ export class BondConnection {
     this.#report({ kind: 'entry', signed: entry });
   }
 
-  /** Handles a finding of discovery about the peer. A peer whose messages still arrive keeps its bonds. */
+  /**
+   * Handles a finding of discovery about the peer. Only the transport ends the connection. Otherwise voters in memory could close without
+   * handing over to a member that stalls for less than `silenceMs`.
+   */
   onLiveness(liveness: Liveness): void {
     if (liveness === 'alive') {
       this.suspectedAtMs = undefined;
     } else if (this.suspectedAtMs === undefined) {
       this.suspectedAtMs = this.#host.scope.runtime.now();
       this.reportSuspicion();
-    } else if (liveness === 'dead') {
-      this.#abort('discovery has declared the peer dead');
     }
   }
 
@@ -186,12 +187,6 @@ export class BondConnection {
     this.#bulkQueue?.flush();
     void this.#bulkLink?.close(code, reason);
     this.#finish({ kind: code === 0 ? 'closed' : 'refused', code, reason });
-  }
-
-  #abort(reason: string): void {
-    this.link.abort(reason);
-    this.#bulkLink?.abort(reason);
-    this.#finish({ kind: 'lost', code: 0, reason });
   }
 
   #onBonds(change: 1 | -1): void {

@@ -151,7 +151,6 @@ describe('a bond that is lost', () => {
       world.faults.partition(...nodes.map(({ host }) => [host]));
       await world.until(() => members.every(({ suspicions }) => suspicions.length > 0), { withinMs: 3_100 });
       expect(isFullMesh(nodes, members)).toBe(true);
-      // Without a third node that confirms the suspicion, discovery waits longer than five seconds.
       await world.sleep(4_500);
       for (const { handle, ends } of members) {
         expect(handle.bonds.size).toBe(0);
@@ -166,7 +165,7 @@ describe('a bond that is lost', () => {
       const members = joinAll(nodes);
       await world.until(() => isFullMesh(nodes, members));
       const made = members.map((member) => member.made);
-      nodes[0]?.host.stall(2_900);
+      nodes[0]?.host.stall(4_000);
       await world.sleep(10_000);
       expect(members.map((member) => member.made)).toEqual(made);
       expect(members.map(({ suspicions }) => suspicions.length > 0)).toEqual([false, true, true]);

@@ -107,7 +107,7 @@ describe('an idle group with learners', () => {
       const victim = { leader, voter: voters.at(-1), learner: learners[0] }[role] as Node;
       victim.host.crash({ mode: 'powerLoss' });
       const others = nodes.filter((node) => node !== victim);
-      await world.until(() => others.every(({ group }) => group.stats.bonds === 7), { withinMs: 5_100 });
+      await world.until(() => others.every(({ group }) => group.stats.bonds === 7), { withinMs: 10_000 });
     }),
   );
 
@@ -180,3 +180,23 @@ describe.each([5, 7])('an idle group of %d members', (count) => {
     }),
   );
 });
+
+it.each([2, 3])(
+  'a member that stalls for four seconds takes over a group of %d in memory whose other members close',
+  (count) =>
+    eachSeed({ count: 5, long: 100 }, (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { leader, voters } = await startIdleGroup(world, count);
+        const [staying, ...others] = voters as [Node, ...Node[]];
+        await staying.group.execute({ put: 'x', value: 1 });
+        staying.host.stall(4_000);
+        await world.sleep(100);
+        await Promise.all([leader, ...others].map((node) => node.close()));
+        await world.until(() => staying.group.stats.role === 'leader', { withinMs: 30_000 });
+        expect((await staying.group.execute({ put: 'x', value: 2 })).result).toEqual({
+          done: true,
+          before: 1,
+        });
+      }),
+    ),
+);

@@ -106,6 +106,8 @@ export class TiedEntries {
 
   async #addAll(deletions: Deletions): Promise<void> {
     const replica = this.#replica;
+    // The determinism guard fails the member if `apply` schedules a callback.
+    await Promise.resolve();
     const entries = this.#removed.values().flatMap((removed) => Iterator.from(removed));
     for (let isDone = false; !isDone; ) {
       await yieldNow(replica.runtime);

@@ -97,7 +97,7 @@ describe('a large collection', () => {
 
   it('is converted over many turns of the event loop, in which reads show each value converted once', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const [updated, { collections, host }] = [
+      const [updated, { collections }] = [
         await startNode(world, 'updated'),
         await startNode(world, 'observed'),
       ];
@@ -113,7 +113,7 @@ describe('a large collection', () => {
         isReading = false;
       };
       const migrate = (value: unknown, from: number): string => {
-        if (!isReading && inTurn++ === 0) host.runtime.yieldTo(onNextTurn);
+        if (!isReading && inTurn++ === 0) world.runtime.yieldTo(onNextTurn);
         mostInTurn = Math.max(mostInTurn, inTurn);
         return convert(value, from);
       };

@@ -1,6 +1,6 @@
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import { createGroups, type Groups } from '@mosaik/groups';
-import { setLogSink } from '@mosaik/primitives';
+import { type Runtime, setLogSink } from '@mosaik/primitives';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { type Collections, createCollections } from '../../src/index.ts';
@@ -26,6 +26,7 @@ export async function inWorld(options: WorldOptions, test: (world: World) => Pro
 export async function startNode(world: World, name: string, bootstrap?: readonly string[]): Promise<Node> {
   const host = world.hosts.find((known) => known.name === name) ?? world.host(name);
   const others = world.hosts.filter((other) => other !== host).map((other) => `sim://${other.name}`);
+  exposeToGuard(host.runtime);
   const transport = host.transport();
   const discovery = await createDiscovery({ transport, bootstrap: bootstrap ?? others, isNewNetwork: true });
   const groups = createGroups({ transport, discovery });
@@ -35,6 +36,19 @@ export async function startNode(world: World, name: string, bootstrap?: readonly
     discovery,
     groups,
     collections: createCollections({ transport, discovery, groups }),
+  };
+}
+
+/** Lets the determinism guard notice when `apply` schedules work. It only sees globals, which a simulated runtime does not use. */
+function exposeToGuard(runtime: Runtime): void {
+  const [setTimer, yieldTo] = [runtime.setTimer.bind(runtime), runtime.yieldTo.bind(runtime)];
+  runtime.setTimer = (...args) => {
+    void performance.timeOrigin;
+    return setTimer(...args);
+  };
+  runtime.yieldTo = (...args) => {
+    void performance.timeOrigin;
+    yieldTo(...args);
   };
 }
 

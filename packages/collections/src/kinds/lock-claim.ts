@@ -2,6 +2,7 @@ import {
   AbortedError,
   ClosedError,
   onAbort,
+  sleep,
   type Timer,
   throwIfAborted,
   toError,
@@ -198,14 +199,24 @@ export class LockClaim implements HeldLock {
     if (this.signal.aborted) return;
     const leftMs = sentAtMs + lockRules.safeShare * this.#leaseMs - runtime.now();
     if (leftMs <= 0) {
-      this.#lose();
+      this.#expire();
       return;
     }
-    this.#expiry = runtime.setTimer(leftMs, () => this.#lose(), { isUrgent: true });
+    this.#expiry = runtime.setTimer(leftMs, () => this.#expire(), { isUrgent: true });
     const dueMs = sentAtMs + this.#leaseMs / RENEWALS;
     const earlyMs = dueMs % Math.ceil(GRID_SHARE * this.#leaseMs);
     const delayMs = Math.max(0, dueMs - earlyMs - runtime.now());
     this.#renewal = runtime.setTimer(delayMs, () => void this.#renew(this.signal));
+  }
+
+  /** Gives the lock up, and releases it at the end of the lease. A late renewal would otherwise keep it unused for another lease. */
+  #expire(): void {
+    const { runtime, live } = this.#writer;
+    this.#lose();
+    sleep(runtime, Math.max(0, 1 - lockRules.safeShare) * this.#leaseMs, { signal: live?.closing }).then(
+      () => this.release(),
+      () => {},
+    );
   }
 
   /** Reports the loss of the lock at once if the log is discarded. */

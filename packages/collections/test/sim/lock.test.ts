@@ -193,6 +193,23 @@ describe('a lock', () => {
       expect(held.signal.aborted).toBe(true);
     }));
 
+  it('passes on soon after its holder has lost it, although a renewal arrives late and it is never released', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, locks } = await openThree(world);
+      const place = locks.findIndex(({ stats }) => stats.group.role !== 'leader');
+      const held = await locks[place]!.acquire({ leaseMs });
+      const next = locks[(place + 1) % 3]!.acquire({ leaseMs });
+      const others = nodes.filter((_, index) => index !== place).map(({ host }) => host);
+      // Renewals arrive, but their confirmations do not.
+      const cut = world.faults.oneWay(others, nodes[place]!.host);
+      await aborted(held.signal);
+      const lostAtMs = world.now;
+      cut.heal();
+      await next;
+      expect(world.now - lostAtMs).toBeGreaterThanOrEqual(0.09 * leaseMs);
+      expect(world.now - lostAtMs).toBeLessThan(0.25 * leaseMs);
+    }));
+
   it('has a token by which a resource can reject a holder that was suspended', () =>
     inWorld({ seed: 5 }, async (world) => {
       const { nodes, locks } = await openThree(world);

@@ -217,6 +217,8 @@ export type ConsensusSettings = {
   readonly [Name in keyof ConsensusOptions]-?: NonNullable<ConsensusOptions[Name]>;
 } & { readonly tickMs: number };
 
+const FLAGS: ReadonlySet<string> = new Set(['mayVote', 'mayRest', 'guardDeterminism']);
+
 export const DEFAULT_TICK_MS = 50;
 /** Highest value of `maxCommandBytes`. A log entry must fit into one frame of a bulk link, which has 16 MiB. */
 const COMMAND_BYTES_MAX = 15 * 1024 * 1024;
@@ -272,8 +274,9 @@ function checkSettings(settings: ConsensusSettings): void {
   const { founders, maxVoters, heartbeatMs, electionTimeoutMs, demoteBehindEntries } = settings;
   const counts = countsOf(settings);
   for (const [name, value] of Object.entries(settings)) {
-    if (typeof value === 'boolean' || name in counts) continue;
-    requirePositive(name, value as number);
+    if (FLAGS.has(name) && typeof value !== 'boolean')
+      throw new InvalidArgumentError(name, 'must be true or false', value);
+    if (!FLAGS.has(name) && !(name in counts)) requirePositive(name, value as number);
   }
   for (const [name, value] of Object.entries({ founders, maxVoters, demoteBehindEntries, ...counts })) {
     requireInteger(name, name in counts ? 0 : 1, value);

@@ -95,9 +95,10 @@ export function compareVersions(a: EntryVersion, b: EntryVersion): number {
   return a.start - b.start || a.update - b.update;
 }
 
-/** Whether two entries of a peer have the same content apart from their version. The newer one then only shows that the peer still runs. */
+/** Whether two entries of a peer have the same content apart from their version. The newer one then only shows that the same process still runs. */
 export function haveSameContent(a: PeerEntry, b: PeerEntry): boolean {
   return (
+    a.process === b.process &&
     a.isDeparted === b.isDeparted &&
     a.isOrigin === b.isOrigin &&
     a.pass?.serial === b.pass?.serial &&

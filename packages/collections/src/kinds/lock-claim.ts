@@ -42,6 +42,8 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 const CLOSED = 'the collection of the lock is closed';
 const WAITING = 'waiting until the lock is free';
 const NO_VALUE = new Uint8Array(0);
+/** Interval between attempts to leave the queue, in ms. */
+const DELETE_AGAIN_MS = 1_000;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
 /** Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. */
@@ -243,13 +245,27 @@ export class LockClaim implements HeldLock {
   }
 }
 
-/** Removes a position from the queue. Resolves after `leaseMs` at the latest, but the command stays pending. Never rejects. */
+/** Removes a position from the queue. Resolves after `leaseMs` at the latest, but continues to try. Never rejects. */
 async function leave(
   writer: Writer,
   { key, leaseMs }: { readonly key: string; readonly leaseMs: number },
 ): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const timer = writer.runtime.setTimer(leaseMs, resolve);
-  await Promise.race([promise, writer.run([{ type: 'delete', key }]).catch(() => {})]);
+  await Promise.race([promise, deleteEntry(writer, key).catch(() => {})]);
   timer.cancel();
+}
+
+/** Tries until the handle closes, for example through a recovery of the group. The entry would otherwise block the lock when its turn comes. */
+async function deleteEntry(writer: Writer, key: string): Promise<void> {
+  const { live, runtime } = writer;
+  while (true) {
+    try {
+      await writer.run([{ type: 'delete', key }]);
+      return;
+    } catch (thrown) {
+      if (live === undefined) throw thrown;
+    }
+    await sleep(runtime, DELETE_AGAIN_MS, { signal: live.closing });
+  }
 }

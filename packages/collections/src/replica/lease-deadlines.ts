@@ -64,11 +64,14 @@ export class LeaseDeadlines {
 
   /** Returns the monotonic time at which a lease ends, which may be infinite. Its age is measured from the first call, or from a checkpoint. */
   of(lease: Lease, nowMs: number): number {
+    return Math.min(this.#orphanedAt(lease, nowMs), this.expiryOf(lease, nowMs));
+  }
+
+  /** Returns the monotonic time at which `forMs` have passed since the last renewal. */
+  expiryOf(lease: Lease, nowMs: number): number {
     const { forMs } = lease;
-    const orphanedMs = this.#orphanedAt(lease, nowMs);
-    return forMs === undefined
-      ? orphanedMs
-      : Math.min(orphanedMs, this.#ages.sinceMs(lease, this.#knownSince.first(lease, nowMs)) + forMs);
+    if (forMs === undefined) return Number.POSITIVE_INFINITY;
+    return this.#ages.sinceMs(lease, this.#knownSince.first(lease, nowMs)) + forMs;
   }
 
   /**
@@ -77,8 +80,7 @@ export class LeaseDeadlines {
    */
   ofLock(lease: Lease, position: LockPosition, nowMs: number): number {
     const { forMs = Number.POSITIVE_INFINITY, process } = lease;
-    const knownSinceMs = this.#knownSince.first(lease, nowMs);
-    const expiredMs = this.#ages.sinceMs(lease, knownSinceMs) + forMs;
+    const expiredMs = this.expiryOf(lease, nowMs);
     const unusedMs =
       position === 'first' ? this.#firstSince.first(lease, nowMs) + forMs : Number.POSITIVE_INFINITY;
     const owner = this.#owners.get(lease.by) ?? this.#readOwner(lease.by);
@@ -86,7 +88,9 @@ export class LeaseDeadlines {
       this.#missingSince.delete(lease);
       return unusedMs;
     }
-    const goneMs = this.#missingSince.first(lease, nowMs) + Math.min(forMs / 2, GRACE_MS);
+    // Each new member measures the absence again. With a long grace, frequent restarts would keep a failed holder.
+    const graceMs = position === 'first' ? Math.min(forMs / 2, GRACE_MS) : forMs / 2;
+    const goneMs = this.#missingSince.first(lease, nowMs) + graceMs;
     return Math.min(unusedMs, Math.max(expiredMs, goneMs));
   }
 

@@ -2,7 +2,7 @@ import type { Discovery } from '@mosaik/discovery';
 import { createLog, type MosaikError, type Timer } from '@mosaik/primitives';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
-import { LEASES_AT_ONCE, type LeaseRow } from '../state/lease.ts';
+import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../state/lease.ts';
 import { isRemoved } from '../state/removed-leases.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { LeaseAges } from './lease-ages.ts';
@@ -18,7 +18,7 @@ const SLICE_MS = 10;
 
 /**
  * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
- * the command that ends a lease.
+ * the command that ends a lease, except that each process ends those of its closed handles.
  *
  * The group ignores this command if the lease was renewed in the meantime. The leader has also known the lease for its full duration, or
  * earlier leaders have measured a part of it. So
@@ -30,6 +30,7 @@ const SLICE_MS = 10;
 export class LeaseKeeper {
   readonly ages: LeaseAges;
   readonly #replica: CollectionsReplica;
+  readonly #discovery: Discovery;
   readonly #deadlines: LeaseDeadlines;
   readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
@@ -50,6 +51,7 @@ export class LeaseKeeper {
 
   constructor(replica: CollectionsReplica, discovery: Discovery) {
     this.#replica = replica;
+    this.#discovery = discovery;
     this.ages = new LeaseAges(replica);
     this.#deadlines = new LeaseDeadlines(discovery, replica.group.id, this.ages);
     const onCatalog = (): void => {
@@ -101,11 +103,18 @@ export class LeaseKeeper {
   }
 
   #deadlineOf(row: LeaseRow, nowMs: number): number {
-    const position = this.#locks.positionOf(this.#replica.state, row);
     const [, lease] = row;
+    if (this.#isAbandoned(lease)) return nowMs;
+    const position = this.#locks.positionOf(this.#replica.state, row);
     return position === undefined
       ? this.#deadlines.of(lease, nowMs)
       : this.#deadlines.ofLock(lease, position, nowMs);
+  }
+
+  /** Whether a handle of this process has closed without ending a lease, because it had no quorum. The leader cannot know this. */
+  #isAbandoned(lease: Lease): boolean {
+    const { by, handles } = this.#replica;
+    return lease.by === by && lease.process?.[1] === this.#discovery.me.process && !handles.isAlive(lease);
   }
 
   /** Sets the timer for the next check, unless an earlier one is set. */
@@ -130,11 +139,14 @@ export class LeaseKeeper {
   }
 
   /** If this fails, the leases are due again after {@link CHECK_MS}. */
-  async #end(ended: readonly CommandOperation[]): Promise<void> {
+  async #end(ended: readonly LeaseRow[]): Promise<void> {
     const replica = this.#replica;
-    if (ended.length === 0 || replica.group.stats.role !== 'leader') return;
+    if (ended.length === 0) return;
+    const isLeader = replica.group.stats.role === 'leader';
+    const own = isLeader ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
+    if (own.length === 0) return;
     this.#isEnding = true;
-    await replica.executeEach(ended).catch((error: MosaikError) => this.#report(error));
+    await replica.executeEach(own.map(endingOf)).catch((error: MosaikError) => this.#report(error));
     this.#isEnding = false;
     this.#setTimer();
   }
@@ -146,25 +158,31 @@ export class LeaseKeeper {
     log.alert('an expired entry cannot be removed, because its key is too long: %s', message);
   }
 
-  /** Checks a slice of the leases, and schedules them again. Returns the operations for those that have ended. */
-  #check(): CommandOperation[] {
+  /** Checks a slice of the leases, and schedules them again. Returns those that have ended. */
+  #check(): LeaseRow[] {
     const { state, runtime } = this.#replica;
     const now = runtime.now();
     if (this.#hasCatalogChanged && this.#deadlines.updateOwners()) this.#needsScan = true;
     this.#hasCatalogChanged = false;
-    const ended: CommandOperation[] = [];
+    const ended: LeaseRow[] = [];
     for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
-      const [place, lease] = row;
-      const [name, key] = place as readonly [string, SortKey];
+      const [name, key] = row[0] as readonly [string, SortKey];
       const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
       if (endMs > now) this.#schedule.add(row, endMs);
       else if (this.#isEnding) this.#postponed.push(row);
       else {
-        ended.push({ in: name, type: 'endLease', key, at: lease.at });
+        ended.push(row, ...this.#expiredBehind(row, now));
         this.#schedule.add(row, now + CHECK_MS);
       }
     }
     return ended;
+  }
+
+  /** A process that has missed its turn at a lock would miss its later ones as well, and block the lock for a lease each time. */
+  #expiredBehind(row: LeaseRow, nowMs: number): LeaseRow[] {
+    if (this.#isAbandoned(row[1])) return [];
+    const followers = this.#locks.followersOf(this.#replica.state, row);
+    return followers.filter(([, lease]) => this.#deadlines.expiryOf(lease, nowMs) <= nowMs);
   }
 
   #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
@@ -187,4 +205,9 @@ export class LeaseKeeper {
     this.#next = slice.splice(LEASES_AT_ONCE)[0]?.[0];
     return slice;
   }
+}
+
+function endingOf([place, { at }]: LeaseRow): CommandOperation {
+  const [name, key] = place as readonly [string, SortKey];
+  return { in: name, type: 'endLease', key, at };
 }

@@ -1,5 +1,5 @@
 import type { GroupState } from '../state/group-state.ts';
-import { type LeaseRow, leaseKey } from '../state/lease.ts';
+import { LEASES_AT_ONCE, type LeaseRow, leaseKey } from '../state/lease.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import type { SortKey } from '../state/sort-key.ts';
 
@@ -8,8 +8,8 @@ export type LockPosition = 'first' | 'waiting';
 
 /** Finds the entries that become first in the queue of a lock. Their leases only begin then, because waiting processes do not renew them. */
 export class LockLines {
-  /** The key of the first entry of each lock in which others wait, by the name of the lock. */
-  readonly #firstKeys = new Map<string, SortKey | undefined>();
+  /** The first entry of each lock in which others wait, by the name of the lock. */
+  readonly #firsts = new Map<string, { readonly key: SortKey | undefined; readonly changedAt: number }>();
 
   /** Returns the position of the entry with a lease. Undefined if its collection is not a lock. */
   positionOf(state: GroupState, [place]: LeaseRow): LockPosition | undefined {
@@ -18,25 +18,38 @@ export class LockLines {
     if (line === undefined) return undefined;
     const firstKey = firstKeyOf(line);
     if (firstKey === key) return 'first';
-    if (!this.#firstKeys.has(name)) this.#firstKeys.set(name, firstKey);
+    if (!this.#firsts.has(name)) this.#firsts.set(name, { key: firstKey, changedAt: -1 });
     return 'waiting';
   }
 
   /** Returns the leases of the entries that were waiting, and have become first since the last call. */
   takePromoted(state: GroupState): LeaseRow[] {
     const rows: LeaseRow[] = [];
-    for (const [name, before] of this.#firstKeys) {
+    for (const [name, before] of this.#firsts) {
+      const changedAt = state.collections.get(name)?.changedAt ?? 0;
+      if (changedAt === before.changedAt) continue;
       const line = lineOf(state, name);
       const key = line && firstKeyOf(line);
-      if ((line?.size ?? 0) > 1) this.#firstKeys.set(name, key);
-      else this.#firstKeys.delete(name);
-      if (key === undefined || key === before) continue;
-      const place = leaseKey({ in: name, key });
-      const lease = state.leases.get(place);
-      if (lease !== undefined) rows.push([place, lease]);
+      if ((line?.size ?? 0) > 1) this.#firsts.set(name, { key, changedAt });
+      else this.#firsts.delete(name);
+      if (key !== undefined && key !== before.key) rows.push(...leaseOf(state, name, key));
     }
     return rows;
   }
+
+  /** Returns the leases of the next entries of a lock that belong to the same node as its first one. */
+  followersOf(state: GroupState, row: LeaseRow): LeaseRow[] {
+    if (this.positionOf(state, row) !== 'first') return [];
+    const [[name], { by }] = row as readonly [readonly [string, SortKey], LeaseRow[1]];
+    const next = (lineOf(state, name) as QueueStore).entries().drop(1).take(LEASES_AT_ONCE);
+    return next.flatMap((entry) => (entry.by === by ? leaseOf(state, name, entry.key) : [])).toArray();
+  }
+}
+
+function leaseOf({ leases }: GroupState, name: string, key: SortKey): LeaseRow[] {
+  const place = leaseKey({ in: name, key });
+  const lease = leases.get(place);
+  return lease === undefined ? [] : [[place, lease]];
 }
 
 function lineOf({ collections }: GroupState, name: string): QueueStore | undefined {

@@ -1,4 +1,5 @@
-import type { World } from '@mosaik/testing';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   type Collection,
@@ -82,16 +83,23 @@ describe('processes that wait for a lock', () => {
     }),
   );
 
-  it('are removed if their node has restarted and opened the lock again', () =>
+  it('are removed if their node restarts at once with the same catalog entry', () =>
     inWorld({ seed: 4 }, async (world) => {
-      const [first, second] = await startMembers(world, 3);
+      const [first] = await startMembers(world, 3);
+      const disk = createDisk(world.host('disk'), { runtime: world.runtime });
+      const open = async () => {
+        const { collections } = await startNode(world, 'disk');
+        return await collections.open(Door, { storage: simulated(disk), consensus: { mayVote: false } });
+      };
       await first.door.acquire({ leaseMs });
-      second.door.acquire({ leaseMs }).catch(() => {});
+      (await open()).acquire({ leaseMs }).catch(() => {});
       await untilWaiting(world, first, 1);
-      second.host.crash({ mode: 'kill' });
-      second.host.restart();
-      const { collections } = await startNode(world, second.host.name);
-      await collections.open(Door, { consensus: { mayVote: false } });
+      await world.sleep(15_000);
+      const host = world.hosts.at(-1) as Node['host'];
+      host.crash({ mode: 'kill' });
+      await world.sleep(300);
+      host.restart();
+      await open();
       await untilWaiting(world, first, 0);
     }));
 
@@ -155,5 +163,64 @@ describe('processes that wait for a lock', () => {
       expect(first.door.waiting).toBe(1);
       cut.heal();
       await untilWaiting(world, first, 0);
+    }));
+});
+
+describe('ten unused entries of a running process', () => {
+  /** Lets the first member hold the lock and another one wait. Returns how long the next call takes after a fault. */
+  async function timeOfHandover(
+    world: World,
+    [first, waiter]: readonly [Member, Member],
+    fault: (waits: AbortController) => Promise<unknown>,
+  ): Promise<number> {
+    const held = await first.door.acquire();
+    const waits = new AbortController();
+    for (let wait = 0; wait < 10; wait++) waiter.door.acquire({ signal: waits.signal }).catch(() => {});
+    await untilWaiting(world, first, 10);
+    await fault(waits);
+    await world.sleep(20_000);
+    await held.release();
+    const sinceMs = world.now;
+    await first.door.acquire();
+    return world.now - sinceMs;
+  }
+
+  it('block the lock for one lease in all if it cannot write', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [first, waiter, other] = await startMembers(world, 3);
+      const cut = async () => world.faults.partition([first.host, other.host], [waiter.host, other.host]);
+      expect(await timeOfHandover(world, [first, waiter], cut)).toBeLessThan(10_500);
+    }));
+
+  it('do not block the lock if their handle was closed without a connection, and is opened again', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const [first, waiter, other] = await startMembers(world, 3);
+      const reopen = async (): Promise<void> => {
+        const cut = world.faults.partition([first.host, other.host], [waiter.host, other.host]);
+        await world.until(() => waiter.door.stats.group.bonds === 1, { withinMs: 70_000, everyMs: 100 });
+        await waiter.door.close();
+        cut.heal();
+        await waiter.collections.open(Door, { consensus: { mayVote: false } });
+      };
+      expect(await timeOfHandover(world, [first, waiter], reopen)).toBeLessThan(500);
+    }));
+
+  it('do not block the lock if their waits were aborted before a recovery', () =>
+    inWorld({ seed: 3 }, async (world) => {
+      const members: Member[] = [];
+      for (const name of ['a', 'b']) {
+        const node = await startNode(world, name);
+        members.push({ ...node, door: await node.collections.open(Door) });
+      }
+      const [first, second] = members as [Member, Member];
+      await world.until(() => first.door.stats.group.voters.length === 2, { withinMs: 10_000 });
+      const recover = async (waits: AbortController): Promise<void> => {
+        second.host.crash({ mode: 'powerLoss' });
+        await world.sleep(8_000);
+        waits.abort();
+        await world.sleep(20_000);
+        await first.door.recover();
+      };
+      expect(await timeOfHandover(world, [first, first], recover)).toBeLessThan(500);
     }));
 });

@@ -30,6 +30,7 @@ import type {
 import type { ServedView } from '../serve/server.ts';
 import { viewIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
+import { GapRepair } from './gap-repair.ts';
 import { isEnd, ViewPositions } from './positions.ts';
 import type { ViewSettings } from './settings.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
@@ -67,13 +68,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #history: SnapshotHistory;
   readonly #schedule: SnapshotSchedule;
   readonly #peers: ViewPeers;
+  readonly #repair: GapRepair;
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
   readonly #loaded: Promise<void>;
   #state: State;
   #positions = new ViewPositions();
   #isCaughtUp = false;
-  /** Number of missing datums for which the view has last asked other nodes for a snapshot. */
-  #askedAtMissing = 0;
   #replay: Replay<Out> | undefined;
   /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
   #making: Promise<void> | undefined;
@@ -98,6 +98,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       ...options,
       view: this.id,
       onRefused: (peer, error) => this.events.emit({ type: 'refused', peer, error }),
+    });
+    this.#repair = new GapRepair({
+      runtime: scope.runtime,
+      positions: () => this.#positions,
+      isRetainedHere: options.isRetainedHere,
+      restore: (positions, signal) => this.#restoreFromPeers(positions, true, signal),
     });
     // Thousands of views may be opened together, and may then wait for the same replica.
     this.#loaded = options.context.reach.budget.admit().then(() => this.#restoreSaved(scope.signal));
@@ -245,19 +251,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     return this.#positions !== before;
   }
 
-  /** Restores a snapshot of another node that lacks less than this view would after a gap. Asks again when the missing data has doubled. */
-  async #avoids(gap: ReplayGap, signal: AbortSignal): Promise<boolean> {
-    const { from, to = from, isInvalid } = gap;
-    const missing = this.#positions.missing + to - from;
-    if (this.#isCaughtUp || isInvalid || to === from || missing <= 2 * this.#askedAtMissing) return false;
-    this.#askedAtMissing = missing;
-    return await this.#restoreFromPeers(
-      new ViewPositions(this.#positions.forSnapshot()).skip(gap),
-      true,
-      signal,
-    );
-  }
-
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */
   async #restore({ head, data }: ViewSnapshot, from: PeerId | 'storage', signal: AbortSignal): Promise<void> {
     const { positions, state } = readSnapshot(data);
@@ -316,6 +309,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         if (this.#schedule.isDue(this.offset)) await this.#makeSnapshot();
       } else if (!(await this.#takeOther(record, signal))) return false;
     }
+    if (this.#isCaughtUp) this.#repair.received();
     this.#changed();
     return true;
   }
@@ -326,7 +320,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       this.#isCaughtUp = true;
       return true;
     }
-    if (await this.#avoids(record, signal)) return false;
+    if (await this.#repair.avoids(record, signal)) return false;
     while (this.#making !== undefined) await this.#making.catch(() => {});
     if (!this.isClosing) this.#skip(record);
     return true;

@@ -7,6 +7,8 @@ import { BURST_MS, type TimeAccount } from './time-account.ts';
  * frames have arrived, which takes 6.6 s at 20 kB/s.
  */
 const STALL_MS = 7_000;
+/** The end of this time must be observed. After a suspension or a long pause of this process, all consumers seem to have stalled. */
+const OBSERVED_MS = 1_000;
 
 /**
  * Time for which the other subscriptions of a peer wait for a share that takes no data. A share is never disconnected for that alone: its members may
@@ -33,6 +35,8 @@ export class Backpressure {
   readonly #options: BackpressureOptions;
   readonly #runtime: Runtime;
   readonly #onChange: () => void;
+  /** Monotonic time at which a consumer was first seen to be close to {@link STALL_MS}. */
+  readonly #observedSinceMs = new WeakMap<Subscriber, number>();
   #isHeld = false;
   #isWanted = false;
   #hasFull = false;
@@ -99,7 +103,7 @@ export class Backpressure {
     const nowMs = this.#runtime.now();
     const isTooSlow = (channel: Subscriber): boolean =>
       (!isHeld && channel.isOverfull) ||
-      (this.#isWanted && !channel.isShare && channel.stalledMs(nowMs) >= STALL_MS);
+      (this.#isWanted && !channel.isShare && this.#stalledMs(channel, nowMs) >= STALL_MS);
     let hasDropped = false;
     for (const channel of full) {
       // Evaluated one after the other: the subscriptions of one peer share a limit, so dropping one may be enough.
@@ -110,13 +114,24 @@ export class Backpressure {
     return hasDropped;
   }
 
+  /** Returns for how long a consumer has taken no data, as far as this counts towards its disconnection. */
+  #stalledMs(channel: Subscriber, nowMs: number): number {
+    const stalledMs = channel.stalledMs(nowMs);
+    if (stalledMs < STALL_MS - OBSERVED_MS) return stalledMs;
+    const knownMs = this.#observedSinceMs.get(channel);
+    const sinceMs = knownMs !== undefined && knownMs > nowMs - stalledMs ? knownMs : nowMs;
+    this.#observedSinceMs.set(channel, sinceMs);
+    return STALL_MS - OBSERVED_MS + nowMs - sinceMs;
+  }
+
   /** Schedules the next assessment for the moment when a wait budget is used up or a stall has lasted too long. */
   #watch(full: readonly Subscriber[], { isHeld, delaysOthers, nowMs }: Assessment): void {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (!isHeld || !this.#isWanted || !this.#options.disconnectLagging) return;
     const waits = full.map((channel) => {
-      const stallMs = channel.isShare ? STALL_MS : STALL_MS - channel.stalledMs(nowMs);
+      const stalledMs = channel.isShare ? 0 : this.#stalledMs(channel, nowMs);
+      const stallMs = STALL_MS - stalledMs - (stalledMs < STALL_MS - OBSERVED_MS ? OBSERVED_MS : 0);
       const budgetMs = channel.account.waiting.leftMs(nowMs);
       return delaysOthers && budgetMs > 0 ? Math.min(stallMs, budgetMs) : stallMs;
     });

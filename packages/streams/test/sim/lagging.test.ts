@@ -1,3 +1,4 @@
+import { sleep } from '@mosaik/primitives';
 import type { SimulatedNetworkOptions, World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import type { Consumer, Producer, ProducerOptions } from '../../src/index.ts';
@@ -306,3 +307,27 @@ describe('new consumers of equal speed', () => {
     });
   }, 30_000);
 });
+
+it('a slow consumer loses nothing if its process is suspended together with the producer', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const producer = await startProducer(node);
+    const consumer = node.streams.consumer(Items);
+    await producer.when().subscribed();
+    const flow = flood(producer);
+    let gaps = 0;
+    const read = async (): Promise<void> => {
+      for await (const { type } of consumer.records()) {
+        if (type === 'gap') gaps++;
+        await sleep(node.host.runtime, 2);
+      }
+    };
+    const reading = read();
+    await world.sleep(3_000);
+    node.host.stall(12_000);
+    await world.sleep(30_000);
+    await flow.stop();
+    await consumer.close();
+    await reading;
+    expect(gaps).toBe(0);
+  }));

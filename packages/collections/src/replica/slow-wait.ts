@@ -4,6 +4,8 @@ import type { CollectionReason } from '../collection.ts';
 
 /** Time after which a wait is reported, in ms. */
 const REPORT_AFTER_MS = 10_000;
+/** The last part of this time has a timer of its own, so that a process that was suspended can reconnect first. */
+const LAST_PART_MS = 3_000;
 
 /** Maximum number of waits that are reported in that time. A node with a thousand collections usually waits for one reason. */
 const MAX_REPORTS = 3;
@@ -19,12 +21,16 @@ export function reportIfSlow(
   what: string,
   why: () => Pick<CollectionReason, 'code' | 'text' | 'remedy'>,
 ): Timer {
-  return runtime.setTimer(REPORT_AFTER_MS, () => {
+  const report = (): void => {
     const { code, text, remedy } = why();
     if (code === 'ok') return;
     const write = countReport(runtime) <= MAX_REPORTS ? log.alert : log.error;
     write('%s: %s. Remedy: %s', what, text, remedy);
+  };
+  let timer = runtime.setTimer(REPORT_AFTER_MS - LAST_PART_MS, () => {
+    timer = runtime.setTimer(LAST_PART_MS, report);
   });
+  return { cancel: () => timer.cancel() };
 }
 
 /** Counts a report. Returns the number of reports in the current period. */

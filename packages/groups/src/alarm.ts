@@ -1,7 +1,7 @@
 import type { Scope, Timer } from '@mosaik/primitives';
 
-/** Handles an alarm that is `lateMs` behind its time. Returns the monotonic time of the next one, or infinity. */
-type OnAlarm = (nowMs: number, lateMs: number) => number;
+/** Handles an alarm. Returns the monotonic time of the next one, or infinity. */
+type OnAlarm = (nowMs: number) => number;
 
 /** Delay of the next alarm if the handler has thrown, in ms. */
 const AFTER_ERROR_MS = 100;
@@ -26,17 +26,15 @@ export class Alarm {
     if (nowMs + delayMs >= this.#dueAtMs) return;
     this.#dueAtMs = nowMs + delayMs;
     this.#timer?.cancel();
-    this.#timer = this.#scope.after(delayMs, () => this.runNow());
+    this.#timer = this.#scope.after(delayMs, () => this.#run());
   }
 
-  runNow(): void {
+  #run(): void {
     const nowMs = this.#scope.runtime.now();
-    const lateMs = Math.max(nowMs - this.#dueAtMs, 0);
-    this.#timer?.cancel();
     this.#dueAtMs = Number.POSITIVE_INFINITY;
     let nextAtMs = nowMs + AFTER_ERROR_MS;
     try {
-      nextAtMs = this.#onAlarm(nowMs, lateMs);
+      nextAtMs = this.#onAlarm(nowMs);
     } finally {
       this.runBy(nextAtMs);
     }

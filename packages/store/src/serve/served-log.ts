@@ -135,7 +135,8 @@ export class ServedLog {
 
   /** Reads blocks, beginning with the one that contains `from` or the next one. Returns none at the end of the log. */
   read(from: Sequence, maxBytes: number): readonly RetainedBlock[] | Promise<readonly RetainedBlock[]> {
-    return this.#tail.read(from, maxBytes) ?? this.storage.read(from, maxBytes);
+    // The tail still has blocks that retention has removed. A reader would receive none of them, and read them again forever.
+    return this.#tail.read(Math.max(from, this.extent.first), maxBytes) ?? this.storage.read(from, maxBytes);
   }
 
   /** Resolves when the log has data at or after `position`. */

@@ -1,52 +1,95 @@
 import { type Runtime, sleep } from '@mosaik/primitives';
 import type { ReplayGap } from '../replay/replay.ts';
 import { ViewPositions } from './positions.ts';
+import type { RestoreOptions } from './restore.ts';
 
-/** A gap after this time without records probably follows an outage, in ms. Otherwise the view is slower than its stream. */
-const OUTAGE_MS = 3_000;
-/** Delays of the further attempts after an outage, in ms. The nodes need a moment until they know each other again. */
-const AGAIN_AFTER_MS = [1_000, 2_000] as const;
+/** A time without records from which a running view may have had an outage, in ms. */
+const OUTAGE_MIN_MS = 3_000;
+/** Time after the end of an outage within which a gap counts as its result, in ms. Buffered records arrive first. */
+const AFTER_OUTAGE_MS = 10_000;
+/** A repair may take half as long as the outage, or this time, in ms. A slow download could otherwise cause a larger gap than it avoids. */
+const REPAIR_MIN_MS = 5_000;
+/** Delays of the attempts after an outage, in ms. The nodes need a moment until they know each other again. */
+const ATTEMPTS_AFTER_MS = [0, 1_000, 2_000] as const;
 
 interface GapRepairOptions {
   readonly runtime: Runtime;
   readonly positions: () => ViewPositions;
   /** Whether this node retains the stream itself, so that an outage causes no gap. */
   readonly isRetainedHere: () => boolean;
-  /** Restores the snapshot of another node that is ahead of these positions. Returns whether there was one. */
-  readonly restore: (positions: ViewPositions, signal: AbortSignal) => Promise<boolean>;
+  /** Restores the snapshot of another node, if `wanted` is behind it. */
+  readonly restore: (wanted: RestoreOptions['positions'], signal: AbortSignal) => Promise<void>;
 }
 
-/** Avoids gaps in a view with the snapshots of other nodes. A view never fills a gap once it has continued after it. */
+/**
+ * Avoids gaps in a view with the snapshots of other nodes. A view never fills a gap once it has continued after it.
+ *
+ * A running view only does this after an outage. If it is slower than its stream, each download would end in another gap.
+ */
 export class GapRepair {
   readonly #options: GapRepairOptions;
-  /** Number of missing datums after the last attempt. The next one is made when it has doubled. */
+  /** Number of missing datums at the last attempt of a view that is starting. The next one is made when it has doubled. */
   #askedAtMissing = 0;
-  #receivedAtMs = Number.POSITIVE_INFINITY;
+  /** Monotonic time of the last records. Undefined until the view has caught up. */
+  #receivedAtMs: number | undefined;
+  #outage: { readonly durationMs: number; readonly endMs: number } | undefined;
 
   constructor(options: GapRepairOptions) {
     this.#options = options;
   }
 
-  /** Records that a view that has caught up has taken records. */
+  /** Records that a view that has caught up has received records. */
   received(): void {
-    this.#receivedAtMs = this.#options.runtime.now();
+    const nowMs = this.#options.runtime.now();
+    const durationMs = nowMs - (this.#receivedAtMs ?? nowMs);
+    if (durationMs > OUTAGE_MIN_MS) this.#outage = { durationMs, endMs: nowMs };
+    this.#receivedAtMs = nowMs;
   }
 
   /** Restores a snapshot that lacks less than the view would after a gap. Returns whether there was one. */
   async avoids(gap: ReplayGap, signal: AbortSignal): Promise<boolean> {
-    const { runtime, positions, restore, isRetainedHere } = this.#options;
+    const { positions, restore } = this.#options;
     const { from, to = from, isInvalid } = gap;
-    const missing = positions().missing + to - from;
-    if (isInvalid || to === from || missing <= 2 * this.#askedAtMissing) return false;
-    const followsOutage = runtime.now() - this.#receivedAtMs > OUTAGE_MS && !isRetainedHere();
-    const skipped = new ViewPositions(positions().forSnapshot()).skip(gap);
-    let isRestored = await restore(skipped, signal);
-    for (const delayMs of followsOutage ? AGAIN_AFTER_MS : []) {
-      if (isRestored) break;
-      await sleep(runtime, delayMs, { signal });
-      isRestored = await restore(skipped, signal);
+    if (isInvalid || to === from) return false;
+    const before = positions();
+    const skipped = (): ViewPositions => new ViewPositions(before.forSnapshot()).skip(gap);
+    const missing = before.missing + to - from;
+    if (this.#receivedAtMs !== undefined) {
+      await this.#repairOutage(skipped, signal);
+    } else if (missing > 2 * this.#askedAtMissing) {
+      this.#askedAtMissing = missing;
+      await restore(skipped(), signal);
     }
-    this.#askedAtMissing = isRestored ? positions().missing : missing;
-    return isRestored;
+    return positions() !== before;
+  }
+
+  async #repairOutage(skip: () => ViewPositions, signal: AbortSignal): Promise<void> {
+    const { runtime, positions, restore, isRetainedHere } = this.#options;
+    this.received();
+    const outage = this.#outage;
+    this.#outage = undefined;
+    if (outage === undefined || runtime.now() - outage.endMs > AFTER_OUTAGE_MS || isRetainedHere()) return;
+    const [before, skipped] = [positions(), skip()];
+    const applied = before.forCursor();
+    // The application has seen the current state, so it must not lose any of its data.
+    const wanted: RestoreOptions['positions'] = {
+      isBehind: (snapshot) => skipped.isBehind(snapshot) && new ViewPositions(snapshot).covers(applied),
+    };
+    const limit = new AbortController();
+    const timer = runtime.setTimer(Math.max(REPAIR_MIN_MS, outage.durationMs / 2), () => limit.abort());
+    const ended = AbortSignal.any([signal, limit.signal]);
+    try {
+      for (const delayMs of ATTEMPTS_AFTER_MS) {
+        if (positions() !== before) break;
+        await sleep(runtime, delayMs, { signal: ended });
+        await restore(wanted, ended);
+      }
+    } catch (thrown) {
+      if (signal.aborted || !limit.signal.aborted) throw thrown;
+    } finally {
+      timer.cancel();
+      // The time of the repair is no further outage.
+      this.#receivedAtMs = runtime.now();
+    }
   }
 }

@@ -25,7 +25,7 @@ const SMALL_BYTES_MAX = 64 * 1024;
 
 export interface RestoreOptions extends FetchViewOptions {
   /** What the view covers already. */
-  readonly positions: ViewPositions;
+  readonly positions: Pick<ViewPositions, 'isBehind'>;
   /** Whether the view needs the current state of another node, because it is new or has met a gap. */
   readonly wantsFresh: boolean;
   /** Returns the peers to ask. */

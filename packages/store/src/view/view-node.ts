@@ -32,6 +32,7 @@ import { viewIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { GapRepair } from './gap-repair.ts';
 import { isEnd, ViewPositions } from './positions.ts';
+import type { RestoreOptions } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
 import { offerOf, readSnapshot } from './snapshot.ts';
 import { SnapshotHistory } from './snapshot-history.ts';
@@ -239,16 +240,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     if (unusable !== undefined) this.events.emit({ type: 'rebuilt', version: unusable.version });
   }
 
-  /** Returns whether a snapshot was restored, because it was ahead of `positions`. */
-  async #restoreFromPeers(
-    positions: ViewPositions,
+  #restoreFromPeers(
+    positions: RestoreOptions['positions'],
     wantsFresh: boolean,
     signal: AbortSignal,
-  ): Promise<boolean> {
-    const before = this.#positions;
+  ): Promise<void> {
     const restore = (snapshot: ViewSnapshot, from: PeerId) => this.#restore(snapshot, from, signal);
-    await this.#peers.restore({ positions, wantsFresh, restore, signal });
-    return this.#positions !== before;
+    return this.#peers.restore({ positions, wantsFresh, restore, signal });
   }
 
   /** Decodes a snapshot, and then replaces the state and the positions in one step. */

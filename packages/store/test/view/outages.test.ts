@@ -38,3 +38,51 @@ it.each(['suspended', 'isolated'] as const)(
       });
     }),
 );
+
+it('a running view keeps what it has applied if the other one lacks a part of it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { p, q, own, other } = await startNodes(world, 'p', 'q', 'own', 'other');
+    for (const { store } of [p, q])
+      await store.retain(Numbers, { storage: memory(), retention: { maxItems: 100 } });
+    const [ones, thousands] = [p.streams.producer(Numbers), q.streams.producer(Numbers)];
+    const sum = { ...count, apply: (state: number, n: number) => state + n };
+    const [view, otherView] = [own.store.view(Numbers, sum), other.store.view(Numbers, sum)];
+    for (const each of [view, otherView]) each.events.subscribe();
+    await Promise.all([ones.send(1), thousands.send(1_000)]);
+    await world.sleep(15_000);
+    const cut = world.faults.partition([own.host], [q.host]);
+    world.faults.partition([other.host], [p.host]);
+    await world.sleep(10_000);
+    for (const _ of range(0, 20)) {
+      await Promise.all([ones.sendMany(Array(15).fill(1)), thousands.sendMany(Array(50).fill(1_000))]);
+      await world.sleep(200);
+    }
+    await world.sleep(5_000);
+    cut.heal();
+    await world.until(() => view.offset === 1_302, { withinMs: 60_000, everyMs: 100 });
+    expect(view.state % 1_000).toBe(301);
+  }));
+
+it('a view on a narrow link continues after an outage if a download would take longer than the retention', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producer, slow } = await startNodes(world, 'producer', 'slow');
+    await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 50 } });
+    const numbers = producer.streams.producer(Numbers);
+    const large = {
+      ...count,
+      snapshotEvery: 100,
+      initial: () => ({ count: 0, padding: new Uint8Array(2_000_000) }),
+      apply: (state: { count: number; padding: Uint8Array }) => ({ ...state, count: state.count + 1 }),
+    };
+    const view = slow.store.view(Numbers, large);
+    view.events.subscribe();
+    await view.when().caughtUp();
+    await producer.store.view(Numbers, large).when().caughtUp();
+    world.faults.slow(producer.host, slow.host, { bytesPerSecond: 100_000 });
+    slow.host.stall(15_000);
+    for (const n of range(0, 900)) {
+      await numbers.send(n);
+      await world.sleep(100);
+    }
+    expect([view.offset, view.stats.restored]).toEqual([900, 0]);
+  }));

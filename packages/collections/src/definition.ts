@@ -86,6 +86,8 @@ export interface Live {
   readonly closing: AbortSignal;
   /** Whether this node leads the group. */
   readonly isLeader: boolean;
+  /** Increases with each recovery of the group. */
+  readonly epoch: number;
   /** The option `maxCommandBytes` of the group. Undefined if it has the default. */
   readonly maxCommandBytes: number | undefined;
   /** The option `maxPendingCommands` of the group. Undefined if it has the default. */

@@ -3,10 +3,12 @@ import {
   ClosedError,
   onAbort,
   sleep,
+  TimeoutError,
   type Timer,
   throwIfAborted,
   toError,
   type WaitOptions,
+  withTimeout,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Writer } from '../definition.ts';
@@ -68,6 +70,8 @@ export class LockClaim implements HeldLock {
   readonly #lost = new AbortController();
   /** Monotonic time at which the command that added the entry was sent. */
   readonly #sentAtMs: number;
+  /** The epoch of the group at that time. */
+  readonly #epoch: number | undefined;
   #expiry: Timer | undefined;
   #renewal: Timer | undefined;
   #released: Promise<void> | undefined;
@@ -79,6 +83,7 @@ export class LockClaim implements HeldLock {
       readonly leaseMs: number;
       readonly token: number;
       readonly sentAtMs: number;
+      readonly epoch: number | undefined;
     },
   ) {
     this.#writer = writer;
@@ -86,6 +91,7 @@ export class LockClaim implements HeldLock {
     this.#leaseMs = options.leaseMs;
     this.token = options.token;
     this.#sentAtMs = options.sentAtMs;
+    this.#epoch = options.epoch;
     const closing = writer.live?.closing;
     const end = (): void => this.#lose(new ClosedError(CLOSED));
     onAbort(this.signal, onAbort(closing, end));
@@ -104,7 +110,7 @@ export class LockClaim implements HeldLock {
     // Closing the handle ends the lease. A later process of the same node does not, as it cannot know that this one has stopped.
     const [, id, handle] = writer.process;
     const lease = { forMs: leaseMs, process: [NEVER, id, handle], graceMs: NEVER } as const;
-    const sentAtMs = runtime.now();
+    const [sentAtMs, epoch] = [runtime.now(), live?.epoch];
     const operation = { type: 'enqueue', key, priority: 0, value: NO_VALUE, lease } as const;
     try {
       await writer.run([operation], { signal });
@@ -118,7 +124,7 @@ export class LockClaim implements HeldLock {
     }
     // Without an entry, the position is already lost, and the token is not used.
     const token = (writer.store as QueueStore).get(key)?.since ?? 0;
-    return new LockClaim(writer, { key, leaseMs, token, sentAtMs });
+    return new LockClaim(writer, { key, leaseMs, token, sentAtMs, epoch });
   }
 
   get signal(): AbortSignal {
@@ -192,6 +198,8 @@ export class LockClaim implements HeldLock {
     else if (this.#writer.runtime.now() - this.#sentAtMs < this.#leaseMs / RENEWALS)
       this.#confirm(this.#sentAtMs);
     else if (lockRules.renewsAtTurn) await this.#renew(signal);
+    // The entries that a recovery has lost may have given the lock to later claims, which have larger tokens.
+    if (this.#writer.live?.epoch !== this.#epoch) this.#lose();
   }
 
   /** Extends the lease after the group has confirmed a renewal that was sent at `sentAtMs`. */
@@ -256,16 +264,20 @@ async function leave(
   timer.cancel();
 }
 
-/** Tries until the handle closes, for example through a recovery of the group. The entry would otherwise block the lock when its turn comes. */
+/** Tries until the handle or its group closes, also through a recovery. The entry would otherwise block the lock when its turn comes. */
 async function deleteEntry(writer: Writer, key: string): Promise<void> {
-  const { live, runtime } = writer;
+  const pause = { what: 'the pause between two attempts', timeoutMs: DELETE_AGAIN_MS };
   while (true) {
     try {
       await writer.run([{ type: 'delete', key }]);
       return;
-    } catch (thrown) {
-      if (live === undefined) throw thrown;
+    } catch {
+      // Unlike a timer, this wait fails if no further attempt can succeed.
+      await withTimeout(writer.runtime, pause, (signal) =>
+        writer.until(pause.what, () => false, { signal }),
+      ).catch((thrown: unknown) => {
+        if (!(thrown instanceof TimeoutError)) throw thrown;
+      });
     }
-    await sleep(runtime, DELETE_AGAIN_MS, { signal: live.closing });
   }
 }

@@ -221,6 +221,9 @@ class LiveSource implements Writer {
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },
+      get epoch() {
+        return replica.group.stats.epoch;
+      },
       ...this.#commandLimits,
       workers: this.#workers,
       metrics: replica.metrics,

@@ -37,12 +37,13 @@ export class LockLines {
     return rows;
   }
 
-  /** Returns the leases of the next entries of a lock that belong to the same node as its first one. */
+  /** Returns the leases of the next entries of a lock that belong to the same process as its first one. */
   followersOf(state: GroupState, row: LeaseRow): LeaseRow[] {
     if (this.positionOf(state, row) !== 'first') return [];
-    const [[name], { by }] = row as readonly [readonly [string, SortKey], LeaseRow[1]];
+    const [[name], { by, process }] = row as readonly [readonly [string, SortKey], LeaseRow[1]];
     const next = (lineOf(state, name) as QueueStore).entries().drop(1).take(LEASES_AT_ONCE);
-    return next.flatMap((entry) => (entry.by === by ? leaseOf(state, name, entry.key) : [])).toArray();
+    const rows = next.flatMap((entry) => (entry.by === by ? leaseOf(state, name, entry.key) : []));
+    return rows.filter(([, lease]) => lease.process?.[1] === process?.[1]).toArray();
   }
 }
 

@@ -370,7 +370,7 @@ export class CollectionsReplica {
     const { repeated, lost } = lostWritesOf({ discarded, surviving: this.state, from, by: this.by });
     if (lost.length > 0)
       log.alert(
-        'this node was in a second group "%s" with the same key, which was discarded; %d of its entries have other values now, such as %s',
+        'this node was in a second group "%s" with the same key, which was discarded; %d of its entries are lost or have other values now, such as %s',
         this.#name,
         lost.length,
         JSON.stringify(lost[0]),

@@ -224,3 +224,36 @@ describe('ten unused entries of a running process', () => {
       expect(await timeOfHandover(world, [first, first], recover)).toBeLessThan(500);
     }));
 });
+
+it('a release does not wait if the group of the lock has closed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, groups } = await startNode(world, 'a');
+    const held = await (await collections.open(Door)).acquire();
+    await groups.close();
+    const sinceMs = world.now;
+    await held.release();
+    expect(world.now - sinceMs).toBeLessThan(100);
+  }));
+
+it('a process that has waited through a recovery gets a larger token than the holders that it has missed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const members: Member[] = [];
+    for (const name of ['a', 'b', 'c']) {
+      const node = await startNode(world, name);
+      members.push({ ...node, door: await node.collections.open(Door) });
+    }
+    const [survivor, first, later] = members as [Member, Member, Member];
+    await world.until(() => first.door.stats.group.voters.length === 3, { withinMs: 10_000 });
+    const held = await first.door.acquire({ leaseMs });
+    const waiting = survivor.door.acquire({ leaseMs });
+    await untilWaiting(world, first, 1);
+    const next = later.door.acquire({ leaseMs });
+    await untilWaiting(world, survivor, 2);
+    world.faults.isolate(survivor.host);
+    await held.release();
+    const { token } = await next;
+    for (const { host } of [first, later]) host.crash({ mode: 'kill' });
+    await world.sleep(10_000);
+    await survivor.door.recover();
+    expect((await waiting).token).toBeGreaterThan(token);
+  }));

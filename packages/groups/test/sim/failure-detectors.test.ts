@@ -200,3 +200,21 @@ it.each([2, 3])(
       }),
     ),
 );
+
+it('an idle leader that is cut off again soon after an outage steps down within eight seconds', () =>
+  eachSeed({ count: 3, long: 100 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { nodes, leader } = await startIdleGroup(world, 4, Number.POSITIVE_INFINITY);
+      // The outage worsens the health of its discovery, which then waits longer for answers.
+      const outage = world.faults.isolate(leader.host);
+      await world.until(() => leader.discovery.stats.health > 0, { withinMs: 5_000, everyMs: 10 });
+      outage.heal();
+      await world.sleep(500);
+      await world.until(() => nodes.every(({ group }) => group.stats.isResting), {
+        withinMs: 10_000,
+        everyMs: 10,
+      });
+      world.faults.isolate(leader.host);
+      await world.until(() => leader.group.stats.role !== 'leader', { withinMs: 8_000, everyMs: 50 });
+    }),
+  ));

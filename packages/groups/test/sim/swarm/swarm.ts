@@ -198,6 +198,15 @@ class Swarm {
       what: 'the group rests',
     });
     await this.#checkIdleRecovery();
+    // After a fault, discovery waits up to four times as long for answers.
+    await this.#nodes.until(() => this.#nodes.live.every(({ discovery }) => discovery.stats.health === 0), {
+      withinMs: 30_000,
+      what: 'discovery is healthy',
+    });
+    await this.#nodes.until(() => this.#nodes.live.every(({ group }) => group.stats.isResting), {
+      withinMs: 10_000,
+      what: 'the group rests',
+    });
     const leader = leaderOf(this.#nodes.live) as Node;
     const others = this.#nodes.live.filter((node) => node !== leader);
     if (others.length === 0 || this.#nodes.voters < 2) return;

@@ -63,11 +63,8 @@ export class TiedEntries {
       const { in: name, key, before: entry, leaseEnded: lease, dataVersion } = event.change;
       if (entry !== undefined && lease !== undefined && this.#isTied(lease))
         this.#add([{ in: name, key, entry, lease, dataVersion }]);
-    } else if (event.type === 'replaced' && event.before !== undefined && this.#replica.handles.hasLeases) {
-      const { before, after } = event;
-      // A recovered group has the earlier entries, but may have removed them before this process has joined it.
-      if (before.lineage === after.lineage || before.epoch < after.epoch)
-        this.#onSnapshot(before.clone(), after);
+    } else if (event.type === 'replaced' && event.before?.lineage === event.after.lineage) {
+      if (this.#replica.handles.hasLeases) this.#onSnapshot(event.before.clone(), event.after);
     }
   }
 

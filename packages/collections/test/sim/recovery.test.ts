@@ -126,23 +126,3 @@ it('a collection whose recovery is interrupted by a crash is found again, and ca
     });
   expect(completed).toBe(1);
 }, 60_000);
-
-it('processes that return after a recovery add their tied entries again', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const nodes = [await startNode(world, 'a'), await startNode(world, 'b'), await startNode(world, 'c')];
-    const handles = await Promise.all(
-      nodes.map(({ collections }) => collections.open(map<number>('online'))),
-    );
-    for (const [index, handle] of handles.entries())
-      await handle.set(`${index}`, index, { whileAlive: true });
-    const survivor = handles[0] as (typeof handles)[number];
-    await world.until(() => survivor.stats.group.voters.length === 3, { withinMs: 10_000 });
-    for (const { host } of nodes.slice(1)) host.stall(30_000);
-    await world.sleep(8_000);
-    await survivor.recover();
-    await world.until(() => survivor.size === 1, { withinMs: 20_000, everyMs: 100 });
-    await world.until(() => handles.every(({ size }) => size === 3) && survivor.size === 3, {
-      withinMs: 60_000,
-      everyMs: 100,
-    });
-  }));

@@ -44,8 +44,8 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 const CLOSED = 'the collection of the lock is closed';
 const WAITING = 'waiting until the lock is free';
 const NO_VALUE = new Uint8Array(0);
-/** Interval between attempts to leave the queue, in ms. */
-const DELETE_AGAIN_MS = 1_000;
+/** Interval between attempts to join or leave the queue, in ms. */
+const RETRY_MS = 1_000;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
 /** Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. */
@@ -118,7 +118,9 @@ export class LockClaim implements HeldLock {
       const { code, effect } = thrown as { readonly code?: string; readonly effect?: string };
       // The group may still add the position. It would block all other processes until its lease ends.
       if (effect === 'unknown') void leave(writer, { key, leaseMs });
-      if (code === 'ERR_SESSION_EXPIRED') return await LockClaim.create(writer, { leaseMs, signal });
+      const isInterrupted =
+        code === 'ERR_SESSION_EXPIRED' || (code === 'ERR_GROUP_CLOSED' && (await mayRetry(writer)));
+      if (isInterrupted) return await LockClaim.create(writer, { leaseMs, signal });
       if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, WAITING);
       throw thrown;
     }
@@ -260,24 +262,26 @@ async function leave(
 ): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const timer = writer.runtime.setTimer(leaseMs, resolve);
-  await Promise.race([promise, deleteEntry(writer, key).catch(() => {})]);
+  await Promise.race([promise, deleteEntry(writer, key)]);
   timer.cancel();
 }
 
 /** Tries until the handle or its group closes, also through a recovery. The entry would otherwise block the lock when its turn comes. */
 async function deleteEntry(writer: Writer, key: string): Promise<void> {
-  const pause = { what: 'the pause between two attempts', timeoutMs: DELETE_AGAIN_MS };
-  while (true) {
-    try {
-      await writer.run([{ type: 'delete', key }]);
-      return;
-    } catch {
-      // Unlike a timer, this wait fails if no further attempt can succeed.
-      await withTimeout(writer.runtime, pause, (signal) =>
-        writer.until(pause.what, () => false, { signal }),
-      ).catch((thrown: unknown) => {
-        if (!(thrown instanceof TimeoutError)) throw thrown;
-      });
-    }
+  try {
+    await writer.run([{ type: 'delete', key }]);
+  } catch {
+    if (await mayRetry(writer)) await deleteEntry(writer, key);
   }
+}
+
+/** Pauses between two attempts. Returns false at once if the handle is closed, or if its group is closed and is not being recovered. */
+function mayRetry(writer: Writer): Promise<boolean> {
+  const pause = { what: 'the pause between two attempts', timeoutMs: RETRY_MS };
+  return withTimeout(writer.runtime, pause, (signal) =>
+    writer.until(pause.what, () => false, { signal }),
+  ).then(
+    () => true,
+    (thrown: unknown) => thrown instanceof TimeoutError,
+  );
 }

@@ -257,3 +257,16 @@ it('a process that has waited through a recovery gets a larger token than the ho
     await survivor.door.recover();
     expect((await waiting).token).toBeGreaterThan(token);
   }));
+
+it('a call that began without a quorum gets the lock after a recovery', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [survivor, other] = [await startNode(world, 'a'), await startNode(world, 'b')];
+    const door = await survivor.collections.open(Door);
+    await other.collections.open(Door);
+    await world.until(() => door.stats.group.voters.length === 2, { withinMs: 10_000 });
+    other.host.crash({ mode: 'kill' });
+    const acquiring = door.acquire({ leaseMs });
+    await world.sleep(10_000);
+    await door.recover();
+    expect((await acquiring).token).toBe(door.holder?.token);
+  }));

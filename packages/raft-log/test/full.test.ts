@@ -53,7 +53,7 @@ function runOnSmallDisk(folder: string, ...command: string[]): SpawnSyncReturns<
 }
 
 it.skipIf(runOnSmallDisk(tmpdir(), 'true').status !== 0)(
-  'sqlite(path) on a full disk waits, and continues when the disk has room again',
+  'sqlite(path) on a full disk waits, continues when the disk has room again, and closes without waiting',
   { timeout: 60_000 },
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'mosaik-full-'));

@@ -35,8 +35,10 @@ serve<WorkerWork, Value, LogFailure>((requests, reply) => {
   // Logs are processed in the order of their first request. The requests of one log keep their order.
   for (const [log, own] of Map.groupBy(requests, ({ work }) => work.log)) {
     const waiting = stalled.get(log);
+    waiting?.push(...own);
     if (waiting === undefined) run(log, own, send);
-    else waiting.push(...own);
+    // Otherwise the member would report that its disk does not respond.
+    else if (own.some(({ work }) => work.kind === 'close')) retry(log, send);
   }
   readSome(send);
 });
@@ -50,11 +52,16 @@ function run(log: number, requests: readonly WorkerRequest<WorkerWork>[], send: 
   else reading.set(log, reads);
   if (!stalled.has(log)) return;
   systemRuntime.setTimer(RETRY_MS, () => {
-    const waiting = stalled.get(log);
-    stalled.delete(log);
-    if (waiting !== undefined) run(log, waiting, send);
+    retry(log, send);
     readSome(send);
   });
+}
+
+/** Runs the requests that wait for room on the disk. */
+function retry(log: number, send: Send): void {
+  const waiting = stalled.get(log);
+  stalled.delete(log);
+  if (waiting !== undefined) run(log, waiting, send);
 }
 
 /** Runs one step of a read of each log, and continues after the requests that have arrived meanwhile. */

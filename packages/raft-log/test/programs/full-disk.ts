@@ -29,3 +29,12 @@ await log.close();
 await using again = await sqlite(`${folder}/log`).open({ group: groupId('filled'), runtime: systemRuntime });
 const entries = await readAll(again, 1);
 writeSync(1, `${entries.length === index + 1 ? 'complete' : `${entries.length} of ${index + 1}`}\n`);
+
+// A log closes before its next attempt to write, which is due after a second.
+while (again.fullForMs === undefined) {
+  again.append({ entries: [entry(++index + 1, 1, ENTRY_BYTES)] }).catch(() => {});
+  while (again.pendingBytes > 0 && again.fullForMs === undefined) await sleep(1);
+}
+const closingAtMs = performance.now();
+await again.close();
+if (performance.now() - closingAtMs > 800) writeSync(1, 'closed late\n');

@@ -17,6 +17,7 @@ import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './change-subscription.ts';
 import { conditionEndingLater, endLater, rejectLater } from './end-later.ts';
+import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
 import type { TransactionGuard } from './transaction-guard.ts';
 
@@ -330,10 +331,12 @@ class LiveSource implements Writer {
     if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, () => this.#end());
   }
 
-  /** Whether a command contains values that the group cannot store yet. The keys of a set are its values. */
+  /** Whether a command contains values that the group cannot store yet. */
   #mustMigrate(command: UnsentCommand): boolean {
     const { type, convert } = this.#kind;
-    return convert !== undefined && !this.#replica.isMigrated && (type === 'set' || hasValues(command));
+    const { isMigrated, state, dataVersion } = this.#replica;
+    if (convert === undefined || isMigrated) return false;
+    return type === 'set' ? hasSetValues(command, { state, convert, dataVersion }) : hasValues(command);
   }
 
   #exists(): boolean {
@@ -372,13 +375,6 @@ function isEmpty(operation: LeaseOperation | StoreOperation): boolean {
   if ('entries' in operation) return operation.entries.length === 0;
   if ('keys' in operation) return operation.keys.length === 0;
   return 'values' in operation && operation.values.length === 0;
-}
-
-/** Whether a command has values, which are encoded for one version of the definition. */
-function hasValues({ if: conditions, do: operations }: UnsentCommand): boolean {
-  return [...conditions, ...operations].some(
-    (part) => 'value' in part || 'values' in part || 'entries' in part,
-  );
 }
 
 /** The state of one collection at one moment. */

@@ -58,7 +58,7 @@ export class CollectionsReplica {
   /** The metrics of this node. */
   readonly metrics: Metrics;
   /** Version of the definition that this node has, if it has a migration. Otherwise 1. */
-  readonly #dataVersion: number;
+  readonly dataVersion: number;
   readonly #tied = new TiedEntries(this);
   readonly #listeners = new Set<() => void>();
   readonly #name: string;
@@ -94,7 +94,7 @@ export class CollectionsReplica {
     this.conflicts = new Conflicts(options.name);
     this.feed = new ChangeFeed(options.runtime, () => this.state);
     this.by = options.by;
-    this.#dataVersion = options.dataVersion;
+    this.dataVersion = options.dataVersion;
     this.runtime = options.runtime;
     this.metrics = options.metrics;
   }
@@ -142,7 +142,7 @@ export class CollectionsReplica {
 
   /** Whether the values are stored in the version of this node's definition. */
   get isMigrated(): boolean {
-    return this.#hasAnyVersion || this.state.dataVersion === this.#dataVersion;
+    return this.#hasAnyVersion || this.state.dataVersion === this.dataVersion;
   }
 
   /** Whether an entry cannot be converted, so that it has to be deleted. */
@@ -152,7 +152,7 @@ export class CollectionsReplica {
 
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
   async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
-    const description = `all nodes have version ${this.#dataVersion} of the definition`;
+    const description = `all nodes have version ${this.dataVersion} of the definition`;
     this.#migrationWaits++;
     this.#slowMigration ??= reportIfSlow(
       this.runtime,

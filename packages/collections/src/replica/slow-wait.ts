@@ -50,6 +50,7 @@ export function explainMigrationWait({ version }: GroupStats): Pick<GroupReason,
   return {
     code: 'version',
     text: `these nodes are not ready for version ${version.own} of the definition: ${peers}`,
-    remedy: 'upgrade or close them; a process that was killed counts until forgetAfterMs has passed',
+    remedy:
+      'upgrade or close them, or see why() there; a process that was killed counts until forgetAfterMs has passed',
   };
 }

@@ -173,6 +173,34 @@ describe('a new version of a definition', () => {
       });
     }));
 
+  it.each(['delete', 'deleteAll', 'clear'] as const)(
+    'continues after %s has removed a value of a set that migrate cannot convert',
+    (method) =>
+      inWorld({ seed: 47 }, async (world) => {
+        const { collections } = await startNode(world, 'a');
+        const storage = memory();
+        const old = await collections.open(set('online'), { storage });
+        await old.addAll(['', 'ann', 'bob']);
+        await old.close();
+        const migrate = (name: unknown): string => {
+          if (name === '') throw new TypeError('a name is missing');
+          return `@${name}`;
+        };
+        const online = await collections.open(set('online', { version: 2, migrate }), { storage });
+        await world.until(() => online.why().code === 'migration');
+        // Only the converted set can tell whether it contains these values.
+        const waiting = [online.delete('@ann'), online.delete('bob')];
+        await (method === 'delete'
+          ? online.delete('')
+          : method === 'clear'
+            ? online.clear()
+            : online.deleteAll(['']));
+        const deleted = (await Promise.all(waiting)).map((result) => result.deleted);
+        expect(deleted).toEqual([method !== 'clear', false]);
+        expect([...online]).toEqual(method === 'clear' ? [] : ['@bob']);
+      }),
+  );
+
   it('converts the collections of a space together', () =>
     inWorld({ seed: 44 }, async (world) => {
       const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];

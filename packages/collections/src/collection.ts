@@ -92,7 +92,8 @@ export interface Collection<Reads, Change> extends AsyncDisposable {
    * Founds the group again from the state of this node, after a majority of the writers has permanently lost its data. `key` is the write key of the
    * collection; it can be omitted if this node has it. This node then writes and votes, and the others join it.
    *
-   * Use it only if the missing writers will not return: writes that this node lacks are lost.
+   * Use it only if the missing writers will not return: writes that this node lacks are lost. Writes of this node that are pending, or
+   * start before the call resolves, may reject with `ERR_GROUP_CLOSED`. They may have been applied.
    *
    * @throws {RecoveryError} when the collection still has a leader.
    */

@@ -257,6 +257,10 @@ async function groupOf(storage: Storage, runtime: Pick<Runtime, 'randomBytes'>):
 
 async function openSnapshot(log: LogStorage, where: string): Promise<SnapshotReader> {
   const snapshot = log.recovered.last.index > 0 ? await log.openSnapshot() : undefined;
-  if (snapshot === undefined) throw new RecoveryError(where, 'the log is empty');
+  if (snapshot === undefined)
+    throw new RecoveryError(
+      where,
+      'the log is empty. Its member has not received the state yet, or is joining the group that another member has recovered',
+    );
   return snapshot;
 }

@@ -32,14 +32,14 @@ export class MemberAdmission {
       return this.#member.options.refusalOf?.(peer);
     } catch (thrown) {
       const { message } = toError(thrown);
-      log.error('%s: the check of %s failed: %s', shortId(this.#member.id), shortId(peer.peer), message);
+      log.error('%s: the check of %s failed: %s', this.#member.label, shortId(peer.peer), message);
       return `the check failed: ${message}`;
     }
   }
 
   refused(peer: PeerId, refusal: BondRefusal): void {
-    const { id } = this.#member;
-    log('%s: no bond with %s: %s (%d)', shortId(id), shortId(peer), refusal.reason, refusal.code);
+    const { label } = this.#member;
+    log('%s: no bond with %s: %s (%d)', label, shortId(peer), refusal.reason, refusal.code);
     // A node that has left the group does not reject this member.
     if (refusal.by === 'self' || refusal.code === GroupCode.GroupNotFound) return;
     setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);

@@ -1,4 +1,4 @@
-import { createLog, shortId } from '@mosaik/primitives';
+import { createLog } from '@mosaik/primitives';
 import { CommandMalformedError } from '@mosaik/state-machine';
 import type { ApplyObserver } from '@mosaik/state-machine/applier';
 import type { CommandSession } from '../client/session.ts';
@@ -34,11 +34,11 @@ export function createApplyObserver(
     },
     hashed: (index, hash) => hashes.own(index, hash),
     fault: (index, error) => {
-      log.error('%s: entry %d: %s', shortId(member.id), index, error.message);
+      log.error('%s: entry %d: %s', member.label, index, error.message);
       // After a restart, no caller waits for this error, and the command may once have been applied.
       if (hasAlerted || !(error instanceof CommandMalformedError)) return;
       hasAlerted = true;
-      log.alert(MALFORMED, shortId(member.id), index, error.message);
+      log.alert(MALFORMED, member.label, index, error.message);
     },
   };
 }
@@ -55,7 +55,7 @@ export function createStateHashes(member: MemberContext): StateHashes {
       member.divergence ??= { index, member: other, noticedAtMs: member.runtime.now() };
       member.options.metrics.counter('mosaik.groups.divergences').add(1);
       const peer = member.peers.peerOf(other);
-      log.error('%s: the state at %d differs from that of %s', shortId(member.id), index, peer);
+      log.error('%s: the state at %d differs from that of %s', member.label, index, peer);
       member.changed();
     },
   });

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import type { GroupId, Runtime } from '@mosaik/primitives';
+import { type GroupId, type Runtime, shortId } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
 import { freeWhenSent } from '@mosaik/transport';
@@ -64,6 +64,12 @@ export abstract class MemberContext {
   /** Must be called when the status that this member sends to others has changed. */
   abstract onStatusChanged(): void;
   abstract onFailed(error: Error): void;
+
+  /** Identifies the group in log messages: its name, if it has one, and the beginning of its id. */
+  get label(): string {
+    const { name } = this.options;
+    return name === undefined ? shortId(this.id) : `${name} (${shortId(this.id)})`;
+  }
 
   get incarnation(): LogIncarnation | undefined {
     return this.current;

@@ -1,4 +1,4 @@
-import { createLog, shortId, toError } from '@mosaik/primitives';
+import { createLog, toError } from '@mosaik/primitives';
 import type { Entry, LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage, StorageDamagedError } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
@@ -64,13 +64,17 @@ export class Reversions {
 
   /** Adds a report on a discarded lineage. */
   add(lineage: DiscardedLineage, own: OwnCommands): void {
-    const { id, runtime } = this.#member;
+    const { label, runtime } = this.#member;
     const report = reportOf(lineage, own);
     this.#reports.push(report);
     this.#unreadSinceMs ??= runtime.now();
     const lost = report.commands.filter(({ wasCommitted }) => wasCommitted).length;
     if (lost === 0) return;
-    log.alert('%s: %d acknowledged commands are lost. reverted() of the group lists them', shortId(id), lost);
+    log.alert(
+      '%s: %d acknowledged commands were discarded, because the other members have another log. A collection writes its entries again if it can. For other groups, reverted() lists the commands',
+      label,
+      lost,
+    );
   }
 
   /** Returns all reports, the newest last, and marks them as read. */

@@ -1,7 +1,7 @@
 // A voter with a log in memory does not return. These rules decide whether it has to wait for other members before it leaves.
 
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, shortId } from '@mosaik/primitives';
+import { createLog } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import type { VoterState } from '../membership/reconfiguration.ts';
 import type { MemberStatus } from '../wire/status.ts';
@@ -53,7 +53,7 @@ export function reportFailedHandover(member: MemberContext, sinceMs: number): vo
   if (!hadSuccessor && !awaitsNewcomer(member)) return;
   log.alert(
     '%s leaves before another writer has taken over its vote. The group loses its quorum, and its state if only this member has it in memory. Remedy: check the other writers and their connections, or increase leaveTimeoutMs',
-    shortId(member.id),
+    member.label,
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Claim } from '@mosaik/discovery';
-import { createLog, type Runtime, shortId, toError } from '@mosaik/primitives';
+import { createLog, type Runtime, toError } from '@mosaik/primitives';
 import { type MemberId, majority } from '@mosaik/raft';
 import { decideFounding, type FoundingDecision, isNewGroup } from '../founding/bootstrap.ts';
 import { diagnoseClaim } from '../founding/diagnosis.ts';
@@ -146,7 +146,7 @@ export class LineageResolution {
     const isEarly = this.#runtime.now() - this.#startedAtMs < UNCONFIRMED_WAIT_MS;
     if (this.#hasReportedDecision || isEarly) return;
     this.#hasReportedDecision = true;
-    const { id, settings } = this.#member;
+    const { id, label, settings } = this.#member;
     const waiting = {
       claim: this.claim.state,
       group: id,
@@ -154,7 +154,7 @@ export class LineageResolution {
       isInMemory: this.#member.isEphemeral(),
     };
     const { text, remedy } = diagnoseClaim(waiting) ?? {};
-    log.alert('%s accepts no commands yet: %s. Remedy: %s', shortId(id), text, remedy);
+    log.alert('%s accepts no commands yet: %s. Remedy: %s', label, text, remedy);
   }
 
   /** Compares the lineage of this member with those of the other members. The older lineage is kept, see `compareLineages`. */
@@ -206,11 +206,7 @@ export class LineageResolution {
   }
 
   #abandon(incarnation: LogIncarnation): void {
-    log(
-      '%s: lineage %s can never commit, and is discarded',
-      shortId(this.#member.id),
-      incarnation.lineage?.id,
-    );
+    log('%s: lineage %s can never commit, and is discarded', this.#member.label, incarnation.lineage?.id);
     this.#parts.replacement.start('abandon', async (reopen) => {
       await incarnation.close();
       await this.#member.options.storage.quarantine('reverted');
@@ -273,9 +269,9 @@ export class LineageResolution {
   }
 
   #revert(incarnation: LogIncarnation, lost: Lineage, kept: Lineage): void {
-    const { id } = this.#member;
-    if (lost.id === kept.id) log.error('%s: the other members have lost acknowledged commands', shortId(id));
-    else log.error('%s: lineage %s is discarded for the older %s', shortId(id), lost.id, kept.id);
+    const { label } = this.#member;
+    if (lost.id === kept.id) log.error('%s: the other members have lost acknowledged commands', label);
+    else log.error('%s: lineage %s is discarded for the older %s', label, lost.id, kept.id);
     this.#parts.replacement.start('revert', async (reopen) => {
       const discarded = await this.#quarantineLog(incarnation, lost, kept);
       await reopen();

@@ -1,4 +1,4 @@
-import { createLog, shortId, type Timer, toError, waitFor } from '@mosaik/primitives';
+import { createLog, type Timer, toError, waitFor } from '@mosaik/primitives';
 import type { MemberContext } from './context.ts';
 
 const log = createLog('groups:member');
@@ -22,7 +22,7 @@ export function reviewDisk(member: MemberContext): boolean {
  * shutdown. Nothing that the member has acknowledged depends on the pending writes.
  */
 export function closeUnlessStalled(member: MemberContext): Promise<void> {
-  const { incarnation, runtime, options, id } = member;
+  const { incarnation, runtime, options, label } = member;
   return waitFor<void>('closing the log', undefined, (resolve, reject) => {
     let timer: Timer;
     const check = (checks: number): void => {
@@ -34,7 +34,7 @@ export function closeUnlessStalled(member: MemberContext): Promise<void> {
       }
       log.alert(
         '%s closes although its disk does not respond. Until it does, the log stays in use, and only SIGKILL ends the process: %s',
-        shortId(id),
+        label,
         options.storage.description,
       );
       resolve();

@@ -159,7 +159,7 @@ export interface GroupConditions {
    * fall behind again later: `why()` reports `catchingUp` while this member lacks more entries than its leader can send it.
    */
   caughtUp(): Condition;
-  /** Met when the group applies the newest version of the state machine that this program has. */
+  /** Met when the group applies the newest version of the state machine that this program has, and the log no longer needs an earlier one. */
   upgraded(): Condition;
   /**
    * Met when this member has stopped because of its disk or its state machine. It must join again; the other members continue. `why()`

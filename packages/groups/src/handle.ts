@@ -215,7 +215,8 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
 
   #isUpgraded(): boolean {
     const { active, own } = this.#versions();
-    return active === own && this.#member.startup.isCaughtUp;
+    const { startup, works } = this.#member;
+    return active === own && startup.isCaughtUp && works?.snapshots.isSwitchStored === true;
   }
 
   #versions(): VersionView {

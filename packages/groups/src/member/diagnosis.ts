@@ -83,7 +83,7 @@ function explainState(member: Member): Cause | undefined {
   if (state === 'closed' || state === 'leaving')
     return { code: 'closed', text: 'this member has left the group', remedy: 'join again', sinceMs };
   if (failure instanceof MachineVersionError) {
-    const remedy = 'start this node with the new program; its log is unchanged';
+    const remedy = `start this node with a program that has version ${failure.version}; its log is unchanged`;
     return { code: 'version', text: failure.message, remedy, sinceMs };
   }
   if (failure !== undefined) {

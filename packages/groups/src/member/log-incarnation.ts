@@ -57,6 +57,7 @@ export interface IncarnationHost {
     'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules' | 'lastChunk' | 'applying'
   >;
   readonly state: MemberState;
+  readonly startup: { readonly isCaughtUp: boolean };
   readonly applyObserver: ApplyObserver<unknown>;
   /** Whether the log of the member is lost when its process ends, together with its vote. */
   isEphemeral(): boolean;
@@ -242,6 +243,7 @@ export class LogIncarnation {
       bytes: this.#restoredBytes,
       leases,
       fail: (error) => replica.fail(error),
+      onSwitchStored: () => this.#host.onStatusChanged(),
     });
     const isOurs = (id: MemberId): boolean => peers.of(id)?.status.lineage?.id === lineage.id;
     const fetcher = new Fetcher({
@@ -287,8 +289,9 @@ export class LogIncarnation {
       manager,
       peers,
       isOurs,
+      isCaughtUp: () => this.#host.startup.isCaughtUp,
       guard: settings.guardDeterminism,
-      asksMembers: this.#host.options.rules?.asksBeforeSwitch ?? true,
+      rules: this.#host.options.rules ?? {},
       onReady: () => this.#host.onStatusChanged(),
     });
     return { lineage, replica, applier, proposals, fetcher, server, manager, placement, snapshots, upgrades };

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, DecodeError, type PeerId, shortId, toError } from '@mosaik/primitives';
+import { createLog, DecodeError, type PeerId, toError } from '@mosaik/primitives';
 import type { Leadership, LogIndex, MemberId } from '@mosaik/raft';
 import type { ApplyObserver } from '@mosaik/state-machine/applier';
 import type { Bond, BondEnd, BondedGroup, BondRefusal } from '../bonds/bond.ts';
@@ -187,6 +187,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.session.tick(this.runtime.now());
     this.reads.tick();
     upgrades.review();
+    works.snapshots.takeMissed();
     // A leaving member waits for the progress of others, which is not reported.
     if (this.#leaving !== undefined) this.changes.notify();
     this.#maintenanceRuns++;
@@ -305,7 +306,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       return;
     }
     const report = mayJoinAgain(this, error) ? log.error : log.alert;
-    report('%s: the member has failed: %s', shortId(this.id), error.stack ?? error.message);
+    report('%s: the member has failed: %s', this.label, error.stack ?? error.message);
     this.failure = error;
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');
@@ -394,7 +395,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (leader === undefined) return;
     this.leaderChanges++;
     this.lastLeader = leader;
-    log('%s: %s leads', shortId(this.id), leader);
+    log('%s: %s leads', this.label, leader);
     this.session.restart();
   }
 }

@@ -43,6 +43,8 @@ interface SnapshotsOptions {
   /** Leases on entries that other members are fetching from this one. */
   readonly leases: RetentionLeases;
   readonly fail: (error: Error) => void;
+  /** Called when `isSwitchStored` has become true. */
+  readonly onSwitchStored: () => void;
 }
 
 /** Takes snapshots regularly and prunes the entries that they cover. Only one snapshot is written at a time. */
@@ -50,6 +52,8 @@ export class Snapshots {
   readonly #options: SnapshotsOptions;
   #isLocked = false;
   #lastIndex: number;
+  /** Index of the newest snapshot that is complete. */
+  #storedIndex: number;
   /** Size of the newest snapshot, in bytes. */
   #bytes: number;
   /** Number of steps for which commands waited at the last snapshot that this member took. */
@@ -66,12 +70,18 @@ export class Snapshots {
   constructor(options: SnapshotsOptions) {
     this.#options = options;
     this.#lastIndex = options.applier.applied.index;
+    this.#storedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
   }
 
   /** Index of the newest snapshot. */
   get lastIndex(): number {
     return this.#lastIndex;
+  }
+
+  /** Whether a snapshot contains the last version switch. A program without the earlier version can only start from such a log. */
+  get isSwitchStored(): boolean {
+    return this.#options.applier.versionSince <= this.#storedIndex;
   }
 
   /** Size of the entries that can be applied before a snapshot is due, in bytes. Not above 0 if it is due. */
@@ -156,6 +166,7 @@ export class Snapshots {
    */
   restored(index: LogIndex, bytes: number): void {
     this.#lastIndex = index;
+    this.#storedIndex = index;
     this.#bytes = bytes;
     this.#appliedBytes = this.#options.replica.appliedBytes;
     this.#pruned = Math.max(this.#pruned, index);
@@ -174,6 +185,7 @@ export class Snapshots {
       this.#bytes = await writeSnapshot(opened, lineage, { ...capture, runtime });
       this.#captureSteps = applier.captureSteps;
       this.taken++;
+      this.#stored(meta.index);
       const upTo = this.#prunable(meta.index, unneeded);
       if (upTo > this.#pruned && !replica.isOver) {
         await opened.prune(upTo);
@@ -186,12 +198,19 @@ export class Snapshots {
     } finally {
       this.#isLocked = false;
     }
-    if (applier.versionSince > meta.index) this.#takeMissed();
+    this.takeMissed();
   }
 
-  /** Takes the snapshot of a version switch that was applied during the previous one. No further entry may follow. */
-  #takeMissed(): void {
+  #stored(index: LogIndex): void {
+    const wasStored = this.isSwitchStored;
+    this.#storedIndex = index;
+    if (!wasStored && this.isSwitchStored) this.#options.onSwitchStored();
+  }
+
+  /** Takes the snapshot of a version switch that was applied while none was possible. No further entry may follow. */
+  takeMissed(): void {
     const { applier, replica, fail } = this.#options;
+    if (applier.versionSince <= this.#lastIndex) return;
     try {
       if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
     } catch (thrown) {

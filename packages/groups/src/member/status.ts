@@ -30,6 +30,7 @@ export function statusOf(
     isCutOff: member.peers.isCutOff,
     isLeaderless,
     isDiskStalled: member.isDiskStalled,
+    cannotMigrate: incarnation.works?.upgrades.failure !== undefined,
     reach,
     version: incarnation.works?.upgrades.ready ?? versionOf(member.machine),
     activeVersion: incarnation.works?.applier.version ?? 1,

@@ -10,12 +10,13 @@ import {
 } from '@mosaik/state-machine/applier';
 import type { Replica } from '../driver/replica.ts';
 import type { MembershipManager } from '../membership/manager.ts';
+import type { GroupsTestOptions } from '../options.ts';
 import { inSlices } from './log-recovery.ts';
 import type { Peers } from './peers.ts';
 
 const log = createLog('groups:upgrades');
 
-/** After a failed trial, the next one waits this many times as long as that took. */
+/** While a migration fails, each trial waits this many times as long as the previous one took. */
 const RETRY_FACTOR = 10;
 
 interface UpgradesOptions {
@@ -27,9 +28,10 @@ interface UpgradesOptions {
   readonly manager: MembershipManager;
   readonly peers: Peers;
   readonly isOurs: (member: MemberId) => boolean;
+  /** Whether this member has applied everything that was committed when it started. */
+  readonly isCaughtUp: () => boolean;
   readonly guard: boolean;
-  /** Whether the switch waits for the other members. False only in tests. */
-  readonly asksMembers: boolean;
+  readonly rules: NonNullable<GroupsTestOptions['rules']>;
   /** Called when `ready` or `failure` has changed. */
   readonly onReady: () => void;
 }
@@ -37,8 +39,8 @@ interface UpgradesOptions {
 /**
  * Switches a group to the next version of its state machine as soon as all members are ready for it.
  *
- * Each member first tries the migration on a copy of its state. Only the leader starts the switch. It writes the switch into the log, so
- * that all members apply each command with the same version.
+ * Each member first tries the migration on a copy of its state. When all have succeeded, the leader holds back commands and tries it on the final
+ * state. It then writes the switch into the log, so that all members apply each command with the same version.
  */
 export class Upgrades {
   readonly #options: UpgradesOptions;
@@ -46,11 +48,13 @@ export class Upgrades {
   /** The last switch that this member proposed. */
   #proposed: { readonly term: Term; readonly version: number } | undefined;
   #isTrying = false;
+  /** Whether commands wait, so that the switch finds the state on which this leader tries the migration. */
+  #isHolding = false;
   #isReviewDue = false;
   /** Whether the migration was tried on a copy of the state. */
   #hasTried = false;
   #failure: MigrationError | undefined;
-  /** When a failed migration can be tried again: the state must have changed, and some time must have passed. */
+  /** When the migration can be tried again: the state must have changed, and some time must have passed. */
   #retry: { readonly afterIndex: number; readonly atMs: number } = { afterIndex: 0, atMs: 0 };
 
   constructor(options: UpgradesOptions) {
@@ -72,11 +76,12 @@ export class Upgrades {
 
   /**
    * Chooses the version with which a new group starts. A leader must call this before it proposes commands. Returns false while the
-   * commands have to wait for the decision.
+   * commands have to wait for this decision, or for the last trial before a switch.
    */
   begin(): boolean {
-    const { applier, replica } = this.#options;
-    if (applier.version === this.#newest || !applier.isUnused) return true;
+    const { applier, replica, rules } = this.#options;
+    if (applier.version === this.#newest) return true;
+    if (!applier.isUnused) return !this.#isHolding || (this.#isTrying && rules.holdsBeforeSwitch === false);
     const { term, isEstablished, commit } = replica.status;
     // Commands of an earlier leader may not be applied yet.
     if (!isEstablished || replica.applied < commit) return false;
@@ -92,11 +97,14 @@ export class Upgrades {
     const { applier, replica } = this.#options;
     this.#isReviewDue = applier.isMidEntry;
     if (applier.version === this.#newest || applier.isUnused || applier.isMidEntry) return;
-    if (this.#isTrying || replica.isBusyWithSnapshot) return;
-    if (this.#failure !== undefined && !this.#mayRetry) return;
-    if (!this.#hasTried || this.#failure !== undefined)
-      void this.#try(this.#newest).then(() => this.#options.onReady());
-    else if (this.#next() !== undefined) void this.#switch();
+    if (this.#isTrying) return;
+    const version = this.#failure === undefined ? this.#next() : undefined;
+    this.#hold(version !== undefined);
+    if (replica.isBusyWithSnapshot) return;
+    if (version === undefined) {
+      if (this.#needsTrial) void this.#try(this.#newest).then(() => this.#options.onReady());
+    } else if (replica.applied < replica.status.lastIndex) this.#isReviewDue = true;
+    else void this.#switch(version);
   }
 
   /** Must be called between entries. With slow commands, few of the regular reviews happen there. */
@@ -104,18 +112,28 @@ export class Upgrades {
     if (this.#isReviewDue) this.review();
   }
 
-  get #mayRetry(): boolean {
-    const { replica, runtime } = this.#options;
+  /** A failure on another member counts as well, because its cause may have entered the state after the trial of this one. */
+  get #needsTrial(): boolean {
+    const { replica, runtime, peers, isCaughtUp } = this.#options;
+    if (!this.#hasTried) return isCaughtUp();
+    if (this.#failure === undefined && !peers.all().some(({ status }) => status.cannotMigrate)) return false;
     return replica.applied > this.#retry.afterIndex && runtime.now() >= this.#retry.atMs;
   }
 
-  /** Switches after a second trial of the migration, because the state has changed since the first one. */
-  async #switch(): Promise<void> {
-    const version = this.#next();
-    if (version === undefined) return;
+  #hold(isHolding: boolean): void {
+    if (this.#isHolding && !isHolding) this.#options.replica.poke();
+    this.#isHolding = isHolding;
+  }
+
+  /** Switches after a last trial. All entries must be applied. */
+  async #switch(version: number): Promise<void> {
+    const { replica, onReady } = this.#options;
+    const { term } = replica.status;
     await this.#try(version);
-    if (this.#failure !== undefined) this.#options.onReady();
-    else if (this.#next() === version) this.#propose(version);
+    if (this.#failure !== undefined) onReady();
+    // The leader of another term may have added commands.
+    else if (replica.status.term === term && this.#next() === version) this.#propose(version);
+    this.#hold(false);
   }
 
   /** Members that prevent the group from switching to the newest version of this program. */
@@ -151,12 +169,12 @@ export class Upgrades {
       this.#failure = undefined;
     } catch (thrown) {
       const { signature } = machine;
-      const now = runtime.now();
-      this.#retry = { afterIndex, atMs: now + RETRY_FACTOR * (now - startedAtMs) };
       this.#failure =
         thrown instanceof MigrationError ? thrown : new MigrationError(signature, version, thrown);
       log.error('%s; the group continues with version %d', this.#failure.message, applier.version);
     } finally {
+      const now = runtime.now();
+      this.#retry = { afterIndex, atMs: now + RETRY_FACTOR * (now - startedAtMs) };
       this.#isTrying = false;
       this.#hasTried = true;
     }
@@ -164,10 +182,11 @@ export class Upgrades {
 
   /** Returns the newest version for which all members are ready, if this member leads and has not proposed it yet. */
   #next(): number | undefined {
-    const { machine, applier, asksMembers, replica } = this.#options;
+    const { machine, applier, rules, replica } = this.#options;
     const { role, isEstablished, term } = replica.status;
     if (role !== 'leader' || !isEstablished) return undefined;
-    const others = asksMembers ? this.#others().map((id) => this.#versionOf(id) ?? this.#newest) : [];
+    const asked = rules.asksBeforeSwitch === false ? [] : this.#others();
+    const others = asked.map((id) => this.#versionOf(id) ?? this.#newest);
     // A new group can start with any version that this program can apply.
     const version = Math.max(Math.min(this.ready, ...others), oldestVersionOf(machine));
     const isProposed = this.#proposed?.term === term && this.#proposed.version >= version;

@@ -34,6 +34,8 @@ export interface MemberStatus {
   readonly isLeaderless: boolean;
   /** Whether the disk of the member has finished no write for several seconds. */
   readonly isDiskStalled: boolean;
+  /** Whether the last trial of a migration has failed on the member. */
+  readonly cannotMigrate: boolean;
   /** Number of other members that this voter reaches, while it has a leader and one of them has none. Otherwise 0. */
   readonly reach: number;
   /** The newest version of the state machine that the member supports. */
@@ -60,6 +62,7 @@ const KNOWS_VOTERS = 8;
 const IS_CUT_OFF = 16;
 const IS_LEADERLESS = 32;
 const IS_DISK_STALLED = 64;
+const CANNOT_MIGRATE = 128;
 
 /**
  * Encodes the CBOR array `[format, member, lineage or null, flags, preference, version, active version, acknowledged,
@@ -74,7 +77,8 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     (status.knowsVoters ? KNOWS_VOTERS : 0) |
     (status.isCutOff ? IS_CUT_OFF : 0) |
     (status.isLeaderless ? IS_LEADERLESS : 0) |
-    (status.isDiskStalled ? IS_DISK_STALLED : 0);
+    (status.isDiskStalled ? IS_DISK_STALLED : 0) |
+    (status.cannotMigrate ? CANNOT_MIGRATE : 0);
   return encodeCbor([
     FORMAT,
     hexToBytes(member),
@@ -115,6 +119,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     isCutOff: ((flags as number) & IS_CUT_OFF) !== 0,
     isLeaderless: ((flags as number) & IS_LEADERLESS) !== 0,
     isDiskStalled: ((flags as number) & IS_DISK_STALLED) !== 0,
+    cannotMigrate: ((flags as number) & CANNOT_MIGRATE) !== 0,
     preference: wants,
     version: readVersion(version),
     activeVersion: readVersion(activeVersion),

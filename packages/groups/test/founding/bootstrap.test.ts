@@ -23,6 +23,7 @@ function peer(text: string, changes: Partial<MemberStatus> = {}): MemberStatus {
     isCutOff: false,
     isLeaderless: false,
     isDiskStalled: false,
+    cannotMigrate: false,
     reach: 0,
     maxVoters: 5,
     ...changes,

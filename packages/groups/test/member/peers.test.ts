@@ -21,6 +21,7 @@ function bondWith(peer: PeerId, index: number): Bond {
     isCutOff: false,
     isLeaderless: false,
     isDiskStalled: false,
+    cannotMigrate: false,
     reach: 0,
     version: 1,
     activeVersion: 1,

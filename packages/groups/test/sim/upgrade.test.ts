@@ -2,7 +2,7 @@ import type { PeerId } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type Host, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import type { ConsensusOptions } from '../../src/options.ts';
+import type { ConsensusOptions, GroupsTestOptions } from '../../src/options.ts';
 import { inWorld } from '../support/world.ts';
 import { adding, type List, type Program, type Running, startProgram } from './upgrade/versions.ts';
 
@@ -17,6 +17,8 @@ class Sites {
   readonly #world: World;
   readonly #consensus: ConsensusOptions;
   readonly #sites: Site[] = [];
+  /** Applies to the programs that start from now on. */
+  rules: GroupsTestOptions['rules'];
 
   constructor(world: World, consensus: ConsensusOptions = {}) {
     this.#world = world;
@@ -64,7 +66,14 @@ class Sites {
 
   #start(host: Host, disk: Disk, program: Program): Promise<Running> {
     const bootstrap = ['n0', 'n1', 'n2'].filter((name) => name !== host.name).map((name) => `sim://${name}`);
-    return startProgram(host, { program, bootstrap, storage: simulated(disk), consensus: this.#consensus });
+    const { rules } = this;
+    return startProgram(host, {
+      program,
+      bootstrap,
+      storage: simulated(disk),
+      consensus: this.#consensus,
+      rules,
+    });
   }
 }
 
@@ -88,6 +97,8 @@ describe('an upgrade of a state machine', () => {
         active: 1,
       });
       const awaited = [sites.peer(2)];
+      // A restarted member tries the migration when it has caught up.
+      await world.until(() => sites.group(0).stats.version.awaited.length === 1, { withinMs: 1_000 });
       expect(sites.group(0).stats.version).toEqual({ active: 1, own: 2, awaited });
       await sites.restart(2, 2);
       await Promise.all(sites.groups.map((group) => group.when().upgraded()));
@@ -108,6 +119,17 @@ describe('an upgrade of a state machine', () => {
       });
       expect(await itemsOf(sites.group(0))).toEqual(['1:1']);
     }));
+
+  it.each([1, 2, 3])('needs no earlier version once upgraded() is met on all members (seed %i)', (seed) =>
+    inWorld({ seed }, async (world) => {
+      const sites = await Sites.formed(world, V1_EVERYWHERE);
+      await sites.group(0).execute(1);
+      for (const index of [0, 1, 2]) await sites.restart(index, 2);
+      await Promise.all(sites.groups.map((group) => group.when().upgraded()));
+      await Promise.all([0, 1, 2].map((index) => sites.restart(index, '2 alone')));
+      for (const group of sites.groups) expect(await itemsOf(group)).toEqual(['1:1']);
+    }),
+  );
 
   it('is not needed by a new group, which begins with the version of its members', () =>
     inWorld({ seed: 3 }, async (world) => {
@@ -166,7 +188,63 @@ describe('a member with an older program than its group', () => {
     }));
 });
 
+/** Upgrades a group while a client keeps adding and resolving the cause of an error in `migrate`. Returns whether a member has failed. */
+async function failsWithRareError(seed: number, rules: GroupsTestOptions['rules']): Promise<boolean> {
+  let hasFailed = false;
+  await inWorld({ seed }, async (world) => {
+    const sites = await Sites.formed(world, V1_EVERYWHERE);
+    await sites.group(0).execute(1);
+    // Trials then take some time.
+    sites.rules = { ...rules, sliceMs: 0 };
+    for (const index of [0, 1, 2]) await sites.restart(index, '2 with a rare error');
+    const isOver = (): boolean => {
+      hasFailed = sites.groups.some((group) => group.when().failed().isMet);
+      return hasFailed || sites.groups.every((group) => group.when().upgraded().isMet);
+    };
+    for (let count = 1; !isOver(); count++) {
+      expect(count).toBeLessThan(20_000);
+      const add = world.runtime.random() < 0.3 ? -count : count;
+      sites
+        .group(0)
+        .execute({ add })
+        .catch(() => {});
+      await world.sleep(1);
+    }
+  });
+  return hasFailed;
+}
+
 describe('a faulty upgrade', () => {
+  const seeds = [1, 2, 3, 4, 5, 6];
+
+  it.each(seeds)(
+    'stops no member if a command makes migrate throw just before the switch (seed %i)',
+    async (seed) => {
+      expect(await failsWithRareError(seed, {})).toBe(false);
+    },
+  );
+
+  it('stops members in that case if the leader accepts commands during its last trial (planted bug)', async () => {
+    for (const seed of seeds) if (await failsWithRareError(seed, { holdsBeforeSwitch: false })) return;
+    expect.unreachable('no member has failed');
+  });
+
+  it('is reported by members whose own trial has succeeded earlier, so that the switch waits for their correction', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const sites = await Sites.formed(world, V1_EVERYWHERE);
+      await sites.group(0).execute(1);
+      await sites.restart(0, '2 with a rare error');
+      await world.until(() => sites.group(0).stats.isResting, { withinMs: 30_000 });
+      await sites.group(2).execute(-2);
+      await sites.restart(1, '2 with a rare error');
+      await world.until(() => sites.group(0).why().code === 'migration', { withinMs: 10_000 });
+      for (const index of [1, 2]) await sites.restart(index, 2);
+      await world.sleep(5_000);
+      expect(sites.groups.map((group) => group.why().code)).toEqual(['migration', 'ok', 'ok']);
+      await sites.restart(0, 2);
+      await Promise.all(sites.groups.map((group) => group.when().upgraded()));
+    }));
+
   it('leaves the group with the earlier version when migrate throws', () =>
     inWorld({ seed: 6 }, async (world) => {
       const sites = await Sites.formed(world, V1_EVERYWHERE);

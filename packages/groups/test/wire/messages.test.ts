@@ -225,6 +225,7 @@ describe('the records of members', () => {
     isCutOff: fc.boolean(),
     isLeaderless: fc.boolean(),
     isDiskStalled: fc.boolean(),
+    cannotMigrate: fc.boolean(),
     maxVoters: fc.nat(99),
     reach: fc.nat(1_000),
   });

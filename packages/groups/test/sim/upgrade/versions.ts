@@ -43,6 +43,11 @@ function broken(): Items {
   throw new RangeError('no such currency');
 }
 
+function migrateUnlessNegative(state: Numbers): Items {
+  if ((state.ids.at(-1) ?? 0) < 0) throw new RangeError('the last number is negative');
+  return upgrade.migrate(state);
+}
+
 type Lists = DefinedMachine<object, Command | number, number, null, readonly string[]>;
 
 /**
@@ -54,10 +59,17 @@ const programs: Readonly<Record<Program, Lists>> = {
   2: machine({ ...v2, upgrade }) as unknown as Lists,
   '2 alone': machine(v2) as unknown as Lists,
   '2 with an error': machine({ ...v2, upgrade: { ...upgrade, migrate: broken } }) as unknown as Lists,
+  '2 with a rare error': machine({
+    ...v2,
+    upgrade: { ...upgrade, migrate: migrateUnlessNegative },
+  }) as unknown as Lists,
 };
 
-/** `2 alone` lacks the migration from version 1. In `2 with an error`, the migration fails. */
-export type Program = 1 | 2 | '2 alone' | '2 with an error';
+/**
+ * `2 alone` lacks the migration from version 1. In `2 with an error`, the migration fails. In `2 with a rare error`, it fails while the last number is
+ * negative.
+ */
+export type Program = 1 | 2 | '2 alone' | '2 with an error' | '2 with a rare error';
 export type List = Group<Command | number, number, null, readonly string[]>;
 
 export interface Running {

@@ -49,6 +49,8 @@ interface Target {
   readonly addresses: readonly Address[];
   /** The source of the addresses, unless the user provided them. */
   readonly claimedBy: AddressSource | undefined;
+  /** Whether the limit for unproven addresses still has to be applied. */
+  readonly isLimited?: boolean;
 }
 
 /** Dials addresses, and peers whose addresses are known. */
@@ -133,32 +135,23 @@ export class Dialler {
     known: readonly Address[],
     signal: AbortSignal | undefined,
   ): Promise<Libp2pConnection> {
-    const addresses = known.filter(
-      (address) => this.addresses.isProven(peer, address) || this.#unproven.take(peer),
-    );
-    if (addresses.length === 0) throw new PeerUnreachableError(shortId(peer), known);
-    return this.#dialPeer(peer, addresses, signal);
+    const who = shortId(peer);
+    if (known.length === 0) throw new PeerUnreachableError(who, known);
+    const addresses = known.flatMap((address) => nameAddress(address, peer) ?? []);
+    if (addresses.length === 0) throw new WrongPeerError(known.join(', '));
+    return this.#dial({ who, peer, addresses, claimedBy: peer, isLimited: true }, signal);
   }
 
-  async #dialPeer(
-    peer: PeerId,
-    addresses: readonly Address[],
-    signal: AbortSignal | undefined,
-  ): Promise<Libp2pConnection> {
-    const named = addresses.flatMap((address) => nameAddress(address, peer) ?? []);
-    if (named.length === 0) throw new WrongPeerError(addresses.join(', '));
-    return this.#dial({ who: shortId(peer), peer, addresses: named, claimedBy: peer }, signal);
-  }
-
-  /** Dials, and waits until the liveness link is open. Both must be done within `dialTimeoutMs`. */
+  /** Dials, and waits until the liveness link is open. Simultaneous calls for a peer share one attempt. */
   async #dial(target: Target, signal: AbortSignal | undefined): Promise<Libp2pConnection> {
     const { scope, self, dialTimeoutMs } = this.#options;
     const { who, peer, addresses } = target;
     if (peer === self) throw new PeerUnreachableError(who, addresses, { reason: 'self' });
-    const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs, signal };
+    const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
     try {
-      return await withTimeout(scope.runtime, limits, (until) =>
-        this.#dials.run(peer ?? who, { signal: until }, (ending) => this.#join(target, ending)),
+      // The timeout belongs to the attempt. Otherwise overlapping calls would keep one with outdated addresses running.
+      return await this.#dials.run(peer ?? who, { signal }, (unwanted) =>
+        withTimeout(scope.runtime, { ...limits, signal: unwanted }, (until) => this.#join(target, until)),
       );
     } catch (thrown) {
       const error = toError(thrown);
@@ -168,12 +161,25 @@ export class Dialler {
   }
 
   async #join(target: Target, signal: AbortSignal): Promise<Libp2pConnection> {
-    const { joins } = this.#options;
+    const { joins, scope } = this.#options;
     const known = await this.#existing(target.peer);
     if (known !== undefined) return known;
-    const raw = await this.#connect(target, AbortSignal.any([signal, this.#options.scope.signal]));
+    const addresses = this.#permitted(target);
+    if (addresses.length === 0) throw new PeerUnreachableError(target.who, target.addresses);
+    const raw = await this.#connect({ ...target, addresses }, AbortSignal.any([signal, scope.signal]));
     await joins.joined(raw);
     return raw;
+  }
+
+  /** Returns the addresses that the limit permits now. An address at a relay leads to a member, which has its own limit. */
+  #permitted({ peer, addresses, isLimited }: Target): readonly Address[] {
+    if (peer === undefined || !isLimited) return addresses;
+    const unproven = addresses.filter((one) => !isRelayed(one) && !this.addresses.isProven(peer, one));
+    // Each new token is for another address. Otherwise the first one would get all of them.
+    const tokens = Math.floor((this.#options.scope.runtime.now() * UNPROVEN_DIALS.perSecond) / 1_000);
+    const inTurn = [...unproven.splice(tokens % unproven.length), ...unproven];
+    const denied = inTurn.filter(() => !this.#unproven.take(peer));
+    return addresses.filter((address) => !denied.includes(address));
   }
 
   /** Returns a connection that either side has already made, once its liveness link is open. */

@@ -1,0 +1,67 @@
+import { createScope, type PeerId } from '@mosaik/primitives';
+import type { Multiaddr } from '@multiformats/multiaddr';
+import { expect, it } from 'vitest';
+import { Dialler } from '../../src/libp2p/dialler.ts';
+import { manualRuntime, settle } from '../kit/manual-runtime.ts';
+
+const peer = 'a'.repeat(64) as PeerId;
+const [FIRST, SECOND] = ['/ip4/192.0.2.1/tcp/4000', '/ip4/192.0.2.2/tcp/4000'];
+const AT_RELAY = '/p2p/12D3KooWRelay/p2p-circuit';
+
+/** Starts a dialler whose addresses never answer. */
+function start(addresses: readonly string[]) {
+  const runtime = manualRuntime();
+  const dialled: string[] = [];
+  const dial = (address: Multiaddr | string, signal: AbortSignal): Promise<never> => {
+    dialled.push(`${address}`.replace(/\/p2p\/[^/]+$/, ''));
+    return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+  };
+  const dialler = new Dialler({
+    scope: createScope({ runtime, name: 'test', onError: () => {} }),
+    node: { getConnections: () => [], services: { addresses: { dial, own: () => [] } } },
+    relayed: { dial },
+    reachability: { current: {} },
+    dialTimeoutMs: 10_000,
+  } as unknown as ConstructorParameters<typeof Dialler>[0]);
+  dialler.addresses.report(peer, addresses);
+  /** Calls `dial` once a second, without waiting for the result. */
+  const dialFor = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second++) {
+      dialler.dial(peer, undefined).catch(() => {});
+      await settle();
+      await runtime.advance(1_000);
+    }
+  };
+  const useUpLimit = (): void => {
+    while (dialler.mayDial(peer, FIRST));
+  };
+  return { dialler, dialled, dialFor, useUpLimit };
+}
+
+it('overlapping dials use a new address of the peer after one timeout', async () => {
+  const { dialler, dialled, dialFor } = start([FIRST]);
+  await dialFor(3);
+  dialler.addresses.report(peer, [SECOND]);
+  await dialFor(9);
+  expect(dialled).toEqual([FIRST, SECOND]);
+});
+
+it('a dial that joins a running one does not count for the limit of unproven addresses', async () => {
+  const { dialled, dialFor } = start([FIRST, SECOND]);
+  await dialFor(100);
+  expect(dialled).toHaveLength(20);
+});
+
+it('all unproven addresses of a peer get their turn when its limit is used up', async () => {
+  const { dialled, dialFor, useUpLimit } = start([FIRST, SECOND]);
+  useUpLimit();
+  await dialFor(45);
+  expect(dialled).toEqual([SECOND, FIRST, SECOND, FIRST]);
+});
+
+it('an address at a relay is dialled although the limit of unproven addresses is used up', async () => {
+  const { dialled, dialFor, useUpLimit } = start([FIRST, AT_RELAY]);
+  useUpLimit();
+  await dialFor(1);
+  expect(dialled).toEqual([AT_RELAY]);
+});

@@ -9,6 +9,8 @@ const RELAYS = 2;
 const ANSWER_TIMEOUT_MS = 5_000;
 /** Time after which a peer that has refused is tried again. */
 const RETRY_MS = 60_000;
+/** The same after any other failure. Usually the connection was about to end. */
+const RETRY_FAILED_MS = 2_000;
 
 const log = createLog('transport:relay');
 
@@ -64,10 +66,11 @@ export class Reservations {
         this.#set(peer, undefined);
       } catch (thrown) {
         log('%s is not a relay: %s', shortId(peer), toError(thrown).message);
-        // Only a refusal requires a pause. After a lost connection, the relay can be used again when it reconnects.
-        const hasRefused = transport.connections.value.has(peer);
-        this.#set(peer, hasRefused ? 'refused' : undefined);
-        if (hasRefused) scope.after(RETRY_MS, () => this.#retry(peer));
+        // After a lost connection, the relay can be used again when it reconnects.
+        const isConnected = transport.connections.value.has(peer);
+        this.#set(peer, isConnected ? 'refused' : undefined);
+        const hasRefused = thrown instanceof LinkEndedError && thrown.end.kind === 'closed';
+        if (isConnected) scope.after(hasRefused ? RETRY_MS : RETRY_FAILED_MS, () => this.#retry(peer));
       }
       this.#review();
     });

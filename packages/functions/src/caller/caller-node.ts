@@ -270,6 +270,7 @@ export class CallerNode {
       isIdempotent: definition.isIdempotent,
       expectsStream: isStreamed(definition, 'response'),
       known: () => this.candidates.length,
+      hasUnwanted: () => this.known.length > this.candidates.length,
       choose: (refusedBy, except) => {
         const { candidates } = this;
         const left =

@@ -35,6 +35,8 @@ export interface CallRoute {
   readonly expectsStream: boolean;
   /** Number of handlers that `requireIf` accepts. */
   readonly known: () => number;
+  /** Whether `requireIf` or the ticket rules reject a handler. */
+  readonly hasUnwanted: () => boolean;
   /** Returns the handler for the next attempt, or undefined if there is none. */
   readonly choose: (
     refusedBy: ReadonlyMap<PeerId, number>,
@@ -129,7 +131,7 @@ export class PendingCall implements ResponseListener {
 
   /** Why the call waits for a handler. Undefined if a handler has it. */
   get obstacle(): string | undefined {
-    return this.#stopWaiting && describeHandlers(this.#options.route.known());
+    return this.#stopWaiting && describeHandlers(this.#options.route);
   }
 
   /** The handler that got the call last. */
@@ -329,7 +331,7 @@ export class PendingCall implements ResponseListener {
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
-    const reason = this.#attempt === undefined ? `. ${describeHandlers(route.known())}` : '';
+    const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';
     this.#fail('ERR_CALL_TIMEOUT', `has not ended within ${Math.round(timeoutMs)} ms${reason}`);
   }
 
@@ -378,8 +380,12 @@ export function describeRefusal(count: number, reason: string): string {
     : `none of the ${count} known handlers accepts this node: ${reason}`;
 }
 
-function describeHandlers(known: number): string {
-  if (known === 0) return 'No handler is known';
+function describeHandlers(route: Pick<CallRoute, 'known' | 'hasUnwanted'>): string {
+  const known = route.known();
+  if (known === 0)
+    return route.hasUnwanted()
+      ? 'No known handler is accepted by requireIf and the ticket rules of this caller'
+      : 'No handler is known';
   return known === 1
     ? 'The only known handler had no capacity or could not be reached'
     : `None of the ${known} known handlers had capacity and could be reached`;

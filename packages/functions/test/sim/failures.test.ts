@@ -148,6 +148,10 @@ describe('requireIf', () => {
       const work = caller.functions.caller(Work, { requireIf: (peer) => peer.hasTag('eu') });
       const results = await Promise.all(Array.from({ length: 20 }, () => work('x')));
       expect(new Set(results)).toEqual(new Set(['second']));
+      const none = caller.functions.caller(Work, { requireIf: () => false });
+      await expect(none('x', { timeoutMs: 500 })).rejects.toThrow(
+        'No known handler is accepted by requireIf',
+      );
     });
   });
 });

@@ -191,3 +191,17 @@ describe('a ticket', () => {
       expect(accessible()).toEqual([]);
     }));
 });
+
+it('an entry with whileAlive is removed while the ticket of its process has expired, and returns with a new ticket', () =>
+  onStage(31, async ({ world, host, guest, rules, issue }) => {
+    const Online = map<number>('online', { readersNeed: rules });
+    const atHost = await host.collections.open(Online, { consensus: { maxVoters: 1 } });
+    issue(guest, 10_000);
+    const atGuest = await guest.collections.open(Online, { consensus: { maxVoters: 1 } });
+    await atGuest.set('guest', 1, { whileAlive: true });
+    await world.sleep(8_000);
+    expect(atHost.has('guest')).toBe(true);
+    await world.until(() => !atHost.has('guest'), { withinMs: 10_000 });
+    issue(guest, 3_600_000);
+    await world.until(() => atHost.has('guest'), { withinMs: 30_000 });
+  }));

@@ -1,4 +1,4 @@
-import type { Discovery } from '@mosaik/discovery';
+import type { Discovery, TicketCheck } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Lease } from '../state/lease.ts';
 import type { LeaseAges } from './lease-ages.ts';
@@ -37,9 +37,18 @@ interface Owner {
   readonly isMember: boolean;
 }
 
+interface LeaseDeadlinesOptions {
+  readonly discovery: Discovery;
+  /** Checks the tickets that all members need. */
+  readonly tickets: TicketCheck;
+  readonly group: GroupId;
+  readonly ages: Pick<LeaseAges, 'sinceMs'>;
+}
+
 /** Determines when leases end, by the monotonic clock and the catalog of this node. */
 export class LeaseDeadlines {
   readonly #discovery: Discovery;
+  readonly #tickets: TicketCheck;
   readonly #group: GroupId;
   readonly #ages: Pick<LeaseAges, 'sinceMs'>;
   /** Monotonic time since when this member has known a lease. */
@@ -51,7 +60,8 @@ export class LeaseDeadlines {
   /** By peer id. Deadlines are based on these, and not on the current catalog. */
   readonly #owners = new Map<string, Owner>();
 
-  constructor(discovery: Discovery, group: GroupId, ages: Pick<LeaseAges, 'sinceMs'>) {
+  constructor({ discovery, tickets, group, ages }: LeaseDeadlinesOptions) {
+    this.#tickets = tickets;
     this.#ages = ages;
     this.#discovery = discovery;
     this.#group = group;
@@ -128,7 +138,8 @@ export class LeaseDeadlines {
     const { me, catalog } = this.#discovery;
     const other = catalog.get(peer as PeerId);
     const entry = me.peer === peer ? me : other;
-    const isMember = entry === me || other?.offers(this.#group) === true;
+    const isAdmitted = other?.offers(this.#group) === true && this.#tickets.refusalOf(other) === undefined;
+    const isMember = entry === me || isAdmitted;
     const owner = { process: entry?.process, start: entry?.version.start ?? 0, isMember };
     this.#owners.set(peer, owner);
     return owner;

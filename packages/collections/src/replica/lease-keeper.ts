@@ -1,4 +1,4 @@
-import type { Discovery } from '@mosaik/discovery';
+import type { Discovery, TicketRules } from '@mosaik/discovery';
 import { createLog, type MosaikError, type Timer } from '@mosaik/primitives';
 import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
@@ -49,17 +49,20 @@ export class LeaseKeeper {
   #hasReported = false;
   #isClosed = false;
 
-  constructor(replica: CollectionsReplica, discovery: Discovery) {
+  /** @param ticketRules Rules for the tickets of all members. */
+  constructor(replica: CollectionsReplica, discovery: Discovery, ticketRules: readonly TicketRules[]) {
     this.#replica = replica;
     this.#discovery = discovery;
     this.ages = new LeaseAges(replica);
-    this.#deadlines = new LeaseDeadlines(discovery, replica.group.id, this.ages);
     const onCatalog = (): void => {
       if (!this.#deadlines.hasOwners) return;
       this.#hasCatalogChanged = true;
       this.#setTimer();
     };
+    const tickets = discovery.checkTickets(ticketRules, onCatalog);
+    this.#deadlines = new LeaseDeadlines({ discovery, tickets, group: replica.group.id, ages: this.ages });
     this.#unsubscribes = [
+      () => tickets[Symbol.dispose](),
       replica.subscribe(() => this.#scheduleNew()),
       discovery.watch().subscribe(onCatalog),
       discovery.watchMe().subscribe(onCatalog),

@@ -326,7 +326,7 @@ export class OpenGroup {
     onFailed();
     this.#endKeepers();
     if (isWriter && this.#closing === undefined) {
-      const leases = new LeaseKeeper(this.replica, discovery);
+      const leases = new LeaseKeeper(this.replica, discovery, ticketRules);
       this.#keepers = [leases, new JobKeeper(this.replica, discovery, leases.ages)];
     }
     return group;

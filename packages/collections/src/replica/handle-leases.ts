@@ -57,10 +57,10 @@ export class HandleLeases {
     return this.#open.get(process[2])?.process[1] === process[1];
   }
 
-  /** Whether a command ties entries to a closed handle. */
+  /** Whether a command ties entries to a closed handle, or to one of an earlier process. */
   isForClosed(command: Pick<Command, 'do'>): boolean {
-    const handle = handleOf(command);
-    return handle !== undefined && !this.#open.has(handle);
+    const process = processOf(command);
+    return process !== undefined && this.#open.get(process[2])?.process[1] !== process[1];
   }
 
   /**
@@ -69,7 +69,7 @@ export class HandleLeases {
    * @throws {ClosedError} when that handle is closed, because the entries would then stay until this node leaves the group.
    */
   sending(command: Pick<Command, 'do'>): LeaseOwner | undefined {
-    const handle = handleOf(command);
+    const handle = processOf(command)?.[2];
     if (handle === undefined) return undefined;
     const owner = this.#open.get(handle);
     if (owner === undefined) throw new ClosedError('the collection is closed');
@@ -130,10 +130,10 @@ export class HandleLeases {
 }
 
 /** Returns the number of the handle to which a command ties entries. */
-function handleOf(command: Pick<Command, 'do'>): number | undefined {
+function processOf(command: Pick<Command, 'do'>): Process | undefined {
   for (const operation of command.do) {
     const process = 'lease' in operation ? operation.lease?.process : undefined;
-    if (process !== undefined) return process[2];
+    if (process !== undefined) return process;
   }
   return undefined;
 }

@@ -82,6 +82,8 @@ export class CollectionsReplica {
   #slowWrites: Timer | undefined;
   #newest: CollectionsInstance | undefined;
   #shown: CollectionsInstance | undefined;
+  /** The state from the disk, if its log was replaced before reads could show it. */
+  #unshown: GroupState | undefined;
 
   constructor(options: {
     readonly by: PeerId;
@@ -171,6 +173,7 @@ export class CollectionsReplica {
 
   /** Must be called by the state machine for each new instance. */
   created(instance: CollectionsInstance): void {
+    if (this.#shown === undefined && this.#newest?.state.lineage) this.#unshown = this.#newest.state;
     this.#newest = instance;
     if (this.#group !== undefined) void this.#showNewest().catch(() => {});
   }
@@ -340,11 +343,11 @@ export class CollectionsReplica {
     const before = this.#shown;
     this.#shown = newest;
     this.#onEvent({ type: 'replaced', before: before?.state, after: newest.state.clone() });
-    if (before !== undefined) {
-      before.onEvent = undefined;
-      const isDiscarded = before.state.lineage !== '' && before.state.lineage !== newest.state.lineage;
-      if (isDiscarded) void this.#repeatWrites(before.state).catch(() => {});
-    }
+    if (before !== undefined) before.onEvent = undefined;
+    const former = before?.state ?? this.#unshown;
+    this.#unshown = undefined;
+    if (former?.lineage && former.lineage !== newest.state.lineage)
+      void this.#repeatWrites(former).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();
   }

@@ -1,4 +1,6 @@
 import { setLogSink } from '@mosaik/primitives';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { list, lock, map, priorityQueue, set, space } from '../../src/index.ts';
 import { CollectionsReplica } from '../../src/replica/replica.ts';
@@ -50,6 +52,33 @@ it('writes entries again whose log was discarded, and reports those with other v
     await collections.close();
     await world.until(() => old.online.size === 0);
   }));
+
+it.each([10, 3_000])(
+  'writes %i entries again whose log is discarded right after a restart from disk',
+  (count) =>
+    inWorld({ seed: 65 }, async (world) => {
+      const old = await (await startNode(world, 'old')).collections.open(Shared);
+      await old.scores.set('ann', 1);
+      await world.sleep(100);
+      const { collections, host } = await startNode(world, 'young', []);
+      const disk = createDisk(host, { runtime: world.runtime });
+      const young = await collections.open(Shared, { storage: simulated(disk), consensus: { founders: 1 } });
+      await young.online.add('young', { whileAlive: true });
+      for (let index = 0; index < count; index++) await young.chat.push(`line ${index}`);
+      await young.scores.set('bob', 2);
+      // The log records that an entry is committed together with the next one.
+      await young.scores.set('bob', 2);
+      host.crash({ mode: 'kill' });
+      host.restart();
+
+      const restarted = await startNode(world, 'young', ['sim://old']);
+      const again = await restarted.collections.open(Shared, { storage: simulated(disk) });
+      await world.until(() => old.scores.has('bob') && old.chat.size === count, { withinMs: 30_000 });
+      await again.scores.fresh();
+      expect([...again.scores.keys()]).toEqual(['ann', 'bob']);
+      expect(again.online.size).toBe(0);
+    }),
+);
 
 it('writes entries again that a recovery on another node has lost, and restores no deleted ones', () =>
   inWorld({ seed: 62 }, async (world) => {

@@ -161,6 +161,8 @@ export class LineageResolution {
   consider(incarnation: LogIncarnation): void {
     const own = incarnation.lineage;
     if (own === undefined || this.#parts.replacement.isRunning) return;
+    // The state machine first receives the stored commands, because a collection writes its entries again from that state.
+    if ((incarnation.works?.replica.applied ?? 0) < incarnation.opened.log.recovered.commit) return;
     const winner = this.#oldestOther(own);
     if (winner === undefined) {
       if (this.#isStranded(incarnation)) this.#abandon(incarnation);

@@ -49,8 +49,8 @@ interface Target {
   readonly addresses: readonly Address[];
   /** The source of the addresses, unless the user provided them. */
   readonly claimedBy: AddressSource | undefined;
-  /** Whether the limit for unproven addresses still has to be applied. */
-  readonly isLimited?: boolean;
+  /** Returns the addresses for an attempt that starts now. Default: `addresses`. */
+  readonly permitted?: () => readonly Address[];
 }
 
 /** Dials addresses, and peers whose addresses are known. */
@@ -63,12 +63,15 @@ export class Dialler {
    * other machines. Without the limit, all nodes of the network would connect to those machines again and again.
    */
   readonly #unproven: TokenBuckets<AddressSource>;
+  /** The same for addresses at relays. A peer behind a firewall uses up the other limit before it announces them. */
+  readonly #unprovenRelayed: TokenBuckets<AddressSource>;
   readonly #names: NameResolver;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
     this.#names = new NameResolver(options.scope.runtime);
     this.#unproven = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
+    this.#unprovenRelayed = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
     this.addresses = new AddressBook(() => options.node.services.addresses.own());
   }
 
@@ -115,8 +118,7 @@ export class Dialler {
    * leads to another one.
    */
   dialDirectly(peer: PeerId, signal: AbortSignal): Promise<Libp2pConnection> {
-    const known = this.addresses.of(peer);
-    return this.#dialAt(peer, known.some(isRelayed) ? [] : known, signal);
+    return this.#dialAt(peer, signal, (known) => (known.some(isRelayed) ? [] : known));
   }
 
   /**
@@ -124,22 +126,27 @@ export class Dialler {
    * nodes that do not accept WebSockets.
    */
   dial(peer: PeerId, signal: AbortSignal | undefined): Promise<Libp2pConnection> {
-    const known = this.addresses.of(peer);
     const { relays = [] } = this.#options.reachability.current;
     const atRelays = relays.map((relay) => relayedAddress(relay, peer));
-    return this.#dialAt(peer, known.length > 0 ? known : atRelays, signal);
+    return this.#dialAt(peer, signal, (known) => (known.length > 0 ? known : atRelays));
   }
 
+  /** @param choose Returns the addresses to dial, given those that are known at the start of an attempt. */
   async #dialAt(
     peer: PeerId,
-    known: readonly Address[],
     signal: AbortSignal | undefined,
+    choose: (known: readonly Address[]) => readonly Address[],
   ): Promise<Libp2pConnection> {
     const who = shortId(peer);
+    const chosen = (): readonly Address[] => choose(this.addresses.of(peer));
+    const named = (some: readonly Address[]): readonly Address[] =>
+      some.flatMap((one) => nameAddress(one, peer) ?? []);
+    const known = chosen();
     if (known.length === 0) throw new PeerUnreachableError(who, known);
-    const addresses = known.flatMap((address) => nameAddress(address, peer) ?? []);
+    const addresses = named(known);
     if (addresses.length === 0) throw new WrongPeerError(known.join(', '));
-    return this.#dial({ who, peer, addresses, claimedBy: peer, isLimited: true }, signal);
+    const permitted = (): readonly Address[] => this.#permitted(peer, named(chosen()));
+    return this.#dial({ who, peer, addresses, claimedBy: peer, permitted }, signal);
   }
 
   /** Dials, and waits until the liveness link is open. Simultaneous calls for a peer share one attempt. */
@@ -148,10 +155,18 @@ export class Dialler {
     const { who, peer, addresses } = target;
     if (peer === self) throw new PeerUnreachableError(who, addresses, { reason: 'self' });
     const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
+    // The attempt has its own timeout. Otherwise overlapping calls would keep one with outdated addresses running.
+    const attempt = (wanted: AbortSignal): Promise<Libp2pConnection> =>
+      this.#dials.run(peer ?? who, { signal: wanted }, (ending) =>
+        withTimeout(scope.runtime, { ...limits, signal: ending }, (until) => this.#join(target, until)),
+      );
     try {
-      // The timeout belongs to the attempt. Otherwise overlapping calls would keep one with outdated addresses running.
-      return await this.#dials.run(peer ?? who, { signal }, (unwanted) =>
-        withTimeout(scope.runtime, { ...limits, signal: unwanted }, (until) => this.#join(target, until)),
+      return await withTimeout(scope.runtime, { ...limits, signal }, (until) =>
+        attempt(until).catch((thrown) => {
+          // A call that has joined an earlier attempt uses the rest of its time for another one.
+          if (until.aborted || toError(thrown).name !== 'TimeoutError') throw thrown;
+          return attempt(until);
+        }),
       );
     } catch (thrown) {
       const error = toError(thrown);
@@ -164,21 +179,27 @@ export class Dialler {
     const { joins, scope } = this.#options;
     const known = await this.#existing(target.peer);
     if (known !== undefined) return known;
-    const addresses = this.#permitted(target);
+    const addresses = target.permitted?.() ?? target.addresses;
     if (addresses.length === 0) throw new PeerUnreachableError(target.who, target.addresses);
     const raw = await this.#connect({ ...target, addresses }, AbortSignal.any([signal, scope.signal]));
     await joins.joined(raw);
     return raw;
   }
 
-  /** Returns the addresses that the limit permits now. An address at a relay leads to a member, which has its own limit. */
-  #permitted({ peer, addresses, isLimited }: Target): readonly Address[] {
-    if (peer === undefined || !isLimited) return addresses;
-    const unproven = addresses.filter((one) => !isRelayed(one) && !this.addresses.isProven(peer, one));
+  /** Returns the addresses that the limits permit now. */
+  #permitted(peer: PeerId, addresses: readonly Address[]): readonly Address[] {
     // Each new token is for another address. Otherwise the first one would get all of them.
-    const tokens = Math.floor((this.#options.scope.runtime.now() * UNPROVEN_DIALS.perSecond) / 1_000);
-    const inTurn = [...unproven.splice(tokens % unproven.length), ...unproven];
-    const denied = inTurn.filter(() => !this.#unproven.take(peer));
+    const turn = Math.floor((this.#options.scope.runtime.now() * UNPROVEN_DIALS.perSecond) / 1_000);
+    const deny = (some: readonly Address[], buckets: TokenBuckets<AddressSource>): readonly Address[] =>
+      [...some.slice(turn % some.length), ...some.slice(0, turn % some.length)].filter(
+        () => !buckets.take(peer),
+      );
+    const unproven = addresses.filter((address) => !this.addresses.isProven(peer, address));
+    const direct = unproven.filter((address) => !isRelayed(address));
+    const denied = [
+      ...deny(direct, this.#unproven),
+      ...deny(unproven.filter(isRelayed), this.#unprovenRelayed),
+    ];
     return addresses.filter((address) => !denied.includes(address));
   }
 

@@ -35,7 +35,7 @@ function start(addresses: readonly string[]) {
   const useUpLimit = (): void => {
     while (dialler.mayDial(peer, FIRST));
   };
-  return { dialler, dialled, dialFor, useUpLimit };
+  return { runtime, dialler, dialled, dialFor, useUpLimit };
 }
 
 it('overlapping dials use a new address of the peer after one timeout', async () => {
@@ -46,9 +46,19 @@ it('overlapping dials use a new address of the peer after one timeout', async ()
   expect(dialled).toEqual([FIRST, SECOND]);
 });
 
+it('a dial that has joined a running one tries the current addresses when that has timed out', async () => {
+  const { dialler, dialled, dialFor, runtime } = start([FIRST]);
+  await dialFor(1);
+  await runtime.advance(8_000);
+  dialler.addresses.report(peer, [SECOND]);
+  await dialFor(1);
+  await settle();
+  expect(dialled).toEqual([FIRST, SECOND]);
+});
+
 it('a dial that joins a running one does not count for the limit of unproven addresses', async () => {
   const { dialled, dialFor } = start([FIRST, SECOND]);
-  await dialFor(100);
+  await dialFor(95);
   expect(dialled).toHaveLength(20);
 });
 

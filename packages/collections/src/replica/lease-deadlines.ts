@@ -1,4 +1,4 @@
-import type { Discovery, TicketCheck } from '@mosaik/discovery';
+import { type Discovery, TICKET_PENDING, type TicketCheck } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
 import type { Lease } from '../state/lease.ts';
 import type { LeaseAges } from './lease-ages.ts';
@@ -138,8 +138,8 @@ export class LeaseDeadlines {
     const { me, catalog } = this.#discovery;
     const other = catalog.get(peer as PeerId);
     const entry = me.peer === peer ? me : other;
-    const isAdmitted = other?.offers(this.#group) === true && this.#tickets.refusalOf(other) === undefined;
-    const isMember = entry === me || isAdmitted;
+    const refusal = other?.offers(this.#group) === true ? this.#tickets.refusalOf(other) : 'no member';
+    const isMember = entry === me || refusal === undefined || refusal === TICKET_PENDING;
     const owner = { process: entry?.process, start: entry?.version.start ?? 0, isMember };
     this.#owners.set(peer, owner);
     return owner;

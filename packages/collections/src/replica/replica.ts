@@ -347,7 +347,7 @@ export class CollectionsReplica {
     const former = before?.state ?? this.#unshown;
     this.#unshown = undefined;
     if (former?.lineage && former.lineage !== newest.state.lineage)
-      void this.#repeatWrites(former).catch(() => {});
+      void this.#repeatWrites(former, { wasShown: before !== undefined }).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();
   }
@@ -358,12 +358,14 @@ export class CollectionsReplica {
   }
 
   /** Repeats this node's writes from a discarded log lineage, and reports the ones that conflict. */
-  async #repeatWrites(discarded: GroupState): Promise<void> {
+  async #repeatWrites(discarded: GroupState, { wasShown }: { readonly wasShown: boolean }): Promise<void> {
     const { group } = this;
     await group.when().reverted({ after: this.#reversions }).wait();
     const reports = group.reverted();
     this.#reversions = reports.length;
-    const { lost: old, kept } = reports.at(-1) as (typeof reports)[number];
+    const { lost: old, kept, wasOnlyVoter, commands } = reports.at(-1) as (typeof reports)[number];
+    // A stored state may be outdated. Its entries would then undo later writes and deletions.
+    if (!wasShown && !(wasOnlyVoter && commands.every(({ wasCommitted }) => wasCommitted))) return;
     const isRecovered = rootOf(old) === rootOf(kept);
     const missing = [...discarded.collections].filter(([name]) => !this.state.collections.has(name));
     const wanted = missing.map(([name, { kind, limits }]) => ({ in: name, kind, limits }));

@@ -66,8 +66,7 @@ it.each([10, 3_000])(
       await young.online.add('young', { whileAlive: true });
       for (let index = 0; index < count; index++) await young.chat.push(`line ${index}`);
       await young.scores.set('bob', 2);
-      // The log records that an entry is committed together with the next one.
-      await young.scores.set('bob', 2);
+      await collections.close();
       host.crash({ mode: 'kill' });
       host.restart();
 
@@ -77,6 +76,40 @@ it.each([10, 3_000])(
       await again.scores.fresh();
       expect([...again.scores.keys()]).toEqual(['ann', 'bob']);
       expect(again.online.size).toBe(0);
+    }),
+);
+
+it.each(['another voter', 'its last command before a crash'])(
+  'restores no entry after a restart that %s has deleted',
+  (by) =>
+    inWorld({ seed: 66 }, async (world) => {
+      const Scores = map<number>('scores');
+      const old = await (await startNode(world, 'old')).collections.open(Scores);
+      await old.set('ann', 1);
+      await world.sleep(100);
+      const { collections, host } = await startNode(world, 'young', []);
+      const disk = createDisk(host, { runtime: world.runtime });
+      const young = await collections.open(Scores, { storage: simulated(disk), consensus: { founders: 1 } });
+      await young.set('bob', 2);
+      if (by === 'another voter') {
+        const nodes = [
+          await startNode(world, 'b', ['sim://young']),
+          await startNode(world, 'c', ['sim://young']),
+        ];
+        const [other] = await Promise.all(nodes.map((node) => node.collections.open(Scores)));
+        await world.until(() => young.stats.group.voters.length === 3, { withinMs: 20_000 });
+        await collections.close();
+        await other?.delete('bob');
+        for (const node of nodes) node.host.crash({ mode: 'kill' });
+      } else await young.delete('bob');
+      host.crash({ mode: 'kill' });
+      host.restart();
+
+      const restarted = await startNode(world, 'young', ['sim://old']);
+      const again = await restarted.collections.open(Scores, { storage: simulated(disk) });
+      await world.until(() => again.has('ann'), { withinMs: 30_000 });
+      await world.sleep(5_000);
+      expect([...old.keys()]).toEqual(['ann']);
     }),
 );
 

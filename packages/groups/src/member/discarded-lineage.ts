@@ -37,6 +37,8 @@ export interface Reverted<Command = unknown> {
    * Commands up to this index could not be read: they are only in the snapshot of the quarantined log, or damaged. 0 if all could be read.
    */
   readonly upTo: LogIndex;
+  /** Whether this member was the only voter of the discarded lineage, so that no command was committed without it. */
+  readonly wasOnlyVoter: boolean;
   /** Where the discarded log was quarantined. */
   readonly where: string | undefined;
 }

@@ -291,8 +291,10 @@ export class LineageResolution {
     const common = commonEnd({ lost, kept }, { lastIndex, termAt: (index) => stored.termAt(index) });
     const after = common > 0 ? common : prunedEnd({ lost, kept }, { term, commit });
     const { commands, upTo } = await readCommands(stored, machine, { after, to: lastIndex, commit });
+    const { voters = [] } = works?.replica.status.configuration.configuration ?? {};
+    const wasOnlyVoter = voters.length === 1 && voters[0] === incarnation.member;
     await incarnation.close();
     const where = await options.storage.quarantine('reverted');
-    return { lost, kept, commands, upTo, where };
+    return { lost, kept, commands, upTo, wasOnlyVoter, where };
   }
 }

@@ -59,8 +59,6 @@ export interface GroupsTestOptions {
     readonly sliceMs?: number | undefined;
     /** A group only switches to a version of its state machine that all members have. Default true. */
     readonly asksBeforeSwitch?: boolean;
-    /** Commands wait while the leader tries a migration for the last time. Default true. */
-    readonly holdsBeforeSwitch?: boolean;
   };
   /** Wraps a Raft core to observe its inputs and outputs. */
   readonly watchCore?: ((raft: Raft, began: CoreBeginning) => Raft) | undefined;

@@ -119,6 +119,11 @@ export interface VersionUpgrade<Command, Query> {
    * any earlier version. It answers queries meanwhile, so it must not change before the last slice.
    */
   migrateInSlices?(earlier: MachineInstance): Sliced<MachineInstance>;
+  /**
+   * Whether commands continue while the leader tries the migration for the last time. Set it only if no command that a program with this version
+   * sends can make the migration fail. Default false.
+   */
+  readonly allowsCommandsDuringTrial?: boolean | undefined;
   /** Translates a command to the previous version. Returns undefined if that version has no such command. */
   command(command: Command): unknown;
   /** Translates a query to the previous version. Returns undefined if that version has no such query. */

@@ -141,6 +141,8 @@ function upgradeTo(
     >,
     migrate: (previous) => runAtOnce(migrateInSlices(previous)),
     migrateInSlices,
+    // All nodes have the new version by then, so their values wait for the switch. Renewals of leases must not wait.
+    allowsCommandsDuringTrial: true,
     command: (command) => command,
     query: (query) => query,
   };

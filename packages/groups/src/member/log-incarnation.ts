@@ -291,7 +291,7 @@ export class LogIncarnation {
       isOurs,
       isCaughtUp: () => this.#host.startup.isCaughtUp,
       guard: settings.guardDeterminism,
-      rules: this.#host.options.rules ?? {},
+      asksMembers: this.#host.options.rules?.asksBeforeSwitch ?? true,
       onReady: () => this.#host.onStatusChanged(),
     });
     return { lineage, replica, applier, proposals, fetcher, server, manager, placement, snapshots, upgrades };

@@ -10,7 +10,6 @@ import {
 } from '@mosaik/state-machine/applier';
 import type { Replica } from '../driver/replica.ts';
 import type { MembershipManager } from '../membership/manager.ts';
-import type { GroupsTestOptions } from '../options.ts';
 import { inSlices } from './log-recovery.ts';
 import type { Peers } from './peers.ts';
 
@@ -31,7 +30,8 @@ interface UpgradesOptions {
   /** Whether this member has applied everything that was committed when it started. */
   readonly isCaughtUp: () => boolean;
   readonly guard: boolean;
-  readonly rules: NonNullable<GroupsTestOptions['rules']>;
+  /** Whether the switch waits for the other members. False only in tests. */
+  readonly asksMembers: boolean;
   /** Called when `ready` or `failure` has changed. */
   readonly onReady: () => void;
 }
@@ -64,7 +64,8 @@ export class Upgrades {
 
   /** Why this member cannot switch to its newest version, as found on a copy of the state. Undefined if it can. */
   get failure(): MigrationError | undefined {
-    return this.#failure;
+    // A slow trial may fail on an outdated copy after the switch.
+    return this.#options.applier.version === this.#newest ? undefined : this.#failure;
   }
 
   /** The newest version that this member can switch to. */
@@ -79,9 +80,10 @@ export class Upgrades {
    * commands have to wait for this decision, or for the last trial before a switch.
    */
   begin(): boolean {
-    const { applier, replica, rules } = this.#options;
+    const { applier, replica, machine } = this.#options;
     if (applier.version === this.#newest) return true;
-    if (!applier.isUnused) return !this.#isHolding || (this.#isTrying && rules.holdsBeforeSwitch === false);
+    if (!applier.isUnused)
+      return !this.#isHolding || (this.#isTrying && machine.upgrade?.allowsCommandsDuringTrial === true);
     const { term, isEstablished, commit } = replica.status;
     // Commands of an earlier leader may not be applied yet.
     if (!isEstablished || replica.applied < commit) return false;
@@ -129,7 +131,10 @@ export class Upgrades {
   async #switch(version: number): Promise<void> {
     const { replica, onReady } = this.#options;
     const { term } = replica.status;
-    await this.#try(version);
+    const trial = this.#try(version);
+    // Releases the commands if they need not wait for the trial.
+    replica.poke();
+    await trial;
     if (this.#failure !== undefined) onReady();
     // The leader of another term may have added commands.
     else if (replica.status.term === term && this.#next() === version) this.#propose(version);
@@ -182,11 +187,10 @@ export class Upgrades {
 
   /** Returns the newest version for which all members are ready, if this member leads and has not proposed it yet. */
   #next(): number | undefined {
-    const { machine, applier, rules, replica } = this.#options;
+    const { machine, applier, asksMembers, replica } = this.#options;
     const { role, isEstablished, term } = replica.status;
     if (role !== 'leader' || !isEstablished) return undefined;
-    const asked = rules.asksBeforeSwitch === false ? [] : this.#others();
-    const others = asked.map((id) => this.#versionOf(id) ?? this.#newest);
+    const others = asksMembers ? this.#others().map((id) => this.#versionOf(id) ?? this.#newest) : [];
     // A new group can start with any version that this program can apply.
     const version = Math.max(Math.min(this.ready, ...others), oldestVersionOf(machine));
     const isProposed = this.#proposed?.term === term && this.#proposed.version >= version;

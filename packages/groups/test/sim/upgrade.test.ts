@@ -189,14 +189,14 @@ describe('a member with an older program than its group', () => {
 });
 
 /** Upgrades a group while a client keeps adding and resolving the cause of an error in `migrate`. Returns whether a member has failed. */
-async function failsWithRareError(seed: number, rules: GroupsTestOptions['rules']): Promise<boolean> {
+async function failsWithRareError(seed: number, program: Program): Promise<boolean> {
   let hasFailed = false;
   await inWorld({ seed }, async (world) => {
     const sites = await Sites.formed(world, V1_EVERYWHERE);
     await sites.group(0).execute(1);
     // Trials then take some time.
-    sites.rules = { ...rules, sliceMs: 0 };
-    for (const index of [0, 1, 2]) await sites.restart(index, '2 with a rare error');
+    sites.rules = { sliceMs: 0 };
+    for (const index of [0, 1, 2]) await sites.restart(index, program);
     const isOver = (): boolean => {
       hasFailed = sites.groups.some((group) => group.when().failed().isMet);
       return hasFailed || sites.groups.every((group) => group.when().upgraded().isMet);
@@ -220,12 +220,13 @@ describe('a faulty upgrade', () => {
   it.each(seeds)(
     'stops no member if a command makes migrate throw just before the switch (seed %i)',
     async (seed) => {
-      expect(await failsWithRareError(seed, {})).toBe(false);
+      expect(await failsWithRareError(seed, '2 with a rare error')).toBe(false);
     },
   );
 
   it('stops members in that case if the leader accepts commands during its last trial (planted bug)', async () => {
-    for (const seed of seeds) if (await failsWithRareError(seed, { holdsBeforeSwitch: false })) return;
+    for (const seed of seeds)
+      if (await failsWithRareError(seed, '2 with a rare error that does not wait')) return;
     expect.unreachable('no member has failed');
   });
 

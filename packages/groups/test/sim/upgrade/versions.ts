@@ -48,6 +48,8 @@ function migrateUnlessNegative(state: Numbers): Items {
   return upgrade.migrate(state);
 }
 
+const withRareError = machine({ ...v2, upgrade: { ...upgrade, migrate: migrateUnlessNegative } });
+
 type Lists = DefinedMachine<object, Command | number, number, null, readonly string[]>;
 
 /**
@@ -59,17 +61,24 @@ const programs: Readonly<Record<Program, Lists>> = {
   2: machine({ ...v2, upgrade }) as unknown as Lists,
   '2 alone': machine(v2) as unknown as Lists,
   '2 with an error': machine({ ...v2, upgrade: { ...upgrade, migrate: broken } }) as unknown as Lists,
-  '2 with a rare error': machine({
-    ...v2,
-    upgrade: { ...upgrade, migrate: migrateUnlessNegative },
-  }) as unknown as Lists,
+  '2 with a rare error': withRareError as unknown as Lists,
+  '2 with a rare error that does not wait': {
+    ...withRareError,
+    upgrade: { ...withRareError.upgrade, allowsCommandsDuringTrial: true },
+  } as unknown as Lists,
 };
 
 /**
  * `2 alone` lacks the migration from version 1. In `2 with an error`, the migration fails. In `2 with a rare error`, it fails while the last number is
  * negative.
  */
-export type Program = 1 | 2 | '2 alone' | '2 with an error' | '2 with a rare error';
+export type Program =
+  | 1
+  | 2
+  | '2 alone'
+  | '2 with an error'
+  | '2 with a rare error'
+  | '2 with a rare error that does not wait';
 export type List = Group<Command | number, number, null, readonly string[]>;
 
 export interface Running {

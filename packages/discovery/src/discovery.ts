@@ -114,7 +114,7 @@ export interface Discovery extends AsyncDisposable {
   /**
    * Applies a revocation that an authority of the network has signed, and spreads it. All nodes disconnect the revoked peer within seconds.
    *
-   * @returns the number of neighbours that have confirmed the revocation, at most 8.
+   * @returns the number of members that have confirmed the revocation, at most 8. Revoked nodes do not count.
    * @throws {InvalidArgumentError} when no authority of the network has signed it.
    */
   revoke(revocation: Uint8Array): Promise<number>;

@@ -22,6 +22,8 @@ interface SpreaderOptions {
   readonly transport: Transport;
   /** Interval between comparisons with a random neighbour, in ms. */
   readonly intervalMs: number;
+  /** Returns the other nodes of the catalog. */
+  readonly peers: () => readonly PeerId[];
   /** Sends a revocation to all nodes. */
   readonly publish: (revocation: Uint8Array) => void;
   /** Called when the pass of a peer has expired or was revoked. */
@@ -59,7 +61,7 @@ export class RevocationSpreader {
   /**
    * Applies a revocation from the user and spreads it.
    *
-   * @returns the number of neighbours that have confirmed it.
+   * @returns the number of members that have confirmed it. A revoked node does not count, because it cannot pass the revocation on.
    * @throws {InvalidArgumentError} when no authority of the network has signed it.
    */
   async revoke(revocation: Uint8Array): Promise<number> {
@@ -72,8 +74,12 @@ export class RevocationSpreader {
         'another one',
       );
     this.#options.publish(revocation);
-    const neighbours = [...transport.connections.value.keys()].sort().slice(0, CONFIRMATIONS_MAX);
-    const compared = await Promise.allSettled(neighbours.map((peer) => this.#compare(peer, scope.signal)));
+    const isMember = (peer: PeerId): boolean => transport.membership.hasValidPass(peer);
+    const neighbours = [...transport.connections.value.keys()].filter(isMember).sort();
+    const members = neighbours.length > 0 ? neighbours : this.#options.peers().filter(isMember);
+    const compared = await Promise.allSettled(
+      members.slice(0, CONFIRMATIONS_MAX).map((peer) => this.#compare(peer, scope.signal)),
+    );
     return compared.filter(({ status }) => status === 'fulfilled').length;
   }
 

@@ -129,6 +129,7 @@ export class DiscoveryWiring {
       scope: this.scope,
       transport,
       intervalMs: this.settings.syncIntervalMs,
+      peers: () => this.state.peers(),
       publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
       onExpelled: (peer) => this.updates.expel(peer),
     });

@@ -35,7 +35,14 @@ it('a peer that always asks for revocations does not make this node compute thei
     },
   } as unknown as Transport;
   const scope = createScope({ runtime: systemRuntime, name: 'test', onError: () => {} });
-  const options = { scope, transport, intervalMs: 60_000, publish: () => {}, onExpelled: () => {} };
+  const options = {
+    scope,
+    transport,
+    intervalMs: 60_000,
+    peers: () => [],
+    publish: () => {},
+    onExpelled: () => {},
+  };
   new RevocationSpreader(options).start();
   const sent: RevocationMessage[] = [];
   for (let request = 0; request < 10; request++) {

@@ -178,6 +178,12 @@ export class Membership {
     return this.#passes.get(peer);
   }
 
+  /** Whether a peer has shown a pass that is valid now. {@link passOf} may return an ended one for another second. */
+  hasValidPass(peer: PeerId): boolean {
+    const pass = this.#passes.get(peer);
+    return pass !== undefined && this.#problemOf(pass) === undefined;
+  }
+
   /**
    * Checks the pass that a peer shows. Accepts every peer if the network does not use passes.
    *

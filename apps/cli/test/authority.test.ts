@@ -2,7 +2,7 @@ import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatInvite, parseInvite } from 'mosaik';
 import { networkSecret } from 'mosaik/transport';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type Running, Terminal } from './support/terminal.ts';
 
 /** Creates a network with an authority and a bootstrap node. */
@@ -19,7 +19,13 @@ class Shop {
     expect((await terminal.run(['authority', 'init', 'shop.invite'])).code).toBe(0);
     terminal.env['MOSAIK_INVITE'] = 'shop.invite';
     await this.join('seed', 'archive');
-    const bootstrap = terminal.start(['bootstrap', '--json', ...this.flags('seed')]);
+    return await this.bootstrap(this.flags('seed'));
+  }
+
+  /** Starts the node through which later commands join. */
+  async bootstrap(flags: readonly string[]): Promise<Running> {
+    const { terminal } = this;
+    const bootstrap = terminal.start(['bootstrap', '--json', ...flags]);
     await bootstrap.until('stdout', '\n');
     terminal.env['MOSAIK_BOOTSTRAP'] = JSON.parse(bootstrap.stdout).addresses[0];
     return bootstrap;
@@ -115,4 +121,77 @@ it('an authority is replaced by the steps that the command prints', async () => 
   expect((await terminal.run(['authority', 'issue', 'ab'.repeat(32)])).code).toBe(0);
   expect((await init('--finish')).stdout).toContain('has only this authority');
   expect(authorities()).toBe(1);
+});
+
+it('a revocation fails if only a revoked bootstrap node receives it', { timeout: 60_000 }, async () => {
+  const shop = new Shop();
+  using terminal = shop.terminal;
+  const bootstrap = await shop.start();
+  const guest = await shop.join('guest', 'matcher');
+  await shop.join('other', 'archive');
+  const other = terminal.start(['sub', 'news', ...shop.flags('other')]);
+  await vi.waitUntil(async () => JSON.parse((await shop.peers('guest')).stdout).length === 2, {
+    timeout: 20_000,
+  });
+  const seed = JSON.parse((await terminal.run(['authority', 'list', '--json'])).stdout)[0].peer;
+  expect((await terminal.run(['authority', 'revoke', seed])).stdout).toContain('1 node confirmed it');
+  other.interrupt();
+  await other.code;
+
+  expect(await terminal.run(['authority', 'revoke', guest])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('give the address of a member with --bootstrap'),
+  });
+  bootstrap.interrupt();
+  await bootstrap.code;
+});
+
+it('a revocation fails while the node is a member by the pass of a former authority', {
+  timeout: 60_000,
+}, async () => {
+  const shop = new Shop();
+  using terminal = shop.terminal;
+  const first = await shop.start();
+  const guest = await shop.join('guest', 'matcher');
+  first.interrupt();
+  await first.code;
+  renameSync(join(terminal.folder, 'shop.authority'), join(terminal.folder, 'shop.authority.old'));
+  await terminal.run(['authority', 'init', 'shop.invite']);
+  const nodes = [await shop.bootstrap(shop.flags('seed'))];
+  const member = terminal.start(['sub', 'news', ...shop.flags('guest')]);
+  await shop.join('admin', 'operator');
+  await vi.waitUntil(async () => (await shop.peers('admin')).stdout.includes(guest), { timeout: 20_000 });
+
+  expect(await terminal.run(['authority', 'revoke', guest])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('is still a member, because its pass is from another authority'),
+  });
+  const again = await terminal.run(['authority', 'revoke', guest, '--authority', 'shop.authority.old']);
+  expect(again).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('a pass of the other authority remains valid'),
+  });
+  for (const node of [...nodes, member]) node.interrupt();
+  await Promise.all([...nodes, member].map(({ code }) => code));
+});
+
+it('a node with --no-require-passes connects to nodes without a pass, and to those that require one', {
+  timeout: 60_000,
+}, async () => {
+  const shop = new Shop();
+  using terminal = shop.terminal;
+  const first = await shop.start();
+  first.interrupt();
+  await first.code;
+  const { name, addresses, secrets } = parseInvite(
+    readFileSync(join(terminal.folder, 'shop.invite'), 'utf8').trim(),
+  );
+  writeFileSync(join(terminal.folder, 'former'), formatInvite({ name, addresses, secrets }), { mode: 0o600 });
+  const node = await shop.bootstrap([...shop.flags('seed'), '--no-require-passes']);
+  await shop.join('guest', 'matcher');
+
+  expect(JSON.parse((await shop.peers('guest')).stdout)).toMatchObject([{ roles: ['archive'] }]);
+  expect((await terminal.run(['peers', '--invite', 'former'])).code).toBe(0);
+  node.interrupt();
+  await node.code;
 });

@@ -1,9 +1,11 @@
 import type { Finder } from '@mosaik/discovery';
-import { InvalidArgumentError, type PeerId } from '@mosaik/primitives';
+import { createLog, InvalidArgumentError, type PeerId } from '@mosaik/primitives';
 import { type Address, isLoopback, type NetworkSecretLike } from '@mosaik/transport';
 import type { Libp2pTransportOptions } from '@mosaik/transport/libp2p';
 import { isInvite, parseInvite } from './invite.ts';
 import type { NetworkOptions } from './network.ts';
+
+const log = createLog('membership');
 
 /** What a node needs to join a network, from the invite and the options. */
 export interface Access {
@@ -23,11 +25,16 @@ export function accessOf(nameOrInvite: string, options: NetworkOptions): Access 
   requireNameOrInvite(nameOrInvite);
   const invite = isInvite(nameOrInvite) ? parseInvite(nameOrInvite) : undefined;
   const name = invite?.name ?? nameOrInvite;
-  const authorities = options.authorities ?? invite?.authorities ?? [];
-  if (options.pass !== undefined && authorities.length === 0)
+  const isIntroducing = options.requirePasses === false;
+  const authorities = isIntroducing ? [] : (options.authorities ?? invite?.authorities ?? []);
+  if (isIntroducing)
+    log.alert(
+      'this node accepts nodes without a membership pass. Restart it without that option when all nodes have one',
+    );
+  else if (options.pass !== undefined && authorities.length === 0)
     throw new InvalidArgumentError('authorities', 'must be given with a membership pass', 'none', {
       remedy:
-        'Join with the invite that `mosaik authority init` has changed. Otherwise this node would accept nodes without a pass',
+        'Join with the invite that `mosaik authority init` has changed. Otherwise this node would accept nodes without a pass. To introduce passes in a running network, see the option `requirePasses`',
     });
   return {
     name,

@@ -11,6 +11,7 @@ const NETWORK_OPTIONS: AllOptions<NetworkOptions> = {
   secrets: true,
   authorities: true,
   pass: true,
+  requirePasses: true,
   open: true,
   listen: true,
   bootstrap: true,

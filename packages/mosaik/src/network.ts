@@ -39,6 +39,11 @@ export interface NetworkOptions {
    * with an authority.
    */
   readonly pass?: string | undefined;
+  /**
+   * With false, this node shows its pass, but accepts all nodes that know the secret, even revoked ones. Use it only while you introduce passes in a
+   * running network. Default true.
+   */
+  readonly requirePasses?: boolean | undefined;
   /** Allows a network without a secret to reach other machines. Anyone who can connect to a node can then join. Default false. */
   readonly open?: boolean | undefined;
   /**

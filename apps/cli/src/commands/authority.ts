@@ -26,6 +26,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 export const MAX_DAYS = 3_650;
 /** Lifetime of the temporary pass with which `revoke` joins the network, in ms. */
 const TEMPORARY_PASS_MS = 10 * 60 * 1000;
+const OTHER_AUTHORITY =
+  'revoke it with that authority as well (--authority FILE), or finish replacing the authority';
 
 export interface AuthorityOptions {
   /** File with the authority. Default: the one in the working folder. */
@@ -61,8 +63,8 @@ export async function initAuthority(
 function introducing(restart: string): readonly string[] {
   return [
     'give each node a pass first: mosaik authority issue PEER --out node.pass',
-    'when all nodes run with --key node.key --pass node.pass:',
-    restart,
+    `then ${restart}, with --key node.key --pass node.pass`,
+    'if the network must keep running, restart them twice: first with --no-require-passes, and then without it',
   ];
 }
 
@@ -158,7 +160,7 @@ export async function revoke(
   const expiresAtMs = known !== undefined && known.expiresAtMs > nowMs ? known.expiresAtMs : lastEndMs;
   const revoked = { roles: [], ...known, peer, serial, expiresAtMs, revokedUpTo: serial };
   const saved = save(path, authority, revoked);
-  const confirmed = await spread(context, saved);
+  const confirmed = await spread(context, saved, peer);
   await context.console.show({ peer, confirmed }, () =>
     [
       `the pass of ${shortId(peer)} is revoked, and ${plural(confirmed, 'node')} confirmed it`,
@@ -169,9 +171,9 @@ export async function revoke(
 
 /**
  * Joins the network with a temporary pass and sends all revocations that have not expired. Returns how many nodes confirmed the last one,
- * which is the new one.
+ * which is that of `revoked`.
  */
-async function spread(context: Context, authority: Authority): Promise<number> {
+async function spread(context: Context, authority: Authority, revoked: PeerId): Promise<number> {
   const { signer, network: id } = await signerOf(authority);
   const nowMs = systemRuntime.wallNow();
   const secretKey = randomSecretKey(systemRuntime);
@@ -185,17 +187,26 @@ async function spread(context: Context, authority: Authority): Promise<number> {
   };
   const pass = formatPass(await issuePass(claims, signer));
   const authorities = [...new Set([...context.settings.authorities, signer.peerId])];
-  const settings = { ...context.settings, secretKey, pass, authorities, revocations: undefined };
-  const hint = 'the revocation is saved: run the command again when a node can be reached';
+  const settings = {
+    ...context.settings,
+    secretKey,
+    pass,
+    authorities,
+    requirePasses: true,
+    revocations: undefined,
+  };
+  const hint =
+    'the revocation is saved: run the command again when a node can be reached. If the bootstrap node is revoked, give the address of a member with --bootstrap';
+  let confirmed = 0;
+  let issuer: PeerId | undefined;
   try {
     await using network = await joinToInspect({ ...context, settings });
-    let confirmed = 0;
+    issuer = network.transport.membership.passOf(revoked)?.authority;
     for (const { peer, revokedUpTo: serial, expiresAtMs } of authority.peers) {
       if (serial === undefined || expiresAtMs < nowMs) continue;
       const { bytes } = await issueRevocation({ network: id, peer, serial, expiresAtMs }, signer);
       confirmed = await network.discovery.revoke(bytes);
     }
-    if (confirmed > 0) return confirmed;
   } catch (cause) {
     throw new Failure(
       ExitCode.Failed,
@@ -206,7 +217,18 @@ async function spread(context: Context, authority: Authority): Promise<number> {
       },
     );
   }
-  throw new Failure(ExitCode.Failed, 'no node has confirmed the revocation', { hint });
+  if (confirmed === 0) throw new Failure(ExitCode.Failed, 'no member has confirmed the revocation', { hint });
+  if (issuer !== undefined && issuer !== signer.peerId)
+    throw new Failure(
+      ExitCode.Failed,
+      `${shortId(revoked)} is still a member, because its pass is from another authority`,
+      {
+        hint: OTHER_AUTHORITY,
+      },
+    );
+  if (authorities.length > 1)
+    context.console.warn(`a pass of the other authority remains valid: ${OTHER_AUTHORITY}`);
+  return confirmed;
 }
 
 /** Prints the nodes to which the authority has issued passes. */

@@ -18,7 +18,7 @@ import { finderOf } from './finders.ts';
 /** Joins the network of the settings. Resolves before other nodes are known. */
 export async function join(context: Context, options: NetworkOptions = {}): Promise<Network> {
   const { settings } = context;
-  const { secrets, authorities, pass, revocations, isOpen } = settings;
+  const { secrets, authorities, pass, requirePasses, revocations, isOpen } = settings;
   const { secretKey, listen, preset, find, bootstrap, tags } = settings;
   if (pass !== undefined && secretKey === undefined)
     throw usage('a membership pass is valid for one key only', 'give that key with --key FILE');
@@ -26,6 +26,7 @@ export async function join(context: Context, options: NetworkOptions = {}): Prom
     secrets,
     authorities,
     pass,
+    requirePasses,
     transport: { revocations },
     open: isOpen,
     secretKey,

@@ -19,6 +19,7 @@ Passes decide which nodes are members, and in which roles:
   2. mosaik authority issue PEER --role matcher --out node.pass
      for each node, which then starts with --key node.key --pass node.pass; mosaik keygen node.key prints PEER
   3. Copy the invite to every node, and restart them one after the other.
+     If the network must keep running, restart them twice: first with --no-require-passes, and then without it.
 
 To disconnect a node everywhere within seconds: mosaik authority revoke PEER --invite shop.invite`;
 

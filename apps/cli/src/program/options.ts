@@ -20,6 +20,10 @@ export function addNetworkOptions(command: Command): Command {
       'the membership pass of this node, in a network with an authority; needs --key [MOSAIK_PASS]',
     )
     .option(
+      '--no-require-passes',
+      'accept nodes without a pass, while passes are introduced in a running network',
+    )
+    .option(
       '--revocations <file>',
       'where this node saves which passes are revoked [MOSAIK_REVOCATIONS] (default: beside the pass)',
     )

@@ -15,6 +15,7 @@ export interface CommonFlags {
   readonly invite?: string;
   readonly open?: boolean;
   readonly pass?: string;
+  readonly requirePasses?: boolean;
   readonly revocations?: string;
   readonly bootstrap?: readonly string[];
   readonly listen?: readonly string[];
@@ -42,6 +43,8 @@ export interface Settings {
   readonly authorities: readonly PeerId[];
   /** Path of the file with the membership pass. */
   readonly pass: string | undefined;
+  /** Whether other nodes need a pass, if there are authorities. */
+  readonly requirePasses: boolean;
   /** Path of the file in which this node saves revocations. */
   readonly revocations: string | undefined;
   /** Whether a network without a secret may reach other machines. */
@@ -85,6 +88,7 @@ export function settingsOf(flags: CommonFlags, io: ProcessIo, warn: (text: strin
     secrets: secrets ?? invite?.secrets ?? [],
     authorities: invite?.authorities ?? [],
     ...membershipFiles(flags, file, io),
+    requirePasses: flags.requirePasses ?? true,
     isOpen,
     bootstrap: [...new Set([...bootstrap, ...(invite?.addresses ?? [])])],
     listen,

@@ -2,6 +2,15 @@ import type { Durability, GroupKey, GroupStats } from '@mosaik/groups';
 import type { Condition, GroupId, WaitOptions } from '@mosaik/primitives';
 import type { Version } from './version.ts';
 
+/** Options for closing a collection. */
+export interface CloseCollectionOptions {
+  /**
+   * Whether this node gives up its vote when its last handle closes, because it will not return. Otherwise a writer with its copy on disk still
+   * counts for the majority until another one replaces it. Default false.
+   */
+  readonly forGood?: boolean | undefined;
+}
+
 /** The reason why a collection does not work, as a code and as text. */
 export interface CollectionReason {
   /**
@@ -99,5 +108,5 @@ export interface Collection<Reads, Change> extends AsyncDisposable {
    */
   recover(key?: GroupKey | Uint8Array | string): Promise<void>;
   /** Closes this handle. If it is the last handle on this node, pending writes are cancelled. */
-  close(): Promise<void>;
+  close(options?: CloseCollectionOptions): Promise<void>;
 }

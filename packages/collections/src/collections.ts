@@ -267,7 +267,10 @@ class CollectionsNode implements Collections {
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),
       recover: (writeKey) => group.recover(writeKey),
-      close: () => workers.closeBefore(close),
+      async close(how = {}) {
+        if (!isClosed) group.closesWith(how);
+        await workers.closeBefore(close);
+      },
     };
   }
 

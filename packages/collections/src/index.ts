@@ -5,6 +5,7 @@
 
 export type {
   ChangesOptions,
+  CloseCollectionOptions,
   Collection,
   CollectionConditions,
   CollectionReason,

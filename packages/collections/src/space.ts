@@ -5,7 +5,7 @@ import {
   requireKnownOptions,
   type WaitOptions,
 } from '@mosaik/primitives';
-import type { Collection, CollectionReason } from './collection.ts';
+import type { CloseCollectionOptions, Collection, CollectionReason } from './collection.ts';
 import type { CollectionDefinition, CollectionRights, ReaderDefinition } from './definition.ts';
 import type { WriteResult } from './kinds/results.ts';
 import type { Version } from './version.ts';
@@ -67,7 +67,8 @@ export interface SpaceMembers<Parts extends SpaceParts> extends AsyncDisposable 
   why(): CollectionReason;
   /** See {@link Collection.recover}. */
   recover(key?: GroupKey | Uint8Array | string): Promise<void>;
-  close(): Promise<void>;
+  /** See {@link Collection.close}. */
+  close(options?: CloseCollectionOptions): Promise<void>;
 }
 
 /** A space that is opened on this node. */

@@ -9,6 +9,7 @@ import type { Network as NetworkNode, NetworkOptions } from './network.ts';
 
 export type {
   CellChange,
+  CloseCollectionOptions,
   Collection,
   CollectionDefinition,
   Collections,

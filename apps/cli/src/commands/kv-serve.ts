@@ -13,12 +13,14 @@ export interface KvServeOptions extends CollectionFlags {
   /** File for the log. Default: the log is kept in memory. */
   readonly file?: string;
   readonly founders?: number;
+  /** Whether this node gives up its vote when it stops. */
+  readonly forGood?: boolean;
 }
 
 /** Keeps a map open, with a copy on this node. Runs until Ctrl-C. */
 export async function kvServe(
   context: Context,
-  { map: name, file, founders, ...keys }: KvServeOptions,
+  { map: name, file, founders, forGood, ...keys }: KvServeOptions,
 ): Promise<void> {
   const { io, console, settings } = context;
   const key = keyOf(context, keys);
@@ -43,6 +45,7 @@ export async function kvServe(
   await interrupted(io.interrupted);
   end();
   console.note('leaving');
+  await opened.close({ forGood });
 }
 
 function reportLeaders({ console }: Context, { groups }: Network, id: GroupId): () => void {

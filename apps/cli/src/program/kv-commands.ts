@@ -27,6 +27,7 @@ export function addKvCommands(program: Command, run: Runner): void {
     .option('--map <name>', 'name of the map', 'default')
     .option('--file <file>', 'keep the copy on disk, in this file (default: in memory)')
     .option('--founders <number>', 'members that must be present to create the map', wholeNumber(1))
+    .option('--for-good', 'give up the vote when stopped, because this member will not return')
     .action((options: KvServeOptions, self: Command) => run(self, (context) => kvServe(context, options)));
   addNetworkOptions(command);
 }

@@ -39,7 +39,7 @@ export interface CollectionHandleOptions {
   readonly guard?: TransactionGuard;
   readonly why: () => CollectionReason;
   readonly recover: Collection<unknown, unknown>['recover'];
-  readonly close: () => Promise<void>;
+  readonly close: Collection<unknown, unknown>['close'];
 }
 
 /** Creates the public handle of a collection: the common members, the reads of its kind and, for writers, the writes. */

@@ -11,9 +11,9 @@ import {
   RecoveryError,
   type Storage,
 } from '@mosaik/groups';
-import { InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
+import { InvalidArgumentError, requireKnownOptions, type WaitOptions, yieldNow } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
-import type { CollectionReason } from '../collection.ts';
+import type { CloseCollectionOptions, CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
 import type { CollectionKind, Command, CommandResult, Limits } from '../state/command.ts';
 import type { Conversions } from '../state/conversion.ts';
@@ -93,6 +93,7 @@ export class OpenGroup {
   #handles = 0;
   /** Whether the log is in a `memory()` that the program does not have, so that it is never opened again. */
   #hasDefaultStorage = false;
+  #leavesForGood = false;
   #recovering: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
@@ -276,6 +277,12 @@ export class OpenGroup {
       await replica.create([{ in: part, kind, limits }], {});
   }
 
+  /** Records the options with which a handle closes. They apply when this node leaves the group. */
+  closesWith(options: CloseCollectionOptions): void {
+    requireKnownOptions(options, { forGood: true });
+    this.#leavesForGood ||= options.forGood === true;
+  }
+
   close(options?: WaitOptions): Promise<void> {
     this.#closing ??= this.#close(options).finally(this.#options.onClosed);
     return this.#closing;
@@ -351,7 +358,7 @@ export class OpenGroup {
     this.#endMetrics();
     this.replica.close();
     const group = await this.#joining?.catch(() => undefined);
-    await group?.close(options);
+    await group?.close({ ...options, forGood: this.#leavesForGood });
     // Frees the log, because the program may keep its closed handle.
     if (this.#hasDefaultStorage) await this.#terms?.storage.quarantine('reverted').catch(() => {});
   }

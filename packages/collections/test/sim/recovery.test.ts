@@ -126,3 +126,17 @@ it('a collection whose recovery is interrupted by a crash is found again, and ca
     });
   expect(completed).toBe(1);
 }, 60_000);
+
+it('writers on disk that close for good give up their votes, so that the last one continues alone', () =>
+  inWorld({ seed: 54 }, async (world) => {
+    const open = async (name: string) => {
+      const { collections, host } = await startNode(world, name);
+      const storage = simulated(createDisk(host, { runtime: world.runtime }));
+      return await collections.open(Scores, { storage, consensus: { founders: 3 } });
+    };
+    const [last, ...others] = await Promise.all(['a', 'b', 'c'].map(open));
+    await world.until(() => last?.stats.group.voters.length === 3);
+    for (const other of others) await other.close({ forGood: true });
+    await last?.set('ann', 1);
+    expect(last?.stats.group.voters).toHaveLength(1);
+  }));

@@ -247,6 +247,8 @@ describe('a network on the command line', () => {
     await publishing.until('stderr', 'all 3 lines are stored');
     const all = await terminal.run(['sub', 'log', '--from', 'start', '--until-end']);
     expect(all).toMatchObject({ code: 0, stdout: 'a\nb\nc\n' });
+    const unknown = await terminal.run(['sub', 'other', '--from', 'start', '--until-end', '--timeout', '1']);
+    expect(unknown).toMatchObject({ code: 3, stderr: expect.stringContaining('retain the stream') });
     const copying = terminal.start(['mirror', 'log', 'copy.db']);
     const reading = terminal.start(['sub', 'log', '--from', '1', '--json']);
     await reading.until('stdout', '"caughtUp"');

@@ -2,7 +2,7 @@ import { type Consumer, type Criteria, type Network, type Replay, stream, type W
 import { type Runtime, sleep } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
-import { interruptedCode, usage } from '../failure.ts';
+import { Failure, interruptedCode, usage } from '../failure.ts';
 import { joinToUse } from '../node/join.ts';
 import { isOutputClosed } from '../output/console.ts';
 import { replayFrom } from '../sub/from.ts';
@@ -50,7 +50,8 @@ export async function sub(context: Context, options: SubOptions): Promise<ExitCo
     const { withTag } = options;
     if (from !== undefined) {
       await using replay = network.store.replay(definition, { from });
-      await unlessAborted(signal, readReplay(replay, reading));
+      const limit = options.untilEnd === true ? [requireReplica(replay, reading)] : [];
+      await unlessAborted(signal, Promise.all([readReplay(replay, reading), ...limit]));
     } else {
       await using consumer = network.streams.consumer(definition, {
         ...(criteria === undefined ? {} : { criteria }),
@@ -117,6 +118,18 @@ async function readReplay(replay: Replay<unknown>, reading: Reading): Promise<vo
       }
     }
   }
+}
+
+/** @throws {Failure} when no node with the retained data is found in time, so that its end would never be reached. */
+async function requireReplica(
+  replay: Replay<unknown>,
+  { context, network, printer, signal }: Reading,
+): Promise<void> {
+  await unlessAborted(signal, sleep(network.runtime, context.settings.timeoutMs, { signal }));
+  if (signal.aborted || printer.count > 0 || replay.sources.length > 0 || replay.why().isOnline) return;
+  throw new Failure(ExitCode.NotFound, replay.why().text, {
+    hint: 'retain the stream, for example with: mosaik pub --retain FILE',
+  });
 }
 
 const TELL_AFTER_MS = 2_000;

@@ -196,7 +196,7 @@ async function spread(context: Context, authority: Authority, revoked: PeerId): 
     revocations: undefined,
   };
   const hint =
-    'the revocation is saved: run the command again when a node can be reached. If the bootstrap node is revoked, give the address of a member with --bootstrap';
+    'the revocation is saved: run the command again when a node can be reached. If the bootstrap node is revoked, give the address of a member with --bootstrap. Nodes with --no-require-passes ignore revocations';
   let confirmed = 0;
   let issuer: PeerId | undefined;
   try {

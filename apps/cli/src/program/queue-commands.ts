@@ -72,7 +72,7 @@ export function addQueueCommands(program: Command, run: Runner): void {
       pause: { description: 'Stop all workers from starting jobs', run: (jobs) => jobs.pause() },
       resume: { description: 'Let the workers start jobs again', run: (jobs) => jobs.resume() },
       drain: {
-        description: 'Delete all jobs that wait, and print their number',
+        description: 'Delete all waiting and delayed jobs, and print their number',
         async run(jobs, _, { console }) {
           const count = await jobs.drain();
           await console.show({ count }, () => String(count));

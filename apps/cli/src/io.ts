@@ -16,7 +16,7 @@ export interface ProcessIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Folder that relative paths refer to. */
   readonly folder: string;
-  /** Aborted by Ctrl-C, by SIGTERM, or when the reader of standard output has closed it. */
+  /** Aborted by Ctrl-C, by SIGTERM or SIGHUP, or when the reader of standard output has closed it. */
   readonly interrupted: AbortSignal;
   readonly createNetwork: typeof Network.create;
 }

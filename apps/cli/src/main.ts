@@ -24,6 +24,7 @@ const onSignal = (): void => {
 };
 process.on('SIGINT', onSignal);
 process.on('SIGTERM', onSignal);
+process.on('SIGHUP', onSignal);
 // The reader of standard output has closed it, as in `mosaik peers | head`.
 process.stdout.on('error', (error) => interruption.abort(error));
 process.stderr.on('error', () => {});

@@ -1,15 +1,13 @@
-import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
-import { lock } from 'mosaik';
-import { shortId } from 'mosaik/primitives';
+import { type Collection, lock } from 'mosaik';
+import type { HeldLock, LockWrites } from 'mosaik/collections';
+import { shortId, throwIfAborted } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-code.ts';
-import { Failure } from '../failure.ts';
 import { type CollectionFlags, withCollection } from './collections.ts';
+import { runGuarded } from './guarded-program.ts';
+import { closeForAWhile, whileQuorum } from './quorum.ts';
 
-/** Exit codes of a shell for programs that it cannot start. */
-const NOT_FOUND = 127;
-const NOT_EXECUTABLE = 126;
+type Opened = Collection<unknown, unknown> & LockWrites;
 
 /** Runs a program while this process holds a lock, and returns its exit code. Stops the program if the lock is lost. */
 export async function lockRun(
@@ -21,33 +19,33 @@ export async function lockRun(
   }: CollectionFlags & { readonly name: string; readonly program: readonly string[] },
 ): Promise<ExitCode | undefined> {
   const { io, console } = context;
-  const [command = '', ...args] = program;
-  const code = await withCollection(context, lock(name), { ...flags, mayCreate: true }, async (opened) => {
+  const use = { ...flags, mayCreate: true };
+  const code = await withCollection(context, lock(name), use, async (opened, open) => {
     if (opened.holder !== undefined)
       console.note(`waiting for the lock ${name}, which ${shortId(opened.holder.peer)} holds`);
-    await using held = await opened.acquire({ signal: io.interrupted });
+    await using held = await acquire(opened, open, io.interrupted);
     console.note(`holding the lock ${name}, with token ${held.token}`);
-    const child = spawn(command, args, {
-      cwd: io.folder,
-      env: { ...io.env, MOSAIK_LOCK_TOKEN: String(held.token) },
-      stdio: ['inherit', 'pipe', 'inherit'],
-      signal: AbortSignal.any([held.signal, io.interrupted]),
-      killSignal: 'SIGTERM',
-    });
-    child.stdout.on('data', (bytes: Uint8Array) => void io.stdout.write(bytes));
-    const exitCode = await new Promise<ExitCode>((resolve, reject) => {
-      child.once('close', (own, signal) =>
-        resolve(signal === null ? (own ?? 0) : 128 + constants.signals[signal]),
-      );
-      // Stopping the program also emits an error. The lock must be held until the program has ended.
-      child.on('error', (error: NodeJS.ErrnoException) => {
-        if (child.pid !== undefined) return;
-        const code = error.code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
-        reject(new Failure(code, `${command} cannot be started: ${error.message}`, { cause: error }));
-      });
-    });
-    if (held.signal.aborted) console.warn(`the lock ${name} was lost, so ${command} was stopped`);
+    const env = { ...io.env, MOSAIK_LOCK_TOKEN: String(held.token) };
+    const exitCode = await runGuarded(program, { io, env, lost: held.signal });
+    if (held.signal.aborted) console.warn(`the lock ${name} was lost, so ${program[0]} was stopped`);
     return exitCode;
   });
   return code ?? undefined;
+}
+
+/** Waits for a lock, also while the programs that keep it restart. */
+async function acquire(
+  first: Opened,
+  open: () => Promise<Opened>,
+  interrupted: AbortSignal,
+): Promise<HeldLock> {
+  for (let opened = first; ; opened = await open()) {
+    let held: HeldLock | undefined;
+    await whileQuorum(opened, interrupted, async (signal) => {
+      held = await opened.acquire({ signal });
+    });
+    if (held !== undefined) return held;
+    if (!interrupted.aborted) await closeForAWhile(opened, interrupted);
+    throwIfAborted(interrupted, 'waiting for the lock');
+  }
 }

@@ -13,9 +13,15 @@ const LOCK_EXAMPLES = `
 Only one of these programs runs at a time, on any machine of the network. The others wait as long as necessary:
   $ mosaik lock run backup -- ./backup.sh
 
-The program receives the fencing token in MOSAIK_LOCK_TOKEN. It is stopped if the lock is lost. Each token is
-larger than all earlier ones, unless the clock was set back while no process had the lock open. The exit code is that of
-the program, or 128 plus the number of the signal that ended it.`;
+The program receives the fencing token in MOSAIK_LOCK_TOKEN. Each token is larger than all earlier ones, unless the clock
+was set back while no process had the lock open. The exit code is that of the program, or 128 plus the number of the signal
+that ended it.
+
+If the lock is lost, the program and its child processes get SIGTERM, and SIGKILL after half a second. They also end if this
+command is killed. They have no controlling terminal, so they cannot ask for a password.
+
+If no program has the lock open, the running commands keep it in memory. If one of only two is killed, the other one then
+loses the lock or cannot get it. To avoid this, keep the lock open in a program that runs permanently.`;
 
 /** Adds the commands that use locks and elections. */
 export function addLockCommands(program: Command, run: Runner): void {

@@ -1,0 +1,78 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import { lock, Network } from 'mosaik';
+import { describe, expect, it, vi } from 'vitest';
+import { runGuarded } from '../src/commands/guarded-program.ts';
+import { processIo } from '../src/io.ts';
+import { Terminal } from './support/terminal.ts';
+
+const NAME = 'cli locks';
+/** A shell script whose own child process ignores SIGTERM. It prints the id of that process. */
+const SCRIPT = ['sh', '-c', `sh -c 'trap "" TERM; echo $$; exec sleep 100'; true`];
+
+async function startNode(): Promise<{ node: Network; run: readonly string[] }> {
+  const node = await Network.create(NAME, { listen: ['127.0.0.1:0'] });
+  const [address = ''] = node.local.addresses.value;
+  return { node, run: ['lock', 'run', '-n', NAME, '-b', address, '-l', '127.0.0.1:0', 'backup', '--'] };
+}
+
+/** A process that has ended may remain as a zombie in a container. */
+function isRunning(pid: number): boolean {
+  const file = `/proc/${pid}/stat`;
+  return existsSync(file) && !readFileSync(file, 'utf8').includes(') Z ');
+}
+
+describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, () => {
+  it('stops the child processes of its program when the lock is lost', async () => {
+    const stdout = new PassThrough();
+    const lost = new AbortController();
+    const io = { ...processIo(new AbortController().signal), stdout };
+    const code = runGuarded(SCRIPT, { io, env: process.env, lost: lost.signal });
+    const pid = Number(String((await once(stdout, 'data'))[0]));
+    expect(isRunning(pid)).toBe(true);
+    lost.abort();
+    expect(await code).toBe(143);
+    await vi.waitUntil(() => !isRunning(pid));
+  });
+
+  it('takes no vote beside a program, and its program ends when it is killed', async () => {
+    const started = await startNode();
+    await using node = started.node;
+    const backup = await node.collections.open(lock('backup'));
+    const main = new URL('../src/main.ts', import.meta.url).pathname;
+    const command = spawn(process.execPath, [...process.execArgv, main, ...started.run, ...SCRIPT]);
+    const pid = Number(String((await once(command.stdout, 'data'))[0]));
+    await vi.waitUntil(() => backup.stats.group.learners.length === 1, { timeout: 10_000 });
+    expect(isRunning(pid)).toBe(true);
+    command.kill('SIGKILL');
+    await vi.waitUntil(() => !isRunning(pid), { timeout: 10_000 });
+    await backup.fresh();
+    expect(backup.stats.group.voters).toEqual([backup.stats.group.member]);
+  });
+
+  it('gets the lock after the program that had it in memory has started again', async () => {
+    using terminal = new Terminal();
+    const started = await startNode();
+    await using node = started.node;
+    const bootstrap = node.local.addresses.value;
+    await using program = await Network.create(NAME, { listen: ['127.0.0.1:0'], bootstrap });
+    await (await program.collections.open(lock('backup'))).acquire();
+    await node.discovery.watch().until((catalog) => catalog.get(program.local.peerId)?.groups.length === 1);
+    const waiting = terminal.start([...started.run, 'true']);
+    await waiting.until('stderr', 'waiting for the lock');
+    await program.transport.close();
+    await node.collections.open(lock('backup'));
+    expect(await waiting.code).toBe(0);
+  });
+
+  it('lets commands that start together take turns without any program', async () => {
+    using terminal = new Terminal();
+    const started = await startNode();
+    await using _ = started.node;
+    const script = ['sh', '-c', 'mkdir held && sleep 0.2 && rmdir held'];
+    const results = await Promise.all([1, 2, 3].map(() => terminal.run([...started.run, ...script])));
+    expect(results.map(({ code }) => code)).toEqual([0, 0, 0]);
+  });
+});

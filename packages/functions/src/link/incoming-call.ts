@@ -137,6 +137,6 @@ export class IncomingCall extends CallSide {
   protected override end(): void {
     super.end();
     this.#countRequest(-this.#requestBytes);
-    this.#stream?.fail(new ClosedError('the call has ended'));
+    this.#stream?.abort(new ClosedError('the call has ended'));
   }
 }

@@ -31,6 +31,14 @@ export class ReceivedMessages {
     this.#wake?.();
   };
 
+  /** Drops the unread messages, and ends the stream with an error unless all were read. */
+  abort(error: Error): void {
+    if (this.#next < this.#messages.length) this.#isEnded = false;
+    this.#messages = [];
+    this.#next = 0;
+    this.fail(error);
+  }
+
   /** Returns the next message, or undefined at the end. Throws the error of the stream after the messages before it. */
   async take(): Promise<Uint8Array | undefined> {
     const pause = this.#next < this.#messages.length ? this.#slices.check() : undefined;

@@ -66,6 +66,32 @@ describe('a stream of requests', () => {
     });
   });
 
+  it.each([100, 30_000])('drops the unread ones of %i requests when the call is cancelled', async (count) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      let read = 0;
+      const ended = Promise.withResolvers<unknown>();
+      handler.functions.handler(Sum, async (values) => {
+        try {
+          for await (const _ of values) {
+            read++;
+            await world.sleep(1_000);
+          }
+        } catch (thrown) {
+          ended.resolve(thrown);
+        }
+        return 0;
+      });
+      const cancel = new AbortController();
+      const error = errorOf(caller.functions.caller(Sum)(counted(count).values(), { signal: cancel.signal }));
+      await world.until(() => read === 3);
+      cancel.abort();
+      expect(await error).toMatchObject({ code: 'ERR_CALL_ABORTED' });
+      expect(await ended.promise).toMatchObject({ message: 'the caller has cancelled the call' });
+      expect(read).toBe(3);
+    });
+  });
+
   it('is answered while it continues', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');

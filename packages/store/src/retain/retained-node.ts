@@ -226,7 +226,20 @@ export class RetainedNode extends Closable implements Retained, Served {
     this.#journal?.[Symbol.dispose]();
     this.#journal = streams.journal(
       this.definition,
-      new OwnJournal(log, this.#wallNow, (block) => this.#onRetained(block)),
+      new OwnJournal(log, {
+        wallNow: this.#wallNow,
+        onRetained: (block) => this.#onRetained(block),
+        onAhead: (aheadMs) => this.#reportAhead(aheadMs),
+      }),
+    );
+  }
+
+  #reportAhead(aheadMs: number): void {
+    this.#context.alert(
+      `ahead ${this.stream}`,
+      'the log of "%s" has data from %d s in the future, so a clock is or was wrong. New data gets the same time until then, and replays with `since` return too much',
+      this.name,
+      Math.round(aheadMs / 1_000),
     );
   }
 

@@ -26,10 +26,11 @@ export class RetentionClock {
   constructor(options: RetentionClockOptions) {
     const { runtime, maxAgeMs, newestMs } = options;
     this.#options = options;
-    if (newestMs === 0) return;
     const nowMs = runtime.now();
     const untilMs = nowMs + Math.min(0, CONFIRMED_AFTER_MS - maxAgeMs);
-    this.#minimums.push({ untilMs, offsetMs: newestMs - nowMs });
+    if (newestMs !== 0) this.#minimums.push({ untilMs, offsetMs: newestMs - nowMs });
+    // The first blocks may be dated by a clock that is corrected before the next reading.
+    if (Number.isFinite(maxAgeMs)) this.now();
   }
 
   /** Reads the clocks. Call it at least once in each tenth of `maxAgeMs`. */

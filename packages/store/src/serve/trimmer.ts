@@ -28,6 +28,8 @@ export class Trimmer {
   readonly #onFailed: TrimmerOptions['onFailed'];
   /** Interval for an idle log. The clock must be read in each tenth of `maxAgeMs`. */
   readonly #idleMs: number;
+  /** Earlier ends of the log with their monotonic times, the oldest first. They limit the age of blocks that a wrong clock has dated ahead. */
+  readonly #ends: { readonly next: Sequence; readonly atMs: number }[] = [];
 
   constructor(log: ServedLog, retention: Retention, { scope, wallNow, clock, onFailed }: TrimmerOptions) {
     this.#log = log;
@@ -89,7 +91,20 @@ export class Trimmer {
     const { storage, extent } = this.#log;
     const offsets = [extent.first];
     if (maxBytes !== undefined && extent.bytes > maxBytes) offsets.push(await storage.offsetWithin(maxBytes));
-    if (maxAgeMs !== undefined) offsets.push(await storage.offsetAt(this.#clock.now() - maxAgeMs));
+    if (maxAgeMs !== undefined)
+      offsets.push(this.#endBefore(maxAgeMs), await storage.offsetAt(this.#clock.now() - maxAgeMs));
     return Math.max(...offsets);
+  }
+
+  /** Returns where the log ended at least `ageMs` ago. 0 if that is unknown. */
+  #endBefore(ageMs: number): Sequence {
+    const ends = this.#ends;
+    const nowMs = this.#scope.runtime.now();
+    const isOlder = (end: (typeof ends)[number] | undefined, ms: number): boolean =>
+      end !== undefined && nowMs - end.atMs >= ms;
+    if (ends.length === 0 || isOlder(ends.at(-1), ageMs / 10))
+      ends.push({ next: this.#log.extent.next, atMs: nowMs });
+    while (isOlder(ends[1], ageMs)) ends.shift();
+    return isOlder(ends[0], ageMs) ? (ends[0]?.next ?? 0) : 0;
   }
 }

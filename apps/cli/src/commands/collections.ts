@@ -5,7 +5,6 @@ import {
   type GroupKey,
   groupKey,
   type Network,
-  type OpenCollectionOptions,
   space,
   TimeoutError,
   writeKey,
@@ -17,12 +16,6 @@ import { Failure, usage } from '../failure.ts';
 import { parseJson } from '../json.ts';
 import { joinToInspect } from '../node/join.ts';
 import { readSecret } from '../settings/secret.ts';
-
-/** Tag of the nodes of commands that may create a collection. */
-const COMMAND_TAG = 'mosaik.command';
-/** Time within which the voters of an existing collection must be known, in ms. Programs may also wait for its creation, as readers. */
-const VOTERS_TIMEOUT_MS = 3_000;
-const WITHOUT_VOTE: OpenCollectionOptions = { consensus: { mayVote: false } };
 
 /** Selects a collection and the key to access it. */
 export interface CollectionFlags {
@@ -41,18 +34,18 @@ export type Outcome = ExitCode | void;
 /** How a command uses its collection. */
 export interface Use extends CollectionFlags {
   readonly isReader?: boolean | undefined;
-  /** Whether the command may create the collection. Its data then ends with the last command that uses it. It votes only if no program does. */
+  /** Whether the command may create the collection. Its data then ends with the last command that uses it. */
   readonly mayCreate?: boolean | undefined;
 }
 
-/** Joins the network, opens a collection, and closes it after `body`. `open` returns a further handle without a vote, which closes with the node. */
+/** Joins the network, opens a collection, and closes it after `body`. `open` returns a further handle, which closes with the node. */
 export async function withCollection<Reads, Writes, Change>(
   context: Context,
   definition: CollectionDefinition<Reads, Writes, Change>,
   use: Use,
   body: (
     collection: Collection<Reads, Change> & Reads & Writes,
-    open: () => Promise<Collection<Reads, Change> & Reads & Writes>,
+    open: () => Promise<Collection<unknown, unknown>>,
   ) => Promise<Outcome>,
 ): Promise<Outcome> {
   const { settings, io } = context;
@@ -68,14 +61,11 @@ export async function withCollection<Reads, Writes, Change>(
     waitForState: false,
   };
   const part = definition as CollectionDefinition<object, object, Change>;
-  const openWith = async (more: OpenCollectionOptions) => {
-    const all = { ...more, ...options };
-    return use.space === undefined
-      ? await network.collections.open(part, all)
-      : (await network.collections.open(space(use.space, { part }), all)).part;
-  };
-  const open = () => openWith(use.mayCreate === true ? WITHOUT_VOTE : {});
-  await using collection = use.mayCreate === true ? await openOrCreate(network, openWith) : await open();
+  const open = async () =>
+    use.space === undefined
+      ? await network.collections.open(part, options)
+      : (await network.collections.open(space(use.space, { part }), options)).part;
+  await using collection = await open();
   if (use.mayCreate !== true) requireOpen(network, collection, { kind: definition.kind.type, ...use });
   try {
     await withTimeout(network.runtime, limit, (signal) => collection.fresh({ signal }));
@@ -88,28 +78,7 @@ export async function withCollection<Reads, Writes, Change>(
         })
       : thrown;
   }
-  type Opened = Collection<Reads, Change> & Reads & Writes;
-  return await body(collection as Opened, open as () => Promise<Opened>);
-}
-
-/** Opens a collection without a vote if a program keeps it. Otherwise a killed command could cost that program its majority. */
-async function openOrCreate<Opened extends Collection<unknown, unknown>>(
-  { discovery, runtime }: Network,
-  open: (options: OpenCollectionOptions) => Promise<Opened>,
-): Promise<Opened> {
-  discovery.addTags(COMMAND_TAG);
-  const collection = await open(WITHOUT_VOTE);
-  const programs = discovery.catalog.offering(collection.id).filter((peer) => !peer.hasTag(COMMAND_TAG));
-  if (programs.length > 0) {
-    const limit = { what: 'reading the voters', timeoutMs: VOTERS_TIMEOUT_MS };
-    await withTimeout(runtime, limit, (signal) => collection.fresh({ signal })).catch(() => {});
-    const { voters, leader } = collection.stats.group;
-    // The id of a member begins with that of the node that has created its log.
-    if (programs.some(({ peer }) => peer === leader || voters.some((voter) => voter.startsWith(peer))))
-      return collection;
-  }
-  await collection.close();
-  return await open({});
+  return await body(collection as Collection<Reads, Change> & Reads & Writes, open);
 }
 
 /** @throws {Failure} when no other node has the collection open. */

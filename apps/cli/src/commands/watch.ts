@@ -1,13 +1,16 @@
+import { setTimeout } from 'node:timers/promises';
 import type { Collection } from 'mosaik';
 import type { Version } from 'mosaik/collections';
 import type { Context } from '../context.ts';
 import { fieldText } from '../output/format.ts';
-import { closeForAWhile, whileQuorum } from './quorum.ts';
+import { unlessAborted } from '../waiting.ts';
 
-type Watched = Pick<
-  Collection<unknown, unknown>,
-  'changes' | 'close' | 'fresh' | 'name' | 'stats' | 'version' | 'why'
->;
+type Watched = Pick<Collection<unknown, unknown>, 'changes' | 'close' | 'fresh' | 'name' | 'version' | 'why'>;
+
+/** Interval at which the quorum is checked, in ms. */
+const CHECK_MS = 250;
+/** Time after which a collection without a quorum is opened again, in ms. */
+const REOPEN_MS = 2_000;
 
 /**
  * Prints each change of a collection until Ctrl-C. Opens it again if it loses its quorum, because a remaining copy keeps programs that had
@@ -32,8 +35,25 @@ export async function watch(context: Context, first: Watched, open: () => Promis
     if (io.interrupted.aborted || code === 'closed') return;
     if (position.isWatching) console.warn(`waiting for ${first.name}: ${text}`);
     position.isWatching = false;
-    await closeForAWhile(collection, io.interrupted);
+    await collection.close();
+    await setTimeout(REOPEN_MS, undefined, { signal: io.interrupted }).catch(() => {});
     if (io.interrupted.aborted) return;
+  }
+}
+
+/** Runs `work` with a signal that also fires when the collection has no quorum. */
+async function whileQuorum(
+  collection: Watched,
+  interrupted: AbortSignal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const lost = new AbortController();
+  const signal = AbortSignal.any([interrupted, lost.signal]);
+  const checking = setInterval(() => collection.why().code === 'noQuorum' && lost.abort(), CHECK_MS);
+  try {
+    await unlessAborted(signal, work(signal));
+  } finally {
+    clearInterval(checking);
   }
 }
 

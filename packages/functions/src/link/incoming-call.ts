@@ -67,6 +67,7 @@ export class IncomingCall extends CallSide {
 
   /** Ends the call without a result, or without further responses. */
   fail(failure: CallFailure): void {
+    this.#stream?.abort(new ClosedError(`the call has failed: ${failure.message}`));
     this.finishWith(encodeFailure(this.id, failure));
   }
 
@@ -117,9 +118,7 @@ export class IncomingCall extends CallSide {
 
   #onTooManyRequests(): void {
     const code = this.#stream === undefined ? FunctionCode.Overloaded : FunctionCode.Interrupted;
-    const message = 'this node has received too many large requests';
-    this.fail({ code, message });
-    this.#stream?.fail(new ClosedError(message));
+    this.fail({ code, message: 'this node has received too many large requests' });
   }
 
   #countRequest(bytes: number): void {
@@ -129,7 +128,7 @@ export class IncomingCall extends CallSide {
 
   lose(reason: string): void {
     if (this.isOver) return;
-    this.#stream?.fail(new ClosedError(reason));
+    this.#stream?.abort(new ClosedError(reason));
     this.end();
     this.#listener.onCancelled(this, reason);
   }
@@ -137,6 +136,6 @@ export class IncomingCall extends CallSide {
   protected override end(): void {
     super.end();
     this.#countRequest(-this.#requestBytes);
-    this.#stream?.abort(new ClosedError('the call has ended'));
+    this.#stream?.fail(new ClosedError('the call has ended'));
   }
 }

@@ -92,6 +92,20 @@ describe('a stream of requests', () => {
     });
   });
 
+  it('can still be read after the response, if it was complete', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, handler } = await startNodes(world, 'caller', 'handler');
+      let total: Promise<number> | undefined;
+      handler.functions.handler(Sum, async (values) => {
+        total = world.sleep(2_000).then(() => sum(values));
+        await world.sleep(1_000);
+        return 0;
+      });
+      await caller.functions.caller(Sum)([1, 2, 3]);
+      expect(await total).toBe(6);
+    });
+  });
+
   it('is answered while it continues', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');

@@ -267,7 +267,7 @@ class CollectionsNode implements Collections {
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),
       recover: (writeKey) => group.recover(writeKey),
-      async close(how = {}) {
+      async close(how) {
         if (!isClosed) group.closesWith(how);
         await workers.closeBefore(close);
       },

@@ -11,7 +11,7 @@ import {
   RecoveryError,
   type Storage,
 } from '@mosaik/groups';
-import { InvalidArgumentError, requireKnownOptions, type WaitOptions, yieldNow } from '@mosaik/primitives';
+import { InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CloseCollectionOptions, CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
@@ -278,9 +278,9 @@ export class OpenGroup {
   }
 
   /** Records the options with which a handle closes. They apply when this node leaves the group. */
-  closesWith(options: CloseCollectionOptions): void {
-    requireKnownOptions(options, { forGood: true });
-    this.#leavesForGood ||= options.forGood === true;
+  closesWith(options: CloseCollectionOptions | undefined): void {
+    // Other arguments are ignored, because programs pass `close` as the listener of a signal.
+    this.#leavesForGood = options?.forGood ?? this.#leavesForGood;
   }
 
   close(options?: WaitOptions): Promise<void> {

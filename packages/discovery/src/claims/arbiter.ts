@@ -1,4 +1,12 @@
-import { createLog, type PeerId, type Scope, shortId, toError, type UniqueId } from '@mosaik/primitives';
+import {
+  createLog,
+  type PeerId,
+  type Scope,
+  shortId,
+  TokenBuckets,
+  toError,
+  type UniqueId,
+} from '@mosaik/primitives';
 import {
   type Address,
   PeerUnreachableError,
@@ -27,6 +35,8 @@ const SETTLE_STEPS = 14;
 const LOOK_MS = 50;
 /** Maximum number of simultaneous checks whether a process has ended. */
 const MAX_CHECKS = 32;
+/** Number of addresses of a peer that are checked. It stays within the limit of the transport, which would otherwise refuse some in each check. */
+const CHECKED_ADDRESSES = { perSecond: 0.095, burst: 32 };
 
 /** Maximum number of keys that the operator can release. */
 const MAX_CONFIRMED = 10_000;
@@ -64,6 +74,7 @@ export class Arbiter {
   #stepsLeft = SETTLE_STEPS;
   #hasCompared = false;
   readonly #checking = new Set<PeerId>();
+  readonly #checks: TokenBuckets<PeerId>;
   /** Keys that the operator has released, see `ignoresAway`. */
   readonly #confirmed = new Set<UniqueId>();
   #hasSettled = false;
@@ -71,6 +82,7 @@ export class Arbiter {
 
   constructor(options: ArbiterOptions) {
     this.#options = options;
+    this.#checks = new TokenBuckets(options.scope.runtime, CHECKED_ADDRESSES);
     this.#startedAtMs = options.scope.runtime.now();
     this.#settle();
   }
@@ -234,6 +246,7 @@ export class Arbiter {
     const { scope, transport, holders } = this.#options;
     const isUnnecessary = isDurable || addresses.length === 0 || this.#checking.has(peer);
     if (isUnnecessary || this.#checking.size >= MAX_CHECKS || scope.isClosing) return;
+    if (!this.#checks.take(peer, addresses.length)) return;
     this.#checking.add(peer);
     scope.spawn('check a holder', async (signal) => {
       const hasEnded = (address: Address): Promise<boolean | undefined> =>

@@ -152,6 +152,23 @@ describe('a claim', () => {
       expect(c.claim.state.kind).toBe('granted');
     }).then(() => {}));
 
+  it('makes the arbiter check an absent holder no more often than the transport permits', () =>
+    inWorld({ seed: 4 }, async (world) => {
+      const a = await start(world, 'a', []);
+      const b = await start(world, 'b', ['a']);
+      const c = await start(world, 'c', ['a']);
+      await race(world, [b]);
+      b.claim.keep();
+      await world.sleep(1_000);
+      world.faults.isolate(b.host);
+      await world.until(() => a.discovery.catalog.get(b.peer) === undefined);
+      const connect = vi.spyOn(a.transport, 'connect').mockRejectedValue(new Error('no route to the host'));
+      expect(await race(world, [c], 300_000)).toEqual([]);
+      const checks = connect.mock.calls.filter(([, options]) => options?.claimedBy === b.peer);
+      expect(checks.length).toBeGreaterThan(32);
+      expect(checks.length).toBeLessThanOrEqual(32 + 30);
+    }));
+
   it('is not granted again while the node that stores it on disk is stopped, unless the operator releases it', () =>
     inWorld({ seed: 6 }, async (world) => {
       await start(world, 'a', []);

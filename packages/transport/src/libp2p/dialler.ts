@@ -65,6 +65,8 @@ export class Dialler {
   readonly #unproven: TokenBuckets<AddressSource>;
   /** The same for addresses at relays. A peer behind a firewall uses up the other limit before it announces them. */
   readonly #unprovenRelayed: TokenBuckets<AddressSource>;
+  /** The same for single addresses, such as in a check whether a process has ended. Attempts to reach that process use up the first limit. */
+  readonly #unprovenSingle: TokenBuckets<AddressSource>;
   readonly #names: NameResolver;
 
   constructor(options: DiallerOptions) {
@@ -72,6 +74,7 @@ export class Dialler {
     this.#names = new NameResolver(options.scope.runtime);
     this.#unproven = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
     this.#unprovenRelayed = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
+    this.#unprovenSingle = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
     this.addresses = new AddressBook(() => options.node.services.addresses.own());
   }
 
@@ -110,7 +113,7 @@ export class Dialler {
 
   /** Whether the limits permit a connection now to an address that another host has chosen. Counts as an attempt. */
   mayDial(claimedBy: AddressSource, address: Address): boolean {
-    return this.addresses.hasAnswered(address) || this.#unproven.take(claimedBy);
+    return this.addresses.hasAnswered(address) || this.#unprovenSingle.take(claimedBy);
   }
 
   /**

@@ -32,8 +32,17 @@ function start(addresses: readonly string[]) {
       await runtime.advance(1_000);
     }
   };
-  const useUpLimit = (): void => {
-    while (dialler.mayDial(peer, FIRST));
+  const useUpLimit = async (): Promise<void> => {
+    dialler.addresses.report(peer, [FIRST]);
+    for (let count = 0; count < 32; count++) {
+      const cancel = new AbortController();
+      dialler.dial(peer, cancel.signal).catch(() => {});
+      await settle();
+      cancel.abort();
+      await settle();
+    }
+    expect(dialled.splice(0)).toHaveLength(32);
+    dialler.addresses.report(peer, addresses);
   };
   return { runtime, dialler, dialled, dialFor, useUpLimit };
 }
@@ -64,14 +73,20 @@ it('a dial that joins a running one does not count for the limit of unproven add
 
 it('all unproven addresses of a peer get their turn when its limit is used up', async () => {
   const { dialled, dialFor, useUpLimit } = start([FIRST, SECOND]);
-  useUpLimit();
+  await useUpLimit();
   await dialFor(45);
   expect(dialled).toEqual([SECOND, FIRST, SECOND, FIRST]);
 });
 
 it('an address at a relay is dialled although the limit of unproven addresses is used up', async () => {
   const { dialled, dialFor, useUpLimit } = start([FIRST, AT_RELAY]);
-  useUpLimit();
+  await useUpLimit();
   await dialFor(1);
   expect(dialled).toEqual([AT_RELAY]);
+});
+
+it('a single address can be checked after dials to its peer have used up their limit', async () => {
+  const { dialler, useUpLimit } = start([FIRST]);
+  await useUpLimit();
+  expect(dialler.mayDial(peer, FIRST)).toBe(true);
 });

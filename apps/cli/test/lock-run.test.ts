@@ -1,16 +1,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { lock, Network } from 'mosaik';
+import { sqlite } from 'mosaik/sqlite';
 import { describe, expect, it, vi } from 'vitest';
 import { runGuarded } from '../src/commands/guarded-program.ts';
 import { processIo } from '../src/io.ts';
 import { Terminal } from './support/terminal.ts';
 
 const NAME = 'cli locks';
-/** A shell script whose own child process ignores SIGTERM. It prints the id of that process. */
-const SCRIPT = ['sh', '-c', `sh -c 'trap "" TERM; echo $$; exec sleep 100'; true`];
+/** A shell script with a child in another process group that ignores SIGTERM. It prints the id of that process. */
+const SCRIPT = ['sh', '-c', `setsid sh -c 'trap "" TERM; echo $$; exec sleep 100'; true`];
 
 async function startNode(): Promise<{ node: Network; run: readonly string[] }> {
   const node = await Network.create(NAME, { listen: ['127.0.0.1:0'] });
@@ -37,10 +39,12 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     await vi.waitUntil(() => !isRunning(pid));
   });
 
-  it('takes no vote beside a program, and its program ends when it is killed', async () => {
+  it('takes no vote beside a program with the lock on disk, and its program ends when it is killed', async () => {
     const started = await startNode();
     await using node = started.node;
-    const backup = await node.collections.open(lock('backup'));
+    using terminal = new Terminal();
+    const storage = sqlite(join(terminal.folder, 'lock.db'));
+    await using backup = await node.collections.open(lock('backup'), { storage });
     const main = new URL('../src/main.ts', import.meta.url).pathname;
     const command = spawn(process.execPath, [...process.execArgv, main, ...started.run, ...SCRIPT]);
     const pid = Number(String((await once(command.stdout, 'data'))[0]));
@@ -52,19 +56,16 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     expect(backup.stats.group.voters).toEqual([backup.stats.group.member]);
   });
 
-  it('gets the lock after the program that had it in memory has started again', async () => {
+  it('waits for the child processes of an interrupted program while they clean up', async () => {
     using terminal = new Terminal();
     const started = await startNode();
-    await using node = started.node;
-    const bootstrap = node.local.addresses.value;
-    await using program = await Network.create(NAME, { listen: ['127.0.0.1:0'], bootstrap });
-    await (await program.collections.open(lock('backup'))).acquire();
-    await node.discovery.watch().until((catalog) => catalog.get(program.local.peerId)?.groups.length === 1);
-    const waiting = terminal.start([...started.run, 'true']);
-    await waiting.until('stderr', 'waiting for the lock');
-    await program.transport.close();
-    await node.collections.open(lock('backup'));
-    expect(await waiting.code).toBe(0);
+    await using _ = started.node;
+    const worker = `trap "sleep 0.3; touch cleaned; exit" TERM; echo started; exec >/dev/null 2>&1; while :; do sleep 0.05; done`;
+    const running = terminal.start([...started.run, 'sh', '-c', `sh -c '${worker}'; true`]);
+    await running.until('stdout', 'started');
+    running.interrupt();
+    await running.code;
+    expect(existsSync(join(terminal.folder, 'cleaned'))).toBe(true);
   });
 
   it('lets commands that start together take turns without any program', async () => {

@@ -5,6 +5,7 @@ import {
   type GroupKey,
   groupKey,
   type Network,
+  type OpenCollectionOptions,
   space,
   TimeoutError,
   writeKey,
@@ -34,7 +35,7 @@ export type Outcome = ExitCode | void;
 /** How a command uses its collection. */
 export interface Use extends CollectionFlags {
   readonly isReader?: boolean | undefined;
-  /** Whether the command may create the collection. Its data then ends with the last command that uses it. */
+  /** Whether the command may create the collection. Its data then ends with the last command that uses it. It votes unless a node has it on disk. */
   readonly mayCreate?: boolean | undefined;
 }
 
@@ -61,11 +62,11 @@ export async function withCollection<Reads, Writes, Change>(
     waitForState: false,
   };
   const part = definition as CollectionDefinition<object, object, Change>;
-  const open = async () =>
+  const open = async (consensus?: OpenCollectionOptions['consensus']) =>
     use.space === undefined
-      ? await network.collections.open(part, options)
-      : (await network.collections.open(space(use.space, { part }), options)).part;
-  await using collection = await open();
+      ? await network.collections.open(part, { ...options, consensus })
+      : (await network.collections.open(space(use.space, { part }), { ...options, consensus })).part;
+  await using collection = use.mayCreate === true ? await openOrCreate(network, open) : await open();
   if (use.mayCreate !== true) requireOpen(network, collection, { kind: definition.kind.type, ...use });
   try {
     await withTimeout(network.runtime, limit, (signal) => collection.fresh({ signal }));
@@ -79,6 +80,20 @@ export async function withCollection<Reads, Writes, Change>(
       : thrown;
   }
   return await body(collection as Collection<Reads, Change> & Reads & Writes, open);
+}
+
+/**
+ * Opens a collection without a vote if a node has it on disk, because a killed command could cost that node its majority. A collection in memory
+ * needs the vote when its programs restart.
+ */
+async function openOrCreate<Opened extends Collection<unknown, unknown>>(
+  { discovery }: Network,
+  open: (consensus?: OpenCollectionOptions['consensus']) => Promise<Opened>,
+): Promise<Opened> {
+  const collection = await open({ mayVote: false });
+  if ([...discovery.catalog].some((peer) => peer.holdsOnDisk(collection.id))) return collection;
+  await collection.close();
+  return await open();
 }
 
 /** @throws {Failure} when no other node has the collection open. */

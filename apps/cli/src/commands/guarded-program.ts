@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { onAbort, systemRuntime, throwIfAborted } from 'mosaik/primitives';
+import { onAbort, sleep, systemRuntime, type Timer, throwIfAborted } from 'mosaik/primitives';
 import type { ExitCode } from '../exit-code.ts';
 import { Failure } from '../failure.ts';
 import type { ProcessIo } from '../io.ts';
@@ -11,8 +13,8 @@ const NOT_EXECUTABLE = 126;
 
 /** Time between SIGTERM and SIGKILL, in ms. A lock counts as lost only a little earlier than another process can acquire it. */
 const KILL_AFTER_MS = 500;
-
-const hasProcessGroups = process.platform !== 'win32';
+/** Interval at which the processes of a stopped program are counted, in ms. */
+const CHECK_MS = 100;
 
 interface GuardOptions {
   readonly io: ProcessIo;
@@ -22,8 +24,11 @@ interface GuardOptions {
 }
 
 /**
- * Runs a program, and returns its exit code. Stopping it includes the processes that it has started, such as the commands of a shell script. They
- * also end if this process is killed.
+ * Runs a program, and returns its exit code. It ends if this process is killed. On Linux, stopping it includes the processes that it has started,
+ * such as the commands of a shell script.
+ *
+ * These are recognised by a variable that they inherit. A process group of its own would take the terminal from the program, and some programs
+ * leave it, such as `timeout`.
  *
  * @throws {Failure} when the program cannot be started.
  */
@@ -33,54 +38,74 @@ export async function runGuarded(
 ): Promise<ExitCode> {
   const stopped = AbortSignal.any([lost, io.interrupted]);
   throwIfAborted(stopped, `starting ${command}`);
+  const marker = `MOSAIK_RUN_${randomBytes(8).toString('hex')}`;
   const child = spawn(command, args, {
     cwd: io.folder,
-    env,
+    env: { ...env, [marker]: '1' },
     stdio: ['inherit', 'pipe', 'inherit'],
-    detached: hasProcessGroups,
   });
   child.stdout.on('data', (bytes: Uint8Array) => void io.stdout.write(bytes));
+  let killing: Timer | undefined;
+  const killAfter = (delayMs: number): void => {
+    killing = systemRuntime.setTimer(delayMs, () => {
+      signalAll(child, marker, 'SIGKILL');
+      killAfter(CHECK_MS);
+    });
+  };
   using cleanup = new DisposableStack();
-  cleanup.defer(startWatchdog(child));
-  cleanup.defer(onAbort(stopped, () => signalAll(child, 'SIGTERM')));
-  let killing: { cancel(): void } | undefined;
+  cleanup.defer(startWatchdog(child, marker));
+  cleanup.defer(onAbort(stopped, () => signalAll(child, marker, 'SIGTERM')));
+  cleanup.defer(onAbort(lost, () => killAfter(KILL_AFTER_MS)));
   cleanup.defer(() => killing?.cancel());
-  cleanup.defer(
-    onAbort(lost, () => {
-      killing = systemRuntime.setTimer(KILL_AFTER_MS, () => signalAll(child, 'SIGKILL'));
-    }),
-  );
-  const exitCode = await new Promise<ExitCode>((resolve, reject) => {
+  const exitCode = await exitOf(child);
+  // A shell ends at once, while its commands may still clean up.
+  while (stopped.aborted && processesWith(marker).length > 0) await sleep(systemRuntime, CHECK_MS);
+  return exitCode;
+}
+
+function exitOf(child: ChildProcess): Promise<ExitCode> {
+  return new Promise((resolve, reject) => {
     child.once('close', (own, signal) =>
       resolve(signal === null ? (own ?? 0) : 128 + constants.signals[signal]),
     );
     child.on('error', (error: NodeJS.ErrnoException) => {
       if (child.pid !== undefined) return;
       const code = error.code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
-      reject(new Failure(code, `${command} cannot be started: ${error.message}`, { cause: error }));
+      reject(new Failure(code, `${child.spawnfile} cannot be started: ${error.message}`, { cause: error }));
     });
   });
-  if (stopped.aborted) signalAll(child, 'SIGKILL');
-  return exitCode;
 }
 
-function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
+function signalAll(child: ChildProcess, marker: string, signal: NodeJS.Signals): void {
+  // The parent comes first. Otherwise a shell would continue with its next command.
+  child.kill(signal);
+  for (const pid of processesWith(marker)) if (pid !== child.pid) attempt(() => process.kill(pid, signal));
+}
+
+/** Returns the ids of the running processes that have a variable. Empty on systems without `/proc`. */
+function processesWith(variable: string): readonly number[] {
+  const pids = (attempt(() => readdirSync('/proc')) ?? []).map(Number).filter(Number.isInteger);
+  return pids.filter((pid) => attempt(() => readFileSync(`/proc/${pid}/environ`).includes(variable)));
+}
+
+/** Ignores errors, because a process may have ended, or belong to another user. */
+function attempt<T>(action: () => T): T | undefined {
   try {
-    if (hasProcessGroups && child.pid !== undefined) process.kill(-child.pid, signal);
-    else child.kill(signal);
+    return action();
   } catch {
-    // All processes of the group have ended.
+    return undefined;
   }
 }
 
 /** Starts a shell that kills the processes of a program when this process ends. Returns a function that ends the shell without this effect. */
-function startWatchdog({ pid }: ChildProcess): () => void {
-  if (!hasProcessGroups || pid === undefined) return () => {};
-  const shell = spawn('/bin/sh', ['-c', `read line || kill -s KILL -- -${pid}`], {
+function startWatchdog({ pid }: ChildProcess, marker: string): () => void {
+  if (pid === undefined) return () => {};
+  const marked = `$(grep -ls ${marker} /proc/[0-9]*/environ | cut -d/ -f3)`;
+  const shell = spawn('/bin/sh', ['-c', `read line || { kill -s KILL ${pid}; kill -s KILL ${marked}; }`], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
-  // A container may have no shell. Its processes end together anyway.
+  // Windows and some containers have no such shell.
   for (const emitter of [shell, shell.stdin]) emitter.on('error', () => {});
   return () => void shell.stdin.end('\n');
 }

@@ -1,13 +1,9 @@
-import { type Collection, lock } from 'mosaik';
-import type { HeldLock, LockWrites } from 'mosaik/collections';
-import { shortId, throwIfAborted } from 'mosaik/primitives';
+import { lock } from 'mosaik';
+import { shortId } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { type CollectionFlags, withCollection } from './collections.ts';
 import { runGuarded } from './guarded-program.ts';
-import { closeForAWhile, whileQuorum } from './quorum.ts';
-
-type Opened = Collection<unknown, unknown> & LockWrites;
 
 /** Runs a program while this process holds a lock, and returns its exit code. Stops the program if the lock is lost. */
 export async function lockRun(
@@ -20,10 +16,10 @@ export async function lockRun(
 ): Promise<ExitCode | undefined> {
   const { io, console } = context;
   const use = { ...flags, mayCreate: true };
-  const code = await withCollection(context, lock(name), use, async (opened, open) => {
+  const code = await withCollection(context, lock(name), use, async (opened) => {
     if (opened.holder !== undefined)
       console.note(`waiting for the lock ${name}, which ${shortId(opened.holder.peer)} holds`);
-    await using held = await acquire(opened, open, io.interrupted);
+    await using held = await opened.acquire({ signal: io.interrupted });
     console.note(`holding the lock ${name}, with token ${held.token}`);
     const env = { ...io.env, MOSAIK_LOCK_TOKEN: String(held.token) };
     const exitCode = await runGuarded(program, { io, env, lost: held.signal });
@@ -31,21 +27,4 @@ export async function lockRun(
     return exitCode;
   });
   return code ?? undefined;
-}
-
-/** Waits for a lock, also while the programs that keep it restart. */
-async function acquire(
-  first: Opened,
-  open: () => Promise<Opened>,
-  interrupted: AbortSignal,
-): Promise<HeldLock> {
-  for (let opened = first; ; opened = await open()) {
-    let held: HeldLock | undefined;
-    await whileQuorum(opened, interrupted, async (signal) => {
-      held = await opened.acquire({ signal });
-    });
-    if (held !== undefined) return held;
-    if (!interrupted.aborted) await closeForAWhile(opened, interrupted);
-    throwIfAborted(interrupted, 'waiting for the lock');
-  }
 }

@@ -17,11 +17,11 @@ The program receives the fencing token in MOSAIK_LOCK_TOKEN. Each token is large
 was set back while no process had the lock open. The exit code is that of the program, or 128 plus the number of the signal
 that ended it.
 
-If the lock is lost, the program and its child processes get SIGTERM, and SIGKILL after half a second. They also end if this
-command is killed. They have no controlling terminal, so they cannot ask for a password.
+If the lock is lost, the program gets SIGTERM, and SIGKILL after half a second. It also ends if this command is killed. On
+Linux, this includes its child processes, unless they run as another user or without its environment.
 
-If no program has the lock open, the running commands keep it in memory. If one of only two is killed, the other one then
-loses the lock or cannot get it. To avoid this, keep the lock open in a program that runs permanently.`;
+The running commands keep the lock in memory and vote, unless a program has it open on disk. If one of only two members is
+killed, the lock then stops working until the other one has ended. To avoid this, keep it on disk in a permanent program.`;
 
 /** Adds the commands that use locks and elections. */
 export function addLockCommands(program: Command, run: Runner): void {

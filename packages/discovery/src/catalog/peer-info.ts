@@ -32,6 +32,8 @@ export interface PeerInfo extends PeerEntry {
   readonly listsAllOffers: boolean;
   /** Whether the peer states that it has something that must exist only once in the network, such as the state of a group. */
   holds(key: UniqueId): boolean;
+  /** Like `holds`, if the peer has it on disk. */
+  holdsOnDisk(key: UniqueId): boolean;
   /** Returns the peer's tickets of a class that have not expired at `wallNowMs`. */
   ticketsOf(ticketClass: UniqueId, wallNowMs: number): readonly Ticket[];
   /** Whether the round trip is below a limit. True before the first measurement, so that new peers are not excluded. */
@@ -155,6 +157,10 @@ class EntryInfo implements PeerInfo {
   holds(key: UniqueId): boolean {
     const { heldInMemory, heldOnDisk } = this.#entry;
     return hasPrefix(heldInMemory, key) || hasPrefix(heldOnDisk, key);
+  }
+
+  holdsOnDisk(key: UniqueId): boolean {
+    return hasPrefix(this.#entry.heldOnDisk, key);
   }
 
   ticketsOf(ticketClass: UniqueId, wallNowMs: number): readonly Ticket[] {

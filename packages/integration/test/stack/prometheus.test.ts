@@ -27,6 +27,8 @@ it('serves metrics of all parts, and whether the node is ready', async () => {
   await using node = await Network.create('watched', { listen });
   await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
   expect(await get(`${server.url}/readyz`)).toEqual({ status: 200, text: 'ready\n' });
+  await using starting = await servePrometheus(node, { listen: '127.0.0.1:0', readyIf: () => false });
+  expect(await get(`${starting.url}/readyz`)).toMatchObject({ status: 503 });
 
   const greetings = stream<string>('a "quoted"\\name');
   const consumer = node.streams.consumer(greetings);

@@ -28,6 +28,11 @@ export interface PrometheusOptions {
    * networks that you trust. Default `127.0.0.1:9464`.
    */
   readonly listen?: string | undefined;
+  /**
+   * Additional condition for `/readyz`. The node only knows the groups and collections that it has begun to open, so return false until your program has
+   * opened all of them. Default: always true.
+   */
+  readonly readyIf?: (() => boolean) | undefined;
 }
 
 /** Serves metrics until it is closed. It does not keep the process running. */
@@ -48,8 +53,8 @@ export async function servePrometheus(
   node: Network,
   options: PrometheusOptions = {},
 ): Promise<PrometheusServer> {
-  requireKnownOptions(options, { listen: true });
-  const { listen = DEFAULT_LISTEN } = options;
+  requireKnownOptions(options, { listen: true, readyIf: true });
+  const { listen = DEFAULT_LISTEN, readyIf = () => true } = options;
   const { host, port } = parseListen(listen);
   const processMetrics = new ProcessMetrics();
   const labels = { network: node.name, peer: shortId(node.local.peerId) };
@@ -60,7 +65,7 @@ export async function servePrometheus(
     }),
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
-      const problems = problemsOf(node);
+      const problems = [...problemsOf(node), ...(readyIf() ? [] : ['the program is not ready (readyIf)'])];
       return problems.length === 0
         ? { status: 200, text: 'ready\n' }
         : { status: 503, text: `${problems.join('\n')}\n` };

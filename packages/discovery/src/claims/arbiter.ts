@@ -99,10 +99,10 @@ export class Arbiter {
     });
   }
 
-  /** Handles a possible change of what peers have. An arbiter records it. */
+  /** Handles a possible change of what peers have. An arbiter records it. So does a former one, which would otherwise wait for peers that have left. */
   changed(): void {
     const { recorder } = this.#options;
-    if (recorder.isBehind && this.next() === undefined) void recorder.save();
+    if (recorder.isBehind && (recorder.isInUse || this.next() === undefined)) void recorder.save();
   }
 
   /** Handles a finished sync, after which this node knows the holders that the peer knew. */

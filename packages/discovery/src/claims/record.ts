@@ -37,6 +37,7 @@ export class Recorder {
   #written = 0;
   #isFailing = false;
   #isComplete: boolean;
+  #isInUse = false;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
@@ -59,6 +60,11 @@ export class Recorder {
     return record !== undefined && holders.revision !== this.#written;
   }
 
+  /** Whether holders were ever recorded, by this process or an earlier one. */
+  get isInUse(): boolean {
+    return this.#isInUse;
+  }
+
   /** Whether the last write has failed. */
   get isFailing(): boolean {
     return this.#isFailing;
@@ -73,6 +79,7 @@ export class Recorder {
       if (text !== '') {
         const stored: StoredRecord = JSON.parse(text);
         holders.restore(stored, self);
+        this.#isInUse = stored.peers.length > 0;
         this.#isComplete ||= stored.isComplete === true;
       }
       this.#written = holders.revision;
@@ -109,6 +116,7 @@ export class Recorder {
     try {
       await record.write(this.#text());
       this.#written = revision;
+      this.#isInUse = true;
       this.#isFailing = false;
       return true;
     } catch (thrown) {

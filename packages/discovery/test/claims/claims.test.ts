@@ -256,6 +256,25 @@ describe('a claim', () => {
       expect(forgetful.claim.state.kind).toBe('granted');
     }).then(() => {}));
 
+  it('is granted by a returning arbiter after its holder has left while another node was the arbiter', () =>
+    inWorld({ seed: 12 }, async (world) => {
+      const claimRecord = createRecord();
+      const first = await start(world, 'a', [], { claimRecord });
+      const holder = await start(world, 'holder', ['a']);
+      await race(world, [holder]);
+      holder.claim.keep();
+      await world.sleep(1_000);
+      first.host.crash();
+      const other = await start(world, 'other', []);
+      const former = await start(world, 'a', ['other'], { claimRecord });
+      await world.until(() => former.discovery.catalog.get(holder.peer) !== undefined, { withinMs: 60_000 });
+      await holder.discovery.close();
+      await world.sleep(1_000);
+      world.faults.isolate(holder.host);
+      for (const { host } of [former, other]) host.crash();
+      expect(await race(world, [await start(world, 'a', [], { claimRecord })], 20_000)).toEqual(['a']);
+    }));
+
   it('is recorded by the time the arbiter has closed', () =>
     inWorld({ seed: 11 }, async (world) => {
       let running = 0;

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { finished } from 'node:stream/promises';
 import { onAbort, sleep, systemRuntime, type Timer, throwIfAborted } from 'mosaik/primitives';
 import type { ExitCode } from '../exit-code.ts';
 import { Failure } from '../failure.ts';
@@ -13,6 +14,8 @@ const NOT_EXECUTABLE = 126;
 
 /** Time between SIGTERM and SIGKILL, in ms. A lock counts as lost only a little earlier than another process can acquire it. */
 const KILL_AFTER_MS = 500;
+/** Time for which the processes of an interrupted program may clean up after the program itself has ended, in ms. */
+const CLEANUP_MS = 10_000;
 /** Interval at which the processes of a stopped program are counted, in ms. */
 const CHECK_MS = 100;
 
@@ -47,6 +50,7 @@ export async function runGuarded(
   child.stdout.on('data', (bytes: Uint8Array) => void io.stdout.write(bytes));
   let killing: Timer | undefined;
   const killAfter = (delayMs: number): void => {
+    killing?.cancel();
     killing = systemRuntime.setTimer(delayMs, () => {
       signalAll(child, marker, 'SIGKILL');
       killAfter(CHECK_MS);
@@ -58,14 +62,19 @@ export async function runGuarded(
   cleanup.defer(onAbort(lost, () => killAfter(KILL_AFTER_MS)));
   cleanup.defer(() => killing?.cancel());
   const exitCode = await exitOf(child);
+  await finished(child.stdout, { signal: stopped }).catch(() => {});
+  if (!stopped.aborted) return exitCode;
   // A shell ends at once, while its commands may still clean up.
-  while (stopped.aborted && processesWith(marker).length > 0) await sleep(systemRuntime, CHECK_MS);
+  if (!lost.aborted) killAfter(CLEANUP_MS);
+  do await sleep(systemRuntime, CHECK_MS);
+  while (processesWith(marker).length > 0);
+  child.stdout.destroy();
   return exitCode;
 }
 
 function exitOf(child: ChildProcess): Promise<ExitCode> {
   return new Promise((resolve, reject) => {
-    child.once('close', (own, signal) =>
+    child.once('exit', (own, signal) =>
       resolve(signal === null ? (own ?? 0) : 128 + constants.signals[signal]),
     );
     child.on('error', (error: NodeJS.ErrnoException) => {
@@ -77,9 +86,11 @@ function exitOf(child: ChildProcess): Promise<ExitCode> {
 }
 
 function signalAll(child: ChildProcess, marker: string, signal: NodeJS.Signals): void {
+  // Commands that the program starts in response are its cleanup.
+  const pids = processesWith(marker);
   // The parent comes first. Otherwise a shell would continue with its next command.
   child.kill(signal);
-  for (const pid of processesWith(marker)) if (pid !== child.pid) attempt(() => process.kill(pid, signal));
+  for (const pid of pids) if (pid !== child.pid) attempt(() => process.kill(pid, signal));
 }
 
 /** Returns the ids of the running processes that have a variable. Empty on systems without `/proc`. */
@@ -101,7 +112,9 @@ function attempt<T>(action: () => T): T | undefined {
 function startWatchdog({ pid }: ChildProcess, marker: string): () => void {
   if (pid === undefined) return () => {};
   const marked = `$(grep -ls ${marker} /proc/[0-9]*/environ | cut -d/ -f3)`;
-  const shell = spawn('/bin/sh', ['-c', `read line || { kill -s KILL ${pid}; kill -s KILL ${marked}; }`], {
+  // The processes may start further ones during a search.
+  const script = `read line && exit; kill -s KILL ${pid}; for round in 1 2 3 4 5 6 7 8; do kill -s KILL ${marked}; done`;
+  const shell = spawn('/bin/sh', ['-c', script], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });

@@ -18,7 +18,7 @@ was set back while no process had the lock open. The exit code is that of the pr
 that ended it.
 
 If the lock is lost, the program gets SIGTERM, and SIGKILL after half a second. It also ends if this command is killed. On
-Linux, this includes its child processes, unless they run as another user or without its environment.
+Linux, this includes its child processes, unless they run as another user, or replace their environment or title.
 
 The running commands keep the lock in memory and vote, unless a program has it open on disk. If one of only two members is
 killed, the lock then stops working until the other one has ended. To avoid this, keep it on disk in a permanent program.`;

@@ -4,7 +4,7 @@ kind: Deployment
 metadata:
   name: shop-workers
 spec:
-  replicas: 2
+  replicas: 3
   selector:
     matchLabels: { app: shop-workers }
   template:

@@ -53,7 +53,30 @@ const UNUSED: readonly UnusedCode[] = [
     names: ['addObservedAddr', 'confirmObservedAddr', 'maybeUpgradeToIPMapping'],
     reason: NO_AUTONAT,
   },
-  { module: 'libp2p/dist/src/address-manager/dns-mappings.js', names: ['add'], reason: NO_AUTONAT },
+  {
+    module: 'libp2p/dist/src/address-manager/dns-mappings.js',
+    names: ['add', 'remove', 'confirm', 'unconfirm'],
+    reason: NO_AUTONAT,
+  },
+  {
+    module: 'libp2p/dist/src/address-manager/ip-mappings.js',
+    names: ['add', 'remove', 'confirm', 'unconfirm'],
+    onlyInBrowsers: true,
+    reason: NO_AUTONAT,
+  },
+  {
+    module: 'libp2p/dist/src/libp2p.js',
+    names: ['dialProtocol', 'getPublicKey', 'hangUp'],
+    onlyInBrowsers: true,
+    reason: 'mosaik uses its own connections',
+  },
+  {
+    module: 'libp2p/dist/src/registrar.js',
+    names: ['register', 'unregister', '_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
+    onlyInBrowsers: true,
+    isCalled: true,
+    reason: 'mosaik registers no topologies',
+  },
   {
     module: 'libp2p/dist/src/connection-manager/reconnect-queue.js',
     names: ['maybeReconnect', 'afterStart'],

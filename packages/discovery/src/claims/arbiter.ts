@@ -99,7 +99,7 @@ export class Arbiter {
     });
   }
 
-  /** Handles a possible change of what peers have. An arbiter records it. So does a former one, which would otherwise wait for peers that have left. */
+  /** Records a change of the holders if this node is or was the arbiter. Otherwise its next process could wait for peers that have left. */
   changed(): void {
     const { recorder } = this.#options;
     if (recorder.isBehind && (recorder.isInUse || this.next() === undefined)) void recorder.save();

@@ -27,8 +27,13 @@ it('serves metrics of all parts, and whether the node is ready', async () => {
   await using node = await Network.create('watched', { listen });
   await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
   expect(await get(`${server.url}/readyz`)).toEqual({ status: 200, text: 'ready\n' });
-  await using starting = await servePrometheus(node, { listen: '127.0.0.1:0', readyIf: () => false });
-  expect(await get(`${starting.url}/readyz`)).toMatchObject({ status: 503 });
+  for (const readyIf of [() => false, () => JSON.parse('{'), (async () => true) as never]) {
+    await using starting = await servePrometheus(node, { listen: '127.0.0.1:0', readyIf });
+    expect(await get(`${starting.url}/readyz`)).toEqual({
+      status: 503,
+      text: expect.stringContaining('readyIf'),
+    });
+  }
 
   const greetings = stream<string>('a "quoted"\\name');
   const consumer = node.streams.consumer(greetings);

@@ -1,4 +1,4 @@
-import { shortId } from '@mosaik/primitives';
+import { shortId, toError } from '@mosaik/primitives';
 import type { Network } from '../network.ts';
 import { isHealthy } from '../why.ts';
 
@@ -18,4 +18,13 @@ export function problemsOf(node: Network): readonly string[] {
     else if (!group.when().caughtUp().isMet) problems.push(`group ${shortId(id)}: still catching up`);
   }
   return problems;
+}
+
+/** Returns why the option `readyIf` does not hold. It never throws, because a request would then end the process. */
+export function problemsOfProgram(readyIf: (() => boolean) | undefined): readonly string[] {
+  try {
+    return readyIf?.() === false ? ['the program is not ready (readyIf)'] : [];
+  } catch (thrown) {
+    return [`readyIf has failed: ${toError(thrown).message}`];
+  }
 }

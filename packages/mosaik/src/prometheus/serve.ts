@@ -1,10 +1,16 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
-import { InvalidArgumentError, requireKnownOptions, shortId, toError } from '@mosaik/primitives';
+import {
+  checkedPredicate,
+  InvalidArgumentError,
+  requireKnownOptions,
+  shortId,
+  toError,
+} from '@mosaik/primitives';
 import { ListenError } from '@mosaik/transport';
 import type { Network } from '../network.ts';
 import { ProcessMetrics } from './process-metrics.ts';
-import { problemsOf } from './readiness.ts';
+import { problemsOf, problemsOfProgram } from './readiness.ts';
 import { prometheusText } from './text.ts';
 
 const DEFAULT_LISTEN = '127.0.0.1:9464';
@@ -54,7 +60,8 @@ export async function servePrometheus(
   options: PrometheusOptions = {},
 ): Promise<PrometheusServer> {
   requireKnownOptions(options, { listen: true, readyIf: true });
-  const { listen = DEFAULT_LISTEN, readyIf = () => true } = options;
+  const { listen = DEFAULT_LISTEN } = options;
+  const readyIf = checkedPredicate<void>('readyIf', options.readyIf);
   const { host, port } = parseListen(listen);
   const processMetrics = new ProcessMetrics();
   const labels = { network: node.name, peer: shortId(node.local.peerId) };
@@ -65,7 +72,7 @@ export async function servePrometheus(
     }),
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
-      const problems = [...problemsOf(node), ...(readyIf() ? [] : ['the program is not ready (readyIf)'])];
+      const problems = [...problemsOf(node), ...problemsOfProgram(readyIf)];
       return problems.length === 0
         ? { status: 200, text: 'ready\n' }
         : { status: 503, text: `${problems.join('\n')}\n` };

@@ -126,12 +126,21 @@ export class Dialler {
 
   /**
    * Connects to a peer at its known addresses. If this node can dial none of them, its relays connect to the peer. A browser needs this for
-   * nodes that do not accept WebSockets.
+   * nodes that do not accept WebSockets. A connection that the peer makes in the meantime ends the wait, too.
    */
   dial(peer: PeerId, signal: AbortSignal | undefined): Promise<Libp2pConnection> {
-    const { relays = [] } = this.#options.reachability.current;
+    const { members, reachability } = this.#options;
+    const { relays = [] } = reachability.current;
     const atRelays = relays.map((relay) => relayedAddress(relay, peer));
-    return this.#dialAt(peer, signal, (known) => (known.length > 0 ? known : atRelays));
+    return new Promise((resolve, reject) => {
+      const unsubscribe = members.connections.subscribe((all) => {
+        const raw = all.has(peer) && members.connectionTo(peer);
+        if (raw) resolve(raw);
+      });
+      void this.#dialAt(peer, signal, (known) => (known.length > 0 ? known : atRelays))
+        .then(resolve, reject)
+        .finally(unsubscribe);
+    });
   }
 
   /** @param choose Returns the addresses to dial, given those that are known at the start of an attempt. */

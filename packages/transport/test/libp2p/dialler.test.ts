@@ -1,4 +1,4 @@
-import { createScope, type PeerId } from '@mosaik/primitives';
+import { createScope, createWatch, type PeerId } from '@mosaik/primitives';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { expect, it } from 'vitest';
 import { Dialler } from '../../src/libp2p/dialler.ts';
@@ -16,7 +16,9 @@ function start(addresses: readonly string[]) {
     dialled.push(`${address}`.replace(/\/p2p\/[^/]+$/, ''));
     return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
   };
+  const connections = createWatch<ReadonlyMap<PeerId, object>>(new Map());
   const dialler = new Dialler({
+    members: { connections, connectionTo: (id: PeerId) => connections.value.get(id) },
     scope: createScope({ runtime, name: 'test', onError: () => {} }),
     node: { getConnections: () => [], services: { addresses: { dial, own: () => [] } } },
     relayed: { dial },
@@ -44,8 +46,18 @@ function start(addresses: readonly string[]) {
     expect(dialled.splice(0)).toHaveLength(32);
     dialler.addresses.report(peer, addresses);
   };
-  return { runtime, dialler, dialled, dialFor, useUpLimit };
+  return { runtime, connections, dialler, dialled, dialFor, useUpLimit };
 }
+
+it('a dial to a silent address resolves as soon as the peer has connected itself', async () => {
+  const { dialler, connections } = start([FIRST]);
+  const dialling = dialler.dial(peer, undefined);
+  await settle();
+  const inbound = { direction: 'inbound' };
+  connections.set(new Map([['b'.repeat(64) as PeerId, {}]]));
+  connections.set(new Map([[peer, inbound]]));
+  expect(await dialling).toBe(inbound);
+});
 
 it('overlapping dials use a new address of the peer after one timeout', async () => {
   const { dialler, dialled, dialFor } = start([FIRST]);

@@ -2,6 +2,7 @@ import { createDiscovery, type Discovery, type Finder, mdns as findByMulticast }
 import { createFunctions } from '@mosaik/functions';
 import {
   AbortedError,
+  ClosedError,
   checkedPredicate,
   createLog,
   InvalidArgumentError,
@@ -106,19 +107,6 @@ function assemble(parts: {
   closers.unshift(async () => inspection[Symbol.dispose]());
   const joining = new Joining(runtime, discovery);
   closers.unshift(async () => joining[Symbol.dispose]());
-  let closing: Promise<void> | undefined;
-  const close = async (waiting: WaitOptions = {}): Promise<void> => {
-    requireWaitOptions(waiting);
-    options.signal?.removeEventListener('abort', onAbort);
-    // A group that is already closing also has to observe this signal.
-    if (closing !== undefined && waiting.signal !== undefined) groups.close(waiting).catch(() => {});
-    ignoreClosedErrors(runtime);
-    closing ??= closeAll(closers, waiting);
-    await closing;
-  };
-  const onAbort = (): void =>
-    void close().catch((error: Error) => log.alert('closing failed: %s', error.message));
-  options.signal?.addEventListener('abort', onAbort, { once: true });
   return {
     name,
     id: transport.local.network,
@@ -135,9 +123,32 @@ function assemble(parts: {
     metrics: transport.metrics,
     why: () => explainNode(transport, discovery),
     when: () => ({ joined: () => joining.joined }),
-    close,
-    [Symbol.asyncDispose]: () => close(),
+    ...closable(closers, { runtime, groups }, options.signal),
   };
+}
+
+/** Returns the members that close a node. `signal` closes it, too. */
+function closable(
+  closers: Closers,
+  { runtime, groups }: Pick<Network, 'runtime' | 'groups'>,
+  signal: AbortSignal | undefined,
+): Pick<Network, 'close' | 'closed' | typeof Symbol.asyncDispose> {
+  const closed = new AbortController();
+  let closing: Promise<void> | undefined;
+  const close = async (waiting: WaitOptions = {}): Promise<void> => {
+    requireWaitOptions(waiting);
+    signal?.removeEventListener('abort', onAbort);
+    // A group that is already closing also has to observe this signal.
+    if (closing !== undefined && waiting.signal !== undefined) groups.close(waiting).catch(() => {});
+    ignoreClosedErrors(runtime);
+    closing ??= closeAll(closers, waiting);
+    closed.abort(new ClosedError('the node is closed'));
+    await closing;
+  };
+  const onAbort = (): void =>
+    void close().catch((error: Error) => log.alert('closing failed: %s', error.message));
+  signal?.addEventListener('abort', onAbort, { once: true });
+  return { close, closed: closed.signal, [Symbol.asyncDispose]: () => close() };
 }
 
 /** Combines the signal of the caller with the signals of the process. Their handler is removed last, after all parts have closed. */

@@ -130,6 +130,8 @@ export interface Network extends AsyncDisposable {
   readonly runtime: Runtime;
   /** Counters and gauges of this node. */
   readonly metrics: Metrics;
+  /** Fires when the node begins to close, also after a signal of the process with `handleSignals`. */
+  readonly closed: AbortSignal;
   /** Returns the first problem that keeps this node from working in its network, with a remedy. Streams and groups have their own `why()`. */
   why(): NodeReason;
   /** Conditions to wait for, such as `await node.when().joined()`. */

@@ -70,6 +70,16 @@ it('serves metrics of all parts, and whether the node is ready', async () => {
   expect((await get(`${server.url}/other`)).status).toBe(404);
 });
 
+it('a node is not ready from the moment when it begins to close', async () => {
+  const node = await Network.create('watched', { listen });
+  await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
+  expect(node.closed.aborted).toBe(false);
+  const closing = node.close();
+  expect(node.closed.reason).toMatchObject({ name: 'ClosedError' });
+  expect(await get(`${server.url}/readyz`)).toEqual({ status: 503, text: 'the node is closing\n' });
+  await closing;
+});
+
 /** The metric of each number in `stats`. */
 const METRICS = {
   discovery: {

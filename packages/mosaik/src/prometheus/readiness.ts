@@ -10,6 +10,7 @@ const WORKING: ReadonlySet<string> = new Set(['ok', 'reverted', 'version', 'migr
  * entries.
  */
 export function problemsOf(node: Network): readonly string[] {
+  if (node.closed.aborted) return ['the node is closing'];
   const { code, text } = node.why();
   const problems = code === 'clock' || isHealthy(node.transport, node.discovery) ? [] : [text];
   for (const [id, group] of node.groups.joined) {

@@ -5,7 +5,7 @@ import { type LogStore, memory } from '../src/index.ts';
 import { LogStorageError } from '../src/log/errors.ts';
 import type { StoreLog } from '../src/log/log-storage.ts';
 import { LogDisk } from './simulated-disk.ts';
-import { inWorld, startNodes, takeToMark } from './support/cluster.ts';
+import { dataIn, inWorld, startNodes, takeToMark } from './support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
@@ -98,3 +98,46 @@ it('a replica reports once that it cannot remove old data', () => {
     expect(alerts).toEqual([expect.stringMatching(/cannot remove old data .*an I\/O error/)]);
   });
 });
+
+it('a mirror and a replay do not skip data that is unreadable for three seconds', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const alerts = collectAlerts();
+    const { node, mirror } = await startNodes(world, 'node', 'mirror');
+    const disk = new LogDisk();
+    const retained = await node.store.retain(Numbers, { storage: disk.mount(node.host.runtime) });
+    await node.streams.producer(Numbers).sendMany([1, 2, 3]);
+    await retained.close();
+    const storage = disk.mount(node.host.runtime);
+    const openOwn = storage.openOwn.bind(storage);
+    const untilMs = world.now + 3_000;
+    storage.openOwn = async (...identity) => {
+      const log = await openOwn(...identity);
+      const read = log.read.bind(log);
+      const error = new LogStorageError('damaged', 'an I/O error', { damaged: { first: 0, next: 3 } });
+      log.read = (...range) => (world.now < untilMs ? Promise.reject(error) : read(...range));
+      return log;
+    };
+    await node.store.retain(Numbers, { storage });
+    const copy = await mirror.store.retain(Numbers, { storage: memory(), mirror: true });
+    expect(dataIn(await takeToMark(node.store.replay(Numbers)))).toEqual([1, 2, 3]);
+    await world.until(() => copy.stats.datums === 3, { withinMs: 20_000 });
+    expect(copy.stats.gaps).toBe(0);
+    expect(alerts).toEqual([expect.stringContaining('cannot read')]);
+  }));
+
+it('why() of a retained stream and of its producer name a disk that has not answered for five seconds', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const stalled = Promise.withResolvers<void>();
+    const storage = withFaults(memory(), { append: () => stalled.promise });
+    const retained = await node.store.retain(Numbers, { storage });
+    const producer = node.streams.producer(Numbers);
+    await world.sleep(10_000);
+    const sent = producer.send(1).catch(() => {});
+    await world.sleep(4_000);
+    expect(retained.why().isOnline).toBe(true);
+    await world.sleep(2_000);
+    for (const part of [retained, producer]) expect(part.why().text).toContain('waits for its disk');
+    stalled.reject(new Error('an I/O error'));
+    await sent;
+  }));

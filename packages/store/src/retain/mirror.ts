@@ -7,6 +7,7 @@ import {
   sleep,
   toError,
 } from '@mosaik/primitives';
+import { OffsetAheadError } from '../errors.ts';
 import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
@@ -31,6 +32,9 @@ const CLOCK_MIN_MS = 1_000;
 const REOPEN_AFTER_MS = 1_000;
 /** Time without a failed copy after which the next failure causes an alert again. */
 const ALERT_AGAIN_MS = 60_000;
+
+const RESTORED =
+  'the producer has less data than this mirror, so its files are an old copy. Stop it, and start it without them';
 
 export interface MirrorOptions {
   readonly scope: Scope;
@@ -171,7 +175,7 @@ export class Mirror {
     }
   }
 
-  #reportFailure(producer: PeerId, { message }: Error): void {
+  #reportFailure(producer: PeerId, { message }: Pick<Error, 'message'>): void {
     const { scope, log, name } = this.#options;
     if (scope.isClosing) return;
     const nowMs = scope.runtime.now();
@@ -221,7 +225,12 @@ export class Mirror {
     const { newestMs, next } = opened.extent;
     const offers = replicas.offersOf(identity.producer, identity.log).map(({ offer }) => offer);
     const own = scope.child(`log ${shortId(identity.producer)} ${identity.log}`);
-    const log = new ServedLog(opened, { isOwn: false, retention, tails: this.#options.tails });
+    const log = new ServedLog(opened, {
+      runtime: own.runtime,
+      isOwn: false,
+      retention,
+      tails: this.#options.tails,
+    });
     own.onClose(() => log.close());
     const clock = newestMs === 0 ? this.#clock : undefined;
     const trimmer = new Trimmer(log, retention, {
@@ -240,7 +249,10 @@ export class Mirror {
       onRetained,
       onGap,
       onFailed: (error) => {
-        this.#reportFailure(identity.producer, error);
+        this.#reportFailure(
+          identity.producer,
+          error instanceof OffsetAheadError ? { message: RESTORED } : error,
+        );
         this.#beginAgain(identity, copy);
       },
       onMisbehaviour,

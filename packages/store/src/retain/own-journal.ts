@@ -32,7 +32,7 @@ export class OwnJournal implements Journal {
   }
 
   get obstacle(): string | undefined {
-    return this.#log.replication?.obstacle;
+    return this.#log.stall ?? this.#log.replication?.obstacle;
   }
 
   append(block: Block): Promise<void> | undefined {

@@ -162,8 +162,8 @@ export class RetainedNode extends Closable implements Retained, Served {
     const facts = { logs: logs.length, mirrorsNeeded: needed, mirrorsConnected: connected };
     if (failure !== undefined)
       return { isOnline: false, text: `cannot store data: ${failure.message}`, facts };
-    const uncopied = this.#mirror?.obstacle;
-    if (uncopied !== undefined) return { isOnline: false, text: uncopied, facts };
+    const problem = logs.find(({ stall }) => stall)?.stall ?? this.#mirror?.obstacle;
+    if (problem !== undefined) return { isOnline: false, text: problem, facts };
     const obstacle = replication?.obstacle;
     if (obstacle !== undefined) return { isOnline: connected >= needed, text: obstacle, facts };
     const stored = `stores ${plural(logs.length, 'log')}`;
@@ -180,6 +180,7 @@ export class RetainedNode extends Closable implements Retained, Served {
     const { settings } = this;
     const storage = await this.#openStorage();
     const log = new ServedLog(storage, {
+      runtime: this.#scope.runtime,
       isOwn: true,
       openedAtMs: this.#scope.runtime.now(),
       retention: settings.retention,

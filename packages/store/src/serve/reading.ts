@@ -90,6 +90,7 @@ class Pass {
 
   async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
     const { log, link, onSent, budget } = this.#reading;
+    log.markReadable(this.#position);
     let count = 0;
     for (const block of blocks) {
       if (++count % BLOCKS_PER_ITEM === 0) await budget.admit();
@@ -106,9 +107,15 @@ class Pass {
     }
   }
 
-  /** Reports a damaged range as missing here. The reader may get it from another replica. */
+  /**
+   * Reports a damaged range as missing here. The reader may get it from another replica.
+   *
+   * @throws {LogStorageError} when the error may still pass. The reader then tries again, because it never returns to a gap.
+   */
   async skip({ next }: DamagedRange, onDamaged: Reading['onDamaged'], signal: AbortSignal): Promise<void> {
     onDamaged({ first: this.#position, next });
+    if (!this.#reading.log.markUnreadable(this.#position))
+      throw new LogStorageError('io', `nothing can be read from ${this.#position} on`);
     this.#position = next;
     await this.#reading.link.sendEncoded(encodeSkipped(next), { signal });
   }

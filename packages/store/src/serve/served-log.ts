@@ -1,10 +1,25 @@
-import { invariant, toError, type WaitOptions, waitFor } from '@mosaik/primitives';
+import {
+  durationText,
+  invariant,
+  type Runtime,
+  setNewest,
+  toError,
+  type WaitOptions,
+  waitFor,
+} from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { LogExtent, LogIdentity, RetainedBlock, Retention, StoreLog } from '../log/log-storage.ts';
 import type { Replication } from './replication.ts';
 import { Tail, type TailBudget } from './tail.ts';
 
+/** Time for which data must be unreadable before it counts as damaged, in ms. SQLite reports a passing I/O error as damage, too. */
+const DAMAGED_AFTER_MS = 5_000;
+const UNREADABLE_MAX = 1_024;
+/** Time without a finished write after which the disk counts as stalled, in ms. */
+const STALLED_AFTER_MS = 5_000;
+
 interface ServedLogOptions {
+  readonly runtime: Pick<Runtime, 'now'>;
   /** Whether this node currently produces the log. */
   readonly isOwn: boolean;
   /** Monotonic time at which this node began to produce the log. */
@@ -27,6 +42,7 @@ export class ServedLog {
   /** Whether this node currently produces the log. */
   readonly isOwn: boolean;
   readonly replication: Replication | undefined;
+  readonly #runtime: ServedLogOptions['runtime'];
   readonly #retention: Retention;
   readonly #onFailed: () => void;
   readonly #tail: Tail;
@@ -34,6 +50,10 @@ export class ServedLog {
   readonly #waiting = new Set<() => void>();
   /** Size of the blocks that were given to the storage and are not durable yet. */
   #pendingBytes = 0;
+  /** Monotonic time since which the storage has pending blocks and has finished none. */
+  #pendingSinceMs = 0;
+  /** Monotonic times since which reads at these offsets have failed. */
+  readonly #unreadable = new Map<Sequence, number>();
   #takenNext: Sequence;
   #shownNext: Sequence;
   #failure: Error | undefined;
@@ -41,6 +61,7 @@ export class ServedLog {
   constructor(storage: StoreLog, options: ServedLogOptions) {
     const { isOwn, retention, tails, replication, onFailed = () => {} } = options;
     this.#tail = new Tail(tails);
+    this.#runtime = options.runtime;
     this.#storage = storage;
     this.isOwn = isOwn;
     this.#opened = { atMs: options.openedAtMs ?? Number.NEGATIVE_INFINITY, next: storage.extent.next };
@@ -81,6 +102,25 @@ export class ServedLog {
     return this.#failure;
   }
 
+  /** Explains that the disk does not finish writes. Undefined if it does. */
+  get stall(): string | undefined {
+    const waitMs = this.#runtime.now() - this.#pendingSinceMs;
+    if (this.#pendingBytes === 0 || waitMs < STALLED_AFTER_MS) return undefined;
+    return `waits for its disk, which has finished no write for ${durationText(waitMs)}`;
+  }
+
+  /** Records that the data at an offset cannot be read. Returns whether this has lasted so long that readers should skip it. */
+  markUnreadable(position: Sequence): boolean {
+    const nowMs = this.#runtime.now();
+    const sinceMs = this.#unreadable.get(position) ?? nowMs;
+    setNewest(this.#unreadable, position, sinceMs, UNREADABLE_MAX);
+    return nowMs - sinceMs >= DAMAGED_AFTER_MS;
+  }
+
+  markReadable(position: Sequence): void {
+    this.#unreadable.delete(position);
+  }
+
   /** Returns the offset at which this node began to produce the log, if that was after a monotonic time. */
   startIfAfter(atMs: number): Sequence | undefined {
     return this.#opened.atMs > atMs ? this.#opened.next : undefined;
@@ -95,10 +135,12 @@ export class ServedLog {
       this.#show(block);
       return undefined;
     }
+    if (this.#pendingBytes === 0) this.#pendingSinceMs = this.#runtime.now();
     this.#pendingBytes += block.bytes.length;
     return pending.then(
       () => {
         this.#pendingBytes -= block.bytes.length;
+        if (this.#pendingBytes > 0) this.#pendingSinceMs = this.#runtime.now();
         this.#show(block);
       },
       (thrown) => {

@@ -186,7 +186,7 @@ export class LogServer {
     const { log, link } = reading;
     const { onSent, onUnreadable } = this.#options;
     const onDamaged = ({ first, next }: DamagedRange): void =>
-      onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged`);
+      onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged, or the disk fails`);
     try {
       await Promise.all([
         serveReading({ ...reading, onSent, onDamaged }, signal),

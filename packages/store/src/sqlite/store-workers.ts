@@ -144,7 +144,7 @@ export class StoreWorkers {
   #startReader(): ReturnType<typeof readers.acquire> {
     if (this.#reader !== undefined && !this.#reader.client.hasFailed) return this.#reader;
     this.#reader = readers.acquire();
-    // If opening fails, the following requests fail, too.
+    // If the thread dies, the following requests fail, too.
     this.read('open', this.#path).catch(() => {});
     return this.#reader;
   }

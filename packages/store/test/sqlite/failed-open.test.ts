@@ -1,8 +1,8 @@
-import { readdirSync, readlinkSync, symlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
 import { createPlace } from './place.ts';
-import { STREAM } from './programs/ledger.ts';
+import { blockAt, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
 
 /** Each write to this device fails with ENOSPC. */
 const FULL = '/dev/full';
@@ -39,4 +39,14 @@ it('a store whose snapshots cannot be read does not stay locked', async () => {
   await expect(place.open().list(STREAM)).rejects.toThrow('chunks');
   rename('hidden', 'chunks');
   expect(await place.open().list(STREAM)).toEqual([]);
+});
+
+it('a log can be read after its first read could not open the file', async () => {
+  await using place = createPlace();
+  const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
+  await log.append(blockAt(0, 10));
+  renameSync(place.path, `${place.path}.away`);
+  await expect(log.read(0, 1_000)).rejects.toMatchObject({ code: 'ERR_LOG_IO' });
+  renameSync(`${place.path}.away`, place.path);
+  expect(await log.read(0, 1_000)).toMatchObject([{ first: 0, next: 10 }]);
 });

@@ -21,6 +21,8 @@ interface OpenStore {
 
 type ReaderWork = ForStore<WorkerCall<ReaderMethods>>;
 
+/** A store is opened by its first read, and by the next one if that fails. */
+const paths = new Map<number, string>();
 const stores = new Map<number, OpenStore>();
 
 serve<ReaderWork, unknown, StoreFailure>((requests, reply) => {
@@ -51,7 +53,7 @@ export interface ReaderMethods {
 
 function methodsOf(store: number): ReaderMethods {
   return {
-    open: (path) => void stores.set(store, open(path)),
+    open: (path) => void paths.set(store, path),
     read: (log, end, from, maxBytes) =>
       readLog(store, log, (reader, record) => reader.read({ record, end }, from, maxBytes)),
     offsetAt: (log, end, timeMs) =>
@@ -66,6 +68,7 @@ function methodsOf(store: number): ReaderMethods {
     close() {
       const opened = stores.get(store);
       stores.delete(store);
+      paths.delete(store);
       opened?.database.close();
     },
   };
@@ -84,8 +87,10 @@ function open(path: string): OpenStore {
 
 /** Reads in a transaction, so that all parts of an answer are consistent. */
 function inTransaction<T>(store: number, read: (opened: OpenStore) => T): T {
-  const opened = stores.get(store);
-  invariant(opened !== undefined, 'the reader is opened first');
+  const path = paths.get(store);
+  invariant(path !== undefined, 'the reader is opened first');
+  const opened = stores.get(store) ?? open(path);
+  stores.set(store, opened);
   opened.database.exec('BEGIN');
   try {
     return read(opened);

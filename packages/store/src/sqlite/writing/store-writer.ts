@@ -138,13 +138,19 @@ export class StoreWriter {
     if (method === 'open') return failure;
     // A checkpoint may allow the write-ahead log to be restarted, and free pages of the database.
     if (failure.kind === 'full') this.#bytesToCheckpoint = this.#checkpointBytes;
-    if (failure.kind === 'io' || (method === 'append' && failure.kind !== 'full')) this.#broken = failure;
+    if (failure.kind === 'io' || (method === 'append' && failure.kind !== 'full')) this.#break(failure);
     try {
       this.#opened?.rollBack();
     } catch (second) {
-      this.#broken = failureOf(second);
+      this.#break(failureOf(second));
     }
-    return failure;
+    return this.#broken ?? failure;
+  }
+
+  #break(failure: StoreFailure): void {
+    const remedy =
+      'Nothing more is written to this file. Check the disk and its free space, and restart the process';
+    this.#broken = { ...failure, detail: `${failure.detail}. ${remedy}` };
   }
 
   #sweep(): boolean {
@@ -171,7 +177,7 @@ export class StoreWriter {
       const failure = failureOf(thrown);
       // The write-ahead log contains all data. It grows until the disk has room or the readers release it.
       if (failure.kind === 'full') this.#bytesToCheckpoint = this.#checkpointBytes;
-      else if (failure.kind !== 'locked') this.#broken = failure;
+      else if (failure.kind !== 'locked') this.#break(failure);
     }
   }
 

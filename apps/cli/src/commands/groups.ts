@@ -24,7 +24,8 @@ function groupsText({ groups: views }: Topology): string {
 function rowOf(view: GroupView): string[] {
   const reports = view.members.flatMap(({ report }) => report ?? []);
   const lags = view.members.flatMap(({ lag }) => lag ?? []);
-  const trouble = reports.find(({ reason }) => reason !== 'ok');
+  // A group that works has a remedy if a voter is missing.
+  const trouble = reports.find(({ reason }) => reason !== 'ok') ?? reports.find(({ remedy }) => remedy);
   const durabilities = [...new Set(reports.map(({ durability }) => durability))];
   return [
     safeText(view.name),

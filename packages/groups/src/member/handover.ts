@@ -57,6 +57,19 @@ export function reportFailedHandover(member: MemberContext, sinceMs: number): vo
   );
 }
 
+/** Prints an alert if a member that was asked to leave for good keeps its vote, and other voters stay or return. */
+export function reportKeptVote(member: MemberContext): void {
+  const { incarnation, peers } = member;
+  if (!votersOf(member).some((id) => id === incarnation?.member)) return;
+  const staysOrReturns = (id: MemberId): boolean =>
+    !(peers.isLeaving(id) && voterState(member, id).isEphemeral);
+  if (!votersOf(member).some((id) => id !== incarnation?.member && staysOrReturns(id))) return;
+  log.alert(
+    '%s was closed for good, but keeps its vote, so the group tolerates fewer failures. Remedy: keep its file, start it again while the other voters run, and close it for good once more',
+    member.label,
+  );
+}
+
 /** Returns the members for which {@link awaitsReconnect} holds. */
 function reconnecting(member: MemberContext): readonly MemberId[] {
   const { incarnation, works, peers, runtime, options } = member;

@@ -17,7 +17,7 @@ import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
 import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
-import { awaitsNewcomer, awaitsReconnect } from './handover.ts';
+import { awaitsNewcomer, awaitsReconnect, reportKeptVote } from './handover.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
 import { LogReplacement } from './log-replacement.ts';
@@ -334,6 +334,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       const { leaves } = this.options;
       if (leaves.spendItems() !== undefined) await leaves.admit();
     }
+    if (forGood && this.#leaving?.isReleased !== true) reportKeptVote(this);
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');
     this.lineages.claim[Symbol.dispose]();

@@ -1,7 +1,8 @@
+import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, type Node, type NodeOptions, startNode } from './cluster.ts';
 
@@ -142,4 +143,42 @@ describe.each([
       }),
     ),
   );
+});
+
+describe('a voter that closes for good', () => {
+  async function alertsOf(end: (nodes: readonly [Node, Node, Node]) => Promise<unknown>): Promise<string[]> {
+    const alerts: string[] = [];
+    await inWorld({ seed: 1 }, async (world) => {
+      onTestFinished(setLogSink(({ message }) => void alerts.push(message)));
+      const start = (name: string): Promise<Node> => join(world, name, onDisk(world, name));
+      const nodes = [await start('n0'), await start('n1'), await start('n2')] as const;
+      await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+      await end(nodes);
+    });
+    return alerts.filter((alert) => alert.includes('keeps its vote'));
+  }
+
+  it.each([1, 2])(
+    'prints an alert if it keeps its vote, because %i of three voters have stopped',
+    async (stopped) => {
+      const alerts = await alertsOf(async ([leaving, ...others]) => {
+        for (const { group } of others.slice(0, stopped)) await group.close();
+        await leaving.group.close({ forGood: true });
+      });
+      expect(alerts).toHaveLength(1);
+    },
+  );
+
+  it('prints no alert if the voters leave one after the other', async () => {
+    const alerts = await alertsOf(async (nodes) => {
+      for (const { group } of nodes) await group.close({ forGood: true });
+    });
+    expect(alerts).toEqual([]);
+  });
+
+  it('prints no alert if all voters leave together', async () => {
+    const closeAll = (nodes: readonly Node[]) =>
+      Promise.all(nodes.map(({ group }) => group.close({ forGood: true })));
+    expect(await alertsOf(closeAll)).toEqual([]);
+  });
 });

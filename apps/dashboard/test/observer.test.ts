@@ -264,3 +264,28 @@ it('does not keep a queue in memory from starting again if its programs end one 
     void (await two.queues.open(Emails, { waitForState: false })).add('d').catch(() => {});
     await until(() => waiting === 1);
   }));
+
+it('reports a collection whose last member has failed, but not one that was closed', () =>
+  observed({}, async ({ world, one, shown, until }) => {
+    const three = await Network.create('demo', {
+      transport: world.host('three').transport(),
+      bootstrap: ['sim://one'],
+    });
+    await three.collections.open(map<number>('scores'));
+    const closed = await one.collections.open(map<number>('closed'));
+    const names = (): string[] =>
+      shown()
+        .groups.map(({ name }) => name)
+        .sort();
+    await until(() => names().join() === 'closed,scores');
+    await closed.close();
+    world.hosts.find(({ name }) => name === 'three')?.crash();
+    await until(() => shown().peers.length === 2);
+    await world.sleep(60_000);
+    expect(shown().groups).toMatchObject([{ name: 'scores', members: [] }]);
+    expect(shown().problems).toMatchObject([
+      { severity: 'error', reason: expect.stringContaining('last member') },
+    ]);
+    await world.sleep(10 * 60_000);
+    expect(shown()).toMatchObject({ groups: [], problems: [] });
+  }));

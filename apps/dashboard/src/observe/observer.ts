@@ -1,6 +1,7 @@
 import { type Network, type PeerId, queue, stream } from 'mosaik';
 import { createLog, createScope, type Scope, sleep, withTimeout } from 'mosaik/primitives';
 import type { JobQueue } from 'mosaik/queues';
+import { FailedGroups } from './failed-groups.ts';
 import { History } from './history.ts';
 import { Inspector } from './inspector.ts';
 import type { Patch } from './patch.ts';
@@ -34,6 +35,7 @@ export class Observer implements Source, AsyncDisposable {
   readonly #scope: Scope;
   readonly #inspector: Inspector;
   readonly #history = new History(HISTORY_MS);
+  readonly #failedGroups = new FailedGroups();
   readonly #watchers = new Set<(patch: Patch) => void>();
   /** Peers that have failed since the last snapshot. */
   readonly #failed = new Set<PeerId>();
@@ -59,7 +61,7 @@ export class Observer implements Source, AsyncDisposable {
     this.#scope.spawn('inspect', async (signal) => {
       while (!signal.aborted) {
         await this.#inspector.run(signal);
-        const snapshot = snapshotOf(this.#inspector.nodes, network, this.#failed);
+        const snapshot = this.#failedGroups.addTo(snapshotOf(this.#inspector.nodes, network, this.#failed));
         const isIsolated = snapshot.peers.length === 0 && this.#hasLastFailed;
         const patch = this.#history.add(
           isIsolated ? { ...snapshot, problems: [isolationOf(this.info.self)] } : snapshot,

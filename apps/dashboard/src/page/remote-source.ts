@@ -3,6 +3,9 @@ import type { Patch } from '../observe/patch.ts';
 import type { QueueReport } from '../observe/queue-state.ts';
 import type { LiveData, NetworkInfo, Source } from '../observe/source.ts';
 
+/** Time without an event after which the server counts as disconnected, in ms. A stopped process or tunnel leaves its connections open. */
+const SILENCE_MS = 8_000;
+
 /** A source on the server that has served this page. */
 export class RemoteSource implements Source {
   readonly info: NetworkInfo;
@@ -49,9 +52,32 @@ function listen<Message>(
   onMessage: (message: Message) => void,
   onConnection?: (isConnected: boolean) => void,
 ): Disposable {
-  const events = new EventSource(path);
-  events.onmessage = ({ data }: MessageEvent<string>) => onMessage(JSON.parse(data) as Message);
-  events.onopen = () => onConnection?.(true);
-  events.onerror = () => onConnection?.(false);
-  return { [Symbol.dispose]: () => events.close() };
+  let events: EventSource;
+  let silence: number | undefined;
+  const onAlive = (): void => {
+    window.clearTimeout(silence);
+    silence = window.setTimeout(() => {
+      events.close();
+      onConnection?.(false);
+      open();
+    }, SILENCE_MS);
+  };
+  const open = (): void => {
+    events = new EventSource(path);
+    events.addEventListener('alive', onAlive);
+    events.onmessage = ({ data }: MessageEvent<string>) => {
+      onAlive();
+      onMessage(JSON.parse(data) as Message);
+    };
+    events.onopen = () => onConnection?.(true);
+    events.onerror = () => onConnection?.(false);
+    onAlive();
+  };
+  open();
+  return {
+    [Symbol.dispose]() {
+      window.clearTimeout(silence);
+      events.close();
+    },
+  };
 }

@@ -2,13 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { PeerId } from 'mosaik';
-import { toError } from 'mosaik/primitives';
+import { createScope, systemRuntime, toError } from 'mosaik/primitives';
 import type { Source } from '../observe/source.ts';
 import { refusalOf, SECURITY_HEADERS } from './access.ts';
 import { DOCUMENT, pageScript } from './page.ts';
 
 /** Reports after which a client is disconnected that does not read them, in bytes. It connects again and gets the current state. */
 const UNREAD_MAX_BYTES = 64 * 1024 * 1024;
+
+/** Interval of the events by which a page knows that this server still runs, in ms. */
+const ALIVE_MS = 2_000;
 
 export interface DashboardOptions {
   /** Port on the loopback interface. Default: any free port. */
@@ -116,7 +119,10 @@ function sendEvents({ response }: Call, start: (report: (value: unknown) => void
     response.write(`data: ${JSON.stringify(value)}\n\n`);
     if (response.writableLength > UNREAD_MAX_BYTES) response.destroy();
   });
-  response.on('close', () => watching[Symbol.dispose]());
+  const scope = createScope({ runtime: systemRuntime, name: 'events', onError: () => response.destroy() });
+  scope.every(ALIVE_MS, () => void response.write('event: alive\ndata:\n\n'));
+  scope.onClose(() => watching[Symbol.dispose]());
+  response.on('close', () => void scope.close());
 }
 
 function portOf(server: Server): number {

@@ -1,5 +1,6 @@
 import type { AllTicketRules } from '@mosaik/discovery';
 import {
+  type GroupId,
   InvalidArgumentError,
   type Metrics,
   type Runtime,
@@ -80,6 +81,8 @@ export type WriteCondition = Omit<CommandCondition, 'in'>;
 
 /** Notifications about a collection, for kinds that run in the background. */
 export interface Live {
+  /** Id of the group that replicates the collection. */
+  readonly group: GroupId;
   /** Fires when the handle or the node is closed. */
   readonly closed: AbortSignal;
   /** Fires before the leases of the handle are ended, because the handle or the node is about to be closed. */

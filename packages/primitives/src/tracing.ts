@@ -21,7 +21,7 @@ const FLAGS_AT = 24;
 export interface SpanOptions {
   /** Role of the span, as in OpenTelemetry. */
   readonly kind: keyof typeof SPAN_KINDS;
-  readonly attributes?: Attributes;
+  readonly attributes?: Attributes | undefined;
   /** Encoded trace context that another node has sent. Default: the active span of this process. */
   readonly parent?: Uint8Array | undefined;
 }

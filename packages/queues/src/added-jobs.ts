@@ -1,6 +1,7 @@
 import type { Version } from '@mosaik/collections';
 import type { NewJob, Writer, Written } from '@mosaik/collections/extension';
 import { CommandRejectedError } from '@mosaik/groups/definitions';
+import { type SpanOptions, shortId, traced } from '@mosaik/primitives';
 import { Batch } from './batch.ts';
 import { sizeOfJobs } from './operation-size.ts';
 import type { Sender } from './ordered-sender.ts';
@@ -17,10 +18,15 @@ export class AddedJobs {
   readonly #writer: Writer;
   readonly #sender: Sender;
   readonly #batch: Batch<readonly NewJob[], Written>;
+  readonly #span: SpanOptions;
 
   constructor(writer: Writer, sender: Sender) {
     this.#sender = sender;
     this.#writer = writer;
+    this.#span = {
+      kind: 'INTERNAL',
+      attributes: writer.live && { 'mosaik.group': shortId(writer.live.group) },
+    };
     this.#batch = new Batch({ writer, send: (calls) => sender.run([{ type: 'addJobsOfCalls', calls }]) });
   }
 
@@ -32,7 +38,10 @@ export class AddedJobs {
       const { version, results } = await this.#sender.run([{ type: 'addJobs', jobs }], { signal });
       return { version, existing: results[0]?.ids };
     }
-    const [{ version, results }, index] = await this.#batch.add(jobs, sizeOfJobs(jobs));
+    // The shared command belongs to no trace, so each call has its own span for it.
+    const [{ version, results }, index] = await traced('commit', this.#span, () =>
+      this.#batch.add(jobs, sizeOfJobs(jobs)),
+    );
     const { ids, full } = results[0]?.calls?.[index] ?? {};
     if (full !== undefined) throw new CommandRejectedError('full', full);
     return { version, existing: ids };

@@ -1,5 +1,5 @@
 import type { Writer } from '@mosaik/collections/extension';
-import type { MosaikError } from '@mosaik/primitives';
+import { type MosaikError, untraced } from '@mosaik/primitives';
 
 /** Approximate size of the items of one command in bytes, which matches the size of a log entry. */
 const BATCH_BYTES = 16 * 1024;
@@ -73,7 +73,7 @@ export class Batch<Item, Result> {
       items,
       bytes: 0,
       result: promise,
-      send: () => void send(items).then(resolve, reject),
+      send: () => void untraced(() => send(items)).then(resolve, reject),
     };
     writer.runtime.yieldTo(() => {
       if (this.#next === collected) this.flush();

@@ -5,7 +5,15 @@ import {
   sendInParts,
   type Writer,
 } from '@mosaik/collections/extension';
-import { createLog, InvalidArgumentError, jitter, type Timer, TurnBudget, toError } from '@mosaik/primitives';
+import {
+  createLog,
+  InvalidArgumentError,
+  jitter,
+  type Timer,
+  TurnBudget,
+  toError,
+  untraced,
+} from '@mosaik/primitives';
 import { Cron } from 'croner';
 
 /** Time after which a node that does not lead computes the next time of a schedule, because the leader may not have the queue open. */
@@ -68,7 +76,7 @@ export class SchedulePlanner {
     const { table } = this.#writer.store as JobStore;
     if (!table.hasUnplanned || this.#timer !== undefined || live === undefined || live.closed.aborted) return;
     const delayMs = live.isLeader ? minDelayMs : jitter(runtime, FALLBACK_MS, 0.5);
-    this.#timer = runtime.setTimer(delayMs, () => void this.#plan());
+    this.#timer = runtime.setTimer(delayMs, () => void untraced(() => this.#plan()));
   }
 
   async #plan(): Promise<void> {

@@ -7,6 +7,7 @@ import {
   type Timer,
   throwIfAborted,
   toError,
+  untraced,
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
@@ -218,7 +219,7 @@ export class LockClaim implements HeldLock {
     const dueMs = sentAtMs + this.#leaseMs / RENEWALS;
     const earlyMs = dueMs % Math.ceil(GRID_SHARE * this.#leaseMs);
     const delayMs = Math.max(0, dueMs - earlyMs - runtime.now());
-    this.#renewal = runtime.setTimer(delayMs, () => void this.#renew(this.signal));
+    this.#renewal = runtime.setTimer(delayMs, () => void untraced(() => this.#renew(this.signal)));
   }
 
   /** Gives the lock up, and releases it at the end of the lease. A late renewal would otherwise keep it unused for another lease. */

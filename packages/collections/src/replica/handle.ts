@@ -219,6 +219,7 @@ class LiveSource implements Writer {
     this.#live ??= {
       closed: AbortSignal.any([this.#closed, replica.closed]),
       closing: AbortSignal.any([this.#closed, replica.closing]),
+      group: replica.group.id,
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },

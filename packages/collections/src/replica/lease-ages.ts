@@ -1,4 +1,4 @@
-import { decodeCbor, encodeCbor, type Timer } from '@mosaik/primitives';
+import { decodeCbor, encodeCbor, type Timer, untraced } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { LEASE_AGES, type Lease } from '../state/lease.ts';
 import type { CollectionsReplica } from './replica.ts';
@@ -110,7 +110,7 @@ export class LeaseAges {
     if (this.#timer !== undefined && nowMs + delayMs >= this.#timerAtMs) return;
     this.#timer?.cancel();
     this.#timerAtMs = nowMs + delayMs;
-    this.#timer = runtime.setTimer(delayMs, () => this.#onDue());
+    this.#timer = runtime.setTimer(delayMs, () => untraced(() => this.#onDue()));
   }
 
   #onDue(): void {

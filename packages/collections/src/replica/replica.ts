@@ -10,6 +10,7 @@ import {
   type Runtime,
   requireWaitOptions,
   type Timer,
+  untraced,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
@@ -250,7 +251,7 @@ export class CollectionsReplica {
 
   /** Runs operations that do not depend on each other, in as many commands as their size requires. */
   executeEach(operations: readonly CommandOperation[]): Promise<void> {
-    return sendInParts(operations, (part) => this.execute({ if: [], do: part }));
+    return untraced(() => sendInParts(operations, (part) => this.execute({ if: [], do: part })));
   }
 
   /** Writes lost or removed entries of this node again, except those that are tied to a closed handle. Never rejects. */

@@ -59,10 +59,7 @@ export class WorkerLease {
     this.id = bytesToHex(writer.runtime.randomBytes(ID_BYTES));
     this.#completed = new Batch({
       writer,
-      send: (jobs) =>
-        untraced(() =>
-          writer.run([{ type: 'completeJobs', worker: this.id, jobs }], { signal: this.signal }),
-        ),
+      send: (jobs) => writer.run([{ type: 'completeJobs', worker: this.id, jobs }], { signal: this.signal }),
     });
   }
 
@@ -129,7 +126,7 @@ export class WorkerLease {
    * Resolves when the lease is renewed or lost. It is lost if the group has removed the worker. Also call this when the capacity has changed.
    */
   renew(): Promise<void> {
-    this.#renewing ??= this.#renew();
+    this.#renewing ??= untraced(() => this.#renew());
     return this.#renewing;
   }
 

@@ -22,6 +22,17 @@ const NO_AUTONAT = 'mosaik has its own check whether a node is reachable';
 /** libp2p has a dial queue, which mosaik uses only for these addresses. */
 const NO_DNSADDR = 'a browser tab cannot look up dnsaddr addresses without a public DNS server';
 
+/** Types of Protocol Buffers that the messages of keys and of Noise do not contain. */
+const UNUSED_NUMBERS = [
+  ...['sint32', 'fixed32', 'sfixed32', 'float', 'double'],
+  ...['int64', 'uint64', 'sint64', 'fixed64', 'sfixed64'].flatMap((type) => [
+    type,
+    `${type}Number`,
+    `${type}String`,
+  ]),
+];
+const NO_NUMBERS = 'a browser tab only encodes keys and the handshake of Noise as Protocol Buffers';
+
 /**
  * Functions of libraries that mosaik does not need, although bundlers cannot prove it. With the modules that only they use, they are a tenth of
  * the code that a browser tab would load.
@@ -109,6 +120,18 @@ const UNUSED: readonly UnusedCode[] = [
     module: 'libp2p/dist/src/content-routing.js',
     names: ['findProviders', 'provide', 'cancelReprovide', 'put', 'get'],
     reason: NO_ROUTERS,
+  },
+  {
+    module: 'protons-runtime/dist/src/utils/reader.js',
+    names: [...UNUSED_NUMBERS, 'readLongVarint', 'readFixed64'],
+    onlyInBrowsers: true,
+    reason: NO_NUMBERS,
+  },
+  {
+    module: 'protons-runtime/dist/src/utils/writer.js',
+    names: UNUSED_NUMBERS,
+    onlyInBrowsers: true,
+    reason: NO_NUMBERS,
   },
   { module: 'libp2p/dist/src/peer-routing.js', names: ['findPeer', 'getClosestPeers'], reason: NO_ROUTERS },
   { module: 'libp2p/dist/src/random-walk.js', names: ['walk', 'startWalk'], reason: NO_ROUTERS },

@@ -53,7 +53,7 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
   }
 }
 
-/** Returns the blocks from `position` on, or the damaged range if it begins there. */
+/** Returns the blocks from `position` on, or the damaged range if it begins there and a second read fails, too. */
 export async function readBlocks(
   log: ServedLog,
   position: Sequence,
@@ -65,7 +65,7 @@ export async function readBlocks(
     } catch (error) {
       const damaged = error instanceof LogStorageError ? error.damaged : undefined;
       if (damaged === undefined || damaged.next <= position) throw error;
-      if (damaged.first <= position) return damaged;
+      if (damaged.first <= position && maxBytes === 1) return damaged;
     }
   }
   throw new LogStorageError('damaged', `nothing can be read from ${position} on`);
@@ -90,13 +90,13 @@ class Pass {
 
   async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
     const { log, link, onSent, budget } = this.#reading;
-    log.markReadable(this.#position);
     let count = 0;
     for (const block of blocks) {
       if (++count % BLOCKS_PER_ITEM === 0) await budget.admit();
       // Data that retention has removed in the meantime is not sent, even if its block still exists.
       const begin = Math.max(block.first, log.extent.first);
       if (begin >= block.next) continue;
+      log.failedReads.succeeded(block);
       void budget.spendItems(block.bytes.length / BYTES_PER_ITEM);
       if (begin > this.#position) await link.sendEncoded(encodeSkipped(begin), { signal });
       if (block.timeMs !== this.#timeMs) await link.sendEncoded(encodeTime(block.timeMs), { signal });
@@ -113,8 +113,9 @@ class Pass {
    * @throws {LogStorageError} when the error may still pass. The reader then tries again, because it never returns to a gap.
    */
   async skip({ next }: DamagedRange, onDamaged: Reading['onDamaged'], signal: AbortSignal): Promise<void> {
-    onDamaged({ first: this.#position, next });
-    if (!this.#reading.log.markUnreadable(this.#position))
+    const range = { first: this.#position, next };
+    onDamaged(range);
+    if (!this.#reading.log.failedReads.add(range))
       throw new LogStorageError('io', `nothing can be read from ${this.#position} on`);
     this.#position = next;
     await this.#reading.link.sendEncoded(encodeSkipped(next), { signal });

@@ -2,19 +2,16 @@ import {
   durationText,
   invariant,
   type Runtime,
-  setNewest,
   toError,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { LogExtent, LogIdentity, RetainedBlock, Retention, StoreLog } from '../log/log-storage.ts';
+import { FailedReads } from './failed-reads.ts';
 import type { Replication } from './replication.ts';
 import { Tail, type TailBudget } from './tail.ts';
 
-/** Time for which data must be unreadable before it counts as damaged, in ms. SQLite reports a passing I/O error as damage, too. */
-const DAMAGED_AFTER_MS = 5_000;
-const UNREADABLE_MAX = 1_024;
 /** Time without a finished write after which the disk counts as stalled, in ms. */
 const STALLED_AFTER_MS = 5_000;
 
@@ -42,6 +39,7 @@ export class ServedLog {
   /** Whether this node currently produces the log. */
   readonly isOwn: boolean;
   readonly replication: Replication | undefined;
+  readonly failedReads: FailedReads;
   readonly #runtime: ServedLogOptions['runtime'];
   readonly #retention: Retention;
   readonly #onFailed: () => void;
@@ -52,8 +50,6 @@ export class ServedLog {
   #pendingBytes = 0;
   /** Monotonic time since which the storage has pending blocks and has finished none. */
   #pendingSinceMs = 0;
-  /** Monotonic times since which reads at these offsets have failed. */
-  readonly #unreadable = new Map<Sequence, number>();
   #takenNext: Sequence;
   #shownNext: Sequence;
   #failure: Error | undefined;
@@ -62,6 +58,7 @@ export class ServedLog {
     const { isOwn, retention, tails, replication, onFailed = () => {} } = options;
     this.#tail = new Tail(tails);
     this.#runtime = options.runtime;
+    this.failedReads = new FailedReads(options.runtime);
     this.#storage = storage;
     this.isOwn = isOwn;
     this.#opened = { atMs: options.openedAtMs ?? Number.NEGATIVE_INFINITY, next: storage.extent.next };
@@ -107,18 +104,6 @@ export class ServedLog {
     const waitMs = this.#runtime.now() - this.#pendingSinceMs;
     if (this.#pendingBytes === 0 || waitMs < STALLED_AFTER_MS) return undefined;
     return `waits for its disk, which has finished no write for ${durationText(waitMs)}`;
-  }
-
-  /** Records that the data at an offset cannot be read. Returns whether this has lasted so long that readers should skip it. */
-  markUnreadable(position: Sequence): boolean {
-    const nowMs = this.#runtime.now();
-    const sinceMs = this.#unreadable.get(position) ?? nowMs;
-    setNewest(this.#unreadable, position, sinceMs, UNREADABLE_MAX);
-    return nowMs - sinceMs >= DAMAGED_AFTER_MS;
-  }
-
-  markReadable(position: Sequence): void {
-    this.#unreadable.delete(position);
   }
 
   /** Returns the offset at which this node began to produce the log, if that was after a monotonic time. */

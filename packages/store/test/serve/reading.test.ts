@@ -11,7 +11,7 @@ it('lets other events run while it sends thousands of small blocks of one read',
   const ending = new AbortController();
   let sent = 0;
   const reading = {
-    log: { extent: { first: 0, next: BLOCKS }, read: async () => blocks, markReadable: () => {} },
+    log: { extent: { first: 0, next: BLOCKS }, read: async () => blocks, failedReads: { succeeded() {} } },
     link: { sendEncoded: async () => {} },
     from: 0 as Sequence,
     account: { links: 1 },

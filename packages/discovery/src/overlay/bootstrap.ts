@@ -202,14 +202,31 @@ export class Bootstrap {
       for await (const text of finder.find(transport.local.rendezvous[0] as UniqueId, {
         runtime,
         signal: until,
-      })) {
-        const address = transport.parseAddress(text);
-        const nodes = await transport.resolve(address, { signal: until });
-        found.push(...(nodes?.toSorted() ?? [address]));
-      }
+      }))
+        found.push(transport.parseAddress(text));
       if (found.length === 0) throw new Error('the name has no addresses');
-      return found;
+      return await this.#resolveAll(found, until);
     });
+  }
+
+  /**
+   * Looks up the hosts that a finder has found. A host whose lookup fails keeps its name. If it were left out, nodes could disagree about the arbiter.
+   *
+   * @throws the error of the first lookup when all have failed.
+   */
+  async #resolveAll(hosts: readonly Address[], signal: AbortSignal): Promise<readonly Address[]> {
+    const { scope, transport } = this.#options;
+    const errors: unknown[] = [];
+    const lookups = hosts.map(async (host) => {
+      const limit = { what: `looking up ${host}`, timeoutMs: LOOKUP_TIMEOUT_MS / 2, signal };
+      const nodes = await withTimeout(scope.runtime, limit, async (until) =>
+        transport.resolve(host, { signal: until }),
+      ).catch((error) => void errors.push(error));
+      return nodes?.toSorted() ?? [host];
+    });
+    const found = await Promise.all(lookups);
+    if (errors.length === hosts.length) throw errors[0];
+    return found.flat();
   }
 
   /** Replaces the host names by the nodes behind them. */

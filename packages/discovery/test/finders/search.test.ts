@@ -85,3 +85,20 @@ it('reunites two networks that have formed separately', async () => {
     await world.until(() => knowEachOther([a, b, c, d]), { withinMs: 10_000 });
   });
 });
+
+it('joins through the one host of a service that can be looked up, among failing, hanging and slow ones', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const member = await startNode(world.host('member'));
+    const resolve = async (address: Address): Promise<readonly Address[]> => {
+      if (address.includes('failing')) throw new Error('no such host');
+      await (address.includes('hanging') ? new Promise(() => {}) : world.sleep(2_000));
+      return [address];
+    };
+    const transport = Object.assign(world.host('new').transport(), { resolve });
+    const service = finderOf(async function* () {
+      for (const host of ['failing', 'hanging', 'member', 'a', 'b', 'c', 'd', 'e']) yield `sim://${host}`;
+    });
+    const discovery = await createDiscovery({ transport, find: [{ ...service, isAuthoritative: true }] });
+    await world.until(() => discovery.catalog.has(member.discovery.me.peer), { withinMs: 9_000 });
+  });
+});

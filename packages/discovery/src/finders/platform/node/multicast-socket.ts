@@ -1,3 +1,5 @@
+import { createSocket as createUdpSocket, type Socket } from 'node:dgram';
+import { networkInterfaces } from 'node:os';
 import type { Address } from '@mosaik/transport';
 import createSocket from 'multicast-dns';
 import type { MulticastMessage, MulticastSocket } from '../../mdns.ts';
@@ -18,7 +20,9 @@ const TTL_S = 120;
 export async function openMulticastSocket(
   onMessage: (message: MulticastMessage) => void,
 ): Promise<MulticastSocket> {
-  const socket = createSocket();
+  const udp = createUdpSocket({ type: 'udp4', reuseAddr: true });
+  const socket = createSocket({ socket: udp });
+  const send = onAllInterfaces(udp);
   await new Promise<void>((resolve, reject) => {
     socket.once('ready', resolve);
     socket.once('error', (error) => {
@@ -42,20 +46,56 @@ export async function openMulticastSocket(
     onMessage({ kind: 'answer', service, addresses: reachable(addresses.slice(0, MAX_ADDRESSES), sender) });
   });
   return {
-    query: (service) => socket.query(service, 'PTR'),
+    query: (service) => send((done) => socket.query([{ name: service, type: 'PTR' }], done)),
     answer: (service, instance, addresses) => {
       const name = `${instance}.${service}`;
       const data = addresses
         .map((address) => `${PREFIX}${address}`)
         .filter((text) => Buffer.byteLength(text) <= MAX_TEXT_BYTES)
         .slice(0, MAX_ADDRESSES);
-      socket.respond({
-        answers: [{ type: 'PTR', name: service, ttl: TTL_S, data: name }],
-        additionals: [{ type: 'TXT', name, ttl: TTL_S, data }],
-      });
+      send((done) =>
+        socket.respond(
+          {
+            answers: [{ type: 'PTR', name: service, ttl: TTL_S, data: name }],
+            additionals: [{ type: 'TXT', name, ttl: TTL_S, data }],
+          },
+          done,
+        ),
+      );
     },
     close: () => socket.destroy(),
   };
+}
+
+/**
+ * Returns a function that sends a message once on each network interface. By default, the system only uses that of the default route. The interface
+ * is an option of the socket, so each message waits for the previous one.
+ */
+function onAllInterfaces(udp: Socket): (send: (done: () => void) => void) => void {
+  let last = Promise.resolve();
+  return (send) => {
+    for (const address of interfaceAddresses())
+      last = last
+        .then(() => {
+          udp.setMulticastInterface(address);
+          return new Promise<void>((resolve) => send(() => resolve()));
+        })
+        // The interface has disappeared, or the socket is closed.
+        .catch(() => {});
+  };
+}
+
+/** Returns one IPv4 address of each network interface, or the loopback address if there are none. */
+function interfaceAddresses(): readonly string[] {
+  try {
+    const addresses = Object.values(networkInterfaces()).flatMap(
+      (own) => own?.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? [],
+    );
+    return addresses.length > 0 ? addresses : ['127.0.0.1'];
+  } catch {
+    // The process has too many open files. The next search sends again.
+    return [];
+  }
 }
 
 /** Returns the addresses at the IP address that the answer came from, as this one is reachable. If there are none, returns all. */

@@ -6,5 +6,8 @@ export class HolePuncher implements Pick<Node.HolePuncher, keyof Node.HolePunche
 
   seenAt(): undefined {}
 
-  async connect(): Promise<undefined> {}
+  /** Rejects, because links would otherwise wait for a direct connection. A peer that dials through a relay cannot know that this node is a tab. */
+  async connect(): Promise<never> {
+    throw new Error('a tab cannot punch holes');
+  }
 }

@@ -8,6 +8,9 @@ const LOOK_EVERY_MS = 10_000;
 /** Maximum number of peers for which the end of their access is remembered. */
 const GRANTS_MAX = 16_384;
 
+/** Time after `recheck` in which the users of a check look at their active peers, in ms. Other peers have to wait for the new result. */
+const REVIEW_MS = 1_000;
+
 /** The reason of a refusal while the first check of a peer's tickets is pending. */
 export const TICKET_PENDING = 'the ticket has not been checked yet';
 
@@ -48,6 +51,8 @@ type TicketStatus =
 /** The last access of a peer. */
 interface Grant {
   readonly untilMs: number;
+  /** Time from which the peer has to wait for the result of a new check, by the monotonic clock. */
+  staleAtMs: number;
   /** End of the access while a newer ticket is being checked. */
   pendingUntilMs: number | undefined;
 }
@@ -99,6 +104,13 @@ export class PeerTicketCheck implements TicketCheck {
     return this.#options.all.some((one) => one.rules === rules);
   }
 
+  /** Handles `recheck`. Without this, an idle peer could use the time of the new check at any later moment. */
+  rechecked(): void {
+    const staleAtMs = this.#options.scope.runtime.now() + REVIEW_MS;
+    for (const grant of this.#grants.values()) grant.staleAtMs = Math.min(grant.staleAtMs, staleAtMs);
+    this.changed();
+  }
+
   /** Schedules a call of `onChange`. Several changes in one turn of the event loop cause one call. */
   changed(): void {
     if (this.#isChanging || this.#isDisposed) return;
@@ -132,6 +144,8 @@ export class PeerTicketCheck implements TicketCheck {
   #whilePending(peer: PeerId, nowMs: number): string | undefined {
     const grant = this.#grants.get(peer);
     if (grant === undefined) return TICKET_PENDING;
+    const isStale = nowMs >= grant.untilMs || this.#options.scope.runtime.now() >= grant.staleAtMs;
+    if (isStale && grant.pendingUntilMs === undefined) return TICKET_PENDING;
     grant.pendingUntilMs ??= Math.min(grant.untilMs, nowMs + ANSWER_MS);
     if (nowMs >= grant.pendingUntilMs) return 'the ticket has not been checked in time';
     this.#wakeAt(grant.pendingUntilMs);
@@ -139,7 +153,12 @@ export class PeerTicketCheck implements TicketCheck {
   }
 
   #grant(peer: PeerId, untilMs: number): void {
-    setNewest(this.#grants, peer, { untilMs, pendingUntilMs: undefined }, GRANTS_MAX);
+    setNewest(
+      this.#grants,
+      peer,
+      { untilMs, staleAtMs: Number.POSITIVE_INFINITY, pendingUntilMs: undefined },
+      GRANTS_MAX,
+    );
   }
 
   #wakeAt(atMs: number): void {

@@ -44,7 +44,7 @@ export class TicketChecks {
         for (const unsubscribe of unsubscribes) unsubscribe?.();
       },
     });
-    const unsubscribes = rules.map(({ rechecks }) => rechecks?.subscribe(() => check.changed()));
+    const unsubscribes = rules.map(({ rechecks }) => rechecks?.subscribe(() => check.rechecked()));
     if (check.isNeeded) this.#checks.add(check);
     return check;
   }

@@ -1,0 +1,49 @@
+import { uniqueId } from '@mosaik/primitives';
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { type PeerInfo, TICKET_PENDING, ticketRules } from '../../src/index.ts';
+import { inWorld, startNode } from '../sim/cluster.ts';
+
+const Pass = uniqueId('test.pass');
+
+/** Starts a node whose rules need two seconds, and a peer that they have accepted. */
+async function start(world: World) {
+  const { discovery } = await startNode(world.host('guard'));
+  const guest = await startNode(world.host('guest'), { bootstrap: ['sim://guard'] });
+  const { peer } = guest.discovery.me;
+  guest.discovery.addTicket({ class: Pass, data: Uint8Array.of(1) });
+  await world.until(() => discovery.catalog.get(peer)?.tickets.length === 1);
+  const state = { isValid: true };
+  const isValid = (): Promise<boolean> => world.sleep(2_000).then(() => state.isValid);
+  const rules = ticketRules({ signature: 'pass/1', class: Pass, isValid });
+  const tickets = discovery.checkTickets([rules], () => {});
+  const refusal = (): string | undefined => tickets.refusalOf(discovery.catalog.get(peer) as PeerInfo);
+  await tickets.settled(peer);
+  expect(refusal()).toBeUndefined();
+  return { state, rules, refusal, settled: () => tickets.settled(peer) };
+}
+
+it.each([true, false])(
+  'after recheck, an idle peer waits for the new result, which is %s',
+  async (isValid) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { state, rules, refusal, settled } = await start(world);
+      state.isValid = isValid;
+      rules.recheck();
+      await world.sleep(15_000);
+      expect(refusal()).toBe(TICKET_PENDING);
+      await settled();
+      expect(refusal() === undefined).toBe(isValid);
+    });
+  },
+);
+
+it('after recheck, an active peer with a valid ticket keeps its access during the new check', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { rules, refusal } = await start(world);
+    rules.recheck();
+    for (let step = 0; step < 10; step++) {
+      expect(refusal()).toBeUndefined();
+      await world.sleep(500);
+    }
+  }));

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Discovery, Ticket } from '@mosaik/discovery';
-import { requireKnownOptions, requirePositive } from '@mosaik/primitives';
+import { InvalidArgumentError, requireKnownOptions, requirePositive, toError } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import { encodeEvidence } from './evidence.ts';
 import { EvidenceServer } from './evidence-server.ts';
@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 
 /** Options of {@link attest}. */
 export interface AttestOptions {
-  /** Lifetime of a ticket, in ms. It is renewed after two thirds of it. Default one hour. */
+  /** Lifetime of a ticket, in ms. It is renewed after two thirds of it. Other nodes fetch one quote in 10 s, so use at least 20 s. Default one hour. */
   readonly lifetimeMs?: number | undefined;
   /**
    * Collateral for this machine, which is sent with the quote: an object, the path of a JSON file, or a function. A file is read, and a function
@@ -71,6 +71,14 @@ export async function attest(
 
 async function currentCollateral(source: AttestOptions['collateral']): Promise<Collateral | undefined> {
   if (source === undefined) return undefined;
-  if (typeof source === 'string') return readCollateral(JSON.parse(await readFile(source, 'utf8')));
+  if (typeof source === 'string') return readCollateral(parseFile(source, await readFile(source, 'utf8')));
   return readCollateral(typeof source === 'function' ? await source() : source);
+}
+
+function parseFile(path: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (thrown) {
+    throw new InvalidArgumentError('collateral', `must be a JSON file (${toError(thrown).message})`, path);
+  }
 }

@@ -107,6 +107,15 @@ function policyOf(options: TdxRulesOptions): Policy {
       'must be a list of accepted images',
       measurements ?? 'nothing',
     );
+  if (!['undefined', 'object', 'function'].includes(typeof collateral))
+    throw new InvalidArgumentError(
+      'collateral',
+      'must be an object, or a function that returns one',
+      collateral,
+      {
+        remedy: 'Read the file, and parse it with JSON.parse',
+      },
+    );
   const { SWHardeningNeeded, ConfigurationNeeded, OutOfDate } = accept;
   requireKnownOptions(accept, { SWHardeningNeeded, ConfigurationNeeded, OutOfDate }, 'accept');
   if (OutOfDate !== undefined && !Number.isFinite(OutOfDate))

@@ -152,6 +152,7 @@ describe('tdxRules', () => {
     [/96 hex digits, got rtmr4/, { measurements: [{ ...IMAGE, rtmr4: IMAGE.mrtd }] }],
     [/accept.OutOfDate must be a time/, { accept: { OutOfDate: true } }],
     [/accept must only contain options that exist, got Revoked/, { accept: { Revoked: true } }],
+    [/collateral must be an object/, { collateral: 'collateral.json' }],
     [/maxLifetimeMs must be a number above 0/, { maxLifetimeMs: 0 }],
     [/must only contain options that exist/, { measurement: [] }],
   ])('reports invalid options: %s', (message, change) => {

@@ -10,7 +10,7 @@ export interface PortForwarder {
   /** Name of the forwarder in `why()` and logs. */
   readonly name: string;
   /**
-   * Forwards a TCP port of the router to the same port of this machine, for at least an hour. It is called again every 30 minutes. Resolves with the
+   * Forwards a TCP port of the router to the same port of this machine, for at least an hour. It is called again every two minutes. Resolves with the
    * router's IP address on the internet.
    */
   forward(port: number, options: PortForwarderOptions): Promise<string>;

@@ -88,7 +88,8 @@ class UpnpRouter implements PortForwardingRouter {
 
   async externalAddress(signal: AbortSignal): Promise<string> {
     const address = fieldIn(await this.#call('GetExternalIPAddress', signal), 'NewExternalIPAddress') ?? '';
-    if (!isIPv4(address)) throw new Error('the router has no address on the internet');
+    if (!isIPv4(address) || address === '0.0.0.0')
+      throw new Error('the router has no address on the internet');
     return address;
   }
 

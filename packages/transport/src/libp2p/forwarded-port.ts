@@ -1,10 +1,10 @@
 import { createLog, type Scope, safeText, sleep, toError, withTimeout } from '@mosaik/primitives';
 import type { PortForwarder } from '../port-forwarder.ts';
 
-/** Interval at which the forwarding is renewed. */
-const RENEW_MS = 30 * 60_000;
+/** Interval at which the forwarding is renewed. It is short, because a router forgets the port when it restarts, and the address of this machine may change. */
+const RENEW_MS = 2 * 60_000;
 /** Delay before another attempt after a failure. */
-const RETRY_MS = 5 * 60_000;
+const RETRY_MS = 60_000;
 const FORWARD_TIMEOUT_MS = 15_000;
 /** A router that does not answer must not delay the end of the process. */
 const REMOVE_TIMEOUT_MS = 3_000;

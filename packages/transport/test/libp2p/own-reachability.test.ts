@@ -102,10 +102,10 @@ describe('a node behind a NAT', () => {
     const { runtime, reachability, confirm } = await setup({ portForwarder });
     reachability.start();
     confirm();
-    await runtime.advance(300_000);
+    await runtime.advance(60_000);
     expect(attempts).toBe(2);
     expect(describeReachability(reachability.current)).toBe('UPnP has failed: error 718');
-    await runtime.advance(290_000);
+    await runtime.advance(50_000);
     expect(lines).toEqual(['UPnP has failed: error 718']);
     await runtime.advance(10_000);
     confirm();

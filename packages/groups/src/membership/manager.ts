@@ -275,13 +275,16 @@ export class MembershipManager {
     const isVoter = replica.status.configuration.configuration.voters.includes(id);
     const bonded = peers.of(id);
     const isBonded = bonded !== undefined && isOurs(id);
+    const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+    // Observers do not wait for their removal. If they stayed, each configuration would list all readers of the last minute.
+    const hasLeft = isEphemeral && peers.isLeaving(id);
     return {
       id,
       isBonded,
       isReplaced: peers.isReplaced(id),
       // The delay applies to the removal of a voter. A learner that leaves must not be promoted in the meantime.
-      isLeaving: isVoter ? this.#mayGo(id) : this.#isToLeave(id),
-      isEphemeral: peers.lastStatusOf(id)?.isEphemeral === true,
+      isLeaving: isVoter ? this.#mayGo(id) : this.#isToLeave(id) || hasLeft,
+      isEphemeral,
       preference: bonded?.status.preference ?? 'normal',
       region: regionOf(peers.peerOf(id)),
       absentTicks: this.#absentTicksOf(id),

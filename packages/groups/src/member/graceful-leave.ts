@@ -1,6 +1,6 @@
 import type { Timer } from '@mosaik/primitives';
 import type { Configuration, ConfigurationInForce, Status } from '@mosaik/raft';
-import { encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
+import { type DecodedRecord, encodeRecord, NONCE_BYTES, nonceText } from '@mosaik/state-machine/applier';
 import { endangersRestart } from '../membership/reconfiguration.ts';
 import type { MemberStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
@@ -17,6 +17,16 @@ import type { Components, LogIncarnation } from './log-incarnation.ts';
 const EXTENSIONS_MAX = 11;
 /** Interval at which the last entry is sent again, in ms, as it may have been lost. */
 const REPEAT_MS = 100;
+/** First half of the nonce of a last entry. */
+const LAST_ENTRY = new TextEncoder().encode('leaving.');
+
+/**
+ * Whether a record is the last entry of a member that leaves. It travels on another link than the status of the member, and may arrive first. A leader must not
+ * accept it then, because it could still promote the member afterwards.
+ */
+export function isLastEntry(record: DecodedRecord): boolean {
+  return record.kind === 'open' && LAST_ENTRY.every((byte, index) => record.nonce[index] === byte);
+}
 
 /**
  * Writes a last entry for a member that leaves, after the member has announced this in its status. Once the entry is applied here, this
@@ -44,6 +54,7 @@ export class GracefulLeave {
     this.#offer = offer;
     this.lastIndex = member.works?.replica.status.lastIndex ?? 0;
     this.#nonce = member.runtime.randomBytes(NONCE_BYTES);
+    this.#nonce.set(LAST_ENTRY);
     this.#unsubscribe = member.changes.subscribe(() => this.#checkRemoval());
     this.#checkRemoval();
     // An observer never becomes a voter.

@@ -8,7 +8,7 @@ import { GroupCode } from '../codes.ts';
 import { decodeGroupMessage, type GroupMessage } from '../wire/messages.ts';
 import type { Acknowledgements } from './acknowledgements.ts';
 import type { MemberContext } from './context.ts';
-import { endsLog } from './graceful-leave.ts';
+import { endsLog, isLastEntry } from './graceful-leave.ts';
 import type { Components } from './log-incarnation.ts';
 import { isOfReader } from './message-kinds.ts';
 import type { Quiescence } from './quiescence.ts';
@@ -141,9 +141,10 @@ export class Router {
 
   #onForward(works: Components, from: MemberId, records: Uint8Array): void {
     // Validates the records, so that no malformed record enters the log.
-    const hasCommands = decodeRecords(records).some(
-      (each) => each.kind === 'run' && each.commands.length > 0,
-    );
+    const decoded = decodeRecords(records);
+    // The member repeats its last entry.
+    if (decoded.some(isLastEntry) && !this.#member.peers.isLeaving(from)) return;
+    const hasCommands = decoded.some((each) => each.kind === 'run' && each.commands.length > 0);
     if (hasCommands) works.placement.requested(from);
     const isOpen = this.#member.isLeader && !endsLog(this.#member);
     if (isOpen && works.proposals.add(records)) works.replica.poke();

@@ -1,4 +1,4 @@
-import { DecodeError, type Scope, type Timer } from '@mosaik/primitives';
+import { DecodeError, onAbort, type Scope, type Timer } from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../codes.ts';
 import { type Block, BlockWriter } from '../wire/block.ts';
@@ -107,7 +107,7 @@ export class Share {
   /** Receives the data of the share, and waits until the members have processed it. */
   async #run(closing: AbortSignal): Promise<void> {
     const { source, scope } = this.#options;
-    closing.addEventListener('abort', () => this.#end(0), { once: true });
+    const stopListening = onAbort(closing, () => this.#end(0));
     try {
       for await (const batch of source.batches()) for (const message of batch) await this.#take(message);
       const late = scope.after(FINISH_MS, () => this.abandon());
@@ -118,6 +118,7 @@ export class Share {
     }
     if (!this.#isOver) for (const member of this.members) member.finish(this.#next);
     this.#end(0);
+    stopListening();
   }
 
   async #take(message: Uint8Array): Promise<void> {

@@ -1,4 +1,12 @@
-import { createLog, type PeerId, type Scope, shortId, toError, withTimeout } from '@mosaik/primitives';
+import {
+  createLog,
+  onAbort,
+  type PeerId,
+  type Scope,
+  shortId,
+  toError,
+  withTimeout,
+} from '@mosaik/primitives';
 import { LinkEndedError } from '../errors.ts';
 import type { Link } from '../link/link.ts';
 import type { Transport } from '../transport.ts';
@@ -61,8 +69,9 @@ export class Reservations {
       try {
         const link = await this.#request(peer, signal);
         this.#set(peer, 'reserved');
-        signal.addEventListener('abort', () => void link.close(), { once: true });
+        const stopListening = onAbort(signal, () => void link.close());
         await link.ended;
+        stopListening();
         this.#set(peer, undefined);
       } catch (thrown) {
         log('%s is not a relay: %s', shortId(peer), toError(thrown).message);

@@ -371,6 +371,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       if (before !== undefined && before.status.member !== now.status.member)
         this.#replaced(before.status.member);
       if (now.status.member === this.leader && before === undefined) this.session.restart();
+      this.#router.statusReported();
     } catch (thrown) {
       if (!(thrown instanceof DecodeError)) throw thrown;
       this.#malformed.add(1);

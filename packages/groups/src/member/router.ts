@@ -29,6 +29,8 @@ export class Router {
   readonly #member: MemberContext;
   readonly #parts: RouterParts;
   #wasRefused = false;
+  /** A last entry that has overtaken the status of its member. One is enough, because members repeat theirs. */
+  #early: { readonly from: MemberId; readonly records: Uint8Array } | undefined;
 
   constructor(member: MemberContext, parts: RouterParts) {
     this.#member = member;
@@ -40,6 +42,14 @@ export class Router {
     const wasRefused = this.#wasRefused;
     this.#wasRefused = false;
     return wasRefused;
+  }
+
+  /** Call this when a member has reported its status. */
+  statusReported(): void {
+    const early = this.#early;
+    if (early === undefined || !this.#member.peers.isLeaving(early.from)) return;
+    this.#early = undefined;
+    this.#receive(early.from, { kind: 'forward', records: early.records });
   }
 
   /** Handles a message that a bond has received. A malformed message ends the bond. */
@@ -142,8 +152,10 @@ export class Router {
   #onForward(works: Components, from: MemberId, records: Uint8Array): void {
     // Validates the records, so that no malformed record enters the log.
     const decoded = decodeRecords(records);
-    // The member repeats its last entry.
-    if (decoded.some(isLastEntry) && !this.#member.peers.isLeaving(from)) return;
+    if (decoded.some(isLastEntry) && !this.#member.peers.isLeaving(from)) {
+      this.#early = { from, records: records.slice() };
+      return;
+    }
     const hasCommands = decoded.some((each) => each.kind === 'run' && each.commands.length > 0);
     if (hasCommands) works.placement.requested(from);
     const isOpen = this.#member.isLeader && !endsLog(this.#member);

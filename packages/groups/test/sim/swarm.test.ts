@@ -33,6 +33,13 @@ describe('a swarm of whole nodes', () => {
     if (results.length >= 100) expect(total('answeredLate')).toBeGreaterThan(0);
   }, 3_600_000);
 
+  it('loses no command and recovers if the links of a connection overtake each other', async () => {
+    await eachSeed(
+      { count: 2, long: 200 },
+      async (seed) => void (await runSwarm(seed, { linkStallMs: 150 })),
+    );
+  }, 3_600_000);
+
   it('runs identically with the same seed', async () => {
     const [seed = 1] = seedsOf(HOW_MANY);
     expect(await runSwarm(seed)).toEqual(await runSwarm(seed));

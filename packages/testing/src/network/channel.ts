@@ -9,7 +9,7 @@ import {
 } from '@mosaik/transport/link';
 import { EventKind } from '../clock/event-kind.ts';
 import type { Process } from '../world/process.ts';
-import type { Lane } from './route.ts';
+import type { Lane, LinkOrder } from './route.ts';
 
 /**
  * Number of bytes that one direction of a channel may have in flight: sent and not yet read. Equal to Yamux's initial window. Only channels
@@ -28,7 +28,7 @@ interface ChannelSide {
   readonly isOpen: boolean;
   readonly channels: Set<SimChannel>;
   readonly windows: FlowControl;
-  transmit(lane: Lane, bytes: number, deliver: () => void): void;
+  transmit(lane: Lane, bytes: number, deliver: () => void, link: LinkOrder): void;
   /** Called for each write of any link. */
   onSent(): void;
   /** Called whenever an idle bulk link sends or receives data. */
@@ -40,6 +40,7 @@ export class SimChannel implements Channel {
   readonly #side: ChannelSide;
   readonly #lane: Exclude<Lane, 'both'>;
   readonly #events: ChannelEvents;
+  readonly #order: LinkOrder;
   /** The other end. Undefined until the link is accepted. */
   #twin: SimChannel | undefined;
   #isClosed = false;
@@ -74,7 +75,9 @@ export class SimChannel implements Channel {
     side: ChannelSide,
     { priority, isBackground }: Pick<Protocol<never>, 'priority' | 'isBackground'>,
     events: ChannelEvents,
+    order: LinkOrder,
   ) {
+    this.#order = order;
     this.#side = side;
     this.#lane = priority;
     this.isBackground = isBackground;
@@ -152,9 +155,10 @@ export class SimChannel implements Channel {
 
   /** Sends a packet to the other end, which is determined when the packet arrives. */
   #send(bytes: number, deliver: (twin: SimChannel) => void): void {
-    this.#side.transmit(this.#lane, bytes + FRAME_OVERHEAD_BYTES, () => {
+    const arrive = (): void => {
       if (this.#twin) deliver(this.#twin);
-    });
+    };
+    this.#side.transmit(this.#lane, bytes + FRAME_OVERHEAD_BYTES, arrive, this.#order);
   }
 
   #pump(): void {

@@ -6,7 +6,7 @@ import type { SimEvent } from '../clock/event-queue.ts';
 import type { Process } from '../world/process.ts';
 import { type SimChannel, WINDOW_BYTES } from './channel.ts';
 import type { PathEnd } from './path.ts';
-import type { ArrivalOrder, Lane, Line } from './route.ts';
+import type { ArrivalOrder, Lane, Line, LinkOrder } from './route.ts';
 
 /** Size of a packet that ends a connection, such as a FIN or RST. */
 const END_BYTES = 20;
@@ -153,13 +153,14 @@ export class ConnectionSide {
   }
 
   /** Sends a packet to the other side. It is dropped if the connection has ended there. */
-  transmit(lane: Lane, bytes: number, deliver: () => void): void {
+  transmit(lane: Lane, bytes: number, deliver: () => void, link?: LinkOrder): void {
     if (!this.#isOpen) return;
     const { other } = this;
     this.route.transmit({
       bytes,
       lane,
       order: this.#order,
+      link,
       process: other.process,
       deliver: () => {
         if (other.#isOpen) deliver();

@@ -10,6 +10,8 @@ export interface Path {
   bytesPerSecond: number;
   /** Additional delays for some packets. Later packets of the same connection wait for a delayed one. */
   delays: readonly PacketDelay[];
+  /** See {@link PathOptions.linkStallMs}. */
+  linkStallMs?: PathOptions['linkStallMs'];
   /** Average number of times per minute that a connection over this path is reset. */
   connectionLossesPerMinute: number;
 }
@@ -28,6 +30,11 @@ export interface PathOptions {
   readonly jitterMs?: number | undefined;
   /** Bandwidth in bytes per second, for each direction, shared by all connections between two hosts. Default 125 million (1 Gbit/s). */
   readonly bytesPerSecond?: number | undefined;
+  /**
+   * Returns the longest stall of a link with this protocol id, in ms. Such links stall at random and keep their own order, but other links of
+   * the connection overtake them, as on real sockets. Default: no stalls.
+   */
+  readonly linkStallMs?: ((protocolId: string, priority: 'control' | 'bulk') => number) | undefined;
 }
 
 /** A host at one end of a path. */
@@ -44,6 +51,7 @@ const LOOPBACK: PathOptions = { latencyMs: 0.02, jitterMs: 0.01, bytesPerSecond:
 /** Returns the path between two hosts before faults are applied. */
 export function basePath(options: SimulatedNetworkOptions, from: PathEnd, to: PathEnd): Path {
   const own = typeof options === 'function' ? options(from, to) : options;
-  const { latencyMs = 1, jitterMs = 0.2, bytesPerSecond = 125e6 } = from === to ? LOOPBACK : own;
-  return { blocked: false, latencyMs, jitterMs, bytesPerSecond, delays: [], connectionLossesPerMinute: 0 };
+  const { latencyMs = 1, jitterMs = 0.2, bytesPerSecond = 125e6, linkStallMs } = from === to ? LOOPBACK : own;
+  const faults = { blocked: false, delays: [], connectionLossesPerMinute: 0 };
+  return { ...faults, latencyMs, jitterMs, bytesPerSecond, linkStallMs };
 }

@@ -29,6 +29,6 @@ export class RelayedRoute implements Line {
 
   transmit(packet: Packet): void {
     const deliver = (): void => this.#second.transmit(packet);
-    this.#first.transmit({ ...packet, order: this.#order, process: this.#relay, deliver });
+    this.#first.transmit({ ...packet, link: undefined, order: this.#order, process: this.#relay, deliver });
   }
 }

@@ -11,13 +11,26 @@ export type Lane = 'control' | 'bulk' | 'both';
 export interface ArrivalOrder {
   controlMs: number;
   bulkMs: number;
+  /** The latest arrival time of a packet of a stalled link. Only the end of the connection waits for it. */
+  stalledMs?: number;
 }
+
+/** One direction of a link. */
+export interface LinkOrder {
+  readonly protocolId: string;
+  /** Time before which no packet of the link arrives. */
+  stalledUntilMs: number;
+}
+
+/** Share of the packets that stall their link, if links stall and it is not stalled yet. */
+const STALL_SHARE = 0.3;
 
 /** A packet in flight. */
 export interface Packet {
   readonly bytes: number;
   readonly lane: Lane;
   readonly order: ArrivalOrder;
+  readonly link?: LinkOrder | undefined;
   /** The receiving process. The packet is delayed while it is stalled, and lost when it is dead. */
   readonly process: Process;
   readonly deliver: () => void;
@@ -91,8 +104,20 @@ export class Route implements Line {
     const onWireMs = this.#occupyLine(packet);
     const extraMs = jitterMs > 0 ? jitterMs * this.#random.next() : 0;
     const dueMs = onWireMs + latencyMs + extraMs + this.#randomDelayMs();
-    const arrivalMs = keepOrder(packet, dueMs);
+    const arrivalMs = this.#stall(packet, keepOrder(packet, dueMs));
     this.#scheduler.at(arrivalMs, packet.process, EventKind.packet, packet.deliver);
+  }
+
+  /** Returns the arrival time of a packet after the stalls of its link. */
+  #stall({ lane, link, order }: Packet, dueMs: number): number {
+    if (lane === 'both') return Math.max(dueMs, order.stalledMs ?? 0);
+    if (link === undefined) return dueMs;
+    if (dueMs <= link.stalledUntilMs) return link.stalledUntilMs;
+    const maxMs = this.#path.linkStallMs?.(link.protocolId, lane) ?? 0;
+    if (maxMs === 0 || this.#random.next() >= STALL_SHARE) return dueMs;
+    link.stalledUntilMs = dueMs + maxMs * this.#random.next();
+    order.stalledMs = Math.max(order.stalledMs ?? 0, link.stalledUntilMs);
+    return link.stalledUntilMs;
   }
 
   /** Returns when the last byte has been sent. Control packets wait only for each other, and bulk packets for both. */

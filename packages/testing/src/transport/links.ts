@@ -119,9 +119,10 @@ export class SimLinks {
       direction: 'inbound',
       runtime: this.#options.process.runtime,
       channel: (events) => {
-        const channel = new SimChannel(side, protocol, events);
+        const order = { protocolId: request.protocolId, stalledUntilMs: 0 };
+        const channel = new SimChannel(side, protocol, events, order);
         // The answer is sent before any data of this side.
-        side.transmit(request.lane, NEGOTIATION_BYTES, () => request.accepted(channel));
+        side.transmit(request.lane, NEGOTIATION_BYTES, () => request.accepted(channel), order);
         return channel;
       },
     });

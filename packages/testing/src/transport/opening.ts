@@ -34,15 +34,15 @@ export function openLink<M>(
     let isOver = false;
     const opening: Opening = { side, fail: () => reject(lostMeanwhile(side)) };
     const accepted = (remote: SimChannel): void => {
-      if (isOver) giveUp(side, remote, protocol);
+      if (isOver) giveUp(side, definition, remote);
       else resolve(joinLink(side, definition, remote));
     };
     const unsupported = (): void => reject(new ProtocolUnsupportedError(side.peer, protocolId));
     openings.add(opening);
     side.onSent();
-    side.transmit(lane, NEGOTIATION_BYTES, () =>
-      side.other.endpoint.asked(side.other, { protocolId, lane, accepted, unsupported }),
-    );
+    const ask = (): void =>
+      side.other.endpoint.asked(side.other, { protocolId, lane, accepted, unsupported });
+    side.transmit(lane, NEGOTIATION_BYTES, ask, { protocolId, stalledUntilMs: 0 });
     return () => {
       isOver = true;
       openings.delete(opening);
@@ -62,15 +62,19 @@ function joinLink<M>(
     direction: 'outbound',
     runtime: side.process.runtime,
     channel: (events) => {
-      const own = new SimChannel(side, protocol, events);
+      const own = new SimChannel(side, protocol, events, { protocolId, stalledUntilMs: 0 });
       own.join(remote);
       return own;
     },
   });
 }
 
-function giveUp<M>(side: ConnectionSide, remote: SimChannel, protocol: Protocol<M>): void {
-  const own = new SimChannel(side, protocol, IGNORED);
+function giveUp<M>(
+  side: ConnectionSide,
+  { protocol, protocolId }: { readonly protocol: Protocol<M>; readonly protocolId: string },
+  remote: SimChannel,
+): void {
+  const own = new SimChannel(side, protocol, IGNORED, { protocolId, stalledUntilMs: 0 });
   own.join(remote);
   own.abort('the opening was given up');
 }

@@ -134,6 +134,8 @@ function preferencesOf(runtime: Runtime, count: number, newcomers: number): Lead
 
 /** A planted bug. */
 export interface Mutant {
+  /** Longest time for which a link stalls, so that other links overtake it. Default 0. */
+  readonly linkStallMs?: number;
   readonly rules?: NodeOptions['rules'];
   readonly syncsFirst?: boolean;
   /** A member that has lost its log continues under the same identity. */

@@ -37,17 +37,20 @@ export interface SwarmResult {
  */
 export async function runSwarm(seed: number, mutant: Mutant = {}): Promise<SwarmResult> {
   let result: SwarmResult | undefined;
-  await inWorld({ seed: `swarm ${seed}` }, async (world) => {
-    const plan = { ...planOf(world.runtime), ...mutant.plan };
-    const swarm = new Swarm(world, plan, mutant);
-    try {
-      result = await swarm.run();
-    } catch (error) {
-      throw new Error(`${(error as Error).message}\n${JSON.stringify(plan)}\n${swarm.describe()}`, {
-        cause: error,
-      });
-    }
-  });
+  await inWorld(
+    { seed: `swarm ${seed}`, network: { linkStallMs: () => mutant.linkStallMs ?? 0 } },
+    async (world) => {
+      const plan = { ...planOf(world.runtime), ...mutant.plan };
+      const swarm = new Swarm(world, plan, mutant);
+      try {
+        result = await swarm.run();
+      } catch (error) {
+        throw new Error(`${(error as Error).message}\n${JSON.stringify(plan)}\n${swarm.describe()}`, {
+          cause: error,
+        });
+      }
+    },
+  );
   return result as SwarmResult;
 }
 

@@ -1,6 +1,8 @@
 import { DecodeError, type PeerId, setNewest } from '@mosaik/primitives';
 import type { Configuration, MemberId } from '@mosaik/raft';
+import { CloseCode } from '@mosaik/transport';
 import type { Bond, BondEnd } from '../bonds/bond.ts';
+import { GroupCode } from '../codes.ts';
 import { DuplicateMemberError } from '../errors.ts';
 import type { Lineage } from '../wire/lineage.ts';
 import { firstPeerOf } from '../wire/member.ts';
@@ -22,7 +24,7 @@ interface GonePeer {
   readonly atMs: number;
   /** The last status it sent. */
   readonly status: MemberStatus;
-  /** Whether the connection broke, as opposed to one side ending the bond. */
+  /** Whether the connection broke or will be replaced, as opposed to one side ending the bond. */
   readonly isLost: boolean;
 }
 
@@ -34,6 +36,14 @@ function statusOf(bond: Bond): MemberStatus {
     throw new DecodeError('schema', 'the log of another node, from a member that may only read');
   return { ...status, preference: 'observer' };
 }
+
+/** Codes after which the nodes connect again. */
+const RECONNECTING: readonly number[] = [
+  CloseCode.ShuttingDown,
+  GroupCode.Timeout,
+  GroupCode.AlreadyBonded,
+  GroupCode.TooMany,
+];
 
 /** Maximum number of peers that are remembered after their bond has ended. */
 const GONE_MAX = 1_024;
@@ -91,7 +101,7 @@ export class Peers {
   }
 
   /** Removes a bond. Returns its member, or undefined if there is another bond with the same member. */
-  ended(bond: Bond, { kind }: Pick<BondEnd, 'kind'>, nowMs: number): BondedPeer | undefined {
+  ended(bond: Bond, { kind, code }: Pick<BondEnd, 'kind' | 'code'>, nowMs: number): BondedPeer | undefined {
     const known = this.#byPeer.get(bond.peer);
     if (known?.bond !== bond) return undefined;
     if (this.peerOf(known.status.member) === bond.peer) this.#remember(known.status.member, bond.peer);
@@ -101,7 +111,8 @@ export class Peers {
     const status = { ...known.status, isLeaving: known.status.isLeaving || kind === 'left' };
     setNewest(this.#isLeaving, status.member, status.isLeaving, GONE_MAX);
     const atMs = bond.suspectedAtMs ?? nowMs;
-    setNewest(this.#gone, bond.peer, { atMs, status, isLost: kind === 'lost' }, GONE_MAX);
+    const isLost = kind === 'lost' || (kind === 'refused' && RECONNECTING.includes(code));
+    setNewest(this.#gone, bond.peer, { atMs, status, isLost }, GONE_MAX);
     return this.of(known.status.member) === undefined ? known : undefined;
   }
 

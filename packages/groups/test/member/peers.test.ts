@@ -39,10 +39,10 @@ it('a member whose node has a new key stays connected while thousands of others 
   for (let index = 2; index < 2_000; index++) {
     const guest = bondWith(peerAt(index), index);
     peers.reported(guest, index);
-    peers.ended(guest, { kind: 'left' }, index);
+    peers.ended(guest, { kind: 'left', code: 0 }, index);
   }
   expect(peers.of(memberAt(0))?.bond).toBe(rekeyed);
-  peers.ended(rekeyed, { kind: 'lost' }, 5_000);
+  peers.ended(rekeyed, { kind: 'lost', code: 0 }, 5_000);
   peers.reported(bondWith(peerAt(2_000), 2_000), 5_001);
   expect(peers.goneAtMs(memberAt(0), 6_000)).toBe(5_000);
 });

@@ -146,6 +146,21 @@ export function releaseLeavers(member: MemberContext, own: Status): void {
 }
 
 /**
+ * Lets a leader that stops send its commit index on the control link. An append with that index may still be on the bulk link, and would be
+ * dropped once `leave` has overtaken it.
+ */
+export function reportLastCommit(member: MemberContext): void {
+  const status = member.works?.replica.status;
+  if (status?.role !== 'leader') return;
+  const { id: from, term, commit } = status;
+  for (const { id: to, match } of status.followers)
+    member.send(to, {
+      kind: 'raft',
+      message: { type: 'heartbeat', from, to, term, commit, match, round: 0 },
+    });
+}
+
+/**
  * Whether the log ends with this leaving member, because only observers remain. It then accepts no further commands. Otherwise the observers
  * would never have all entries, for which it waits.
  */

@@ -16,7 +16,7 @@ import { MemberContext } from './context.ts';
 import { Corruption } from './corruption.ts';
 import { Reversions } from './discarded-lineage.ts';
 import { campaignEarly, EarlyElection } from './early-election.ts';
-import { GracefulLeave, releaseLeavers, untilOut } from './graceful-leave.ts';
+import { GracefulLeave, releaseLeavers, reportLastCommit, untilOut } from './graceful-leave.ts';
 import { awaitsNewcomer, awaitsReconnect, reportKeptVote } from './handover.ts';
 import { LineageResolution } from './lineage-resolution.ts';
 import type { Components, IncarnationHost, LogIncarnation } from './log-incarnation.ts';
@@ -334,6 +334,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       const { leaves } = this.options;
       if (leaves.spendItems() !== undefined) await leaves.admit();
     }
+    if (this.state === 'leaving') reportLastCommit(this);
     if (forGood && this.#leaving?.isReleased !== true) reportKeptVote(this);
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');

@@ -1,4 +1,4 @@
-import { type PeerId, type Scope, setNewest, shortId, type Timer } from '@mosaik/primitives';
+import { inTurns, type PeerId, type Scope, setNewest, shortId, type Timer } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import type { TicketRules } from './rules.ts';
@@ -7,9 +7,6 @@ import type { TicketRules } from './rules.ts';
 const LOOK_EVERY_MS = 10_000;
 /** Maximum number of peers for which the end of their access is remembered. */
 const GRANTS_MAX = 16_384;
-
-/** Time after `recheck` in which the users of a check look at their active peers, in ms. Other peers have to wait for the new result. */
-const REVIEW_MS = 1_000;
 
 /** The reason of a refusal while the first check of a peer's tickets is pending. */
 export const TICKET_PENDING = 'the ticket has not been checked yet';
@@ -51,8 +48,6 @@ type TicketStatus =
 /** The last access of a peer. */
 interface Grant {
   readonly untilMs: number;
-  /** Time from which the peer has to wait for the result of a new check, by the monotonic clock. */
-  staleAtMs: number;
   /** End of the access while a newer ticket is being checked. */
   pendingUntilMs: number | undefined;
 }
@@ -104,11 +99,21 @@ export class PeerTicketCheck implements TicketCheck {
     return this.#options.all.some((one) => one.rules === rules);
   }
 
-  /** Handles `recheck`. Without this, an idle peer could use the time of the new check at any later moment. */
+  /** Handles `recheck`. It also checks idle peers now, because they could otherwise use the time of their check at any later moment. */
   rechecked(): void {
-    const staleAtMs = this.#options.scope.runtime.now() + REVIEW_MS;
-    for (const grant of this.#grants.values()) grant.staleAtMs = Math.min(grant.staleAtMs, staleAtMs);
+    const { scope, lookUp } = this.#options;
     this.changed();
+    const look = (peer: PeerId): void => {
+      const info = this.#isDisposed ? undefined : lookUp(peer);
+      if (info === undefined) this.#grants.delete(peer);
+      else this.refusalOf(info);
+    };
+    const review = async (peer: PeerId): Promise<void> => {
+      look(peer);
+      if (this.#grants.has(peer)) await this.settled(peer);
+      look(peer);
+    };
+    scope.after(0, () => scope.spawn('recheck', () => inTurns(scope.runtime, this.#grants.keys(), review)));
   }
 
   /** Schedules a call of `onChange`. Several changes in one turn of the event loop cause one call. */
@@ -144,8 +149,7 @@ export class PeerTicketCheck implements TicketCheck {
   #whilePending(peer: PeerId, nowMs: number): string | undefined {
     const grant = this.#grants.get(peer);
     if (grant === undefined) return TICKET_PENDING;
-    const isStale = nowMs >= grant.untilMs || this.#options.scope.runtime.now() >= grant.staleAtMs;
-    if (isStale && grant.pendingUntilMs === undefined) return TICKET_PENDING;
+    if (nowMs >= grant.untilMs && grant.pendingUntilMs === undefined) return TICKET_PENDING;
     grant.pendingUntilMs ??= Math.min(grant.untilMs, nowMs + ANSWER_MS);
     if (nowMs >= grant.pendingUntilMs) return 'the ticket has not been checked in time';
     this.#wakeAt(grant.pendingUntilMs);
@@ -153,12 +157,7 @@ export class PeerTicketCheck implements TicketCheck {
   }
 
   #grant(peer: PeerId, untilMs: number): void {
-    setNewest(
-      this.#grants,
-      peer,
-      { untilMs, staleAtMs: Number.POSITIVE_INFINITY, pendingUntilMs: undefined },
-      GRANTS_MAX,
-    );
+    setNewest(this.#grants, peer, { untilMs, pendingUntilMs: undefined }, GRANTS_MAX);
   }
 
   #wakeAt(atMs: number): void {

@@ -1,7 +1,7 @@
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
-import { type PeerInfo, TICKET_PENDING, ticketRules } from '../../src/index.ts';
+import { type PeerInfo, ticketRules } from '../../src/index.ts';
 import { inWorld, startNode } from '../sim/cluster.ts';
 
 const Pass = uniqueId('test.pass');
@@ -20,23 +20,18 @@ async function start(world: World) {
   const refusal = (): string | undefined => tickets.refusalOf(discovery.catalog.get(peer) as PeerInfo);
   await tickets.settled(peer);
   expect(refusal()).toBeUndefined();
-  return { state, rules, refusal, settled: () => tickets.settled(peer) };
+  return { state, rules, refusal };
 }
 
-it.each([true, false])(
-  'after recheck, an idle peer waits for the new result, which is %s',
-  async (isValid) => {
-    await inWorld({ seed: 1 }, async (world) => {
-      const { state, rules, refusal, settled } = await start(world);
-      state.isValid = isValid;
-      rules.recheck();
-      await world.sleep(15_000);
-      expect(refusal()).toBe(TICKET_PENDING);
-      await settled();
-      expect(refusal() === undefined).toBe(isValid);
-    });
-  },
-);
+it.each([true, false])('after recheck, an idle peer gets the new result, which is %s', async (isValid) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { state, rules, refusal } = await start(world);
+    state.isValid = isValid;
+    rules.recheck();
+    await world.sleep(15_000);
+    expect(refusal() === undefined).toBe(isValid);
+  });
+});
 
 it('after recheck, an active peer with a valid ticket keeps its access during the new check', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -90,7 +90,8 @@ class Mdns implements Finder {
   ): Disposable {
     const service = serviceOf(rendezvous);
     const instance = randomInt(runtime, 2 ** 48).toString(36);
-    let answers = 0;
+    // An answer arrives once for each interface of its machine.
+    const answers = new Set<string>();
     let timer: Timer | undefined;
     const answer = (): void => {
       timer = undefined;
@@ -103,11 +104,15 @@ class Mdns implements Finder {
     const listening = this.#listen((message) => {
       if (message.service !== service) return;
       if (message.kind === 'query' && timer === undefined) {
-        answers = 0;
+        answers.clear();
         const delayMs = MIN_ANSWER_DELAY_MS + randomInt(runtime, MAX_ANSWER_DELAY_MS - MIN_ANSWER_DELAY_MS);
         timer = runtime.setTimer(delayMs, answer);
       }
-      if (message.kind === 'answer' && ++answers >= ENOUGH_ANSWERS) {
+      if (
+        message.kind === 'answer' &&
+        timer !== undefined &&
+        answers.add(senderOf(message.addresses)).size >= ENOUGH_ANSWERS
+      ) {
         timer?.cancel();
         timer = undefined;
       }
@@ -146,6 +151,11 @@ class Mdns implements Finder {
     });
     return this.#socket;
   }
+}
+
+/** Returns the peer id at the end of the first address. The addresses differ by the interface. */
+function senderOf([first = '']: readonly Address[]): string {
+  return first.slice(first.lastIndexOf('/'));
 }
 
 function serviceOf(rendezvous: UniqueId): string {

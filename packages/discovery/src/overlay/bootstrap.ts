@@ -5,12 +5,12 @@ import {
   randomInt,
   type Scope,
   toError,
-  type UniqueId,
   withTimeout,
 } from '@mosaik/primitives';
 import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
 import type { Finder } from '../finders/finder.ts';
+import { type FoundNodes, findNodes } from './find-nodes.ts';
 
 /**
  * Interval between dials of an address that does not answer. It does not grow: a bootstrap node that has just been restarted knows nothing,
@@ -36,8 +36,6 @@ const SETTLE_MS = 1_000;
  * add the nodes of a service one after the other.
  */
 const LOOKUP_MS = 1_000;
-/** Maximum time for a lookup by a finder. */
-const LOOKUP_TIMEOUT_MS = 10_000;
 /** Maximum interval between the dials of a node that has reached only itself through a host name. */
 const MAX_ALONE_MS = 30_000;
 /** Maximum number of nodes behind one host name that are dialled. All nodes choose the same ones. */
@@ -85,6 +83,8 @@ interface Answer {
 /** Nodes behind a bootstrap address that contains a host name, or behind a finder. */
 interface Lookup {
   readonly addresses: readonly Address[];
+  /** Whether all hosts could be looked up. */
+  readonly isComplete: boolean;
   readonly atMs: number;
 }
 
@@ -135,6 +135,11 @@ export class Bootstrap {
     return this.#lookups.size > 0;
   }
 
+  /** Whether some hosts of a finder could never be looked up. This node can then join, but does not know which node is the arbiter. */
+  get isIncomplete(): boolean {
+    return this.#lookups.values().some((lookup) => lookup?.isComplete === false);
+  }
+
   get problems(): ReadonlyMap<Address, string> {
     return this.#problems;
   }
@@ -168,8 +173,10 @@ export class Bootstrap {
       if (lookup === undefined) return;
       this.#lookups.set(address, this.#lookups.get(address));
       try {
-        const addresses = this.#choose(await lookup);
-        this.#lookups.set(address, { addresses, atMs: scope.runtime.now() });
+        const { nodes, error } = await lookup;
+        if (error !== undefined && this.#lookups.get(address)?.isComplete) throw error;
+        const isComplete = error === undefined;
+        this.#lookups.set(address, { addresses: this.#choose(nodes), isComplete, atMs: scope.runtime.now() });
       } catch (thrown) {
         if (!scope.isClosing) this.#problems.set(address, toError(thrown).message);
       }
@@ -191,42 +198,13 @@ export class Bootstrap {
   }
 
   /** Looks up the nodes behind a host name or a finder. Returns undefined for other addresses. */
-  #nodesAt(given: Address): Promise<readonly Address[]> | undefined {
+  #nodesAt(given: Address): Promise<FoundNodes> | undefined {
     const { scope, transport } = this.#options;
-    const { runtime, signal } = scope;
+    const { signal } = scope;
     const finder = this.#finders.get(given);
-    if (finder === undefined) return transport.resolve(given, { signal })?.then((found) => found.toSorted());
-    const limit = { what: finder.name, timeoutMs: LOOKUP_TIMEOUT_MS, signal };
-    return withTimeout(runtime, limit, async (until) => {
-      const found: Address[] = [];
-      for await (const text of finder.find(transport.local.rendezvous[0] as UniqueId, {
-        runtime,
-        signal: until,
-      }))
-        found.push(transport.parseAddress(text));
-      if (found.length === 0) throw new Error('the name has no addresses');
-      return await this.#resolveAll(found, until);
-    });
-  }
-
-  /**
-   * Looks up the hosts that a finder has found. A host whose lookup fails keeps its name. If it were left out, nodes could disagree about the arbiter.
-   *
-   * @throws the error of the first lookup when all have failed.
-   */
-  async #resolveAll(hosts: readonly Address[], signal: AbortSignal): Promise<readonly Address[]> {
-    const { scope, transport } = this.#options;
-    const errors: unknown[] = [];
-    const lookups = hosts.map(async (host) => {
-      const limit = { what: `looking up ${host}`, timeoutMs: LOOKUP_TIMEOUT_MS / 2, signal };
-      const nodes = await withTimeout(scope.runtime, limit, async (until) =>
-        transport.resolve(host, { signal: until }),
-      ).catch((error) => void errors.push(error));
-      return nodes?.toSorted() ?? [host];
-    });
-    const found = await Promise.all(lookups);
-    if (errors.length === hosts.length) throw errors[0];
-    return found.flat();
+    if (finder === undefined)
+      return transport.resolve(given, { signal })?.then((found) => ({ nodes: found.toSorted() }));
+    return findNodes(finder, { transport, signal });
   }
 
   /** Replaces the host names by the nodes behind them. */

@@ -1,3 +1,4 @@
+import { uniqueId } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 import { expect, it } from 'vitest';
 import { createDiscovery, type Finder } from '../../src/index.ts';
@@ -99,6 +100,11 @@ it('joins through the one host of a service that can be looked up, among failing
       for (const host of ['failing', 'hanging', 'member', 'a', 'b', 'c', 'd', 'e']) yield `sim://${host}`;
     });
     const discovery = await createDiscovery({ transport, find: [{ ...service, isAuthoritative: true }] });
-    await world.until(() => discovery.catalog.has(member.discovery.me.peer), { withinMs: 9_000 });
+    await world.until(() => discovery.catalog.has(member.discovery.me.peer), { withinMs: 12_000 });
+    // The missing hosts may contain the arbiter.
+    const claim = discovery.claim({ key: uniqueId('group'), isDurable: false, onChange: () => {} });
+    claim.seek(true, true);
+    await world.sleep(60_000);
+    expect(claim.state.kind).toBe('starting');
   });
 });

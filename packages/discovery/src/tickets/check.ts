@@ -1,4 +1,12 @@
-import { inTurns, type PeerId, type Scope, setNewest, shortId, type Timer } from '@mosaik/primitives';
+import {
+  abortable,
+  type PeerId,
+  type Scope,
+  setNewest,
+  shortId,
+  type Timer,
+  yieldNow,
+} from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import type { TicketRules } from './rules.ts';
@@ -7,6 +15,9 @@ import type { TicketRules } from './rules.ts';
 const LOOK_EVERY_MS = 10_000;
 /** Maximum number of peers for which the end of their access is remembered. */
 const GRANTS_MAX = 16_384;
+
+/** Number of idle peers that are checked at a time after `recheck`. More could overload a service that the rules ask. */
+const RECHECKS_AT_ONCE = 4;
 
 /** The reason of a refusal while the first check of a peer's tickets is pending. */
 export const TICKET_PENDING = 'the ticket has not been checked yet';
@@ -101,19 +112,13 @@ export class PeerTicketCheck implements TicketCheck {
 
   /** Handles `recheck`. It also checks idle peers now, because they could otherwise use the time of their check at any later moment. */
   rechecked(): void {
-    const { scope, lookUp } = this.#options;
+    const { scope } = this.#options;
     this.changed();
-    const look = (peer: PeerId): void => {
-      const info = this.#isDisposed ? undefined : lookUp(peer);
-      if (info === undefined) this.#grants.delete(peer);
-      else this.refusalOf(info);
-    };
-    const review = async (peer: PeerId): Promise<void> => {
-      look(peer);
-      if (this.#grants.has(peer)) await this.settled(peer);
-      look(peer);
-    };
-    scope.after(0, () => scope.spawn('recheck', () => inTurns(scope.runtime, this.#grants.keys(), review)));
+    const peers = [...this.#grants.keys()].values();
+    if (scope.isClosing) return;
+    scope.spawn('recheck', async (signal) => {
+      await Promise.all(Array.from({ length: RECHECKS_AT_ONCE }, () => this.#review(peers, signal)));
+    });
   }
 
   /** Schedules a call of `onChange`. Several changes in one turn of the event loop cause one call. */
@@ -131,6 +136,23 @@ export class PeerTicketCheck implements TicketCheck {
     this.#isDisposed = true;
     this.#timer?.cancel();
     this.#options.onDisposed();
+  }
+
+  async #review(peers: Iterable<PeerId>, signal: AbortSignal): Promise<void> {
+    for (const peer of peers) {
+      await yieldNow(this.#options.scope.runtime);
+      if (this.#isDisposed || signal.aborted) return;
+      this.#lookAt(peer);
+      await abortable(this.settled(peer), 'checking a ticket', { signal });
+      this.#lookAt(peer);
+    }
+  }
+
+  /** Updates the last access of a peer. */
+  #lookAt(peer: PeerId): void {
+    const info = this.#options.lookUp(peer);
+    if (info === undefined) this.#grants.delete(peer);
+    else this.refusalOf(info);
   }
 
   #pending(peer: PeerInfo): Promise<void> | undefined {

@@ -33,8 +33,6 @@ const SETTLE_ALONE_MS = 35_000;
 const SETTLE_STEPS = 14;
 /** Minimum time in ms after which a claimant asks again. */
 const LOOK_MS = 50;
-/** The same while a host cannot be looked up. That host may be the arbiter. */
-const INCOMPLETE_MS = 1_000;
 /** Maximum number of simultaneous checks whether a process has ended. */
 const MAX_CHECKS = 32;
 /** Number of addresses of a peer that are checked. It stays within the limit of the transport, which would otherwise refuse some in each check. */
@@ -132,7 +130,9 @@ export class Arbiter {
     for (const key of request.returned) holders.disclaimed(key, claimant, request.atMs);
     // Another node may have become the arbiter, if it appeared behind a host name.
     if (bootstrap.hasNames) await bootstrap.refresh();
-    if (bootstrap.isIncomplete) return { kind: 'starting', missing: 1, waitMs: INCOMPLETE_MS };
+    const { incomplete } = bootstrap;
+    // The claimant cannot connect to this name, and reports it.
+    if (incomplete !== undefined) return { kind: 'redirect', address: incomplete, peer: undefined };
     const next = request.isDesignated ? undefined : this.next();
     if (next !== undefined) return { kind: 'redirect', ...next };
     const starting = this.#starting();

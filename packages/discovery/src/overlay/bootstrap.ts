@@ -135,9 +135,9 @@ export class Bootstrap {
     return this.#lookups.size > 0;
   }
 
-  /** Whether some hosts of a finder could never be looked up. This node can then join, but does not know which node is the arbiter. */
-  get isIncomplete(): boolean {
-    return this.#lookups.values().some((lookup) => lookup?.isComplete === false);
+  /** The name of a finder of which not all hosts could be looked up. This node can then join, but does not know which node is the arbiter. */
+  get incomplete(): string | undefined {
+    return this.#finders.keys().find((name) => this.#lookups.get(name)?.isComplete !== true);
   }
 
   get problems(): ReadonlyMap<Address, string> {
@@ -173,9 +173,7 @@ export class Bootstrap {
       if (lookup === undefined) return;
       this.#lookups.set(address, this.#lookups.get(address));
       try {
-        const { nodes, error } = await lookup;
-        if (error !== undefined && this.#lookups.get(address)?.isComplete) throw error;
-        const isComplete = error === undefined;
+        const { nodes, isComplete = true } = await lookup;
         this.#lookups.set(address, { addresses: this.#choose(nodes), isComplete, atMs: scope.runtime.now() });
       } catch (thrown) {
         if (!scope.isClosing) this.#problems.set(address, toError(thrown).message);

@@ -8,8 +8,8 @@ const LOOKUP_TIMEOUT_MS = 10_000;
 /** The nodes behind a host name or a finder. */
 export interface FoundNodes {
   readonly nodes: readonly Address[];
-  /** Why a host could not be looked up. Its nodes are missing then. */
-  readonly error?: Error | undefined;
+  /** Whether all hosts could be looked up. Default true. */
+  readonly isComplete?: boolean;
 }
 
 /**
@@ -41,5 +41,5 @@ export async function findNodes(
   });
   const nodes = (await Promise.all(lookups)).flat();
   if (nodes.length === 0) throw error ?? new Error('the name has no addresses');
-  return { nodes, error };
+  return { nodes, isComplete: error === undefined };
 }

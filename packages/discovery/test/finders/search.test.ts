@@ -105,6 +105,6 @@ it('joins through the one host of a service that can be looked up, among failing
     const claim = discovery.claim({ key: uniqueId('group'), isDurable: false, onChange: () => {} });
     claim.seek(true, true);
     await world.sleep(60_000);
-    expect(claim.state.kind).toBe('starting');
+    expect(claim.state).toEqual({ kind: 'unreachable', address: 'test' });
   });
 });

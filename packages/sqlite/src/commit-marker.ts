@@ -137,7 +137,9 @@ export class CommitMarker {
         kind: 'io',
         detail: 'the file was deleted or moved while this process was using it',
       });
-    writeSync(this.#file, encodeMark({ ...this.#content, sequence }), 0, undefined, 0);
+    const bytes = encodeMark({ ...this.#content, sequence });
+    // Without the length, Bun ignores the position and appends.
+    writeSync(this.#file, bytes, 0, bytes.length, 0);
   }
 
   close(): void {

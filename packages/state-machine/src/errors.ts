@@ -32,6 +32,11 @@ export class CommandRejectedError extends CommandError {
   }
 }
 
+/** Also recognises the error of another copy of this package. Otherwise the outcome of a command would depend on how a member was installed. */
+export function isRejection(error: Error): error is CommandRejectedError {
+  return (error as Partial<MosaikError>).code === 'ERR_COMMAND_REJECTED';
+}
+
 /**
  * `apply` threw an error other than a rejection, or its result cannot be encoded. Changes that were made before the error remain. `cause`
  * is the original error if this member has just applied the command, and undefined if the outcome was restored from storage.

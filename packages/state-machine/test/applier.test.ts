@@ -94,6 +94,23 @@ describe('a command', () => {
     expect(applier.query(null)).toBe(0);
   });
 
+  it('is rejected by the error of another copy of the package, too', () => {
+    const ofCopy = Object.assign(new Error('not like this'), {
+      code: 'ERR_COMMAND_REJECTED',
+      reason: 'no-way',
+    });
+    const apply = (): never => {
+      throw ofCopy;
+    };
+    const applier = new MachineApplier({
+      machine: machine({ signature: 'copy/1', initial: () => ({}), apply }),
+    });
+    applier.apply([commandEntry(1, [open()]), commandEntry(2, [run(1, 1, ['any'])])]);
+    expect(applier.outcomeOf(1, 1)).toMatchObject({
+      error: { code: 'ERR_COMMAND_REJECTED', reason: 'no-way' },
+    });
+  });
+
   it('that is rejected, fails, or cannot be decoded reports that to its caller, now and later, and the machine continues', () => {
     const faulty: StateMachine<string, null, never, never> = machine({
       signature: 'faulty/1',

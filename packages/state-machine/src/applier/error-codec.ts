@@ -4,6 +4,7 @@ import {
   CommandFailedError,
   CommandMalformedError,
   CommandRejectedError,
+  isRejection,
 } from '../errors.ts';
 
 const REJECTED = 0;
@@ -13,7 +14,7 @@ const MALFORMED = 2;
 /** Encodes the error of a command for storage. Only a rejection keeps its message, because the state machine chose it. */
 export function encodeError(error: Error): Uint8Array {
   if (error instanceof CommandMalformedError) return Uint8Array.of(MALFORMED);
-  if (!(error instanceof CommandRejectedError)) return Uint8Array.of(FAILED);
+  if (!isRejection(error)) return Uint8Array.of(FAILED);
   // An error here would stop all members, also after a restart. JavaScript can assign anything to these fields.
   if (typeof error.reason !== 'string' || typeof error.message !== 'string') return Uint8Array.of(FAILED);
   const writer = new ByteWriter(64);

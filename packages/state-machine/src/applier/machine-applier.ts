@@ -19,6 +19,7 @@ import {
   isSwitch,
   nonceText,
 } from '../commands.ts';
+import { isRejection } from '../errors.ts';
 import { createGuard, type DeterminismGuard, noGuard } from '../guard.ts';
 import type { SnapshotChunks, StateMachine } from '../machine.ts';
 import { LiveChunks } from '../state-pieces.ts';
@@ -26,7 +27,6 @@ import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
 import { decodeError } from './error-codec.ts';
 import { nextTime } from './log-time.ts';
-import { isExpected } from './runner.ts';
 import type { Session, SettledRun } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
 import { readHeader, writeHeader } from './snapshot-header.ts';
@@ -284,7 +284,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     const settled = yield* this.#machine.run(run.commands, skipped, where);
     session.settle(settled, this.#sessions.limits);
     for (const result of settled.results)
-      if (result instanceof StoredError && result.cause !== undefined && !isExpected(result.cause))
+      if (result instanceof StoredError && result.cause !== undefined && !isRejection(result.cause))
         this.#observer.fault?.(entry.index, result.cause);
     return settled;
   }

@@ -12,12 +12,7 @@ import {
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { encodeResult } from '../default-codec.ts';
 import type { EncodedCommands } from '../encoded-commands.ts';
-import {
-  CommandMalformedError,
-  CommandRejectedError,
-  NondeterminismError,
-  StateNotRestorableError,
-} from '../errors.ts';
+import { CommandMalformedError, NondeterminismError, StateNotRestorableError } from '../errors.ts';
 import type { DeterminismGuard } from '../guard.ts';
 import type { ApplyContext, EncodedResult, MachineCodecs, MachineInstance } from '../machine.ts';
 import { encodeError } from './error-codec.ts';
@@ -126,11 +121,6 @@ export class CommandRunner<Command, Result, Query, Answer> {
     requireAtOnce(result);
     return encodeResult(result, this.#codecs.result);
   }
-}
-
-/** Whether an error is a rejection for the caller and not a fault of the state machine. */
-export function isExpected(error: Error): boolean {
-  return error instanceof CommandRejectedError;
 }
 
 /** Returns the outcome of a command that threw. */

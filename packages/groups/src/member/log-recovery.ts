@@ -140,7 +140,7 @@ function configurationsIn(entries: readonly Entry[]): readonly (Configuration | 
 
 /** Quarantines a damaged log, which must be closed. The next log belongs to a new member. Returns the new location of the damaged log. */
 export async function quarantine(storage: Storage, { message }: StorageDamagedError): Promise<string> {
-  log.error('%s; this node is another member from now on', message);
+  log.alert('%s; this node is another member from now on', message);
   return (await storage.quarantine('damaged')) ?? storage.description;
 }
 

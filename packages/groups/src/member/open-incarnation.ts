@@ -47,7 +47,7 @@ export async function openIncarnation(opening: IncarnationOpening): Promise<LogI
 /** Opens a log in memory while the damaged one stays in place. */
 async function openWithout(opening: IncarnationOpening, damaged: DamagedLog): Promise<LogIncarnation> {
   const { message } = damaged.damage;
-  log.error('%s; it is replaced as soon as the other members are a majority without it', message);
+  log.alert('%s; it is replaced as soon as the other members are a majority without it', message);
   return await openOnce(opening, { storage: memory(), preference: 'observer', damaged });
 }
 

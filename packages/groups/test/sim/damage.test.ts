@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { type LogRecord, readRecords, simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
@@ -142,8 +143,10 @@ describe('a damaged log', () => {
       for (const node of cluster.nodes) expect(await readX(node)).toBe(29);
     }));
 
-  it('of the only member is not replaced by an empty group', () =>
+  it('of the only member is reported, and is not replaced by an empty group', () =>
     inWorld({ seed: 9 }, async (world) => {
+      const lines: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
       const cluster = new Cluster(world, ENTRIES);
       const [only] = (await cluster.startAll(1)) as [Node];
       await only.group.execute({ put: 'x', value: 1 });
@@ -155,6 +158,7 @@ describe('a damaged log', () => {
       expect(group.why().code).toBe('damaged');
       expect(group.when().online().isMet).toBe(false);
       expect(cluster.disks[0]?.files).toEqual(['log', 'log-mark']);
+      expect(lines).toEqual([expect.stringContaining('damaged: 2 acknowledged writes are missing')]);
     }));
 
   it('with damage in a requested entry is quarantined at once, and the handle continues as a new member', () =>

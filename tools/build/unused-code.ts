@@ -39,6 +39,7 @@ const NO_NUMBERS = 'a browser tab only encodes keys and the handshake of Noise a
  */
 const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/ecdsa/utils.js', reason: ED25519_ONLY },
+  { module: '@libp2p/crypto/dist/src/keys/rsa/der.js', isWholeModule: true, reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {

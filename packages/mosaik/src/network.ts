@@ -97,7 +97,8 @@ export interface NetworkOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * Closes the node when the process receives SIGTERM or SIGINT. The process then exits with code 0, at most 2 s after the node has closed.
-   * See {@link Network.close} for what happens to pending calls. A second signal ends the process immediately. Default false.
+   * See {@link Network.close} for what happens to pending calls. A second signal ends the process immediately. Not for worker
+   * threads. Default false.
    */
   readonly handleSignals?: boolean | undefined;
 }

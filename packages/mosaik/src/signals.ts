@@ -1,4 +1,4 @@
-import { systemRuntime } from '@mosaik/primitives';
+import { InvalidArgumentError, systemRuntime } from '@mosaik/primitives';
 import { ignoreClosedErrors } from './closed-errors.ts';
 
 /** Signals that close the nodes, each with the exit code of a process that was killed by it. */
@@ -25,9 +25,18 @@ export interface SignalHandler extends Disposable {
   [Symbol.dispose](): void;
 }
 
-/** Registers one more node for SIGTERM and SIGINT. Has no effect on platforms without signals, such as browsers. */
+/**
+ * Registers one more node for SIGTERM and SIGINT. Has no effect on platforms without signals, such as browsers.
+ *
+ * @throws {InvalidArgumentError} in a worker thread.
+ */
 export function handleSignals(): SignalHandler {
   if (typeof process === 'undefined') return { signal: termination.signal, [Symbol.dispose]: () => {} };
+  if (process.getBuiltinModule?.('node:worker_threads').isMainThread === false)
+    throw new InvalidArgumentError('handleSignals', 'must not be set in a worker thread', true, {
+      remedy:
+        'Only the main thread receives signals. Handle them there, and tell the worker to close the node',
+    });
   if (nodes++ === 0 && !termination.signal.aborted) for (const name of names()) process.on(name, onSignal);
   let isOpen = true;
   return {

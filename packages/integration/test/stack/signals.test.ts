@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import { Network, type PeerInfo, stream } from 'mosaik';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AS_INIT, launcherRefused, type PlainProgram, startPlain } from '../support/plain-program.ts';
@@ -39,6 +41,13 @@ it('a program that closes its node on SIGTERM need not catch the error with whic
   expect([await program.ended, program.stderr]).toEqual([0, '']);
   await until('it has left', 5_000, () => departures.has(peer.peer));
   expect(departures.get(peer.peer)).toBe('left');
+});
+
+it('a worker thread refuses handleSignals, because it receives no signals', async () => {
+  const create = "({ Network }) => Network.create('signals', { handleSignals: true })";
+  const worker = new Worker(`import('${import.meta.resolve('mosaik')}').then(${create})`, { eval: true });
+  const [error] = await once(worker, 'error');
+  expect(error.message).toContain('must not be set in a worker thread');
 });
 
 describe('a program with handleSignals', () => {

@@ -1,3 +1,6 @@
+// The declarations of all packages use `AsyncDisposable`, also in projects whose target lacks it.
+/// <reference lib="esnext.disposable" preserve="true" />
+
 /**
  * `@mosaik/primitives`: the building blocks of all mosaik packages. It contains ids, codecs, the {@link Runtime} that provides time and
  * randomness, the {@link Scope} tree that owns all running work, and reactive types such as {@link Watch} and {@link Queue}. It runs on any

@@ -39,7 +39,7 @@ function chooseTurn(): (callback: () => void) => void {
   if (typeof setImmediate === 'function') return (callback) => void setImmediate(callback);
   const waiting: (() => void)[] = [];
   const { port1, port2 } = new MessageChannel();
-  (port1 as { onmessage?: () => void }).onmessage = () => waiting.shift()?.();
+  (port1 as { onmessage?: unknown }).onmessage = () => waiting.shift()?.();
   return (callback) => {
     waiting.push(callback);
     port2.postMessage(null);

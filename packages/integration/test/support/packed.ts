@@ -143,6 +143,7 @@ export async function checkTypes(folder: string, module: 'nodenext' | 'preserve'
     typeRoots: [join(ROOT, 'node_modules/@types')],
     types: ['node'],
     strict: true,
+    allowImportingTsExtensions: true,
     exactOptionalPropertyTypes: true,
     skipLibCheck: false,
     noEmit: true,

@@ -1,6 +1,6 @@
 import type { Claim } from '@mosaik/discovery';
 import { createLog, type Runtime, toError } from '@mosaik/primitives';
-import { type MemberId, majority } from '@mosaik/raft';
+import { type LogIndex, type MemberId, majority } from '@mosaik/raft';
 import { decideFounding, type FoundingDecision, isNewGroup } from '../founding/bootstrap.ts';
 import { diagnoseClaim } from '../founding/diagnosis.ts';
 import {
@@ -8,6 +8,7 @@ import {
   compareLineages,
   continuedIn,
   createLineage,
+  endsUntilConflict,
   type Lineage,
   prunedEnd,
 } from '../wire/lineage.ts';
@@ -220,19 +221,19 @@ export class LineageResolution {
    * Checks that the group still has what is committed in this member's log. Must be called with the status of another member before any of its
    * messages. Committed entries can be missing if a majority of the members has lost its files, or runs with undetected older copies of them.
    *
-   * A log with an entry of a later term contains everything that was committed before that term (leader completeness, Raft §5.4).
+   * A log with an entry of this member's term, or of a later one, cannot contradict an entry that was committed until then (leader completeness,
+   * Raft §5.4).
    */
   requireKept(incarnation: LogIncarnation | undefined, { bond, status }: BondedPeer): void {
     if (incarnation?.works === undefined || !bond.isWriter || this.#parts.replacement.isRunning) return;
     const { lineage: own, replica } = incarnation.works;
-    const { term, commit, durable, lastIndex } = replica.status;
-    if (own.id !== status.lineage?.id) return;
-    if ((status.ends.at(-1)?.term ?? 0) <= term) return;
-    const kept = continuedIn(own, status.ends);
+    const { term, commit, durable } = replica.status;
+    if (own.id !== status.lineage?.id || (status.ends.at(-1)?.term ?? 0) < term) return;
     const { log: stored } = incarnation.opened;
-    const end = commonEnd({ lost: own, kept }, { lastIndex, termAt: (index) => stored.termAt(index) });
-    // 0 if the two logs are too far apart to be compared. Committed entries that still wait for the disk are not in the stored log.
-    if (end > 0 && end < Math.min(commit, durable)) this.#revert(incarnation, own, kept);
+    // Committed entries that still wait for the disk are not in the stored log.
+    const lastIndex = Math.min(commit, durable) as LogIndex;
+    const ends = endsUntilConflict(status.ends, { lastIndex, termAt: (index) => stored.termAt(index) });
+    if (ends !== undefined) this.#revert(incarnation, own, continuedIn(own, ends));
   }
 
   /**

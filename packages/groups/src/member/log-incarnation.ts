@@ -1,7 +1,6 @@
-import { createLog, type Runtime } from '@mosaik/primitives';
+import { createLog } from '@mosaik/primitives';
 import {
   type CatchUpNeed,
-  type ConfigurationInForce,
   createRaft,
   type Leadership,
   type LogIndex,
@@ -11,7 +10,7 @@ import {
   type StoredState,
 } from '@mosaik/raft';
 import type { StorageDamagedError } from '@mosaik/raft-log';
-import type { LeadershipPreference, StateMachine } from '@mosaik/state-machine';
+import type { LeadershipPreference } from '@mosaik/state-machine';
 import { type Applier, type ApplyObserver, MachineApplier, versionOf } from '@mosaik/state-machine/applier';
 import { Fetcher } from '../catch-up/fetcher.ts';
 import { RetentionLeases } from '../catch-up/retention-leases.ts';
@@ -22,11 +21,9 @@ import { defaultPlacementRules, LeaderPlacement } from '../membership/leader-pla
 import { MembershipManager } from '../membership/manager.ts';
 import type { MembershipRules } from '../membership/reconfiguration.ts';
 import { type ConsensusSettings, ticksOf } from '../options.ts';
-import type { Lineage } from '../wire/lineage.ts';
-import type { GroupMessage } from '../wire/messages.ts';
+import { type Lineage, termAfterRestart } from '../wire/lineage.ts';
+import type { IncarnationHost } from './incarnation-host.ts';
 import { beginLineage, type OpenedLog, restoreFrom } from './log-recovery.ts';
-import type { MemberOptions, MemberState } from './options.ts';
-import type { Peers } from './peers.ts';
 import { type RoundTripKind, RoundTrips } from './round-trips.ts';
 import { Snapshots } from './snapshots.ts';
 import { Upgrades } from './upgrades.ts';
@@ -44,35 +41,6 @@ interface IncarnationOptions {
   /** Default: the preference of the state machine. */
   readonly preference?: Preference | undefined;
   readonly damaged?: DamagedLog | undefined;
-}
-
-/** The services that an incarnation uses from its member. All methods are called synchronously. */
-export interface IncarnationHost {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
-  readonly settings: ConsensusSettings;
-  readonly machine: StateMachine;
-  readonly options: Pick<
-    MemberOptions,
-    'discovery' | 'rttMs' | 'regionOf' | 'watchCore' | 'rules' | 'lastChunk' | 'applying'
-  >;
-  readonly state: MemberState;
-  readonly startup: { readonly isCaughtUp: boolean };
-  readonly applyObserver: ApplyObserver<unknown>;
-  /** Whether the log of the member is lost when its process ends, together with its vote. */
-  isEphemeral(): boolean;
-  send(to: MemberId, message: GroupMessage): boolean;
-  /** Called before output is processed, to request pending strong reads. */
-  beforeOutput(): void;
-  onLeadership(leadership: Leadership): void;
-  onConfiguration(configuration: ConfigurationInForce): void;
-  onApplied(index: LogIndex): void;
-  onRestored(): void;
-  onReads(contexts: readonly number[]): void;
-  onRefusedReads(contexts: readonly number[]): void;
-  /** Called when the status that this member sends to others has changed. */
-  onStatusChanged(): void;
-  onFailed(error: Error): void;
 }
 
 /** The components of an incarnation that belongs to a log lineage. */
@@ -107,6 +75,8 @@ export class LogIncarnation {
   #isBeginning = false;
   #isClosed = false;
   #isEstablished: boolean;
+  /** The last term in which this member has committed an entry as the leader. */
+  #ledTerm = 0;
   /** Size of the snapshot from which the state was restored, in bytes. */
   #restoredBytes = 0;
   /** The versions of the state machine in the last status: the active one, and the newest for which this member is ready. */
@@ -313,7 +283,9 @@ export class LogIncarnation {
   }
 
   #createReplica(lineage: Lineage, stored: StoredState, applier: Components['applier']): Replica {
-    const { settings, runtime } = this.#host;
+    const { settings, runtime, startup } = this.#host;
+    const { discovery } = this.#host.options;
+    const isRestarted = this.opened.lineage !== undefined && this.opened.log.recovered.last.index > 0;
     const heartbeatTicks = ticksOf(settings, settings.heartbeatMs);
     const raft = createRaft({
       rules: this.#host.options.rules?.raft ?? {},
@@ -327,6 +299,8 @@ export class LogIncarnation {
       retainedBytesMax: settings.retainBytes,
       electionTicks: Math.max(heartbeatTicks + 1, ticksOf(settings, settings.electionTimeoutMs)),
       minElectionTicks: () => ticksOf(settings, this.electionTimeoutMs()),
+      minTerm: () =>
+        isRestarted && !startup.isCaughtUp ? termAfterRestart(lineage, discovery.wallNow()) : 0,
     });
     const host = this.#host;
     return new Replica({
@@ -379,7 +353,11 @@ export class LogIncarnation {
   #onApplied(index: LogIndex): void {
     const isNew = !this.#isEstablished && index > 0;
     if (isNew) this.#isEstablished = true;
-    if (this.#haveVersionsChanged() || isNew) this.#host.onStatusChanged();
+    // The others compare the log of a new leader with their committed entries, see `LineageResolution.requireKept`.
+    const { isEstablished: leads, term } = (this.#works as Components).replica.status;
+    const isNewLeader = leads && term !== this.#ledTerm;
+    if (isNewLeader) this.#ledTerm = term;
+    if (this.#haveVersionsChanged() || isNew || isNewLeader) this.#host.onStatusChanged();
     this.#host.onApplied(index);
     this.#works?.snapshots.applied(index);
     this.#works?.upgrades.applied();

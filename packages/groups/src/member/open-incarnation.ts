@@ -1,7 +1,8 @@
 import { createLog } from '@mosaik/primitives';
 import type { Preference } from '@mosaik/raft';
 import { memory, type Storage, StorageDamagedError } from '@mosaik/raft-log';
-import { type DamagedLog, type IncarnationHost, LogIncarnation } from './log-incarnation.ts';
+import type { IncarnationHost } from './incarnation-host.ts';
+import { type DamagedLog, LogIncarnation } from './log-incarnation.ts';
 import { openLog } from './log-recovery.ts';
 import type { MemberOptions } from './options.ts';
 

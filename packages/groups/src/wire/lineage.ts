@@ -38,6 +38,14 @@ export function createLineage(runtime: Pick<Runtime, 'randomBytes' | 'wallNow'>)
 }
 
 /**
+ * Returns the least term of the first election after a restart: the age of the lineage in tenths of a second. The members may run with backups
+ * of their logs. With the next term, they could give other entries the same index and term as lost ones, which Raft would treat as equal (§5.3).
+ */
+export function termAfterRestart({ foundedAtMs }: Lineage, wallNowMs: number): number {
+  return Math.floor((wallNowMs - foundedAtMs) / 100);
+}
+
+/**
  * Creates the lineage of a group that is restarted from a log with these ends. That log may have been pruned since an earlier recovery, so the ends
  * known from then are kept.
  */
@@ -137,6 +145,22 @@ export function endsOfTerms(
     index = (low - 1) as LogIndex;
   }
   return ends.length === 0 ? ends : [{ index, term: 0 as Term }, ...ends];
+}
+
+/**
+ * Compares a log up to `lastIndex` with the {@link endsOfTerms} of another one. Returns these ends up to the term in which the logs first differ,
+ * or undefined if no difference is known. Later terms can be in both logs, if entries were appended before the difference was found.
+ */
+export function endsUntilConflict(
+  ends: readonly LogPosition[],
+  log: { readonly lastIndex: LogIndex; termAt(index: LogIndex): Term | undefined },
+): readonly LogPosition[] | undefined {
+  const place = ends.findIndex(({ index: end, term }, at) => {
+    const first = (ends[at - 1]?.index ?? log.lastIndex) + 1;
+    const differs = (index: number): boolean => (log.termAt(index as LogIndex) ?? term) !== term;
+    return first <= log.lastIndex && (differs(first) || differs(Math.min(end, log.lastIndex)));
+  });
+  return place === -1 ? undefined : ends.slice(0, place + 1);
 }
 
 /** Returns this lineage as it continues in a log with these ends, for {@link commonEnd}. */

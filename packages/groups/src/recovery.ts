@@ -27,6 +27,7 @@ import {
   writeSnapshot,
 } from './member/log-recovery.ts';
 import { temporary } from './member/upgrades.ts';
+import { skippedInMemory, skippedOnDisk } from './skipped-numbers.ts';
 import { decodeLineage, encodeLineage, endsOfTerms, type Lineage, recoveredLineage } from './wire/lineage.ts';
 import { firstPeerOf, memberId } from './wire/member.ts';
 
@@ -49,8 +50,8 @@ export interface RecoverOptions {
   readonly from: Storage;
   /** Storage for the new log. It must be empty. */
   readonly to: Storage;
-  /** Source of randomness for the id of the new epoch. */
-  readonly runtime: Pick<Runtime, 'randomBytes'>;
+  /** Source of randomness for the id of the new epoch, and of the time. */
+  readonly runtime: Pick<Runtime, 'randomBytes' | 'wallNow'>;
 }
 
 /** The group cannot be restarted from this log. */
@@ -62,11 +63,6 @@ export class RecoveryError extends MosaikError {
   }
 }
 
-/**
- * The former epoch may have numbered commands that the survivor's log lacks (see `ApplyContext.sequence`). The new epoch leaves out more
- * numbers than that: as many as 100,000 commands per second take in four months. 8,000 recoveries are possible.
- */
-const NUMBERS_SKIPPED = 2 ** 40;
 const READ_BYTES = 4 * 1024 * 1024;
 /** An id that no group has. Opening a log with it fails with an error that contains the log's actual group id. */
 const UNKNOWN_GROUP = '0'.repeat(64) as GroupId;
@@ -107,7 +103,8 @@ export async function recoverGroup({ from, to, runtime }: RecoverOptions): Promi
   await using next = await openEmpty(to, { group, runtime });
   const self = memberId(firstPeerOf(former), next.incarnation);
   const configuration = { voters: [self], learners: [] };
-  await copy({ survivor, snapshot, next, lineage, configuration });
+  const skipped = skippedOnDisk(lineage, runtime.wallNow());
+  await copy({ survivor, snapshot, next, lineage, configuration, skipped });
   return {
     ...describe(survivor, { group, lineage, configuration }),
     committed: survivor.recovered.last.index,
@@ -149,7 +146,11 @@ export async function continueGroup<Command, Result, Query, Answer>({
   for (let from = applier.applied.index + 1; from <= last.index; from = applier.applied.index + 1)
     applier.apply(await survivor.read({ from: from as LogIndex, to: last.index, maxBytes: READ_BYTES }));
   const position = { index: (last.index + 1) as LogIndex, term: (hardState.term + 1) as Term };
-  applier.apply([{ ...position, kind: 'command', data: encodeSkip(NUMBERS_SKIPPED) }]);
+  const skipped =
+    storage.durability === 'memory'
+      ? skippedInMemory(applier.nowMs, runtime.wallNow())
+      : skippedOnDisk(lineage, runtime.wallNow());
+  applier.apply([{ ...position, kind: 'command', data: encodeSkip(skipped) }]);
   // No member has voted in this term. If the process crashes after this write, the former epoch can still continue.
   await survivor.append({ hardState: { term: position.term, vote: undefined } });
   const meta: SnapshotMeta = { ...position, configuration: { voters: [self], learners: [] } };
@@ -194,9 +195,10 @@ interface Copying {
   readonly next: LogStorage;
   readonly lineage: Lineage;
   readonly configuration: Configuration;
+  readonly skipped: number;
 }
 
-async function copy({ survivor, snapshot, next, lineage, configuration }: Copying): Promise<void> {
+async function copy({ survivor, snapshot, next, lineage, configuration, skipped }: Copying): Promise<void> {
   const { last, hardState } = survivor.recovered;
   const meta: SnapshotMeta = { ...snapshot.meta, configuration };
   await next.append({ hardState: INCOMPLETE });
@@ -211,7 +213,7 @@ async function copy({ survivor, snapshot, next, lineage, configuration }: Copyin
     await next.append({ entries: entries.map(withoutVoters), commit: (from - 1) as LogIndex });
   }
   const index = (last.index + 1) as LogIndex;
-  const skip: Entry = { index, term: last.term, kind: 'command', data: encodeSkip(NUMBERS_SKIPPED) };
+  const skip: Entry = { index, term: last.term, kind: 'command', data: encodeSkip(skipped) };
   // The survivor's vote only binds it in the earlier epoch.
   const complete = { term: (hardState.term + 1) as Term, vote: undefined };
   await next.append({ hardState: complete, entries: [skip], commit: index });

@@ -2,10 +2,16 @@ import { recoverGroup, writeKey } from '@mosaik/groups';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { expect, it } from 'vitest';
-import { map } from '../../src/index.ts';
+import { type LockWrites, lock, map } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
+const Gate = lock('gate');
+
+async function nextToken({ acquire }: LockWrites): Promise<number> {
+  await using held = await acquire();
+  return held.token;
+}
 
 it('a collection that has lost most of its disks continues from a surviving log, as the operations guide describes', () =>
   inWorld({ seed: 51 }, async (world) => {
@@ -93,6 +99,39 @@ it.each(['memory', 'disk'])(
       expect((await changes.next()).value).toMatchObject({ type: 'set', key: 'bob' });
     }),
 );
+
+it('a lock in memory continues with larger tokens when it is recovered, and when it is then founded again', () =>
+  inWorld({ seed: 54 }, async (world) => {
+    const { collections } = await startNode(world, 'a');
+    const survivor = await collections.open(Gate);
+    const other = await startNode(world, 'b');
+    const first = await nextToken(await other.collections.open(Gate));
+    await world.until(() => survivor.stats.group.voters.length === 2);
+    other.host.crash({ mode: 'kill' });
+    await world.sleep(3_000);
+    await survivor.recover();
+    const second = await nextToken(survivor);
+    await survivor.close();
+    await world.sleep(10);
+    expect(second).toBeGreaterThan(first);
+    expect(await nextToken(await collections.open(Gate))).toBeGreaterThan(second);
+  }));
+
+it('a lock that is recovered twice from the same backup repeats no token', () =>
+  inWorld({ seed: 55 }, async (world) => {
+    const disk = createDisk(world.host('a'), { runtime: world.runtime });
+    const { collections } = await startNode(world, 'a');
+    let last = 0;
+    for (const name of ['backup', 'first', 'second']) {
+      const [from, to] = [simulated(disk, { name: 'backup' }), simulated(disk, { name })];
+      if (name !== 'backup') await recoverGroup({ from, to, runtime: world.runtime });
+      await using gate = await collections.open(Gate, { storage: to, consensus: { founders: 1 } });
+      const token = await nextToken(gate);
+      expect(token).toBeGreaterThan(last);
+      last = token;
+      await world.sleep(1_000);
+    }
+  }));
 
 it('a collection whose recovery is interrupted by a crash is found again, and can be recovered again', async () => {
   let completed = 0;

@@ -17,6 +17,7 @@ interface UnusedCode {
 
 const ED25519_ONLY = 'mosaik supports only Ed25519 keys';
 const NO_ROUTERS = 'mosaik finds peers in its own catalog';
+const NO_DATASTORE = 'only the peer store of libp2p uses its datastore, and mosaik replaces that';
 const NO_AUTONAT = 'mosaik has its own check whether a node is reachable';
 
 /** libp2p has a dial queue, which mosaik uses only for these addresses. */
@@ -47,6 +48,16 @@ const UNUSED: readonly UnusedCode[] = [
     isWholeModule: true,
     isCalled: true,
     reason: 'mosaik replaces the methods of the peer store',
+  },
+  {
+    module: 'datastore-core/dist/src/memory.js',
+    names: ['put', 'get', 'has', 'delete', '_all', '_allKeys'],
+    reason: NO_DATASTORE,
+  },
+  {
+    module: 'datastore-core/dist/src/base.js',
+    names: ['putMany', 'getMany', 'deleteMany', 'batch', 'query', 'queryKeys'],
+    reason: NO_DATASTORE,
   },
   {
     module: '@libp2p/logger/dist/src/index.js',

@@ -10,7 +10,7 @@ export const StoreCode = {
   Timeout: 40408,
   /** This node has another log of that producer. */
   OtherLog: 40410,
-  /** The offset lies beyond the end of the log. */
+  /** The offset lies beyond the end of the log, or the data before it differs from that of the reader. */
   Ahead: 40416,
   /** The peer has too many links or open requests. */
   TooMany: 40429,

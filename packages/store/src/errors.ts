@@ -2,23 +2,22 @@ import { MosaikError, shortId } from '@mosaik/primitives';
 import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogIdentity } from './log/log-storage.ts';
 
-/** The requested offset lies beyond the end of the log, so the producer has not reached it. */
+/** Explains that a log differs from what readers have received of it. */
+export const OLD_COPY =
+  'lacks data that was already read from it, because its files are an old copy or a second process uses a copy. Stop that producer, and start it without these files';
+
+/** The producer has not reached the requested offset, or its log lacks data that was already read. */
 export class OffsetAheadError extends MosaikError {
   override readonly name = 'OffsetAheadError';
   readonly identity: LogIdentity;
   readonly offset: Sequence;
-  /** End of the log. Undefined if the replica did not report it. */
-  readonly next: Sequence | undefined;
 
-  constructor(identity: LogIdentity, offset: Sequence, next: Sequence | undefined) {
-    const end = next === undefined ? '' : `, which is ${next}`;
-    super(
-      'ERR_OFFSET_AHEAD',
-      `offset ${offset} of the log ${identity.log} of ${shortId(identity.producer)} lies beyond its end${end}. Begin at an earlier offset, or at 'end'`,
-    );
+  constructor(identity: LogIdentity, offset: Sequence, { wasRead }: { readonly wasRead: boolean }) {
+    const log = `the log ${identity.log} of ${shortId(identity.producer)}`;
+    const beyond = `offset ${offset} of ${log} lies beyond its end. Begin at an earlier offset, or at 'end'`;
+    super('ERR_OFFSET_AHEAD', wasRead ? `${log} ${OLD_COPY}` : beyond);
     this.identity = identity;
     this.offset = offset;
-    this.next = next;
   }
 }
 

@@ -20,6 +20,7 @@ import {
 import { LinkPool, requireStream, type StreamDefinition } from '@mosaik/streams';
 import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
+import { OLD_COPY } from './errors.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
@@ -127,6 +128,13 @@ export class StoreNode extends Closable implements Store {
       lookUp: (peer) => this.#lookUp(peer),
       onSent: ({ count, bytes }) => metrics.served(count, bytes.length),
       onUnreadable: (identity, reason) => this.#reportUnreadable(identity, reason),
+      onContradicted: ({ stream }) =>
+        this.#context.alert(
+          `copy ${stream}`,
+          'the log of "%s" on this node %s',
+          this.#nameOf(stream),
+          OLD_COPY,
+        ),
       onRefused: (code) => metrics.refused(code),
     });
     this.#scope.onClose(discovery.watch().subscribe(() => this.#server.admitted.reconsider()));
@@ -231,9 +239,13 @@ export class StoreNode extends Closable implements Store {
       'this node cannot read the log %s of %s in the stream "%s": %s. Readers need another replica for this data',
       log,
       shortId(producer),
-      this.#retained.get(stream)?.name ?? shortId(stream),
+      this.#nameOf(stream),
       reason,
     );
+  }
+
+  #nameOf(stream: StreamId): string {
+    return this.#retained.get(stream)?.name ?? shortId(stream);
   }
 
   #replayedStream<In, Out>(definition: StreamDefinition<In, Out>): ReplayedStream {

@@ -1,14 +1,4 @@
-import {
-  type BackoffOptions,
-  DecodeError,
-  invariant,
-  onAbort,
-  type PeerId,
-  type Scope,
-  shortId,
-  sleep,
-  toError,
-} from '@mosaik/primitives';
+import { DecodeError, invariant, onAbort, type PeerId, shortId, sleep, toError } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { StoreCode } from '../codes.ts';
 import { LogReplacedError, OffsetAheadError } from '../errors.ts';
@@ -18,34 +8,14 @@ import type { ReplicaMessage } from './block-validator.ts';
 import { endOf } from './offsets.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
-import type { Replicas } from './replicas.ts';
-import { ask, codeOf, isTooMany, type Reach, type ReadSession, receive, withLink } from './requests.ts';
-import type { Sink } from './sink.ts';
+import { ask, codeOf, isTooMany, receive, withLink } from './requests.ts';
+import type { LogSourceOptions } from './source-options.ts';
 import { type Plan, planNext } from './source-selection.ts';
 
 /** Interval at which the progress with a mirror is compared with the growth of the log, in ms. */
 const PACE_MS = 2_000;
 /** Factor by which a mirror must be faster than the log grows. */
 const PACE_FACTOR = 2;
-
-export interface LogSourceOptions {
-  readonly scope: Scope;
-  readonly reach: Reach;
-  readonly replicas: Replicas;
-  readonly identity: LogIdentity;
-  readonly start: Sequence;
-  /** Whether the start comes from a cursor. If the log no longer exists, this is then an error and not a gap. */
-  readonly isResumed: boolean;
-  /** Whether missing data is awaited without a limit while the producer is busy. */
-  readonly waitsForProducer?: boolean;
-  /** Time after which data counts as missing if its replica has no free link for this node. Default: no limit. */
-  readonly maxBusyMs?: number;
-  readonly sink: Sink;
-  readonly backoff: BackoffOptions;
-  /** Called when a replica has begun to send the log continuously. */
-  readonly onFollowing?: (session: ReadSession) => void;
-  readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
-}
 
 /**
  * Delivers one log to a sink: first the retained data, from any replica, then live data. Recovers from all failures.
@@ -57,6 +27,7 @@ export class LogSource {
   readonly #options: LogSourceOptions;
   readonly #health: ReplicaHealth;
   #position: Sequence;
+  #lastMs: number | undefined;
   #isCaughtUp = false;
   #isOver = false;
   #hasMoved = false;
@@ -65,7 +36,7 @@ export class LogSource {
   #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
-  #why = 'not begun';
+  #why = 'waiting for an earlier log of its producer';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
   /** End of the log when `maxBusyMs` had passed. The source is caught up there, as the busy replica cannot report its end. */
@@ -75,8 +46,14 @@ export class LogSource {
     this.#options = options;
     this.identity = options.identity;
     this.#position = options.start;
+    this.#lastMs = options.lastMs;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
-    options.scope.spawn('source', (signal) => this.#run(signal));
+  }
+
+  /** Must be called once. */
+  start(): void {
+    this.#why = 'not begun';
+    this.#options.scope.spawn('source', (signal) => this.#run(signal));
   }
 
   get position(): Sequence {
@@ -210,6 +187,7 @@ export class LogSource {
     if (again.kind === 'gap') {
       const from = this.#position;
       this.#position = again.to;
+      this.#lastMs = undefined;
       await sink.gap(from, again.to);
     } else if (again.kind === 'over') {
       const isRetained = replicas.offersOf(identity.producer, identity.log).length > 0;
@@ -241,7 +219,12 @@ export class LogSource {
       );
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
-        const session = await ask(reach, link, { identity, from: this.#position }, either);
+        const session = await ask(
+          reach,
+          link,
+          { identity, from: this.#position, lastMs: this.#lastMs },
+          either,
+        );
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
         if (this.#isBelow(peer, session.opened.first)) return true;
@@ -312,6 +295,7 @@ export class LogSource {
   #deliver(block: RetainedBlock, from: Sequence): Promise<undefined> | undefined {
     invariant(from === this.#position && block.first <= from, 'a block does not follow on what came before');
     this.#position = block.next;
+    this.#lastMs = block.timeMs;
     this.#hasMoved = true;
     const accepted = this.#options.sink.deliver(block, from);
     return accepted && this.#waitForSink(accepted);
@@ -352,9 +336,8 @@ export class LogSource {
     const isOwner = replicas
       .offersOf(identity.producer, identity.log)
       .some(({ peer, offer }) => peer === plan.peer && offer.isOwn);
-    if (isOwner && codeOf(error) === StoreCode.Ahead) {
-      throw new OffsetAheadError(identity, this.#position, undefined);
-    }
+    if (isOwner && codeOf(error) === StoreCode.Ahead)
+      throw new OffsetAheadError(identity, this.#position, { wasRead: this.#lastMs !== undefined });
     this.#failedPeer(plan.peer, error);
   }
 
@@ -382,6 +365,7 @@ export class LogSource {
   #failedPeer(peer: PeerId, error: Error): void {
     if (error instanceof DecodeError) {
       this.#health.misbehaved(peer);
+      this.#lastMs = undefined;
       this.#options.onMisbehaviour(peer, error);
     } else {
       this.#health.failed(peer);

@@ -9,11 +9,16 @@ import {
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
-import type { Sequence } from '@mosaik/streams';
 import { CloseCode, type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
-import type { LogIdentity } from '../log/log-storage.ts';
-import { decodeOpened, encodeIntroduce, encodeRead, Kind, type ReadStart } from '../wire/messages.ts';
+import {
+  decodeOpened,
+  encodeIntroduce,
+  encodeRead,
+  Kind,
+  type ReadLogRequest,
+  type ReadStart,
+} from '../wire/messages.ts';
 import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 import type { Introductions } from './introductions.ts';
 
@@ -35,10 +40,7 @@ export interface Reach {
 }
 
 /** A log, and the offset from which it is requested. */
-export interface WantedLog {
-  readonly identity: LogIdentity;
-  readonly from: Sequence;
-}
+export type WantedLog = Omit<ReadLogRequest, 'entry'>;
 
 /** A log that a replica is sending. */
 export interface ReadSession {
@@ -133,11 +135,11 @@ export async function exchange(
 export async function ask(
   reach: Reach,
   link: Link<Uint8Array>,
-  { identity, from }: WantedLog,
+  wanted: WantedLog,
   signal: AbortSignal,
 ): Promise<ReadSession> {
-  const answer = await request(reach, { link, signal }, (entry) => encodeRead({ identity, entry, from }));
-  return { link, validator: new BlockValidator(from), opened: decodeOpened(answer) };
+  const answer = await request(reach, { link, signal }, (entry) => encodeRead({ ...wanted, entry }));
+  return { link, validator: new BlockValidator(wanted.from), opened: decodeOpened(answer) };
 }
 
 /** Passes everything that arrives to `onPiece` until it returns true. Returns false if the replica has ended the link before. */

@@ -65,19 +65,25 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
   }
 }
 
+interface MergeOptions {
+  /** Returns true once, when the replay is caught up at the current position. */
+  readonly takeMark: () => boolean;
+  /** Called when the reader may have reached the end of a log. */
+  readonly onRead: () => void;
+}
+
 /** The received data of all logs of a replay. */
 export class Merge extends FairQueue<MergeItem, LogQueue> {
-  readonly #takeMark: () => boolean;
+  readonly #options: MergeOptions;
   #cursor: BlockCursor | undefined;
   #source: LogQueue | undefined;
   #timeMs = 0;
   #from: Sequence = 0;
   #error: Error | undefined;
 
-  /** `takeMark` returns true once, when the replay is caught up at the current position. */
-  constructor(takeMark: () => boolean) {
+  constructor(options: MergeOptions) {
     super();
-    this.#takeMark = takeMark;
+    this.#options = options;
   }
 
   /** @throws the error with which a source has failed. */
@@ -87,6 +93,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       if (this.#advance()) return this.#cursor;
       const next = this.next();
       const record = next === undefined ? this.#mark() : this.#enter(next.source, next.item);
+      if (next?.item.type !== 'block') this.#options.onRead();
       if (record !== undefined || next === undefined) return record;
     }
     return undefined;
@@ -126,7 +133,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   }
 
   #mark(): CaughtUp | undefined {
-    return this.#takeMark() ? CAUGHT_UP : undefined;
+    return this.#options.takeMark() ? CAUGHT_UP : undefined;
   }
 
   #enter(source: LogQueue, item: MergeItem): ReplayGap | CaughtUp | undefined {

@@ -21,6 +21,7 @@ import type { Reach } from '../fetch/requests.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
+import { type Followed, logsInTurn } from './log-order.ts';
 import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
@@ -60,11 +61,6 @@ interface ReplayNodeOptions<Out> {
   readonly onClosing: () => void;
 }
 
-interface Followed {
-  readonly queue: LogQueue;
-  readonly source: LogSource;
-}
-
 /** One replay: finds the logs of a stream and their replicas, and delivers them to its readers. */
 export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtUp> implements Replay<Out> {
   readonly replicas: Replicas;
@@ -74,6 +70,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #followed = new Map<string, Followed>();
   /** Positions of the initial cursor in logs that are not followed yet. */
   readonly #resumed = new Map<string, CursorPosition>();
+  /** Followed logs whose sources have not started. */
+  readonly #waiting = new Set<Followed>();
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
@@ -87,7 +85,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
     const { begin } = settings;
-    const merge = new Merge(() => this.#takeMark());
+    const merge = new Merge({ takeMark: () => this.#takeMark(), onRead: () => this.#startSources() });
     super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
@@ -222,6 +220,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       }
     }
     if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
+    this.#startSources();
     // The last replica may have answered without offering anything new.
     this.#merge.onArrival();
   }
@@ -344,7 +343,19 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         onMisbehaviour(peer, error);
       },
     });
-    this.#followed.set(keyOf(producer, log), { queue, source });
+    const followed = { queue, source };
+    this.#followed.set(keyOf(producer, log), followed);
+    this.#waiting.add(followed);
+  }
+
+  #startSources(): void {
+    if (this.#waiting.size === 0 || this.#options.scope.isClosing) return;
+    const mayStart = logsInTurn(this.#followed.values(), this.replicas);
+    for (const followed of this.#waiting) {
+      if (!mayStart(followed)) continue;
+      this.#waiting.delete(followed);
+      followed.source.start();
+    }
   }
 
   #reportFull(): void {

@@ -48,6 +48,7 @@ export class MirrorLog implements Sink {
       replicas,
       identity: log.identity,
       start: mayLackStart ? log.extent.next : start,
+      lastMs: log.extent.newestMs || undefined,
       isResumed: false,
       waitsForProducer: isDurable,
       sink: this,
@@ -60,6 +61,7 @@ export class MirrorLog implements Sink {
       },
       onMisbehaviour: options.onMisbehaviour,
     });
+    this.#source.start();
   }
 
   get state(): string {

@@ -7,7 +7,6 @@ import {
   sleep,
   toError,
 } from '@mosaik/primitives';
-import { OffsetAheadError } from '../errors.ts';
 import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
@@ -32,9 +31,6 @@ const CLOCK_MIN_MS = 1_000;
 const REOPEN_AFTER_MS = 1_000;
 /** Time without a failed copy after which the next failure causes an alert again. */
 const ALERT_AGAIN_MS = 60_000;
-
-const RESTORED =
-  'the producer has less data than this mirror, so its files are an old copy. Stop it, and start it without them';
 
 export interface MirrorOptions {
   readonly scope: Scope;
@@ -175,7 +171,7 @@ export class Mirror {
     }
   }
 
-  #reportFailure(producer: PeerId, { message }: Pick<Error, 'message'>): void {
+  #reportFailure(producer: PeerId, { message }: Error): void {
     const { scope, log, name } = this.#options;
     if (scope.isClosing) return;
     const nowMs = scope.runtime.now();
@@ -249,10 +245,7 @@ export class Mirror {
       onRetained,
       onGap,
       onFailed: (error) => {
-        this.#reportFailure(
-          identity.producer,
-          error instanceof OffsetAheadError ? { message: RESTORED } : error,
-        );
+        this.#reportFailure(identity.producer, error);
         this.#beginAgain(identity, copy);
       },
       onMisbehaviour,

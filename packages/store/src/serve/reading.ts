@@ -3,7 +3,13 @@ import type { Sequence } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
 import type { RetainedBlock } from '../log/log-storage.ts';
-import { encodeOpened, encodeReached, encodeSkipped, encodeTime } from '../wire/messages.ts';
+import {
+  encodeOpened,
+  encodeReached,
+  encodeSkipped,
+  encodeTime,
+  type ReadLogRequest,
+} from '../wire/messages.ts';
 import { BUFFERING_LINKS_MAX, type ReaderAccount } from './reader-account.ts';
 import type { ServedLog } from './served-log.ts';
 
@@ -69,6 +75,13 @@ export async function readBlocks(
     }
   }
   throw new LogStorageError('damaged', `nothing can be read from ${position} on`);
+}
+
+/** Whether the last block that a reader has received differs from the one in this log. False if that block cannot be read. */
+export async function hasOtherData(log: ServedLog, { from, lastMs }: ReadLogRequest): Promise<boolean> {
+  if (lastMs === undefined || from <= log.extent.first) return false;
+  const [block] = await Promise.resolve(log.read(from - 1, 1)).catch(() => []);
+  return block !== undefined && block.first < from && block.timeMs !== lastMs;
 }
 
 /** The state of one reader. */

@@ -14,6 +14,8 @@ import { Tail, type TailBudget } from './tail.ts';
 
 /** Time without a finished write after which the disk counts as stalled, in ms. */
 const STALLED_AFTER_MS = 5_000;
+/** Time for which a contradiction is reported, in ms. Mirrors repeat theirs. */
+const CONTRADICTED_FOR_MS = 60_000;
 
 interface ServedLogOptions {
   readonly runtime: Pick<Runtime, 'now'>;
@@ -53,6 +55,7 @@ export class ServedLog {
   #takenNext: Sequence;
   #shownNext: Sequence;
   #failure: Error | undefined;
+  #contradictedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(storage: StoreLog, options: ServedLogOptions) {
     const { isOwn, retention, tails, replication, onFailed = () => {} } = options;
@@ -104,6 +107,15 @@ export class ServedLog {
     const waitMs = this.#runtime.now() - this.#pendingSinceMs;
     if (this.#pendingBytes === 0 || waitMs < STALLED_AFTER_MS) return undefined;
     return `waits for its disk, which has finished no write for ${durationText(waitMs)}`;
+  }
+
+  /** Whether a reader has recently had data of this log that the log lacks. */
+  get isContradicted(): boolean {
+    return this.#runtime.now() < this.#contradictedUntilMs;
+  }
+
+  contradict(): void {
+    this.#contradictedUntilMs = this.#runtime.now() + CONTRADICTED_FOR_MS;
   }
 
   /** Returns the offset at which this node began to produce the log, if that was after a monotonic time. */

@@ -33,7 +33,7 @@ import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
 import { AdmittedLinks, type Guarded, NOT_ACCEPTED, type Served, summaryOf } from './admitted-links.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
-import { type Reading, serveReading } from './reading.ts';
+import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
 import { serveSnapshot } from './snapshot.ts';
 
@@ -63,6 +63,8 @@ export interface LogServerOptions {
   readonly onSent: (block: RetainedBlock) => void;
   /** Called when a part of a log is damaged, or its storage fails to read it. */
   readonly onUnreadable: (log: LogIdentity, reason: string) => void;
+  /** Called when a reader has data of this node's own log that the log lacks. */
+  readonly onContradicted: (log: LogIdentity) => void;
   readonly onRefused: (code: number) => void;
 }
 
@@ -173,13 +175,15 @@ export class LogServer {
   }
 
   async #startOf(link: Link<Uint8Array>, request: ReadLogRequest): Promise<Start> {
-    const { identity, from } = request;
+    const { identity, from, lastMs } = request;
     const served = await this.#admitToStream(link, request.entry, identity.stream);
     const log = findLog(served, request);
-    const { next } = log.extent;
-    if (from > next)
-      throw new RequestRefusal(StoreCode.Ahead, `${from} lies beyond the end, which is ${next}`);
-    return { log, from };
+    if (from <= log.extent.next && !(await hasOtherData(log, request))) return { log, from };
+    if (log.isOwn && lastMs !== undefined) {
+      log.contradict();
+      this.#options.onContradicted(identity);
+    }
+    throw new RequestRefusal(StoreCode.Ahead, `the data before ${from} is missing or differs`);
   }
 
   async #read(reading: Omit<Reading, 'onSent' | 'onDamaged'>, signal: AbortSignal): Promise<void> {

@@ -44,6 +44,8 @@ export interface ReadLogRequest {
   readonly identity: LogIdentity;
   readonly entry: Uint8Array;
   readonly from: Sequence;
+  /** Time of the block that ends at `from`, if the reader has received it. A replica with another time has other data. */
+  readonly lastMs?: number | undefined;
 }
 
 /** A log that a replica offers. */
@@ -100,18 +102,19 @@ export function decodeList(message: Uint8Array): ListRequest {
   };
 }
 
-export function encodeRead({ identity, entry, from }: ReadLogRequest): Uint8Array {
+export function encodeRead({ identity, entry, from, lastMs }: ReadLogRequest): Uint8Array {
   const { stream, producer, log } = identity;
-  return encodeMessage(Kind.Read, [idToBytes(stream), entry, idToBytes(producer), log, from]);
+  return encodeMessage(Kind.Read, [idToBytes(stream), entry, idToBytes(producer), log, from, lastMs ?? null]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeRead(message: Uint8Array): ReadLogRequest {
-  const [stream, entry, producer, log, from] = decodeBody(message, 5, REQUEST_LIMITS);
+  const [stream, entry, producer, log, from, lastMs = null] = decodeBody(message, 5, REQUEST_LIMITS);
   return {
     identity: { stream: readId(stream), producer: readId(producer), log: readLog(log) },
     entry: readBytes(entry),
     from: readInteger(from),
+    lastMs: lastMs === null ? undefined : readInteger(lastMs),
   };
 }
 

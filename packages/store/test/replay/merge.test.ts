@@ -19,7 +19,7 @@ class MergeReader extends Reader<number, ReplayPlace, ReplayGap, CaughtUp> {
 }
 
 it('a replay that fails while a batch is read returns the batch before the error', async () => {
-  const merge = new Merge(() => false);
+  const merge = new Merge({ takeMark: () => false, onRead: () => {} });
   const { signal } = new AbortController();
   const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 1_000, signal });
   const block = new BlockWriter();
@@ -37,7 +37,7 @@ describe('a reader whose data is always available', () => {
 
   /** Creates a reader whose clock advances by 1 ms with each datum. `onYield` runs as another event. */
   function busyReader(onYield: () => void): MergeReader {
-    const merge = new Merge(() => false);
+    const merge = new Merge({ takeMark: () => false, onRead: () => {} });
     const { signal } = new AbortController();
     const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 100_000, signal });
     const block = new BlockWriter();
@@ -82,7 +82,7 @@ describe('a reader whose data is always available', () => {
 
 /** Creates a reader, and a function that delivers the next `count` offsets to it as data. */
 function numberReader(budget?: TimeSlices) {
-  const merge = new Merge(() => false);
+  const merge = new Merge({ takeMark: () => false, onRead: () => {} });
   const { signal } = new AbortController();
   const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 100_000, signal });
   let next = 0;

@@ -1,0 +1,119 @@
+import { setLogSink } from '@mosaik/primitives';
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { MemoryLogState } from '../../src/memory/memory-log.ts';
+import { LogDisk } from '../simulated-disk.ts';
+import {
+  dataIn,
+  inWorld,
+  type Node,
+  range,
+  restart,
+  startNodes,
+  takeData,
+  takeToMark,
+} from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+
+function copyOf(disk: LogDisk): LogDisk {
+  const copy = new LogDisk();
+  for (const [key, log] of disk.logs) {
+    const state = new MemoryLogState(log.identity, log.isOwn);
+    for (const block of log.read(0, Number.POSITIVE_INFINITY)) state.append(block);
+    copy.logs.set(key, state);
+  }
+  return copy;
+}
+
+async function produce(node: Node, disk: LogDisk, replicas = 1) {
+  const retained = await node.store.retain(Numbers, { storage: disk.mount(node.host.runtime), replicas });
+  return { retained, producer: node.streams.producer(Numbers) };
+}
+
+/** A producer has sent 20 numbers to a mirror. Its backup has the first 10. */
+async function withBackup(world: World) {
+  const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
+  const storage = new LogDisk().mount(nodes.mirroring.host.runtime);
+  const mirror = await nodes.mirroring.store.retain(Numbers, { storage, mirror: true });
+  const disk = new LogDisk();
+  const { producer } = await produce(nodes.producing, disk, 2);
+  await producer.sendMany(range(0, 10));
+  const backup = copyOf(disk);
+  await producer.sendMany(range(10, 20));
+  return { ...nodes, mirror, backup };
+}
+
+describe('a producer that starts with an old copy of its log', () => {
+  it.each([
+    ['has fewer datums than', 5],
+    ['has as many datums as', 10],
+    ['has more datums than', 15],
+  ])('gets no confirmation when it %s the mirror, and both report the copy', async (_, count) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const alerts: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+      const { mirroring, producing, mirror, backup } = await withBackup(world);
+      const { retained, producer } = await produce(await restart(producing, mirroring), backup, 2);
+      let isConfirmed = false;
+      void producer.sendMany(range(100, 100 + count)).then(
+        () => {
+          isConfirmed = true;
+        },
+        () => {},
+      );
+      await world.sleep(120_000);
+      expect(isConfirmed).toBe(false);
+      expect(mirror.logs[0]?.extent.next).toBe(20);
+      expect(retained.why()).toMatchObject({ isOnline: false, text: expect.stringContaining('old copy') });
+      expect(alerts.toSorted()).toEqual([
+        expect.stringMatching(/^the log of "numbers" on this node .* old copy/),
+        expect.stringMatching(/^the mirror of "numbers" .* old copy/),
+      ]);
+    });
+  });
+
+  it('ends a replay that has read other data at these offsets', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading, backup } = await withBackup(world);
+      const replay = reading.store.replay(Numbers);
+      expect(await takeData(replay, 20)).toEqual(range(0, 20));
+      const { producer } = await produce(await restart(producing, mirroring), backup);
+      await producer.sendMany(range(100, 115));
+      await expect(takeData(replay, 1)).rejects.toThrow('old copy');
+    }));
+});
+
+describe('the logs of a producer that has restarted without its data', () => {
+  it.each([1, 2, 3, 4])('are replayed in their order, with seed %d', async (seed) => {
+    await inWorld({ seed }, async (world) => {
+      const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
+      const { mirroring, reading } = nodes;
+      const mirror = await mirroring.store.retain(Numbers, { storage: memory(), mirror: true });
+      let { producing } = nodes;
+      for (const start of [0, 1, 2]) {
+        if (start > 0) producing = await restart(producing, mirroring);
+        const { producer } = await produce(producing, new LogDisk());
+        for (const number of range(10 * start, 10 * start + 10)) await producer.send(number);
+        await world.until(() => mirror.logs[start]?.extent.next === 10);
+      }
+      expect(dataIn(await takeToMark(reading.store.replay(Numbers)))).toEqual(range(0, 30));
+    });
+  });
+
+  it('do not wait for an earlier one whose mirror has left', () =>
+    inWorld({ seed: 5 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading } = await withBackup(world);
+      const { producer } = await produce(await restart(producing, reading), new LogDisk());
+      await producer.send(100);
+      world.faults.slow(mirroring.host, reading.host, { bytesPerSecond: 1_000 });
+      const replay = reading.store.replay(Numbers, { minReplicas: 2 });
+      await world.until(() => replay.sources.some(({ state }) => state.includes('earlier log')));
+      mirroring.host.crash({ mode: 'powerLoss' });
+      expect(await takeData(replay, 1)).toEqual([100]);
+    }));
+});

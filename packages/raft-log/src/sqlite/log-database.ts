@@ -243,7 +243,11 @@ export class LogDatabase {
   #pruneSome(base: LogPosition): Value {
     if (base.index > this.#head.base.index) this.#head = { ...this.#head, base };
     const { sizesOfRuns, dropRun } = this.#open.statements;
-    return removeFirst(sizesOfRuns.all(base.index, REMOVED_ROWS_MAX), dropRun, this.#removableBytes);
+    return removeFirst(
+      sizesOfRuns.all(base.index, base.index, REMOVED_ROWS_MAX),
+      dropRun,
+      this.#removableBytes,
+    );
   }
 
   /** Removes some chunks of a snapshot. Returns `more` if others are left, so that other operations can run in between. */

@@ -33,8 +33,27 @@ const KIND_BY_CODE: ReadonlyMap<number, FailureKind> = new Map([
 const REFUSED: ReadonlySet<string> = new Set(['EACCES', 'EISDIR', 'ENOENT', 'ENOTDIR', 'EPERM', 'EROFS']);
 
 const SQLITE_CANTOPEN = 14;
-const SQLITE_ERROR = 1;
 const SQLITE_READONLY = 8;
+export const SQLITE_ERROR = 1;
+
+/** The beginnings of SQLite's messages. In Deno, errors of `exec` and of the constructor have no result code. */
+const CODE_BY_MESSAGE: readonly (readonly [string, number])[] = [
+  ['cannot rollback', SQLITE_ERROR],
+  ['unsupported file format', SQLITE_ERROR],
+  ['database is locked', 5],
+  ['attempt to write a readonly database', SQLITE_READONLY],
+  ['database disk image is malformed', 11],
+  ['malformed database schema', 11],
+  ['database or disk is full', 13],
+  ['unable to open database file', SQLITE_CANTOPEN],
+  ['file is not a database', 26],
+];
+
+/** Returns SQLite's result code of an error, or 0 for other errors. */
+export function resultCodeOf(thrown: unknown): number {
+  const { errcode, message }: Error & { errcode?: number } = toError(thrown);
+  return errcode ?? CODE_BY_MESSAGE.find(([start]) => message.startsWith(start))?.[1] ?? 0;
+}
 
 /**
  * Converts an error that occurred while opening a database that is known to be valid. If SQLite then reports an unknown
@@ -42,7 +61,7 @@ const SQLITE_READONLY = 8;
  */
 export function failureOfValidDatabase(path: string, thrown: unknown): SqliteFailure {
   const failure = failureOf(thrown);
-  const code = ((thrown as { errcode?: number }).errcode ?? 0) & 0xff;
+  const code = resultCodeOf(thrown) & 0xff;
   const isDamage = code === SQLITE_ERROR || (code === SQLITE_READONLY && isWritable(path));
   return isDamage ? { kind: 'damaged', detail: failure.detail } : failure;
 }
@@ -61,17 +80,17 @@ function isWritable(path: string): boolean {
 export function failureOf(thrown: unknown): SqliteFailure {
   const error = toError(thrown);
   if (error instanceof DecodeError) return { kind: 'damaged', detail: error.message };
-  const { errcode, code } = error as { errcode?: number; code?: string };
-  const kind = code === 'ENOSPC' ? 'full' : KIND_BY_CODE.get((errcode ?? 0) & 0xff);
+  const { code } = error as { code?: string };
+  const kind = code === 'ENOSPC' ? 'full' : KIND_BY_CODE.get(resultCodeOf(error) & 0xff);
   return { kind: kind ?? 'io', detail: describe(error) };
 }
 
 /** Returns the message of an error, with a remedy for those that users can solve. */
 export function describe(error: Error): string {
-  const { errcode, code } = error as { errcode?: number; code?: string };
+  const { code } = error as { code?: string };
   if (/\bE[MN]FILE\b/.test(error.message))
     return `${error.message}. This process has too many open files. Raise its limit (ulimit -n, or LimitNOFILE of systemd)`;
-  const isRefused = errcode === SQLITE_CANTOPEN || (code !== undefined && REFUSED.has(code));
+  const isRefused = resultCodeOf(error) === SQLITE_CANTOPEN || (code !== undefined && REFUSED.has(code));
   if (!isRefused) return error.message;
   return `the file cannot be opened (${error.message}). Its folder must exist, and this user must be able to write to both`;
 }

@@ -1,7 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { FailureError } from './failure.ts';
-
-const SQLITE_ERROR = 1;
+import { FailureError, resultCodeOf, SQLITE_ERROR } from './failure.ts';
 
 /**
  * Makes each commit one fsync of the write-ahead log. On macOS, an ordinary fsync leaves the data in the cache of the disk, so SQLite must use
@@ -53,7 +51,7 @@ export function rollBack(database: DatabaseSync): void {
   try {
     database.exec('ROLLBACK');
   } catch (thrown) {
-    if ((thrown as { errcode?: number }).errcode !== SQLITE_ERROR) throw thrown;
+    if (resultCodeOf(thrown) !== SQLITE_ERROR) throw thrown;
   }
 }
 

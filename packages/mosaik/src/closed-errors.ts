@@ -32,6 +32,18 @@ export function ignoreClosedErrors(runtime: Pick<Runtime, 'now'>): void {
   if (isListening || typeof process === 'undefined') return;
   isListening = true;
   process.on('uncaughtException', onUncaught);
+  if (process.versions['bun'] !== undefined) process.on('unhandledRejection', throwLikeNode);
+}
+
+/** Bun does not report unhandled rejections as uncaught exceptions. */
+function throwLikeNode(error: unknown): void {
+  if (process.listenerCount('unhandledRejection') === 1) throwLater(error);
+}
+
+function throwLater(error: unknown): void {
+  setImmediate(() => {
+    throw error;
+  });
 }
 
 /** Handles uncaught exceptions and unhandled rejections. Rethrows all errors that it does not ignore. */
@@ -50,8 +62,7 @@ function onUncaught(error: unknown): void {
   }
   // An error that is thrown within this handler would change the exit code, so it is thrown later.
   process.off('uncaughtException', onUncaught);
+  process.off('unhandledRejection', throwLikeNode);
   isListening = false;
-  setImmediate(() => {
-    throw error;
-  });
+  throwLater(error);
 }

@@ -35,6 +35,14 @@ function applying(use: () => unknown) {
   return { applier, apply };
 }
 
+it('the determinism guard refuses Temporal.Now on platforms that have it', () => {
+  const Temporal = { Now: { instant: () => 1 } };
+  vi.stubGlobal('Temporal', Temporal);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  expect(applying(() => Temporal.Now.instant()).apply).toThrow('Temporal.Now');
+  expect(Temporal.Now.instant()).toBe(1);
+});
+
 describe('the determinism guard', () => {
   const uses: readonly (readonly [what: string, use: () => unknown])[] = [
     ['Date.now()', () => Date.now()],

@@ -23,6 +23,7 @@ const FUNCTIONS: readonly GuardedGlobal[] = [
 /** Properties to replace. Their values are not read here, because some platforms print a warning on access. */
 const VALUES: readonly GuardedGlobal[] = [
   [() => performance, 'timeOrigin', 'performance.timeOrigin', TIME],
+  [() => Reflect.get(globalThis, 'Temporal') ?? {}, 'Now', 'Temporal.Now', TIME],
   ...ofGlobal(OUTSIDE, '', ['localStorage', 'sessionStorage', 'indexedDB']),
 ];
 

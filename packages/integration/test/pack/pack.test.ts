@@ -8,7 +8,7 @@ import {
   checkTypes,
   install,
   installedIn,
-  otherRuntimes,
+  OTHER_RUNTIMES,
   packAll,
   runNode,
 } from '../support/packed.ts';
@@ -70,6 +70,31 @@ const before = isLoaded;
 await node.collections.open(scores);
 console.log(before, isLoaded);
 await node.close();
+`;
+
+/** Uses what differs between runtimes: files, threads, sockets and signals. Node 22.13 has no types and no `using`. */
+const SERVICE = `
+import { Counter, Network, stream } from 'mosaik';
+import { sqlite } from 'mosaik/sqlite';
+const node = await Network.create('packed', { secretKey: 'ab'.repeat(32), handleSignals: true });
+const consensus = { founders: 1, snapshotEvery: 50, retainEntries: 10 };
+const group = await node.groups.join({ key: 'count', machine: Counter, storage: sqlite('group.db'), consensus });
+for (let count = 0; count < 300; count++) await group.execute({ add: 1 });
+const Numbers = stream('numbers');
+await node.store.retain(Numbers, { storage: sqlite('store.db'), retention: { maxItems: 1000 } });
+await node.streams.producer(Numbers).sendMany(Array.from({ length: 100 }, () => 1));
+
+const late = await Network.create('packed', { bootstrap: node.local.addresses.value });
+const refused = await late.store.retain(Numbers, { storage: sqlite('store.db'), mirror: true }).catch((error) => error);
+const observer = await late.groups.join({ key: 'count', machine: { ...Counter, leadership: 'observer' } });
+const sum = late.store.view(Numbers, { name: 'sum', version: 1, initial: () => 0, apply: (a, b) => a + b });
+await sum.when().caughtUp();
+console.log(refused.code, String((await observer.query(null, 'strong')).result), String(sum.state));
+await late.close();
+
+void node.streams.consumer(stream('silent')).receive();
+process.on('exit', () => node.closed.aborted && console.log('closed'));
+process.kill(process.pid, 'SIGTERM');
 `;
 
 const USE_TESTING = `
@@ -154,11 +179,19 @@ describe('the published packages', () => {
     await writeFile(join(project, 'commonjs.ts'), USE_IN_COMMONJS);
     await bundle(project, 'commonjs.ts', join(elsewhere, 'program.cjs'));
     expect(await runNode(elsewhere, ['program.cjs'])).toBe('closed\n');
-    // Deno does not exit by itself after a node has closed.
-    await writeFile(join(project, 'exits.ts'), `${example?.code}\nprocess.exit();\n`);
-    for (const runFile of await otherRuntimes())
-      expect(await runFile(project, 'exits.ts')).toBe(example?.prints);
   });
+
+  it.for(OTHER_RUNTIMES)(
+    'store, prune and transfer data in $name, and find it after a restart',
+    { timeout: 120_000 },
+    async ({ name, isInstalled, runFile }, { skip }) => {
+      skip(!isInstalled, `${name} is missing: run npm ci --prefix tools/pins/runtimes`);
+      const project = await projectWith('mosaik');
+      await writeFile(join(project, 'service.mjs'), SERVICE);
+      expect(await runFile(project, 'service.mjs')).toBe('ERR_LOG_IN_USE 300 100\nclosed\n');
+      expect(await runFile(project, 'service.mjs')).toBe('ERR_LOG_IN_USE 600 200\nclosed\n');
+    },
+  );
 
   it('`npm install @mosaik/testing` brings the simulator, also without vitest', {
     timeout: 300_000,

@@ -65,7 +65,7 @@ export interface RaftOptions {
    */
   readonly minElectionTicks?: () => number;
   /** A lower bound for the term of the next election that this member starts. Skipping terms is always safe. Default 0. */
-  readonly minTerm?: () => number;
+  readonly minTerm?: (current: Term) => number;
   /**
    * Whether the first leader writes its initial configuration as the first entry of the log. Required if only the
    * bootstrap member knows the initial voters: the other members read them from that entry. If false, all members

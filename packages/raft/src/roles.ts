@@ -40,7 +40,7 @@ export function becomePreCandidate(s: State): void {
 
 export function becomeCandidate(s: State): void {
   invariant(s.role !== 'leader', 'a leader must not start an election');
-  enterTerm(s, Math.max(s.term + 1, s.options.minTerm()) as Term, s.id);
+  enterTerm(s, Math.max(s.term + 1, s.options.minTerm(s.term)) as Term, s.id);
   s.role = 'candidate';
   s.leader = undefined;
   s.votes.clear();

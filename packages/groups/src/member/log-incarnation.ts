@@ -299,8 +299,8 @@ export class LogIncarnation {
       retainedBytesMax: settings.retainBytes,
       electionTicks: Math.max(heartbeatTicks + 1, ticksOf(settings, settings.electionTimeoutMs)),
       minElectionTicks: () => ticksOf(settings, this.electionTimeoutMs()),
-      minTerm: () =>
-        isRestarted && !startup.isCaughtUp ? termAfterRestart(lineage, discovery.wallNow()) : 0,
+      minTerm: (term) =>
+        isRestarted && !startup.isCaughtUp ? termAfterRestart(lineage, term, discovery.wallNow()) : 0,
     });
     const host = this.#host;
     return new Replica({

@@ -8,6 +8,9 @@ const FORMAT = 'mosaik group history 1';
 const ENDS_MAX = 64;
 /** Maximum number of terms whose last entries are reported. Logs of members that ran recently differ by fewer terms. */
 const ENDS_REPORTED_MAX = 16;
+/** Elections alone put the term of a young group less far ahead of its age. */
+const TERMS_AHEAD_MAX = 10;
+const TERMS_SKIPPED_MAX = 2 ** 24;
 
 /**
  * Identifies the founding that a log descends from. The bootstrap member creates it once. Only members of the same
@@ -41,8 +44,11 @@ export function createLineage(runtime: Pick<Runtime, 'randomBytes' | 'wallNow'>)
  * Returns the least term of the first election after a restart: the age of the lineage in tenths of a second. The members may run with backups
  * of their logs. With the next term, they could give other entries the same index and term as lost ones, which Raft would treat as equal (§5.3).
  */
-export function termAfterRestart({ foundedAtMs }: Lineage, wallNowMs: number): number {
-  return Math.floor((wallNowMs - foundedAtMs) / 100);
+export function termAfterRestart({ foundedAtMs }: Lineage, term: Term, wallNowMs: number): number {
+  const age = Math.floor((wallNowMs - foundedAtMs) / 100);
+  if (term <= age + TERMS_AHEAD_MAX) return age;
+  // A wrong clock has put the term ahead of the age. The skip then still depends on the time, so that it differs between restarts.
+  return term + (Math.floor(wallNowMs / 100) % TERMS_SKIPPED_MAX);
 }
 
 /**

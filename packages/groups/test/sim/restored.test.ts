@@ -96,6 +96,27 @@ describe('after two of three members were restored from backups, the third one',
   );
 });
 
+it('restored members use no term twice, even after a start with clocks that were ahead', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const machines = new Machines(world);
+    await machines.start(...ALL);
+    await machines.write(0, 1);
+    const restart = async (skewMs: number, ...indexes: readonly number[]): Promise<number> => {
+      for (const host of world.hosts) host.setClock(skewMs);
+      await machines.start(...indexes);
+      await machines.write(0, 1);
+      const { term } = machines.nodes[0]!.group.stats;
+      machines.kill(...indexes);
+      return term;
+    };
+    machines.kill(...ALL);
+    await restart(86_400_000, ...ALL);
+    const copies = machines.disks.map((disk) => disk.copy());
+    const lostTerm = await restart(0, ...ALL);
+    for (const index of [0, 1]) machines.disks[index]!.restore(copies[index]!);
+    expect(await restart(0, 0, 1)).not.toBe(lostTerm);
+  }));
+
 it('members that are restored from backups of different times reach the same state, and keep all later writes', () =>
   eachSeed({ count: 20, long: 1_000 }, (seed) =>
     inWorld({ seed }, async (world) => {

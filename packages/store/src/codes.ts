@@ -8,9 +8,11 @@ export const StoreCode = {
   NotFound: 40404,
   /** The peer sent no request in time. */
   Timeout: 40408,
+  /** The block before the offset differs from the one that the reader has received. */
+  OtherData: 40409,
   /** This node has another log of that producer. */
   OtherLog: 40410,
-  /** The offset lies beyond the end of the log, or the data before it differs from that of the reader. */
+  /** The offset lies beyond the end of the log. */
   Ahead: 40416,
   /** The peer has too many links or open requests. */
   TooMany: 40429,

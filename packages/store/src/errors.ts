@@ -4,7 +4,7 @@ import type { LogIdentity } from './log/log-storage.ts';
 
 /** Explains that a log differs from what readers have received of it. */
 export const OLD_COPY =
-  'lacks data that was already read from it, because its files are an old copy or a second process uses a copy. Stop that producer, and start it without these files';
+  'The producer runs with an old copy of its files, or a second process has used a copy. Stop the one with the copy, and start it without these files';
 
 /** The producer has not reached the requested offset, or its log lacks data that was already read. */
 export class OffsetAheadError extends MosaikError {
@@ -15,7 +15,10 @@ export class OffsetAheadError extends MosaikError {
   constructor(identity: LogIdentity, offset: Sequence, { wasRead }: { readonly wasRead: boolean }) {
     const log = `the log ${identity.log} of ${shortId(identity.producer)}`;
     const beyond = `offset ${offset} of ${log} lies beyond its end. Begin at an earlier offset, or at 'end'`;
-    super('ERR_OFFSET_AHEAD', wasRead ? `${log} ${OLD_COPY}` : beyond);
+    super(
+      'ERR_OFFSET_AHEAD',
+      wasRead ? `${log} lacks data that was already read from it. ${OLD_COPY}` : beyond,
+    );
     this.identity = identity;
     this.offset = offset;
   }

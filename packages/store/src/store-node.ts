@@ -20,7 +20,6 @@ import {
 import { LinkPool, requireStream, type StreamDefinition } from '@mosaik/streams';
 import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
-import { OLD_COPY } from './errors.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
@@ -128,13 +127,8 @@ export class StoreNode extends Closable implements Store {
       lookUp: (peer) => this.#lookUp(peer),
       onSent: ({ count, bytes }) => metrics.served(count, bytes.length),
       onUnreadable: (identity, reason) => this.#reportUnreadable(identity, reason),
-      onContradicted: ({ stream }) =>
-        this.#context.alert(
-          `copy ${stream}`,
-          'the log of "%s" on this node %s',
-          this.#nameOf(stream),
-          OLD_COPY,
-        ),
+      onContradicted: ({ stream }, text) =>
+        this.#context.alert(`copy ${stream}`, 'the log of "%s" on this node %s', this.#nameOf(stream), text),
       onRefused: (code) => metrics.refused(code),
     });
     this.#scope.onClose(discovery.watch().subscribe(() => this.#server.admitted.reconsider()));

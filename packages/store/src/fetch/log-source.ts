@@ -36,7 +36,7 @@ export class LogSource {
   #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
-  #why = 'waiting for an earlier log of its producer';
+  #why = 'not begun';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
   /** End of the log when `maxBusyMs` had passed. The source is caught up there, as the busy replica cannot report its end. */
@@ -48,12 +48,7 @@ export class LogSource {
     this.#position = options.start;
     this.#lastMs = options.lastMs;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
-  }
-
-  /** Must be called once. */
-  start(): void {
-    this.#why = 'not begun';
-    this.#options.scope.spawn('source', (signal) => this.#run(signal));
+    options.scope.spawn('source', (signal) => this.#run(signal));
   }
 
   get position(): Sequence {
@@ -333,11 +328,12 @@ export class LogSource {
       return;
     }
     this.#overload = undefined;
-    const isOwner = replicas
-      .offersOf(identity.producer, identity.log)
-      .some(({ peer, offer }) => peer === plan.peer && offer.isOwn);
-    if (isOwner && codeOf(error) === StoreCode.Ahead)
+    const offered = replicas.offersOf(identity.producer, identity.log).find(({ peer }) => peer === plan.peer);
+    const differs = codeOf(error) === StoreCode.OtherData;
+    if (offered?.offer.isOwn && (differs || codeOf(error) === StoreCode.Ahead))
       throw new OffsetAheadError(identity, this.#position, { wasRead: this.#lastMs !== undefined });
+    // The rest of that mirror's data does not continue what was delivered.
+    if (differs && offered !== undefined) this.#health.lacks(plan.peer, this.#position, offered.offer.next);
     this.#failedPeer(plan.peer, error);
   }
 

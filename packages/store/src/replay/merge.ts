@@ -37,6 +37,8 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
   isOver = false;
   /** Whether the reader has reached the position at which the source was caught up. */
   isCaughtUp = false;
+  /** Whether the reader must not get its items yet. */
+  isHeld = false;
 
   constructor(merge: Merge, { identity, start, bufferBytes, signal }: LogQueueOptions) {
     const sizeOf = (item: MergeItem): number =>
@@ -68,7 +70,7 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
 interface MergeOptions {
   /** Returns true once, when the replay is caught up at the current position. */
   readonly takeMark: () => boolean;
-  /** Called when the reader may have reached the end of a log. */
+  /** Called before the next item is taken. */
   readonly onRead: () => void;
 }
 
@@ -91,9 +93,9 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     while (!this.isClosed) {
       if (this.#error !== undefined) throw this.#error;
       if (this.#advance()) return this.#cursor;
+      this.#options.onRead();
       const next = this.next();
       const record = next === undefined ? this.#mark() : this.#enter(next.source, next.item);
-      if (next?.item.type !== 'block') this.#options.onRead();
       if (record !== undefined || next === undefined) return record;
     }
     return undefined;
@@ -108,6 +110,18 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   get gapHere(): ReplayGap {
     const { producer, log, offset } = this.place;
     return { type: 'gap', producer, log, from: offset, to: offset + 1, isInvalid: true };
+  }
+
+  /** Keeps the items of an empty queue from the reader. A queue that seems to have a turn is not given one. */
+  hold(queue: LogQueue): void {
+    queue.isHeld = queue.hasTurn = true;
+  }
+
+  /** Ends a hold, without waking the reader. */
+  release(queue: LogQueue): void {
+    if (!queue.isHeld) return;
+    queue.isHeld = queue.hasTurn = false;
+    this.enqueue(queue);
   }
 
   fail(error: Error): void {

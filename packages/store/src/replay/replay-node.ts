@@ -21,7 +21,7 @@ import type { Reach } from '../fetch/requests.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
-import { type Followed, logsInTurn } from './log-order.ts';
+import { type Followed, LogOrder } from './log-order.ts';
 import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
@@ -38,6 +38,8 @@ import { whyReplay } from './why.ts';
 /** Maximum number of logs that one replay merges. Further ones wait until others have ended, and the replay is not caught up meanwhile. */
 const LOGS_MAX = 4_096;
 const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver the data of further ones. Store the logs of producers on disk, so that a restart continues them`;
+const OUT_OF_ORDER =
+  'a replay of "%s" cannot fetch an earlier log of a producer (%s), and continues with later ones. The data of that producer may be out of order';
 const BATCH_MAX = 256;
 /** Time in which nodes that start together find each other. Logs that become known in it count as having existed when a replay began. */
 const STARTING_MS = 10_000;
@@ -70,8 +72,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #followed = new Map<string, Followed>();
   /** Positions of the initial cursor in logs that are not followed yet. */
   readonly #resumed = new Map<string, CursorPosition>();
-  /** Followed logs whose sources have not started. */
-  readonly #waiting = new Set<Followed>();
+  readonly #order: LogOrder;
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
@@ -85,7 +86,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
     const { begin } = settings;
-    const merge = new Merge({ takeMark: () => this.#takeMark(), onRead: () => this.#startSources() });
+    const merge = new Merge({ takeMark: () => this.#takeMark(), onRead: () => this.#order.advance() });
     super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;
@@ -112,6 +113,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       sinceMs: begin.kind === 'since' ? begin.sinceMs : createdMs,
       maxBusyMs: settings.maxBusyMs,
     });
+    const onStalled = ({ why }: LogSource): void => options.log.alert(OUT_OF_ORDER, definition.name, why);
+    this.#order = new LogOrder({ scope, replicas: this.replicas, merge, onStalled });
     scope.onClose(this.replicas.changes.subscribe(() => this.#evaluate()));
     this.#awaitsUnoffered = options.unofferedWaitMs > 0;
     if (this.#awaitsUnoffered && Number.isFinite(options.unofferedWaitMs))
@@ -205,9 +208,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   /** Begins when the replicas have answered, and adds logs that become known later. */
   #evaluate(): void {
     if (this.#options.scope.isClosing) return;
+    this.#releaseEnded();
+    const known = this.#followed.size;
     if (!this.#hasBegun && this.#mayBegin) this.#begin();
     if (!this.#hasBegun) return;
-    this.#releaseEnded();
     this.#isFull = false;
     this.#resume();
     const offered = this.#offered();
@@ -220,7 +224,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       }
     }
     if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
-    this.#startSources();
+    this.#orderAdded(known);
     // The last replica may have answered without offering anything new.
     this.#merge.onArrival();
   }
@@ -343,19 +347,13 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         onMisbehaviour(peer, error);
       },
     });
-    const followed = { queue, source };
-    this.#followed.set(keyOf(producer, log), followed);
-    this.#waiting.add(followed);
+    this.#followed.set(keyOf(producer, log), { queue, source });
   }
 
-  #startSources(): void {
-    if (this.#waiting.size === 0 || this.#options.scope.isClosing) return;
-    const mayStart = logsInTurn(this.#followed.values(), this.replicas);
-    for (const followed of this.#waiting) {
-      if (!mayStart(followed)) continue;
-      this.#waiting.delete(followed);
-      followed.source.start();
-    }
+  /** Orders the followed logs after the first `known` ones. */
+  #orderAdded(known: number): void {
+    const all = this.#followed.size > known ? [...this.#followed.values()] : [];
+    this.#order.add(all.slice(known), all.slice(0, known));
   }
 
   #reportFull(): void {

@@ -61,7 +61,6 @@ export class MirrorLog implements Sink {
       },
       onMisbehaviour: options.onMisbehaviour,
     });
-    this.#source.start();
   }
 
   get state(): string {

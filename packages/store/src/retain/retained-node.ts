@@ -10,7 +10,6 @@ import {
 } from '@mosaik/primitives';
 import type { Block, Epoch, StreamDefinition, Why } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
-import { OLD_COPY } from '../errors.ts';
 import { Replicas } from '../fetch/replicas.ts';
 import type {
   Durability,
@@ -163,10 +162,9 @@ export class RetainedNode extends Closable implements Retained, Served {
     const facts = { logs: logs.length, mirrorsNeeded: needed, mirrorsConnected: connected };
     if (failure !== undefined)
       return { isOnline: false, text: `cannot store data: ${failure.message}`, facts };
-    if (logs.some((log) => log.isContradicted)) return { isOnline: false, text: OLD_COPY, facts };
     const problem = logs.find(({ stall }) => stall)?.stall ?? this.#mirror?.obstacle;
     if (problem !== undefined) return { isOnline: false, text: problem, facts };
-    const obstacle = replication?.obstacle;
+    const obstacle = logs.find((log) => log.contradiction)?.contradiction ?? replication?.obstacle;
     if (obstacle !== undefined) return { isOnline: connected >= needed, text: obstacle, facts };
     const stored = `stores ${plural(logs.length, 'log')}`;
     const mirrors = replication === undefined ? '' : `, with ${plural(connected, 'mirror')} connected`;

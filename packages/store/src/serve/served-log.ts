@@ -1,12 +1,15 @@
 import {
   durationText,
   invariant,
+  type PeerId,
   type Runtime,
+  shortId,
   toError,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
+import { OLD_COPY } from '../errors.ts';
 import type { LogExtent, LogIdentity, RetainedBlock, Retention, StoreLog } from '../log/log-storage.ts';
 import { FailedReads } from './failed-reads.ts';
 import type { Replication } from './replication.ts';
@@ -55,7 +58,7 @@ export class ServedLog {
   #takenNext: Sequence;
   #shownNext: Sequence;
   #failure: Error | undefined;
-  #contradictedUntilMs = Number.NEGATIVE_INFINITY;
+  #contradiction = { text: '', untilMs: Number.NEGATIVE_INFINITY };
 
   constructor(storage: StoreLog, options: ServedLogOptions) {
     const { isOwn, retention, tails, replication, onFailed = () => {} } = options;
@@ -109,13 +112,17 @@ export class ServedLog {
     return `waits for its disk, which has finished no write for ${durationText(waitMs)}`;
   }
 
-  /** Whether a reader has recently had data of this log that the log lacks. */
-  get isContradicted(): boolean {
-    return this.#runtime.now() < this.#contradictedUntilMs;
+  /** Explains that a reader has recently had data of this log that the log lacks. */
+  get contradiction(): string | undefined {
+    const { text, untilMs } = this.#contradiction;
+    return this.#runtime.now() < untilMs ? text : undefined;
   }
 
-  contradict(): void {
-    this.#contradictedUntilMs = this.#runtime.now() + CONTRADICTED_FOR_MS;
+  /** Records that a reader has such data, and returns the explanation. */
+  contradictedBy(reader: PeerId): string {
+    const text = `lacks data that ${shortId(reader)} has read from it. ${OLD_COPY}`;
+    this.#contradiction = { text, untilMs: this.#runtime.now() + CONTRADICTED_FOR_MS };
+    return text;
   }
 
   /** Returns the offset at which this node began to produce the log, if that was after a monotonic time. */

@@ -64,7 +64,7 @@ export interface LogServerOptions {
   /** Called when a part of a log is damaged, or its storage fails to read it. */
   readonly onUnreadable: (log: LogIdentity, reason: string) => void;
   /** Called when a reader has data of this node's own log that the log lacks. */
-  readonly onContradicted: (log: LogIdentity) => void;
+  readonly onContradicted: (log: LogIdentity, explanation: string) => void;
   readonly onRefused: (code: number) => void;
 }
 
@@ -178,12 +178,13 @@ export class LogServer {
     const { identity, from, lastMs } = request;
     const served = await this.#admitToStream(link, request.entry, identity.stream);
     const log = findLog(served, request);
-    if (from <= log.extent.next && !(await hasOtherData(log, request))) return { log, from };
-    if (log.isOwn && lastMs !== undefined) {
-      log.contradict();
-      this.#options.onContradicted(identity);
-    }
-    throw new RequestRefusal(StoreCode.Ahead, `the data before ${from} is missing or differs`);
+    const { next } = log.extent;
+    if (from <= next && !(await hasOtherData(log, request))) return { log, from };
+    if (log.isOwn && lastMs !== undefined)
+      this.#options.onContradicted(identity, log.contradictedBy(link.peer));
+    throw from > next
+      ? new RequestRefusal(StoreCode.Ahead, `${from} lies beyond the end, which is ${next}`)
+      : new RequestRefusal(StoreCode.OtherData, `the data before ${from} differs`);
   }
 
   async #read(reading: Omit<Reading, 'onSent' | 'onDamaged'>, signal: AbortSignal): Promise<void> {

@@ -2,7 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { memory } from '../../src/index.ts';
+import { LogStorageError, memory } from '../../src/index.ts';
 import { MemoryLogState } from '../../src/memory/memory-log.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import {
@@ -36,14 +36,15 @@ async function produce(node: Node, disk: LogDisk, replicas = 1) {
 /** A producer has sent 20 numbers to a mirror. Its backup has the first 10. */
 async function withBackup(world: World) {
   const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
-  const storage = new LogDisk().mount(nodes.mirroring.host.runtime);
+  const mirrorDisk = new LogDisk();
+  const storage = mirrorDisk.mount(nodes.mirroring.host.runtime);
   const mirror = await nodes.mirroring.store.retain(Numbers, { storage, mirror: true });
   const disk = new LogDisk();
   const { producer } = await produce(nodes.producing, disk, 2);
   await producer.sendMany(range(0, 10));
   const backup = copyOf(disk);
   await producer.sendMany(range(10, 20));
-  return { ...nodes, mirror, backup };
+  return { ...nodes, mirror, mirrorDisk, backup };
 }
 
 describe('a producer that starts with an old copy of its log', () => {
@@ -112,8 +113,49 @@ describe('the logs of a producer that has restarted without its data', () => {
       await producer.send(100);
       world.faults.slow(mirroring.host, reading.host, { bytesPerSecond: 1_000 });
       const replay = reading.store.replay(Numbers, { minReplicas: 2 });
-      await world.until(() => replay.sources.some(({ state }) => state.includes('earlier log')));
+      await world.until(() => replay.sources.some(({ next }) => next === 1));
       mirroring.host.crash({ mode: 'powerLoss' });
       expect(await takeData(replay, 1)).toEqual([100]);
+    }));
+
+  it('do not wait for ever for an earlier one that its mirror cannot read', () =>
+    inWorld({ seed: 6 }, async (world) => {
+      const alerts: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+      const { mirroring, producing, reading, mirrorDisk, mirror } = await withBackup(world);
+      await mirror.close();
+      for (const log of mirrorDisk.logs.values())
+        log.read = () => {
+          throw new LogStorageError('io', 'an I/O error');
+        };
+      await mirroring.store.retain(Numbers, {
+        storage: mirrorDisk.mount(mirroring.host.runtime),
+        mirror: true,
+      });
+      const { producer } = await produce(await restart(producing, reading), new LogDisk());
+      await producer.send(100);
+      await world.sleep(1_000);
+      const sinceMs = world.now;
+      expect(await takeData(reading.store.replay(Numbers), 1)).toEqual([100]);
+      expect(world.now - sinceMs).toBeLessThan(61_000);
+      expect(alerts).toContainEqual(expect.stringContaining('may be out of order'));
+    }));
+
+  it('reach a replay that has read an old copy, after a gap instead of the other data in a mirror', () =>
+    inWorld({ seed: 7 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading, backup } = await withBackup(world);
+      world.faults.partition([mirroring.host], [producing.host, reading.host]);
+      const restored = await restart(producing, reading);
+      await (await produce(restored, backup)).producer.sendMany(range(100, 105));
+      await world.sleep(10_000);
+      const replay = reading.store.replay(Numbers);
+      expect(await takeData(replay, 15)).toEqual([...range(0, 10), ...range(100, 105)]);
+      world.faults.clear();
+      await world.until(() => replay.why().facts['answered'] === 2);
+      await (await produce(await restart(restored, reading), new LogDisk())).producer.send(200);
+      const sinceMs = world.now;
+      expect(await takeData(replay, 1)).toEqual([200]);
+      expect(world.now - sinceMs).toBeLessThan(10_000);
     }));
 });

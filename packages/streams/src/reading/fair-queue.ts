@@ -53,7 +53,7 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
   }
 
   readonly onReady = (source: SourceQueue<Item>): void => {
-    this.#enqueue(source as Source);
+    this.enqueue(source as Source);
     this.onArrival();
   };
 
@@ -67,13 +67,13 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
     for (let source = this.#ready.shift(); source !== undefined; source = this.#ready.shift()) {
       source.hasTurn = false;
       const item = source.take();
-      if (!source.isEmpty) this.#enqueue(source);
+      if (!source.isEmpty) this.enqueue(source);
       if (item !== undefined) return { source, item };
     }
     return undefined;
   }
 
-  #enqueue(source: Source): void {
+  protected enqueue(source: Source): void {
     if (!source.hasTurn) this.#ready.push(source);
     source.hasTurn = true;
   }

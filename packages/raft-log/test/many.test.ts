@@ -86,6 +86,9 @@ it('a log that another process has opened is refused in both processes', { timeo
     spawnSync(process.execPath, [program, path, '0', 'written', '3'], { encoding: 'utf8' });
   try {
     const log = await sqlite(path).open({ group: groupId('killed'), runtime: systemRuntime });
+    // This attempt must not release the lock of the process.
+    const again = sqlite(path).open({ group: groupId('killed'), runtime: systemRuntime });
+    await expect(again).rejects.toMatchObject({ code: 'ERR_STORAGE_LOCKED' });
     const refused = startWriter();
     expect([refused.status, refused.stdout]).toEqual([1, '']);
     expect(refused.stderr).toContain('ERR_STORAGE_LOCKED');

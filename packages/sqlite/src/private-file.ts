@@ -1,4 +1,4 @@
-import { closeSync, openSync } from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync } from 'node:fs';
 
 /** File mode that allows only the owner to read and write. */
 export const PRIVATE_MODE = 0o600;
@@ -11,5 +11,7 @@ export const PRIVATE_MODE = 0o600;
  * error that does not name the reason.
  */
 export function createPrivateFile(path: string): void {
-  closeSync(openSync(path, 'a', PRIVATE_MODE));
+  // Closing any descriptor of a file releases all locks that this process has on it, also those of SQLite.
+  if (existsSync(path)) accessSync(path, constants.R_OK | constants.W_OK);
+  else closeSync(openSync(path, 'a', PRIVATE_MODE));
 }

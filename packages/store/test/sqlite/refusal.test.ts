@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -73,6 +73,15 @@ describe('a path that cannot be used', () => {
     const log = await second.open().openOwn(STREAM, PRODUCER, newLog);
     await log.append(blockAt(0, 10));
     expect(await findDifference(log)).toBeUndefined();
+  });
+
+  it('stays locked for other processes after this process was refused', { timeout: 60_000 }, async () => {
+    await using place = createPlace();
+    await place.open().list(STREAM);
+    await expect(place.open().list(STREAM)).rejects.toMatchObject({ code: 'ERR_LOG_IN_USE' });
+    const lock = "new (require('node:sqlite').DatabaseSync)(process.argv[1]).exec('BEGIN EXCLUSIVE')";
+    const { stderr } = spawnSync(process.execPath, ['-e', lock, `${place.path}-lock`], { encoding: 'utf8' });
+    expect(stderr).toContain('database is locked');
   });
 
   it('is refused if it has another format, and is not changed', { timeout: 60_000 }, async () => {

@@ -147,13 +147,16 @@ export class CommitMarker {
   }
 }
 
+const IS_WINDOWS = process.platform === 'win32';
+
 /**
  * Makes the content of a file durable, if the file exists. A process that was killed may have written data without
  * syncing it. That data is recovered and used, so it must not be lost later.
  */
 export function syncFile(path: string): void {
   if (!existsSync(path)) return;
-  const file = openSync(path, 'r');
+  // Windows only syncs files that are open for writing.
+  const file = openSync(path, IS_WINDOWS ? 'r+' : 'r');
   try {
     fsyncSync(file);
   } finally {
@@ -161,7 +164,7 @@ export function syncFile(path: string): void {
   }
 }
 
-/** Makes created, renamed and deleted files in a folder durable. */
+/** Makes created, renamed and deleted files in a folder durable. Windows cannot sync folders, and does not need this. */
 export function syncFolderOf(path: string): void {
-  syncFile(dirname(path));
+  if (!IS_WINDOWS) syncFile(dirname(path));
 }

@@ -56,11 +56,10 @@ export async function runGuarded(
       killAfter(CHECK_MS);
     });
   };
-  using cleanup = new DisposableStack();
-  cleanup.defer(startWatchdog(child, marker));
-  cleanup.defer(onAbort(stopped, () => signalAll(child, marker, 'SIGTERM')));
-  cleanup.defer(onAbort(lost, () => killAfter(KILL_AFTER_MS)));
-  cleanup.defer(() => killing?.cancel());
+  using _watchdog = { [Symbol.dispose]: startWatchdog(child, marker) };
+  using _stop = { [Symbol.dispose]: onAbort(stopped, () => signalAll(child, marker, 'SIGTERM')) };
+  using _kill = { [Symbol.dispose]: onAbort(lost, () => killAfter(KILL_AFTER_MS)) };
+  using _timer = { [Symbol.dispose]: () => killing?.cancel() };
   const exitCode = await exitOf(child);
   await finished(child.stdout, { signal: stopped }).catch(() => {});
   if (!stopped.aborted) return exitCode;

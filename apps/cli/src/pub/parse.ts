@@ -12,7 +12,8 @@ export function parseLine(line: Line, format: Format): Parsed {
   if (typeof line !== 'string') return { problem: 'not UTF-8' };
   if (line.trim() === '') return undefined;
   try {
-    return { datum: parseJson(line) };
+    // This also removes a byte order mark.
+    return { datum: parseJson(line.trim()) };
   } catch (thrown) {
     return { problem: (thrown as Error).message };
   }

@@ -82,7 +82,8 @@ export function readSettingsFile(
 function parse(path: string): unknown {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    // The decoder removes the byte order mark that Windows adds.
+    text = new TextDecoder().decode(readFileSync(path));
   } catch (cause) {
     throw usage(`cannot read ${path}: ${(cause as Error).message}`);
   }

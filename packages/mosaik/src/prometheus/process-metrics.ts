@@ -23,7 +23,7 @@ export class ProcessMetrics implements Disposable {
     this.#delay.reset();
     return [
       metric('process_cpu_seconds', 'counter', 'CPU time of the process', (user + system) / 1e6),
-      metric('process_resident_memory_bytes', 'gauge', 'Memory of the process', process.memoryUsage.rss()),
+      ...residentMemory(),
       metric(
         'process_start_time_seconds',
         'gauge',
@@ -47,6 +47,17 @@ export class ProcessMetrics implements Disposable {
 
   [Symbol.dispose](): void {
     this.#delay.disable();
+  }
+}
+
+/** Empty if Node cannot read it from `/proc`, such as while the process has too many open files. */
+function residentMemory(): readonly Metric[] {
+  try {
+    return [
+      metric('process_resident_memory_bytes', 'gauge', 'Memory of the process', process.memoryUsage.rss()),
+    ];
+  } catch {
+    return [];
   }
 }
 

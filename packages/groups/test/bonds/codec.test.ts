@@ -155,6 +155,7 @@ describe('a group', () => {
       expect(groupIdOf(groupKey(`${text}\n`), terms)).toBe(groupIdOf(groupKey(text), terms));
     expect(writeKey('key\n').readKey.reveal()).toBe(readKey.reveal());
     expect(() => groupKey('keys/bank.key')).toThrow('key must be the key itself');
+    expect(() => groupKey(Buffer.from('bank', 'utf16le').toString())).toThrow('a file in UTF-8');
   });
 
   it('has the same id on all nodes with the same definition, and its key is not printed', () => {

@@ -1,4 +1,5 @@
 import {
+  type MessageStream,
   type Stream,
   StreamMessageEvent,
   type StreamMuxer,
@@ -36,12 +37,12 @@ export function createMuxers(init: YamuxMuxerInit): () => StreamMuxerFactory {
   return () => {
     const factory: StreamMuxerFactory = yamux(init)();
     const create = factory.createStreamMuxer.bind(factory);
-    factory.createStreamMuxer = (connection) => withOwnFrames(create(connection));
+    factory.createStreamMuxer = (connection) => withOwnFrames(create(connection), connection);
     return factory;
   };
 }
 
-function withOwnFrames(created: StreamMuxer): StreamMuxer {
+function withOwnFrames(created: StreamMuxer, connection: MessageStream): StreamMuxer {
   const muxer = created as unknown as YamuxMuxer;
   const reader = new FrameReader((header, data) => {
     if (data === undefined || !deliver(muxer, header, data)) muxer.handleFrame({ header, data });
@@ -50,7 +51,14 @@ function withOwnFrames(created: StreamMuxer): StreamMuxer {
     if (data instanceof Uint8Array) reader.push(data);
     else for (const chunk of data) reader.push(chunk);
   };
-  muxer.sendFrame = (header, data) => muxer.send(encodeFrame(header, data));
+  muxer.sendFrame = (header, data) => {
+    // All connections have this field, although only the type of streams declares it.
+    const { writeStatus } = connection as Stream;
+    const isClosed = writeStatus === 'closing' || writeStatus === 'closed';
+    // Data can still arrive then. Yamux answers it within a listener, where the error of a write would be uncaught.
+    if (header.type !== DATA && isClosed) return false;
+    return muxer.send(encodeFrame(header, data));
+  };
   return created;
 }
 

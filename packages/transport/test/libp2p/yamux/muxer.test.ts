@@ -1,4 +1,4 @@
-import type { Stream, StreamMuxer } from '@libp2p/interface';
+import type { Stream, StreamMessageEvent, StreamMuxer } from '@libp2p/interface';
 import { multiaddrConnectionPair } from '@libp2p/utils';
 import { yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
@@ -64,6 +64,18 @@ describe('the muxer', () => {
     await theirs.close();
     expect((await received).equals(Buffer.concat(parts))).toBe(true);
   });
+
+  it('delivers data that arrives when it can no longer answer', async () => {
+    const { ours, ourConnection } = await connect();
+    const received = next<StreamMessageEvent>(ours, 'message');
+    Object.assign(ourConnection, { writeStatus: 'closed' });
+    const ping = encodeFrame({ type: 2, flag: 1, streamID: 0, length: 1 });
+    const data = encodeFrame({ type: DATA, flag: 0, streamID: Number(ours.id), length: 1 }, [
+      Uint8Array.of(7),
+    ]);
+    ourConnection.push(new Uint8ArrayList(ping, data));
+    expect([...(await received).data.subarray()]).toEqual([7]);
+  }, 2_000);
 
   it('releases the memory of a small frame that it has copied', async () => {
     const { ours, theirs } = await connect();

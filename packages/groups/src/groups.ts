@@ -175,7 +175,7 @@ class GroupsNode implements Groups {
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'groups',
-      onError: (error, where) => log.error('%s: %s', where, error.stack ?? error.message),
+      onError: (error, where) => log.error('%s: %s', where, error),
     });
     this.#manager = new BondManager({ scope: this.#scope, transport, discovery, options: options.bonds });
     this.#manager.start();

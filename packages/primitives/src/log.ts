@@ -142,7 +142,10 @@ function formatLine(text: unknown, args: readonly unknown[]): string {
 
 function printable(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
-  return value instanceof Error ? (value.stack ?? String(value)) : value;
+  if (!(value instanceof Error)) return value;
+  const { stack = '', message } = value;
+  // Only V8 begins the stack with the message.
+  return stack !== '' && stack.includes(message) ? stack : `${value}\n${stack}`.trimEnd();
 }
 
 function plainText(value: unknown): unknown {

@@ -23,6 +23,11 @@ describe('a log', () => {
     expect(log.namespace).toBe('mosaik:groups');
   });
 
+  it('shows the message of an error whose stack lacks it, as in Firefox and Safari', () => {
+    createLog('groups').error('%s', Object.assign(new TypeError('the reason'), { stack: 'run@page.js:1:2' }));
+    expect(lines.map(({ message }) => message)).toEqual(['TypeError: the reason\nrun@page.js:1:2']);
+  });
+
   it('has errors, traces and parts', () => {
     restore.push(enableLog('mosaik:*,mosaik:*:trace'));
     const log = createLog('groups').child('raft');

@@ -80,7 +80,7 @@ export class DiscoveryWiring {
     this.scope = createScope({
       runtime: transport.runtime,
       name: 'discovery',
-      onError: (error, where) => log.error('%s: %s', where, error.stack ?? error.message),
+      onError: (error, where) => log.error('%s: %s', where, error),
     });
     this.state = new CatalogState(this.settings);
     this.clocks = new Clocks(transport.runtime, this.settings.maxTimeDriftMs);

@@ -307,7 +307,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       return;
     }
     const report = mayJoinAgain(this, error) ? log.error : log.alert;
-    report('%s: the member has failed: %s', this.label, error.stack ?? error.message);
+    report('%s: the member has failed: %s', this.label, error);
     this.failure = error;
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');

@@ -143,8 +143,7 @@ class Libp2pTransport extends Closable implements Transport {
     this.membership = membership;
     this.#node = node;
     this.#limits = limits;
-    this.#onError =
-      options.onError ?? ((error, where) => log.error('%s: %s', where, error.stack ?? error.message));
+    this.#onError = options.onError ?? ((error, where) => log.error('%s: %s', where, error));
     const scope = createScope({ runtime: this.runtime, name: 'transport', onError: this.#onError });
     this.#scope = scope;
     this.#addresses = createWatch<readonly Address[]>([], { equals: sameItems });

@@ -39,6 +39,10 @@ const { bin = {}, exports } = manifest.publishConfig;
 const BUNDLED = ['@scure/base', 'croner', 'valibot'];
 /** Node needs a twentieth of a start to load these. The bundler of a page shares them between packages instead. */
 const BUNDLED_FOR_NODE = ['@noble/hashes', 'sorted-btree'];
+/** Safari lacks these symbols. Compilers then use the registered ones for `using`. */
+const DISPOSE_SYMBOLS = Object.fromEntries(
+  ['Symbol.dispose', 'Symbol.asyncDispose'].map((name) => [name, `(${name} ?? Symbol.for('${name}'))`]),
+);
 const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
   (name) => !BUNDLED.includes(name),
 );
@@ -58,7 +62,7 @@ async function bundle(platform: Platform, folder: string, files: readonly string
     external: (id) =>
       (id.startsWith('node:') && id !== 'node:process') ||
       external.some((name) => id === name || id.startsWith(`${name}/`)),
-    transform: { target: 'es2024' },
+    transform: { target: 'es2024', define: platform === 'browser' ? DISPOSE_SYMBOLS : {} },
     plugins: [
       inlineWorkers(inlined),
       licencesOf(join(folder, 'LICENSES.txt'), inlined),

@@ -68,6 +68,13 @@ export async function bundlePages(): Promise<readonly OutputChunk[]> {
   return output.filter((file) => file.type === 'chunk');
 }
 
+/** Makes a tab lack `Symbol.dispose` and `Symbol.asyncDispose`, as Safari does. They cannot be deleted, so this replaces `Symbol`. */
+const WITHOUT_DISPOSE = `{
+  const original = Symbol;
+  const { dispose, asyncDispose, ...rest } = Object.getOwnPropertyDescriptors(original);
+  globalThis.Symbol = Object.defineProperties((name) => original(name), rest);
+}`;
+
 /** A headless browser, and a server on loopback for its pages. */
 export interface PageHost extends AsyncDisposable {
   /** Opens a page in a new tab. */
@@ -94,6 +101,7 @@ export async function hostPages(scripts: readonly OutputChunk[], invite: string)
   return {
     async open(name) {
       const page = await tabs.newPage();
+      if (name === 'notes') await page.addInitScript(WITHOUT_DISPOSE);
       await page.goto(`${url}/${name}`);
       return page;
     },

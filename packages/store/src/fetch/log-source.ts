@@ -30,13 +30,14 @@ export class LogSource {
   #lastMs: number | undefined;
   #isCaughtUp = false;
   #isOver = false;
+  #hasStarted = false;
   #hasMoved = false;
   #isSinkFull = false;
   /** Time for which the sink was full in the current interval of {@link PACE_MS}, in ms. */
   #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
-  #why = 'not begun';
+  #why = 'waiting for an earlier log of its producer';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
   /** End of the log when `maxBusyMs` had passed. The source is caught up there, as the busy replica cannot report its end. */
@@ -48,7 +49,14 @@ export class LogSource {
     this.#position = options.start;
     this.#lastMs = options.lastMs;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
-    options.scope.spawn('source', (signal) => this.#run(signal));
+  }
+
+  /** Begins to fetch the log. May be called repeatedly. */
+  start(): void {
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
+    this.#why = 'not begun';
+    this.#options.scope.spawn('source', (signal) => this.#run(signal));
   }
 
   get position(): Sequence {

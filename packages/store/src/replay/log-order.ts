@@ -7,11 +7,20 @@ import type { LogQueue, Merge } from './merge.ts';
 
 /** Interval at which a log that others wait for must make progress, in ms. */
 const PROGRESS_MS = 30_000;
+/** Size of the waiting logs of a producer that are fetched ahead. More would slow down the log that is being read, and fill the memory. */
+const AHEAD_BYTES = 256 * 1024;
 
 /** A log that a replay reads. */
 export interface Followed {
   readonly queue: LogQueue;
   readonly source: LogSource;
+}
+
+/** A log in the order of its producer. */
+interface Place extends Followed {
+  readonly bytes: number;
+  /** The highest end that a replica has offered. Offers disappear while a replica answers too slowly. */
+  end: Sequence;
 }
 
 interface LogOrderOptions {
@@ -23,48 +32,78 @@ interface LogOrderOptions {
 }
 
 /**
- * Keeps the logs of each producer in their order. A producer begins a new log when it has lost the previous one. All logs are fetched at once,
- * but the reader gets one only after the data that replicas offer of the earlier ones.
+ * Keeps the logs of each producer in their order. A producer begins a new log when it has lost the previous one. Small logs are fetched
+ * ahead, but the reader gets one only after the data that replicas offer of the earlier ones.
  */
 export class LogOrder {
   readonly #options: LogOrderOptions;
   /** For each producer with waiting logs: the log that is being read, and then those that wait. */
-  readonly #lines = new Map<PeerId, Followed[]>();
+  readonly #lines = new Map<PeerId, Place[]>();
   #isWatching = false;
 
   constructor(options: LogOrderOptions) {
     this.#options = options;
   }
 
-  /** Adds logs that have no items yet. `earlier` are those that were added before. */
+  /** Adds logs whose sources have not started. `earlier` are those that were added before. Must also be called when offers have changed. */
   add(added: readonly Followed[], earlier: readonly Followed[]): void {
     const before = Map.groupBy(earlier, producerOf);
+    const placeOf = (log: Followed): Place => {
+      const bytes = Math.max(0, ...this.#offersOf(log).map((offer) => offer.bytes));
+      return { ...log, bytes, end: 0 };
+    };
     for (const [producer, logs] of Map.groupBy(added, producerOf)) {
-      const line = this.#lines.get(producer) ?? before.get(producer) ?? [];
-      this.#lines.set(producer, [...line, ...logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b))]);
+      const line = this.#lines.get(producer) ?? before.get(producer)?.map(placeOf) ?? [];
+      logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
+      this.#lines.set(producer, [...line, ...logs.map(placeOf)]);
       for (const { queue } of logs) this.#options.merge.hold(queue);
     }
-    this.advance();
+    for (const [producer, line] of this.#lines) {
+      for (const place of line)
+        place.end = Math.max(place.end, ...this.#offersOf(place).map(({ next }) => next));
+      this.advance(producer);
+      this.#fetchAhead(line);
+    }
     this.#watch();
   }
 
-  /** Releases the logs whose turn has come. Must be called when a block was read, or offers have changed. */
-  advance(): void {
-    if (this.#lines.size === 0) return;
-    for (const [producer, line] of this.#lines) {
-      const place = line.findIndex((log) => this.#blocks(log));
-      const isFree = place === -1 || place === line.length - 1;
-      for (const { queue } of isFree ? line : line.slice(0, place + 1)) this.#options.merge.release(queue);
-      if (isFree) this.#lines.delete(producer);
-      else line.splice(0, place);
+  /** Releases the logs of a producer whose turn has come. Must be called when the reader has read an item of it. */
+  advance(producer: PeerId): void {
+    const line = this.#lines.get(producer);
+    if (line === undefined) return;
+    const count = line.findIndex((place) => this.#blocks(place));
+    if (count === -1 || count === line.length - 1) {
+      this.#releaseAll(producer, line);
+      return;
+    }
+    for (const place of line.slice(0, count + 1)) this.#release(place);
+    if (line.splice(0, count).length > 0) this.#fetchAhead(line);
+  }
+
+  #fetchAhead(line: readonly Place[]): void {
+    let bytes = -(line[0]?.bytes ?? 0);
+    for (const place of line) {
+      bytes += place.bytes;
+      if (bytes > AHEAD_BYTES) return;
+      place.source.start();
     }
   }
 
+  #release({ queue, source }: Place): void {
+    source.start();
+    this.#options.merge.release(queue);
+  }
+
+  #releaseAll(producer: PeerId, line: readonly Place[]): void {
+    for (const place of line) this.#release(place);
+    this.#lines.delete(producer);
+  }
+
   /** Whether a log has unread data and has ended. No log follows one that is still written. */
-  #blocks(log: Followed): boolean {
-    const offers = this.#offersOf(log);
-    const end = Math.max(log.source.position, ...offers.map(({ next }) => next));
-    return log.queue.next < end && !log.queue.isOver && !offers.some(({ isOwn }) => isOwn);
+  #blocks(place: Place): boolean {
+    const { queue, source, end } = place;
+    const isUnread = queue.next < Math.max(source.position, end) && !queue.isOver;
+    return isUnread && !this.#offersOf(place).some(({ isOwn }) => isOwn);
   }
 
   /** The current log is the last one, whatever the clock of its producer shows. */
@@ -89,8 +128,7 @@ export class LogOrder {
         const [first] = line;
         if (!first?.queue.isEmpty || positions.get(first) !== first.source.position) continue;
         onStalled(first.source);
-        for (const { queue } of line) merge.release(queue);
-        this.#lines.delete(producer);
+        this.#releaseAll(producer, line);
       }
       this.#isWatching = false;
       this.#watch();

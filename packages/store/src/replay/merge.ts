@@ -70,8 +70,8 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
 interface MergeOptions {
   /** Returns true once, when the replay is caught up at the current position. */
   readonly takeMark: () => boolean;
-  /** Called before the next item is taken. */
-  readonly onRead: () => void;
+  /** Called with the log of the last item, before the next one is taken. */
+  readonly onRead: (log: LogIdentity) => void;
 }
 
 /** The received data of all logs of a replay. */
@@ -93,7 +93,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     while (!this.isClosed) {
       if (this.#error !== undefined) throw this.#error;
       if (this.#advance()) return this.#cursor;
-      this.#options.onRead();
+      if (this.#source !== undefined) this.#options.onRead(this.#source.identity);
       const next = this.next();
       const record = next === undefined ? this.#mark() : this.#enter(next.source, next.item);
       if (record !== undefined || next === undefined) return record;

@@ -86,7 +86,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   constructor(options: ReplayNodeOptions<Out>) {
     const { definition, settings, scope, discovery, reach, budget, includesSelf } = options;
     const { begin } = settings;
-    const merge = new Merge({ takeMark: () => this.#takeMark(), onRead: () => this.#order.advance() });
+    const merge = new Merge({
+      takeMark: () => this.#takeMark(),
+      onRead: ({ producer }) => this.#order.advance(producer),
+    });
     super({ definition, queue: merge, budget, release: () => this.#release() });
     this.#merge = merge;
     this.#options = options;

@@ -61,6 +61,7 @@ export class MirrorLog implements Sink {
       },
       onMisbehaviour: options.onMisbehaviour,
     });
+    this.#source.start();
   }
 
   get state(): string {

@@ -27,7 +27,7 @@ it('a source asks a replica again if its backoff ends between two readings of th
     sink: {} as never,
     backoff: { baseMs: 4, maxMs: 4 },
     onMisbehaviour: () => {},
-  });
+  }).start();
   await expect.poll(() => attempts).toBeGreaterThan(1);
   await scope.close();
 });

@@ -105,6 +105,26 @@ describe('the logs of a producer that has restarted without its data', () => {
     });
   });
 
+  it('stay in their order on a slow connection', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const Blobs = stream<Uint8Array>('blobs');
+      const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
+      const { mirroring, reading } = nodes;
+      const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
+      let { producing } = nodes;
+      for (const start of range(0, 4)) {
+        if (start > 0) producing = await restart(producing, mirroring);
+        await producing.store.retain(Blobs, { storage: memory() });
+        const producer = producing.streams.producer(Blobs);
+        for (const index of range(0, 60))
+          await producer.send(new Uint8Array(60_000).fill(60 * start + index));
+        await world.until(() => mirror.logs[start]?.extent.next === 60);
+      }
+      world.faults.slow(mirroring.host, reading.host, { bytesPerSecond: 125_000 });
+      const blobs = await takeData(reading.store.replay(Blobs), 240);
+      expect(blobs.map(([number]) => number)).toEqual(range(0, 240));
+    }));
+
   it('do not wait for an earlier one whose mirror has left', () =>
     inWorld({ seed: 5 }, async (world) => {
       using _sink = { [Symbol.dispose]: setLogSink(() => {}) };

@@ -75,6 +75,15 @@ describe('a path that cannot be used', () => {
     expect(await findDifference(log)).toBeUndefined();
   });
 
+  it('is found again if it was created through a symbolic link', { timeout: 60_000 }, async () => {
+    await using place = createPlace();
+    symlinkSync(`${place.path}.target`, place.path);
+    const first = place.open();
+    await (await first.openOwn(STREAM, PRODUCER, newLog)).append(blockAt(0, 10));
+    await first.close();
+    expect((await place.open().openOwn(STREAM, PRODUCER, newLog)).extent.next).toBe(10);
+  });
+
   it('stays locked for other processes after this process was refused', { timeout: 60_000 }, async () => {
     await using place = createPlace();
     await place.open().list(STREAM);

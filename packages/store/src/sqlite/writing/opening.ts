@@ -4,7 +4,7 @@
  * The table `records` contains the metadata of the store, its snapshots and each log. `blocks_<number>` contains the blocks of a log,
  * one in each row. `chunks` contains the snapshots of views.
  */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import {
   CommitMarker,
@@ -53,7 +53,8 @@ export interface OpenDatabase {
  * @throws {FailureError} when the store cannot be used, and the errors of SQLite.
  */
 export function openDatabase(asked: OpenStoreOptions): OpenDatabase {
-  // The lock must be the same for all paths to the file.
+  // The lock must be the same for all paths to the file, even for a symbolic link to a file that does not exist yet.
+  if (lstatSync(asked.path, { throwIfNoEntry: false })?.isSymbolicLink()) createPrivateFile(asked.path);
   const path = existsSync(asked.path) ? realpathSync(asked.path) : asked.path;
   const work = { ...asked, path };
   const lock = acquireLock(work.path);

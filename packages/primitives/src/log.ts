@@ -119,7 +119,7 @@ function createWriter(namespace: string, level: LogLevel, channel: string): Line
     isEnabled,
     write(text, args) {
       if (!isEnabled()) return;
-      if (sink === undefined) debug(text, ...args);
+      if (sink === undefined) debug(text, ...args.map(printable));
       else pass(sink, { namespace, level, message: formatLine(text, args) });
     },
   };

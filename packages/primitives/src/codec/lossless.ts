@@ -107,7 +107,8 @@ class LosslessCheck {
       if (prototype === null && this.#seen !== undefined) return flaw('an object without a prototype');
       return this.#flawInFields(value, depth);
     }
-    if (Array.isArray(value) && prototype === Array.prototype) return this.#flawInArray(value, depth);
+    // The prototype of arrays is itself an array, also in another realm such as that of Jest. The prototype of a subclass is not.
+    if (Array.isArray(value) && Array.isArray(prototype)) return this.#flawInArray(value, depth);
     if (prototype === Map.prototype) return this.#flawInMap(value as Map<unknown, unknown>, depth);
     if (prototype === Set.prototype) return this.#flawInItems([...(value as Set<unknown>)], depth);
     if (prototype === Date.prototype || this.#isBytes(value, prototype)) return undefined;
@@ -119,7 +120,7 @@ class LosslessCheck {
     if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
     if (this.#isRepeated(value)) return flaw('a second reference to the same object');
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Array.prototype || prototype === Map.prototype || prototype === Set.prototype)
+    if (Array.isArray(prototype) || prototype === Map.prototype || prototype === Set.prototype)
       return undefined;
     const isPlain = prototype !== null && isPlainPrototype(prototype);
     return isPlain ? symbolFlaw(value) : flaw('an instance of a class');

@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -132,4 +133,9 @@ describe('requireRestorable', () => {
     );
     expect(taken).toBeGreaterThan(500);
   });
+});
+
+it('arrays of another realm count as plain data, but subclasses of arrays do not', () => {
+  expect(() => requireLossless(runInNewContext('({ a: [{ b: [1] }] })'))).not.toThrow();
+  expect(() => requireLossless(new (class Row extends Array {})())).toThrow('an instance of Row');
 });

@@ -9,6 +9,9 @@ const ENDED: ReadonlySet<unknown> = new Set([
   'ERR_CALL_ABORTED',
 ]);
 
+/** Codes of errors whose cause decides. Node's functions wrap the reason of a signal, such as `node.closed`. */
+const WRAPPERS: ReadonlySet<unknown> = new Set(['ERR_SEND_MANY', 'ABORT_ERR']);
+
 /** Time in ms after the last call of `close()` in which such errors are ignored. Later ones are faults of a program that continues. */
 const IGNORE_FOR_MS = 30_000;
 /** An ignored error is reported if the process still runs after this time, in ms. */
@@ -31,7 +34,7 @@ export function ignoreClosedErrors(runtime: Pick<Runtime, 'now'>): void {
   isOver = () => runtime.now() >= untilMs;
   if (isListening || typeof process === 'undefined') return;
   isListening = true;
-  process.on('uncaughtException', onUncaught);
+  process.prependListener('uncaughtException', onUncaught);
   if (process.versions['bun'] !== undefined) process.on('unhandledRejection', throwLikeNode);
 }
 
@@ -46,23 +49,24 @@ function throwLater(error: unknown): void {
   });
 }
 
-/** Handles uncaught exceptions and unhandled rejections. Rethrows all errors that it does not ignore. */
+/** Handles uncaught exceptions and unhandled rejections. Rethrows all errors that it does not ignore, unless the program handles them. */
 function onUncaught(error: unknown): void {
-  if (process.listenerCount('uncaughtException') > 1) return;
+  const isAlone = process.listenerCount('uncaughtException') === 1;
   const { code, message, cause } = (error ?? {}) as Partial<MosaikError>;
-  const reason = code === 'ERR_SEND_MANY' ? (cause as MosaikError).code : code;
+  const reason = WRAPPERS.has(code) ? (cause as MosaikError | undefined)?.code : code;
   if (ENDED.has(reason) && !isOver()) {
     const report = (): void =>
       log.alert(
         'this part of the program has ended, because a node was closed and it did not catch the error: %s',
         message,
       );
-    setTimeout(report, REPORT_AFTER_MS).unref();
+    if (isAlone) setTimeout(report, REPORT_AFTER_MS).unref();
     return;
   }
-  // An error that is thrown within this handler would change the exit code, so it is thrown later.
+  // Error reporters such as Sentry end the process only if their listener is the last one.
   process.off('uncaughtException', onUncaught);
   process.off('unhandledRejection', throwLikeNode);
   isListening = false;
-  throwLater(error);
+  // An error that is thrown within this handler would change the exit code, so it is thrown later.
+  if (isAlone) throwLater(error);
 }

@@ -35,8 +35,15 @@ if (work === 'lead') {
   while (true) await nightly.whileLeading(() => sleep(10)).catch(() => {});
 }
 if (work === 'wait') await new Promise(() => {});
+if (work === 'sleep') await sleep(100_000, undefined, { signal: node.closed });
 if (work === 'other') setInterval(() => {}, 1_000);
-if (work === 'fail') {
+// Like Sentry, which leaves the decision to other listeners.
+if (work === 'report')
+  process.on('uncaughtException', (error) => {
+    console.error(error);
+    if (process.listenerCount('uncaughtException') === 1) process.exit(1);
+  });
+if (work === 'fail' || work === 'report') {
   await node.streams
     .consumer(Readings)
     .receive()

@@ -57,6 +57,7 @@ describe('a program with handleSignals', () => {
     ['receive', 'SIGTERM'],
     ['lead', 'SIGTERM'],
     ['wait', 'SIGINT'],
+    ['sleep', 'SIGTERM'],
     ['other', 'SIGTERM'],
   ] as const)(
     'that has a loop or a wait of the kind "%s" says goodbye on %s and ends with 0',
@@ -72,13 +73,19 @@ describe('a program with handleSignals', () => {
     },
   );
 
-  it('ends with 1 and the error if the program fails while it ends', async () => {
-    const { program } = await start('fail');
-    await using _ = program;
-    program.signal('SIGTERM');
-    expect(await program.ended).toBe(1);
-    expect(program.stderr).toContain('a mistake of the program');
-  });
+  it.each([
+    ['without', 'fail'],
+    ['with', 'report'],
+  ])(
+    'ends with 1 and the error if the program fails while it ends, %s an error reporter',
+    async (_name, work) => {
+      const { program } = await start(work);
+      await using _ = program;
+      program.signal('SIGTERM');
+      expect(await program.ended).toBe(1);
+      expect(program.stderr).toContain('a mistake of the program');
+    },
+  );
 
   it('ends at once on a second signal', async () => {
     const { program } = await start('other');

@@ -19,7 +19,7 @@ export interface Followed {
 /** A log in the order of its producer. */
 interface Place extends Followed {
   readonly bytes: number;
-  /** The highest end that a replica has offered. Offers disappear while a replica answers too slowly. */
+  /** The highest end that a replica has offered. Offers disappear while a replica restarts, or answers too slowly. */
   end: Sequence;
 }
 
@@ -57,6 +57,8 @@ export class LogOrder {
       logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
       this.#lines.set(producer, [...line, ...logs.map(placeOf)]);
       for (const { queue } of logs) this.#options.merge.hold(queue);
+      // New data pushes old data out of the current log.
+      for (const log of logs) if (this.#isWritten(log)) log.source.start();
     }
     for (const [producer, line] of this.#lines) {
       for (const place of line)
@@ -65,6 +67,11 @@ export class LogOrder {
       this.#fetchAhead(line);
     }
     this.#watch();
+  }
+
+  /** Whether later logs wait for this one. It may continue even after its end was reported, when its mirror returns. */
+  isAwaited(log: Followed): boolean {
+    return this.#lines.get(producerOf(log))?.[0]?.queue === log.queue;
   }
 
   /** Releases the logs of a producer whose turn has come. Must be called when the reader has read an item of it. */
@@ -102,8 +109,11 @@ export class LogOrder {
   /** Whether a log has unread data and has ended. No log follows one that is still written. */
   #blocks(place: Place): boolean {
     const { queue, source, end } = place;
-    const isUnread = queue.next < Math.max(source.position, end) && !queue.isOver;
-    return isUnread && !this.#offersOf(place).some(({ isOwn }) => isOwn);
+    return queue.next < Math.max(source.position, end) && !this.#isWritten(place);
+  }
+
+  #isWritten(log: Followed): boolean {
+    return this.#offersOf(log).some(({ isOwn }) => isOwn);
   }
 
   /** The current log is the last one, whatever the clock of its producer shows. */

@@ -290,7 +290,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   /** Follows the logs of the initial cursor, as far as there is room. */
   #resume(): void {
     for (const [key, { producer, log, next }] of this.#resumed) {
-      this.#follow(producer, log, next, true);
+      this.#follow(producer, log, next, this.replicas.offersOf(producer, log).length === 0);
       if (this.#followed.has(key)) this.#resumed.delete(key);
     }
   }
@@ -299,6 +299,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #releaseEnded(): void {
     for (const [key, { queue, source }] of this.#followed) {
       if (!queue.isOver || !queue.isCaughtUp || !source.isOver || queue.queuedBytes > 0) continue;
+      if (this.#order.isAwaited({ queue, source })) continue;
       this.#followed.delete(key);
       this.#ended.add(key, positionOf(queue));
       this.#options.scope.spawn('close a source', () => source.close());

@@ -125,7 +125,25 @@ describe('the logs of a producer that has restarted without its data', () => {
       expect(blobs.map(([number]) => number)).toEqual(range(0, 240));
     }));
 
-  it('do not wait for an earlier one whose mirror has left', () =>
+  it('stay in their order while the mirror restarts', () =>
+    inWorld({ seed: 9 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading, mirrorDisk } = await withBackup(world);
+      const { producer } = await produce(await restart(producing, reading), new LogDisk());
+      await producer.send(20);
+      world.faults.slow(mirroring.host, reading.host, { bytesPerSecond: 1_000 });
+      const replay = reading.store.replay(Numbers, { minReplicas: 2 });
+      const records = takeToMark(replay);
+      await world.until(() => replay.sources.length === 2);
+      mirroring.host.crash({ mode: 'kill' });
+      await world.sleep(5_000);
+      world.faults.clear();
+      const { store, host } = await restart(mirroring, reading);
+      await store.retain(Numbers, { storage: mirrorDisk.mount(host.runtime), mirror: true });
+      expect(dataIn(await records)).toEqual(range(0, 21));
+    }));
+
+  it('do not wait for ever for an earlier one whose mirror has left', () =>
     inWorld({ seed: 5 }, async (world) => {
       using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
       const { mirroring, producing, reading } = await withBackup(world);

@@ -40,10 +40,7 @@ export function ignoreClosedErrors(runtime: Pick<Runtime, 'now'>): void {
 
 /** Bun does not report unhandled rejections as uncaught exceptions. */
 function throwLikeNode(error: unknown): void {
-  if (process.listenerCount('unhandledRejection') === 1) throwLater(error);
-}
-
-function throwLater(error: unknown): void {
+  if (process.listenerCount('unhandledRejection') > 1) return;
   setImmediate(() => {
     throw error;
   });
@@ -64,9 +61,17 @@ function onUncaught(error: unknown): void {
     return;
   }
   // Error reporters such as Sentry end the process only if their listener is the last one.
+  if (!isAlone) stopListening();
+  // An error that is thrown within this handler would change the exit code, so it is thrown later.
+  else
+    setImmediate(() => {
+      stopListening();
+      throw error;
+    });
+}
+
+function stopListening(): void {
   process.off('uncaughtException', onUncaught);
   process.off('unhandledRejection', throwLikeNode);
   isListening = false;
-  // An error that is thrown within this handler would change the exit code, so it is thrown later.
-  if (isAlone) throwLater(error);
 }

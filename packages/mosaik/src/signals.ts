@@ -68,8 +68,6 @@ function onLastClosed(): void {
     for (const name of names()) process.off(name, onSignal);
     return;
   }
-  // The channel to a process manager would keep a worker of a cluster running.
-  process.channel?.unref?.();
   const exit = (): never => process.exit();
   // Otherwise Node exits with code 13 if the program awaits, at its top level, a promise that never settles.
   process.once('beforeExit', exit);

@@ -22,10 +22,19 @@ spec:
                 secretKeyRef: { name: shop, key: secret }
           ports:
             - { name: metrics, containerPort: 9464 }
+          resources:
+            requests: { cpu: 250m, memory: 512Mi }
+          startupProbe:
+            httpGet: { path: /healthz, port: metrics }
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             periodSeconds: 5
+            timeoutSeconds: 5

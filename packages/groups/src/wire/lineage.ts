@@ -8,8 +8,9 @@ const FORMAT = 'mosaik group history 1';
 const ENDS_MAX = 64;
 /** Maximum number of terms whose last entries are reported. Logs of members that ran recently differ by fewer terms. */
 const ENDS_REPORTED_MAX = 16;
-/** Elections alone put the term of a young group less far ahead of its age. */
+/** A term that exceeds the age of its group by more than this comes from a wrong clock. */
 const TERMS_AHEAD_MAX = 10;
+/** Limits the skip after a wrong clock. The same skip recurs after 19 days. */
 const TERMS_SKIPPED_MAX = 2 ** 24;
 
 /**

@@ -21,6 +21,8 @@ const RETRY_MS = 250;
 const PLAIN_RETRY_NODES = 100;
 const MAX_DIAL_MS = 3_000;
 const MIN_DIAL_MS = 400;
+/** Time limit of every second dial of a node that cannot join, because its connection or its processor may be slow. */
+const SLOW_DIAL_MS = 10_000;
 /**
  * A connection that breaks within this time is considered unstable. The intervals between dials then grow, because another process may use
  * this node's key.
@@ -109,6 +111,8 @@ export class Bootstrap {
   /** Reason why the last dial of an address failed. */
   readonly #problems = new Map<Address, string>();
   readonly #dialling = new Set<Address>();
+  /** Addresses whose last dial had a short time limit and exceeded it. */
+  readonly #slow = new Set<Address>();
   readonly #failures = new Map<Address, Failures>();
   readonly #retry: DialRetry;
   #isWaiting = false;
@@ -315,6 +319,7 @@ export class Bootstrap {
     scope.spawn('bootstrap', async (signal) => {
       const startedAtMs = scope.runtime.now();
       const options = { what: 'bootstrap', timeoutMs: this.#dialTimeoutMs(address), signal };
+      this.#slow.delete(address);
       try {
         const peer = await withTimeout(scope.runtime, options, (until) =>
           transport.connect(address, { signal: until }),
@@ -325,6 +330,8 @@ export class Bootstrap {
         else if (!signal.aborted) {
           this.#problems.set(address, toError(thrown).message);
           this.#failed(address, thrown);
+          if (toError(thrown).name === 'TimeoutError' && options.timeoutMs < SLOW_DIAL_MS)
+            this.#slow.add(address);
         }
         log('%s: %s', address, toError(thrown).message);
       } finally {
@@ -342,6 +349,8 @@ export class Bootstrap {
 
   /** Time limit of a dial. It is short, because a dial that started while the machine was off does not succeed once it is on again. */
   #dialTimeoutMs(address: Address): number {
+    if (this.#slow.has(address) && this.#answers.size === 0 && this.#options.count() === 0)
+      return SLOW_DIAL_MS;
     const { dialMs = MAX_DIAL_MS } = this.#answers.get(address) ?? {};
     return Math.min(MAX_DIAL_MS, Math.max(MIN_DIAL_MS, DIAL_SLACK * dialMs));
   }

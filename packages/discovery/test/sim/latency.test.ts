@@ -33,3 +33,12 @@ it('an idle network suspects no node although connecting takes longer than a pro
       expect(versions()).toEqual(before);
     });
   }));
+
+it('a node joins although connecting takes longer than the usual time limit of a dial', async () => {
+  await inWorld(distant(1, 1_000), async (world) => {
+    const nodes = await startCluster(world, 2, {
+      detector: { probeIntervalMs: 3_000, probeTimeoutMs: 2_500 },
+    });
+    await world.until(() => knowEachOther(nodes), { withinMs: 20_000, everyMs: 100 });
+  });
+});

@@ -48,7 +48,9 @@ function throwLikeNode(error: unknown): void {
 
 /** Handles uncaught exceptions and unhandled rejections. Rethrows all errors that it does not ignore, unless the program handles them. */
 function onUncaught(error: unknown): void {
-  const isAlone = process.listenerCount('uncaughtException') === 1;
+  // Importing `node:domain` adds a listener that handles nothing.
+  const handlers = process.listeners('uncaughtException');
+  const isAlone = handlers.filter(({ name }) => name !== 'domainUncaughtExceptionClear').length === 1;
   const { code, message, cause } = (error ?? {}) as Partial<MosaikError>;
   const reason = WRAPPERS.has(code) ? (cause as MosaikError | undefined)?.code : code;
   if (ENDED.has(reason) && !isOver()) {

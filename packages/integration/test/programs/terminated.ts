@@ -43,7 +43,8 @@ if (work === 'report')
     console.error(error);
     if (process.listenerCount('uncaughtException') === 1) process.exit(1);
   });
-if (work === 'fail' || work === 'report') {
+if (work === 'domain') await import('node:domain');
+if (work === 'fail' || work === 'report' || work === 'domain') {
   await node.streams
     .consumer(Readings)
     .receive()

@@ -74,18 +74,16 @@ describe('a program with handleSignals', () => {
   );
 
   it.each([
-    ['without', 'fail'],
-    ['with', 'report'],
-  ])(
-    'ends with 1 and the error if the program fails while it ends, %s an error reporter',
-    async (_name, work) => {
-      const { program } = await start(work);
-      await using _ = program;
-      program.signal('SIGTERM');
-      expect(await program.ended).toBe(1);
-      expect(program.stderr).toContain('a mistake of the program');
-    },
-  );
+    ['without an error reporter', 'fail'],
+    ['with an error reporter', 'report'],
+    ['with node:domain', 'domain'],
+  ])('ends with 1 and the error if the program fails while it ends, %s', async (_name, work) => {
+    const { program } = await start(work);
+    await using _ = program;
+    program.signal('SIGTERM');
+    expect(await program.ended).toBe(1);
+    expect(program.stderr).toContain('a mistake of the program');
+  });
 
   it('ends at once on a second signal', async () => {
     const { program } = await start('other');

@@ -19,7 +19,7 @@ export interface Followed {
 /** A log in the order of its producer. */
 interface Place extends Followed {
   readonly bytes: number;
-  /** The highest end that a replica has offered. Offers disappear while a replica restarts, or answers too slowly. */
+  /** The highest end that a mirror has offered. Offers disappear while a mirror restarts, or answers too slowly. */
   end: Sequence;
 }
 
@@ -55,14 +55,20 @@ export class LogOrder {
     for (const [producer, logs] of Map.groupBy(added, producerOf)) {
       const line = this.#lines.get(producer) ?? before.get(producer)?.map(placeOf) ?? [];
       logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
-      this.#lines.set(producer, [...line, ...logs.map(placeOf)]);
       for (const { queue } of logs) this.#options.merge.hold(queue);
+      // The producer can offer its current log before a mirror offers the previous one.
+      const last = line.at(-1);
+      const later = last?.queue.isHeld && this.#isWritten(last) ? 1 : 0;
+      this.#lines.set(producer, line.toSpliced(line.length - later, 0, ...logs.map(placeOf)));
       // New data pushes old data out of the current log.
       for (const log of logs) if (this.#isWritten(log)) log.source.start();
     }
     for (const [producer, line] of this.#lines) {
       for (const place of line)
-        place.end = Math.max(place.end, ...this.#offersOf(place).map(({ next }) => next));
+        place.end = Math.max(
+          place.end,
+          ...this.#offersOf(place).map(({ isOwn, next }) => (isOwn ? 0 : next)),
+        );
       this.advance(producer);
       this.#fetchAhead(line);
     }
@@ -106,10 +112,12 @@ export class LogOrder {
     this.#lines.delete(producer);
   }
 
-  /** Whether a log has unread data and has ended. No log follows one that is still written. */
-  #blocks(place: Place): boolean {
-    const { queue, source, end } = place;
-    return queue.next < Math.max(source.position, end) && !this.#isWritten(place);
+  /** Whether a log has ended and may have unread data. No log follows one that is still written. */
+  #blocks({ queue, source, end }: Place): boolean {
+    const { kind } = this.#options.replicas.producerStateOf(queue.identity.producer, queue.identity.log);
+    // Offers can be outdated, but a source asks all replicas again before it reports the end.
+    if (kind === 'writesAnother' && !queue.isOver) return true;
+    return kind !== 'writes' && queue.next < Math.max(source.position, end);
   }
 
   #isWritten(log: Followed): boolean {

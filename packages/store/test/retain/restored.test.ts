@@ -17,6 +17,7 @@ import {
 } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
+const Blobs = stream<Uint8Array>('blobs');
 
 function copyOf(disk: LogDisk): LogDisk {
   const copy = new LogDisk();
@@ -107,7 +108,6 @@ describe('the logs of a producer that has restarted without its data', () => {
 
   it('stay in their order on a slow connection', () =>
     inWorld({ seed: 8 }, async (world) => {
-      const Blobs = stream<Uint8Array>('blobs');
       const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
       const { mirroring, reading } = nodes;
       const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
@@ -141,6 +141,68 @@ describe('the logs of a producer that has restarted without its data', () => {
       const { store, host } = await restart(mirroring, reading);
       await store.retain(Numbers, { storage: mirrorDisk.mount(host.runtime), mirror: true });
       expect(dataIn(await records)).toEqual(range(0, 21));
+    }));
+
+  it('stay in their order in a live replay that has missed the end of the first one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirroring, producing, reading } = await startNodes(world, 'mirroring', 'producing', 'reading');
+      const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
+      const write = async ({ store, streams }: Node) => {
+        await store.retain(Blobs, { storage: memory() });
+        const producer = streams.producer(Blobs);
+        return (from: number, to: number) =>
+          producer.sendMany(range(from, to).map((number) => new Uint8Array(50_000).fill(number)));
+      };
+      const send = await write(producing);
+      const blobs = takeData(reading.store.replay(Blobs), 55);
+      await send(0, 10);
+      await world.sleep(8_000);
+      world.faults.partition([producing.host], [reading.host]);
+      await send(10, 50);
+      await world.until(() => mirror.logs[0]?.extent.next === 50);
+      producing.host.crash({ mode: 'kill' });
+      await world.sleep(200);
+      world.faults.clear();
+      await (await write(await restart(producing, mirroring, reading)))(50, 55);
+      expect((await blobs).map(([number]) => number)).toEqual(range(0, 55));
+    }));
+
+  it.each(range(1, 11))('stay in their order in a live replay if one is short-lived, with seed %d', (seed) =>
+    inWorld({ seed }, async (world) => {
+      const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
+      const { mirroring, reading } = nodes;
+      const storage = new LogDisk().mount(mirroring.host.runtime);
+      await mirroring.store.retain(Numbers, { storage, mirror: true });
+      let { producing } = nodes;
+      const numbers = takeData(reading.store.replay(Numbers), 15);
+      for (const start of [0, 5, 10]) {
+        const { producer } = await produce(producing, new LogDisk(), 2);
+        if (start === 0) await world.sleep(1_000);
+        for (const number of range(start, start + 5)) await producer.send(number);
+        if (start === 10) break;
+        producing.host.crash({ mode: 'kill' });
+        await world.sleep(100);
+        producing = await restart(producing, mirroring, reading);
+      }
+      expect(await numbers).toEqual(range(0, 15));
+    }),
+  );
+
+  it('do not wait for data that was lost with its producer', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startNodes(world, 'producing', 'reading');
+      let { producing } = nodes;
+      const replay = nodes.reading.store.replay(Blobs, { maxBuffer: 100_000 });
+      for (const [start, count] of [1, 100, 1].entries()) {
+        if (start > 0) producing = await restart(producing, nodes.reading);
+        await producing.store.retain(Blobs, { storage: memory() });
+        const blobs = range(0, count).map(() => new Uint8Array(50_000).fill(start));
+        await producing.streams.producer(Blobs).sendMany(blobs);
+        await world.sleep(3_000);
+      }
+      const sinceMs = world.now;
+      for await (const [start] of replay) if (start === 2) break;
+      expect(world.now - sinceMs).toBeLessThan(1_000);
     }));
 
   it('do not wait for ever for an earlier one whose mirror has left', () =>

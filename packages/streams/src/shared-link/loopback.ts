@@ -28,7 +28,7 @@ export interface Loopback<M = Uint8Array> {
 export function createLoopback<M>(options: LoopbackOptions<M>): Loopback<M> {
   const { peer, network, runtime, protocol } = options;
   const channels: SubChannel[] = [];
-  const windows = new FlowControl({ runtime, rttMs: () => 0 });
+  const windows = new FlowControl({ runtime, rttMs: () => 0, minWindowBytes: 1024 * 1024 });
   const channel: ChannelFactory = (events) => {
     const created = new SubChannel({
       id: 0,

@@ -26,6 +26,15 @@ const SLOW_UPDATE_MS = 1_000;
 /** A window holds the data of this many round trips. With one, the sender would wait for each window update. */
 const ROUND_TRIPS = 2;
 
+/** On a slow connection, a window holds only the data that arrives in this time and in {@link ROUND_TRIPS}. Small messages wait behind it. */
+const QUEUE_MS = 250;
+
+/**
+ * While a window shrinks, half of the used bytes are granted again, and at least this many in each ms. A sender sees progress only in whole
+ * frames of 64 KiB, and would otherwise take the reader for a stalled one.
+ */
+const SHRINKING_BYTES_PER_MS = 24;
+
 /** A stream is busy if it has needed a window update within this time. */
 const EPOCH_MS = 100;
 
@@ -73,7 +82,7 @@ interface Pace {
  * A small message has to wait for all data in flight, which is in buffers of the kernel and of the network. Busy streams therefore share
  * {@link SHARED_BYTES}. A stream gets a larger window only if the distance requires it: twice the data that it receives during a round
  * trip, up to `streamWindowBytes`. Yamux's own algorithm measures time in whole milliseconds, so it treats nearby peers as distant ones and
- * gives each stream the maximum.
+ * gives each stream the maximum. A slow stream gets less than its share, because 1 MiB takes 8 s at 1 Mbit/s.
  *
  * Yamux also sends a window update after every read. Each costs an encrypted message and a write, which together take a fifth of the time
  * that a receiver spends on bulk data. The specification requires only that the window does not run empty, so this class sends an update
@@ -107,7 +116,7 @@ export class FlowControl {
         const usedBytes = stream.recvWindow - stream.recvWindowCapacity;
         const isLow = usedBytes >= Math.min(stream.recvWindow, this.#options.sharedBytes) * UPDATE_SHARE;
         if (!isLow && !this.#isSlow(pace, usedBytes)) return;
-        stream.recvWindow = this.#windowFor(pace, usedBytes);
+        stream.recvWindow = this.#windowFor(pace, usedBytes, stream.recvWindowCapacity);
       }
       sendWindowUpdate.call(stream);
     };
@@ -117,13 +126,18 @@ export class FlowControl {
     return usedBytes >= SLOW_UPDATE_BYTES && this.#options.runtime.now() - pace.sinceMs >= SLOW_UPDATE_MS;
   }
 
-  #windowFor(pace: Pace, usedBytes: number): number {
+  #windowFor(pace: Pace, usedBytes: number, unusedBytes: number): number {
     const { runtime, rttMs, sharedBytes, minWindowBytes, streamWindowBytes } = this.#options;
     const nowMs = runtime.now();
-    const share = Math.max(minWindowBytes, sharedBytes / this.#countBusy(pace, nowMs));
+    const share = sharedBytes / this.#countBusy(pace, nowMs);
     const tripMs = rttMs() ?? 0;
-    measure(pace, usedBytes, nowMs, Math.max(SAMPLE_MS, tripMs));
-    const wanted = Math.max(share, ROUND_TRIPS * tripMs * pace.bytesPerMs);
+    const sampleMs = Math.max(SAMPLE_MS, tripMs);
+    const leastGrant = Math.max(usedBytes / 2, SHRINKING_BYTES_PER_MS * (nowMs - pace.sinceMs));
+    measure(pace, usedBytes, nowMs, sampleMs);
+    const onPath = ROUND_TRIPS * tripMs * pace.bytesPerMs;
+    const queued = QUEUE_MS * Math.max(pace.bytesPerMs, pace.bytes / sampleMs);
+    const useful = Math.max(onPath + queued, unusedBytes + Math.min(usedBytes, leastGrant));
+    const wanted = Math.max(minWindowBytes, onPath, Math.min(share, useful));
     return Math.floor(Math.min(streamWindowBytes, wanted));
   }
 

@@ -133,6 +133,25 @@ describe('windows', () => {
     for (const rttMs of [80, 150, 250]) expect(await usedShare(rttMs), `${rttMs} ms`).toBeGreaterThan(0.95);
   });
 
+  it('shrink on a slow connection with an update in each second, and grow again when it is fast', async () => {
+    const runtime = manualRuntime();
+    const [stream] = tuned(runtime, 20) as [FakeStream];
+    for (let second = 0; second < 10; second++) {
+      await transfer(runtime, [stream], { bytes: 16 * KIB, stepMs: 250, steps: 4 });
+      expect(stream.deltas.splice(0)).not.toEqual([]);
+    }
+    expect(stream.recvWindow).toBe(64 * KIB);
+    await transfer(runtime, [stream], { bytes: 1024 * KIB, stepMs: 20, steps: 2 });
+    expect(stream.recvWindow).toBeGreaterThanOrEqual(1024 * KIB);
+  });
+
+  it('do not shrink while a sender would then wait many seconds to send a frame', async () => {
+    const runtime = manualRuntime();
+    const [stream] = tuned(runtime, 20) as [FakeStream];
+    await transfer(runtime, [stream], { bytes: 16 * KIB, stepMs: 1_000, steps: 20 });
+    expect(stream.recvWindow).toBe(INITIAL_BYTES);
+  });
+
   it('are those of a peer nearby while the round-trip time is unknown', async () => {
     const runtime = manualRuntime();
     const [stream] = tuned(runtime, undefined) as [FakeStream];

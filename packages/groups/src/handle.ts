@@ -140,13 +140,13 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const member = this.#member;
     const condition = (text: string, check: () => boolean): Condition =>
       member.changes.condition(text, check, () => (this.#endOfConditions ??= this.#end([])));
-    const { leaderChanges } = member;
+    const { changes } = member.leaders;
     return {
       isLeader: () => condition('this member leads', () => member.isLeader),
       isFollower: () =>
         condition('this member follows', () => member.leader !== undefined && !member.isLeader),
       leaderElected: () => condition('a leader is elected', () => member.leader !== undefined),
-      leaderChanged: () => condition('leadership has changed', () => member.leaderChanges > leaderChanges),
+      leaderChanged: () => condition('leadership has changed', () => member.leaders.changes > changes),
       leaderIs: (peer) =>
         condition(
           `${shortId(peer)} leads`,
@@ -201,7 +201,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
       log: this.#logView(),
       pendingCommands: member.session.length,
       pendingReads: member.reads.length,
-      leaderChanges: member.leaderChanges,
+      leaderChanges: member.leaders.changes,
       snapshotsTaken: works?.snapshots.taken ?? 0,
       snapshotsFetched: works?.fetcher.fetchedSnapshots ?? 0,
       snapshotChunksServed: works?.server.servedChunks ?? 0,

@@ -11,6 +11,10 @@ const OVERTAKEN_MAX = 2;
 const RETRY_MIN_MS = 2_000;
 /** Time without any answer after which a fetch ends, in ms. */
 const STALLED_MS = 50_000;
+/** The same time while large messages arrive, in ms. They may belong to other work, so it is limited, too. */
+const STALLED_MAX_MS = 20 * STALLED_MS;
+/** Time for which a peer counts as sending a large message after a part of it has arrived, in ms. */
+const SENDING_MS = 10_000;
 /** Interval at which the fetch looks for peers that have connected, and for pieces to request again, in ms. */
 const CHECK_MS = 500;
 /** Number of consecutive checks after which an unreachable peer is no longer waited for. */
@@ -21,6 +25,12 @@ const UNREACHABLE_MAX = 12;
  * sent a wrong one, and is no longer used. `unreachable`: it is not connected.
  */
 export type Delivery = 'complete' | 'partial' | 'unfit' | 'unreachable';
+
+/** Totals of the link on which the answers of a peer arrive. */
+interface Traffic {
+  readonly receivedMessages: number;
+  readonly receivedBytes: number;
+}
 
 /** Options of {@link fetchInParallel}. */
 export interface ParallelFetchOptions<Peer, Held> {
@@ -44,6 +54,8 @@ export interface ParallelFetchOptions<Peer, Held> {
   readonly isCutOff?: () => boolean;
   /** Monotonic time at which another fetch last received data, in ms. The answers may wait behind its data, so this fetch does not give up. Default: never. */
   readonly othersReceivedAtMs?: () => number;
+  /** Shows whether a large message is arriving from a peer. On a slow connection, one answer can take minutes. */
+  readonly trafficOf?: (peer: Peer) => Traffic | undefined;
   /** Whether the pieces are still needed. Default: always. */
   readonly isNeeded?: () => boolean;
 }
@@ -82,6 +94,10 @@ interface PieceHolder<Held> {
   isUnfit: boolean;
   /** Whether the peer was unreachable since the last check. */
   isPaused: boolean;
+  /** Its traffic at the last check. */
+  traffic?: Traffic | undefined;
+  /** Monotonic time until which it counts as sending a large message, in ms. */
+  sendsUntilMs: number;
 }
 
 class ParallelFetch<Peer, Held> {
@@ -111,7 +127,7 @@ class ParallelFetch<Peer, Held> {
     signal.addEventListener('abort', onAbort);
     while (this.#goesOn()) {
       const timer = runtime.setTimer(CHECK_MS, () => {
-        for (const holder of this.#holders.values()) holder.isPaused = false;
+        for (const [peer, holder] of this.#holders) this.#check(peer, holder);
         this.#changed.resolve();
       });
       await this.#changed.promise;
@@ -123,13 +139,28 @@ class ParallelFetch<Peer, Held> {
     return this.#missing.size === 0;
   }
 
+  #check(peer: Peer, holder: PieceHolder<Held>): void {
+    const { runtime, trafficOf } = this.#options;
+    const [before, now] = [holder.traffic, trafficOf?.(peer)];
+    if (now?.receivedMessages === before?.receivedMessages && now?.receivedBytes !== before?.receivedBytes)
+      holder.sendsUntilMs = runtime.now() + SENDING_MS;
+    holder.traffic = now;
+    holder.isPaused = false;
+  }
+
+  /** Whether the answers of a peer are arriving, or wait behind another large message. */
+  #isSending({ requests, sendsUntilMs }: PieceHolder<Held>): boolean {
+    return requests.size > 0 && this.#options.runtime.now() < sendsUntilMs;
+  }
+
   /** Sends all requests that are possible now. Returns false if the fetch has ended. */
   #goesOn(): boolean {
     const { runtime, signal, isNeeded, peers, lastResort } = this.#options;
     this.#repeatIfQueued();
     const silentMs = runtime.now() - this.#answeredAtMs;
     const isOver = this.#missing.size === 0 || this.#failure !== undefined || signal.aborted;
-    if (isOver || silentMs >= STALLED_MS || isNeeded?.() === false) return false;
+    const isSlow = this.#holders.values().some((holder) => this.#isSending(holder));
+    if (isOver || silentMs >= (isSlow ? STALLED_MAX_MS : STALLED_MS) || isNeeded?.() === false) return false;
     for (const peer of peers?.() ?? []) if (peer !== lastResort) this.#ask(peer);
     for (const [peer, holder] of this.#holders) this.#request(peer, holder);
     const isWaiting = this.#questions > 0 || [...this.#holders.values()].some(isInUse);
@@ -163,6 +194,7 @@ class ParallelFetch<Peer, Held> {
       unreachable: 0,
       isUnfit: false,
       isPaused: false,
+      sendsUntilMs: Number.NEGATIVE_INFINITY,
     });
   }
 
@@ -180,7 +212,7 @@ class ParallelFetch<Peer, Held> {
 
   #request(peer: Peer, holder: PieceHolder<Held>): void {
     while (!holder.isUnfit && !holder.isPaused && holder.requests.size < holder.window) {
-      const piece = this.#next(holder.held);
+      const piece = this.#next(holder);
       if (piece === undefined) return;
       const request = {
         piece,
@@ -195,12 +227,14 @@ class ParallelFetch<Peer, Held> {
   }
 
   /** Returns the first piece that is not pending, or has been pending for too long. */
-  #next(held: Held): number | undefined {
+  #next(holder: PieceHolder<Held>): number | undefined {
     const { runtime, has } = this.#options;
     const overdueMs = runtime.now() - this.#retryMs;
+    const arriving = this.#isSending(holder) ? Array.from(holder.requests, ({ piece }) => piece) : [];
     for (const piece of this.#missing) {
+      if (arriving.includes(piece)) continue;
       const atMs = this.#pending.get(piece)?.sentAtMs;
-      if ((atMs === undefined || atMs <= overdueMs) && has?.(held, piece) !== false) return piece;
+      if ((atMs === undefined || atMs <= overdueMs) && has?.(holder.held, piece) !== false) return piece;
     }
     return undefined;
   }

@@ -1,6 +1,6 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
-import type { Direction } from '@mosaik/transport';
+import type { Direction, LinkStats } from '@mosaik/transport';
 import type { BulkQueue } from './bulk-queue.ts';
 import type { Writers } from './writer-keys.ts';
 
@@ -32,6 +32,8 @@ export interface Bond {
   sendBulk(frame: Uint8Array): boolean;
   /** The queue of bulk messages, which all groups share. Undefined before the connection has a bulk link. */
   readonly bulkQueue: Pick<BulkQueue, 'isCongested' | 'defer'> | undefined;
+  /** Traffic of the bulk link. */
+  readonly bulkStats: LinkStats | undefined;
   /** Ends the bond. The other side receives the code and may try again. */
   end(code: number, reason: string): void;
 }

@@ -1,5 +1,5 @@
 import { type GroupId, invariant, type PeerId, type Runtime } from '@mosaik/primitives';
-import type { Direction, Link } from '@mosaik/transport';
+import type { Direction, Link, LinkStats } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { Bond, BondEnd, BondedGroup } from './bond.ts';
 import type { BulkQueue } from './bulk-queue.ts';
@@ -146,6 +146,10 @@ class LiveBond implements Bond {
 
   get bulkQueue(): BulkQueue | undefined {
     return this.#host.connection.bulkQueue;
+  }
+
+  get bulkStats(): LinkStats | undefined {
+    return this.#host.connection.bulkLink?.stats;
   }
 
   end(code: number, reason: string): void {

@@ -1,5 +1,6 @@
 import { type Delivery, fetchInParallel, invariant, type Runtime } from '@mosaik/primitives';
 import type { Entry, LogIndex, MemberId, Term } from '@mosaik/raft';
+import type { LinkStats } from '@mosaik/transport';
 import type { Replica } from '../driver/replica.ts';
 import type { HeldRange } from '../wire/messages.ts';
 import type { FetchClient } from './fetch-client.ts';
@@ -19,6 +20,8 @@ export interface FetchOptions {
   readonly leader: MemberId;
   /** Monotonic time at which any group of this node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };
+  /** Traffic of the link on which the answers of a member arrive. */
+  readonly trafficOf: (member: MemberId) => LinkStats | undefined;
 }
 
 interface EntriesRequest {
@@ -55,7 +58,7 @@ export class EntriesFetch {
   }
 
   async run(): Promise<void> {
-    const { replica, leader, members, runtime, signal } = this.#options;
+    const { replica, leader, members, runtime, signal, trafficOf } = this.#options;
     const { holders } = this.#request;
     const missing = this.#missing;
     const others = holders.filter(({ id }) => id !== leader);
@@ -65,6 +68,7 @@ export class EntriesFetch {
       pieces: SLOTS,
       holders: (others.length > 0 ? others : holders).map(({ id, held }) => [id, held]),
       peers: members,
+      trafficOf,
       ask: (id) => this.#ask(id),
       // The leader is busy.
       lastResort: leader,

@@ -18,7 +18,7 @@ const SURVEY_WAIT_MS = 400;
  */
 const FEW_ENTRIES = 4_096;
 
-interface FetcherOptions extends Pick<FetchOptions, 'lastChunk'> {
+interface FetcherOptions extends Pick<FetchOptions, 'lastChunk' | 'trafficOf'> {
   readonly runtime: Runtime;
   readonly log: LogStorage;
   readonly replica: Replica;
@@ -40,6 +40,8 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
+  /** The last index that a leader has told this member to fetch. It is committed. */
+  neededIndex = 0;
   /** Number of fetched entries, for statistics. */
   fetchedEntries = 0;
   /** Number of fetched snapshots, for statistics. */
@@ -64,6 +66,7 @@ export class Fetcher {
    * with its next heartbeat.
    */
   async fetch(need: CatchUpNeed): Promise<void> {
+    this.neededIndex = need.to;
     if (this.isActive || this.#closing.signal.aborted) return;
     this.#activeSinceMs = this.#options.runtime.now();
     try {
@@ -158,9 +161,9 @@ export class Fetcher {
   }
 
   #fetchOptions({ leader }: CatchUpNeed): FetchOptions {
-    const { runtime, replica, members, lastChunk } = this.#options;
+    const { runtime, replica, members, lastChunk, trafficOf } = this.#options;
     const { signal } = this.#closing;
-    return { runtime, replica, members, lastChunk, signal, client: this.#client, leader };
+    return { runtime, replica, members, lastChunk, trafficOf, signal, client: this.#client, leader };
   }
 }
 

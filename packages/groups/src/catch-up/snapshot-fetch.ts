@@ -41,7 +41,7 @@ export class SnapshotFetch {
 
   /** Returns whether the whole snapshot was staged. */
   async run(): Promise<boolean> {
-    const { leader, replica, members, runtime, signal, lastChunk } = this.#options;
+    const { leader, replica, members, runtime, signal, lastChunk, trafficOf } = this.#options;
     // The leader is busy, so the other members receive the first requests.
     const inOrder = [...this.#holders].sort((a, b) => Number(a.id === leader) - Number(b.id === leader));
     return await fetchInParallel<MemberId, SnapshotOffer>({
@@ -50,6 +50,7 @@ export class SnapshotFetch {
       pieces: this.#offer.manifest.chunkHashes.length,
       holders: inOrder.map(({ id, offer }) => [id, offer]),
       peers: members,
+      trafficOf,
       ask: (id) => this.#ask(id),
       fetch: (id, position) => this.#fetch(id, position),
       // A new fetch would start with the first chunk.

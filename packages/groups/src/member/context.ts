@@ -7,6 +7,7 @@ import type { GroupBonds } from '../bonds/bond.ts';
 import type { ConsensusSettings } from '../options.ts';
 import { encodeGroupMessage, type GroupMessage } from '../wire/messages.ts';
 import { Changes } from './changes.ts';
+import { LeaderHistory } from './leader-history.ts';
 import type { Components, LogIncarnation } from './log-incarnation.ts';
 import { isBulk, isOfReader } from './message-kinds.ts';
 import type { MemberOptions, MemberState } from './options.ts';
@@ -39,6 +40,7 @@ export abstract class MemberContext {
   readonly standing: Timestamped<MemberState>;
   /** The current leader, as far as this member knows. */
   readonly leading: Timestamped<MemberId | undefined>;
+  readonly leaders: LeaderHistory = new LeaderHistory();
   /** Set when the state hash of another member differs from this member's hash. */
   divergence: Divergence | undefined;
   /** Whether the disk had stalled at the last review. */

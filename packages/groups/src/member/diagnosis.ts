@@ -316,10 +316,10 @@ function explainMigration({ works, standing }: Member): Cause | undefined {
 }
 
 /** A member that is cut off from the leader alone cannot distinguish this from an election. */
-function explainElection({ leading, peers, works, lastLeader }: Member): Cause {
+function explainElection({ leading, peers, works, leaders }: Member): Cause {
   const { voters = [] } = works?.replica.status.configuration.configuration ?? {};
   // The transport needs seconds to notice that only the connection to the leader has failed.
-  const isSilent = (id: MemberId): boolean => id === lastLeader || !peers.isReachable(id);
+  const isSilent = (id: MemberId): boolean => id === leaders.last || !peers.isReachable(id);
   const missing = voters.filter((id) => id !== peers.self?.member && isSilent(id));
   const names = missing.map((id) => shortId(peers.peerOf(id))).join(', ');
   const remedy =
@@ -339,7 +339,8 @@ function explainLag(member: Member): Cause | undefined {
     member.works?.fetcher.activeSinceMs ?? member.works?.replica.behindSinceMs(LAG_ENTRIES);
   const sinceMs = startup.isCaughtUp ? behindSinceMs : lineages.startedAtMs;
   if (sinceMs === undefined) return undefined;
-  const { applied, commit } = member.works?.replica ?? {};
-  const text = `catching up: applied ${applied}, committed at least ${commit}`;
+  const { applied = 0, commit = 0 } = member.works?.replica ?? {};
+  const known = Math.max(commit, member.works?.fetcher.neededIndex ?? 0);
+  const text = `catching up: applied ${applied}, committed at least ${known}`;
   return { code: 'catchingUp', text, remedy: 'wait', sinceMs };
 }

@@ -216,16 +216,7 @@ export class LogIncarnation {
       onSwitchStored: () => this.#host.onStatusChanged(),
     });
     const isOurs = (id: MemberId): boolean => peers.of(id)?.status.lineage?.id === lineage.id;
-    const fetcher = new Fetcher({
-      runtime,
-      log: opened,
-      replica,
-      members: () => peers.writers().flatMap(({ status }) => (isOurs(status.member) ? [status.member] : [])),
-      isVoter: () => replica.status.configuration.configuration.voters.includes(replica.status.id),
-      send: (to, message) => this.#host.send(to, message),
-      lockSnapshots: () => snapshots.lock(),
-      lastChunk: this.#host.options.lastChunk,
-    });
+    const fetcher = this.#createFetcher(replica, snapshots, isOurs);
     const placement = this.#createPlacement(replica);
     const manager = new MembershipManager({
       runtime,
@@ -265,6 +256,21 @@ export class LogIncarnation {
       onReady: () => this.#host.onStatusChanged(),
     });
     return { lineage, replica, applier, proposals, fetcher, server, manager, placement, snapshots, upgrades };
+  }
+
+  #createFetcher(replica: Replica, snapshots: Snapshots, isOurs: (id: MemberId) => boolean): Fetcher {
+    const { runtime, peers } = this.#host;
+    return new Fetcher({
+      runtime,
+      log: this.opened.log,
+      replica,
+      members: () => peers.writers().flatMap(({ status }) => (isOurs(status.member) ? [status.member] : [])),
+      isVoter: () => replica.status.configuration.configuration.voters.includes(replica.status.id),
+      send: (to, message) => this.#host.send(to, message),
+      lockSnapshots: () => snapshots.lock(),
+      lastChunk: this.#host.options.lastChunk,
+      trafficOf: (member) => peers.of(member)?.bond.bulkStats,
+    });
   }
 
   #createPlacement(replica: Replica): LeaderPlacement {

@@ -63,9 +63,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   failure: Error | undefined;
   /** Called when this member has stopped for good because of an error. */
   afterFailure: (() => void) | undefined;
-  leaderChanges = 0;
-  /** The current leader, or else the previous one. */
-  lastLeader: MemberId | undefined;
   #ticks = 0;
   #maintenanceRuns = 0;
   #needsReview = true;
@@ -261,9 +258,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   onLeadership(leadership: Leadership): void {
-    const { leader } = leadership;
     this.#earlyElection.onLeadership(leadership);
-    if (leader !== this.leader) this.#leaderChanged(leader);
+    if (leadership.leader !== this.leader) this.#leaderChanged(leadership);
     this.changed();
   }
 
@@ -316,10 +312,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.changed();
   }
 
-  /**
-   * Leaves the group: transfers leadership and waits for the other members as far as necessary, until `hurry` is aborted. Then ends the
-   * member.
-   */
+  /** Transfers leadership and waits for the other members as far as necessary, until `hurry` is aborted. Then ends the member. */
   async leave(hurry: AbortSignal, forGood = false): Promise<void> {
     this.leavesForGood = forGood;
     const hasOthers =
@@ -350,6 +343,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       this.current = incarnation;
       this.peers.self = { member: incarnation.member, peer: this.options.self };
       this.leading.value = undefined;
+      this.leaders.forgetCommands();
       this.#hashes.clear();
       this.lineages.begin();
       this.startup.begin();
@@ -390,16 +384,15 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   #disconnected(member: MemberId): void {
+    if (member === this.leaders.last) this.leaders.forgetCommands();
     this.works?.replica.reportUnreachable(member);
     this.works?.fetcher.disconnected(member);
   }
 
-  #leaderChanged(leader: MemberId | undefined): void {
+  #leaderChanged({ leader, term }: Leadership): void {
     this.leading.value = leader;
     if (leader === undefined) return;
-    this.leaderChanges++;
-    this.lastLeader = leader;
     log('%s: %s leads', this.label, leader);
-    this.session.restart();
+    if (this.leaders.found(leader, term)) this.session.restart();
   }
 }

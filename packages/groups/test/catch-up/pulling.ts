@@ -87,6 +87,7 @@ async function createPulling(world: World, others: Other[]): Promise<Pulling> {
   };
   const log = await memory().open({ group: 'g' as never, runtime: world.runtime });
   const puller = new Fetcher({
+    trafficOf: () => undefined,
     lastChunk: { atMs: Number.NEGATIVE_INFINITY },
     runtime: world.runtime,
     log,

@@ -26,6 +26,39 @@ describe('a command that takes longer than the wait budget', () => {
       expect(world.stats.bytes - before).toBeLessThan(4 * COMMAND_BYTES);
     }));
 
+  it('is not sent again to a leader that was only silent for a moment', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [leader, follower, other] = await formed(world, await startCluster(world, 3));
+      const { leaderChanges } = follower.group.stats;
+      world.faults.slow(follower.host, [leader.host, other.host], { bytesPerSecond: 30_000 });
+      const before = world.stats.bytes;
+      const large = follower.group.execute(LARGE);
+      await world.sleep(5_000);
+      const silence = world.faults.partition([follower.host], [leader.host]);
+      await world.until(() => follower.group.stats.leader === undefined);
+      silence.heal();
+      await large;
+      await follower.group.execute({ put: 'small', value: 1 });
+      expect(world.stats.bytes - before).toBeLessThan(4 * COMMAND_BYTES);
+      expect(follower.group.stats.leaderChanges).toBe(leaderChanges);
+    }));
+
+  it('reaches a new member that needs minutes for it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, 3);
+      const [leader] = await formed(world, nodes);
+      await leader.group.execute(LARGE);
+      for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'small', value });
+      world.faults.slow(
+        world.host('late'),
+        nodes.map(({ host }) => host),
+        { bytesPerSecond: 8_000 },
+      );
+      const late = await startNode(world, 'late', { bootstrap: ['sim://n0'] });
+      const { applied } = leader.group.stats.log;
+      await world.until(() => late.group.stats.log.applied >= applied, { withinMs: 100_000 });
+    }));
+
   it('enters the log once while the disks of a majority are blocked', () =>
     inWorld({ seed: 1 }, async (world) => {
       const nodes: Node[] = [];

@@ -177,7 +177,7 @@ describe('why() of a group', () => {
       const late = await startNode(world, 'late', { bootstrap: [`sim://${leader.host.name}`], consensus });
       const startedAtMs = nowAt(late);
       const lagging = await reasonOf(world, late, 'catchingUp');
-      expect(lagging.text).toMatch(/^catching up: applied 0, committed at least \d+ \(for 0\.\d s\)$/);
+      expect(lagging.text).toMatch(/^catching up: applied 0, committed at least [1-9]\d* \(for 0\.\d s\)$/);
       expectSince(lagging, { from: startedAtMs, to: nowAt(late) });
       await world.sleep(500);
       expect(late.group.why()).toMatchObject({ code: 'catchingUp', sinceMs: lagging.sinceMs });

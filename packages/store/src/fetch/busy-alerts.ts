@@ -8,7 +8,7 @@ export function busyAlerts(scope: Scope, log: Log): (peer: PeerId, error: Error)
     alert(
       peer,
       'the replica %s stays too busy to answer: %s. Replays and views wait for data that only it may have, and mirrors may leave this data out. ' +
-        'Close replays, reduce the load of that node or stop it, or set maxBusyMs of the replays and views',
+        'A slow connection to it can cause this, too. Otherwise close replays, reduce the load of that node or stop it, or set maxBusyMs of the replays and views',
       shortId(peer),
       error.message,
     );

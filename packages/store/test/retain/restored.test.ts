@@ -167,25 +167,28 @@ describe('the logs of a producer that has restarted without its data', () => {
       expect((await blobs).map(([number]) => number)).toEqual(range(0, 55));
     }));
 
-  it.each(range(1, 11))('stay in their order in a live replay if one is short-lived, with seed %d', (seed) =>
-    inWorld({ seed }, async (world) => {
-      const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
-      const { mirroring, reading } = nodes;
-      const storage = new LogDisk().mount(mirroring.host.runtime);
-      await mirroring.store.retain(Numbers, { storage, mirror: true });
-      let { producing } = nodes;
-      const numbers = takeData(reading.store.replay(Numbers), 15);
-      for (const start of [0, 5, 10]) {
-        const { producer } = await produce(producing, new LogDisk(), 2);
-        if (start === 0) await world.sleep(1_000);
-        for (const number of range(start, start + 5)) await producer.send(number);
-        if (start === 10) break;
-        producing.host.crash({ mode: 'kill' });
-        await world.sleep(100);
-        producing = await restart(producing, mirroring, reading);
-      }
-      expect(await numbers).toEqual(range(0, 15));
-    }),
+  it.each(range(1, 11))(
+    'stay in their order in a live replay if one is short-lived, with seed %d',
+    async (seed) => {
+      await inWorld({ seed }, async (world) => {
+        const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
+        const { mirroring, reading } = nodes;
+        const storage = new LogDisk().mount(mirroring.host.runtime);
+        await mirroring.store.retain(Numbers, { storage, mirror: true });
+        let { producing } = nodes;
+        const numbers = takeData(reading.store.replay(Numbers), 15);
+        for (const start of [0, 5, 10]) {
+          const { producer } = await produce(producing, new LogDisk(), 2);
+          if (start === 0) await world.sleep(1_000);
+          for (const number of range(start, start + 5)) await producer.send(number);
+          if (start === 10) break;
+          producing.host.crash({ mode: 'kill' });
+          await world.sleep(100);
+          producing = await restart(producing, mirroring, reading);
+        }
+        expect(await numbers).toEqual(range(0, 15));
+      });
+    },
   );
 
   it('do not wait for data that was lost with its producer', () =>

@@ -104,6 +104,11 @@ export class Share {
     this.#end(StreamCode.TooSlow);
   }
 
+  /** Ends a share that has no members. */
+  expire(): void {
+    this.#end(0);
+  }
+
   /** Receives the data of the share, and waits until the members have processed it. */
   async #run(closing: AbortSignal): Promise<void> {
     const { source, scope } = this.#options;
@@ -194,7 +199,7 @@ export class Share {
     this.#checked.clear();
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
-      this.#timer = this.#options.scope.after(KEEP_MS, () => this.#end(0));
+      this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());
     this.#options.onChange();
     this.#reportAbandoned();
     this.#distribute();

@@ -9,6 +9,8 @@ import { ShareMember } from './share-member.ts';
 
 /** Maximum number of shares to remember after they have ended. */
 const ENDS_MAX = 2_048;
+/** Number of shares without members from which each new share ends the oldest of them. They still receive all data. */
+const EMPTY_MAX = 256;
 const log = createLog('streams');
 
 /** A consumer that wants to join a share. */
@@ -87,6 +89,8 @@ export class Shares {
 
   #create(key: string, candidate: ShareCandidate): Share {
     const { scope, epoch, subscribe, onChange } = this.#options;
+    const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
+    if (empty.length >= EMPTY_MAX) empty[0]?.expire();
     const share = new Share({
       ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,

@@ -39,6 +39,28 @@ describe('consumers that share a stream', () => {
     });
   });
 
+  it('get a gap if they return after hundreds of other shares have lost their consumers', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, node } = await startNodes(world, 'producer', 'node');
+      const items = producer.streams.producer(Items);
+      const join = async (share: string) => {
+        const consumer = node.streams.consumer(Items, { share });
+        await consumer.when().subscribed();
+        return consumer;
+      };
+      const sinceMs = world.now;
+      for (const number of range(0, 257)) {
+        await (await join(`share ${number}`)).close();
+        await world.until(() => items.consumers.length === 0);
+      }
+      await using _other = node.streams.consumer(Items);
+      await sendItems(items, 1);
+      const firstOf = async (share: string) => (await (await join(share)).records().next()).value?.type;
+      expect([await firstOf('share 1'), await firstOf('share 0')]).toEqual(['datum', 'gap']);
+      expect(world.now - sinceMs).toBeLessThan(10_000);
+    });
+  });
+
   it('do not affect consumers without a share, or with another one', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producer, node } = await startNodes(world, 'producer', 'node');

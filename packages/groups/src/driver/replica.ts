@@ -21,6 +21,7 @@ import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 import { type Applier, isSwitch } from '@mosaik/state-machine/applier';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
+import { BYTES_PER_TURN, nextRun, weightOf } from './runs.ts';
 
 export interface ReplicaOptions {
   readonly raft: Raft;
@@ -40,14 +41,6 @@ export interface ReplicaOptions {
   readonly sliceMs?: number | undefined;
 }
 
-/**
- * Maximum bytes of entries that are applied before other events are processed. An entry with some hundred commands
- * takes a state machine about half a millisecond. The results of one entry are sent before the next one is applied. If
- * everything were applied at once, the resulting hundreds of commands would end up in one entry again, and the members
- * would work in turns instead of in parallel.
- */
-const BYTES_PER_TURN = 16 * 1024;
-const ENTRIES_PER_TURN = 512;
 /** Time after which slow commands let other events run, in ms. */
 const SLICE_MS = 10;
 /** Size above which an entry may have a command with thousands of writes, which takes tens of milliseconds to create and to apply. */
@@ -124,7 +117,7 @@ export class Replica {
     return this.#hasConfirmedReads;
   }
 
-  /** Size of the entries that were applied since the log was opened, in bytes. */
+  /** Size of the entries that were applied since the log was opened, in bytes. See {@link weightOf}. */
   get appliedBytes(): number {
     return this.#appliedBytes;
   }
@@ -315,7 +308,7 @@ export class Replica {
     this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
     void applying.spendMs(runtime.now() - beganAtMs);
     const count = applier.applied.index - this.#applied;
-    for (const { data } of this.#backlog.splice(0, count)) this.#appliedBytes += data.length;
+    for (const entry of this.#backlog.splice(0, count)) this.#appliedBytes += weightOf(entry);
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
     // The observer may take a snapshot.
@@ -330,17 +323,7 @@ export class Replica {
     const { pauseEvery, bytesUntilPause, applier } = this.#options;
     const pauses = [pauseEvery, applier.pauseEvery ?? pauseEvery];
     const untilPauses = pauses.map((every) => every - (this.#applied % every));
-    const most = Math.min(this.#backlog.length, ENTRIES_PER_TURN, ...untilPauses);
-    const bytesLeft = bytesUntilPause();
-    const bytesMax = bytesLeft > 0 ? Math.min(bytesLeft, BYTES_PER_TURN) : BYTES_PER_TURN;
-    let count = 0;
-    for (let bytes = 0; count < most && bytes < bytesMax; count++) {
-      const { data } = this.#backlog[count] as Entry;
-      // A version switch is a run of its own, because it is prepared in slices, and a snapshot is taken after it.
-      if (count > 0 && isSwitch(data)) break;
-      bytes += isSwitch(data) ? BYTES_PER_TURN : data.length;
-    }
-    return this.#backlog.slice(0, count);
+    return nextRun(this.#backlog, { maxEntries: Math.min(...untilPauses), bytesLeft: bytesUntilPause() });
   }
 
   /**

@@ -30,13 +30,14 @@ interface RunLimits {
 /** Returns the first entries of a backlog that are applied in one run. */
 export function nextRun(backlog: readonly Entry[], { maxEntries, bytesLeft }: RunLimits): readonly Entry[] {
   const most = Math.min(backlog.length, ENTRIES_PER_TURN, maxEntries);
-  const bytesMax = bytesLeft > 0 ? Math.min(bytesLeft, BYTES_PER_TURN) : BYTES_PER_TURN;
+  let weightLeft = bytesLeft > 0 ? bytesLeft : Number.POSITIVE_INFINITY;
   let count = 0;
-  for (let bytes = 0; count < most && bytes < bytesMax; count++) {
+  for (let bytes = 0; count < most && bytes < BYTES_PER_TURN && weightLeft > 0; count++) {
     const entry = backlog[count] as Entry;
     // A version switch is a run of its own, because it is prepared in slices, and a snapshot is taken after it.
     if (count > 0 && isSwitch(entry.data)) break;
-    bytes += isSwitch(entry.data) ? BYTES_PER_TURN : weightOf(entry);
+    bytes += isSwitch(entry.data) ? BYTES_PER_TURN : entry.data.length;
+    weightLeft -= weightOf(entry);
   }
   return backlog.slice(0, count);
 }

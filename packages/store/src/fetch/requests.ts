@@ -30,6 +30,8 @@ export interface Reach {
   readonly runtime: Runtime;
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
+  /** Time limit for opening a link and for an answer, in ms. Default {@link ANSWER_MS}. */
+  readonly answerMs?: number;
   readonly introductions: Introductions;
   /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
   readonly budget: TurnBudget;
@@ -57,11 +59,11 @@ export const withLink: typeof withLinkNow = async (reach, target, use) => {
 
 /** Opens a link and closes it when `use` has ended, with a code if the replica violated the protocol. */
 async function withLinkNow<T>(
-  { runtime, open }: Reach,
+  { runtime, open, answerMs = ANSWER_MS }: Reach,
   { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
   use: (link: Link<Uint8Array>) => Promise<T>,
 ): Promise<T> {
-  const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs: ANSWER_MS, signal };
+  const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs: answerMs, signal };
   const link = await withTimeout(runtime, limits, (limit) => open(peer, { signal: limit }));
   let code = 0;
   try {
@@ -115,11 +117,11 @@ export async function introduce(
 
 /** Sends an encoded request. Resolves to the first message of the answer. */
 export async function exchange(
-  { runtime }: Reach,
+  { runtime, answerMs = ANSWER_MS }: Reach,
   { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
   message: Uint8Array,
 ): Promise<Uint8Array> {
-  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: ANSWER_MS, signal };
+  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: answerMs, signal };
   const answer = await withTimeout(runtime, limits, async (limit) => {
     await link.sendEncoded(message, { signal: limit });
     let received = await link.receive({ signal: limit });

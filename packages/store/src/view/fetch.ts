@@ -100,10 +100,13 @@ export interface Download {
  * some chunks could not be fetched.
  */
 export async function fetchSnapshot(
-  { reach, view, signal, onRefused }: FetchViewOptions,
+  options: FetchViewOptions,
   download: Download,
   peers: readonly PeerId[],
 ): Promise<Uint8Array | undefined> {
+  const { view, signal, onRefused } = options;
+  // On a slow connection, the answers wait behind the chunks of other downloads.
+  const reach = { ...options.reach, answerMs: CHUNK_MS };
   const { head, data } = download;
   const to = head.chunks.length;
   const attempts = peers.map((peer) => ({ peer, resumes: RESUMES_MAX }));

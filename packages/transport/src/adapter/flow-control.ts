@@ -26,8 +26,11 @@ const SLOW_UPDATE_MS = 1_000;
 /** A window holds the data of this many round trips. With one, the sender would wait for each window update. */
 const ROUND_TRIPS = 2;
 
-/** On a slow connection, a window holds only the data that arrives in this time and in {@link ROUND_TRIPS}. Small messages wait behind it. */
+/** On a slow connection, a window grows only to the data that arrives in this time and in {@link ROUND_TRIPS}. Small messages wait behind it. */
 const QUEUE_MS = 250;
+
+/** Increase of the round trip from which windows shrink, in ms. Without it, a stream may only be slow because its sender has little data. */
+const CONGESTED_MS = 100;
 
 /**
  * While a window shrinks, half of the used bytes are granted again, and at least this many in each ms. A sender sees progress only in whole
@@ -51,6 +54,8 @@ interface WindowsOptions {
   readonly runtime: Runtime;
   /** The shortest round trip measured on the connection, or undefined before the first. */
   readonly rttMs: () => number | undefined;
+  /** The recent round trip, which includes the time in queues. Default: unknown. */
+  readonly recentRttMs?: () => number | undefined;
   /** Bytes that all busy streams of the connection may have in flight together, if the peer is close. Default {@link SHARED_BYTES}. */
   readonly sharedBytes?: number;
   /** Minimum window of a stream. Default {@link WINDOW_BYTES_MIN}. */
@@ -96,6 +101,7 @@ export class FlowControl {
 
   constructor(options: WindowsOptions) {
     this.#options = {
+      recentRttMs: () => undefined,
       sharedBytes: SHARED_BYTES,
       minWindowBytes: WINDOW_BYTES_MIN,
       streamWindowBytes: STREAM_WINDOW_BYTES_MAX,
@@ -127,16 +133,18 @@ export class FlowControl {
   }
 
   #windowFor(pace: Pace, usedBytes: number, unusedBytes: number): number {
-    const { runtime, rttMs, sharedBytes, minWindowBytes, streamWindowBytes } = this.#options;
+    const { runtime, rttMs, recentRttMs, sharedBytes, minWindowBytes, streamWindowBytes } = this.#options;
     const nowMs = runtime.now();
     const share = sharedBytes / this.#countBusy(pace, nowMs);
     const tripMs = rttMs() ?? 0;
     const sampleMs = Math.max(SAMPLE_MS, tripMs);
-    const leastGrant = Math.max(usedBytes / 2, SHRINKING_BYTES_PER_MS * (nowMs - pace.sinceMs));
+    const isCongested = (recentRttMs() ?? 0) - tripMs > CONGESTED_MS;
+    const shrinking = Math.max(usedBytes / 2, SHRINKING_BYTES_PER_MS * (nowMs - pace.sinceMs));
+    const leastGrant = isCongested ? Math.min(usedBytes, shrinking) : usedBytes;
     measure(pace, usedBytes, nowMs, sampleMs);
     const onPath = ROUND_TRIPS * tripMs * pace.bytesPerMs;
     const queued = QUEUE_MS * Math.max(pace.bytesPerMs, pace.bytes / sampleMs);
-    const useful = Math.max(onPath + queued, unusedBytes + Math.min(usedBytes, leastGrant));
+    const useful = Math.max(onPath + queued, unusedBytes + leastGrant);
     const wanted = Math.max(minWindowBytes, onPath, Math.min(share, useful));
     return Math.floor(Math.min(streamWindowBytes, wanted));
   }

@@ -116,7 +116,8 @@ export class Connections {
     if (known !== undefined) return known;
     const { scope, streamWindowBytes } = this.#options;
     const rttMs = (): number | undefined => this.#members.get(raw.id)?.shortestRttMs;
-    const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs });
+    const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
+    const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
     const shared: Shared = { windows, traffic: createTraffic() };
     this.#shared.set(raw, shared);
     return shared;

@@ -30,6 +30,13 @@ class FakeStream {
   }
 }
 
+/** A stream on a connection whose round trip has risen from 20 ms. */
+function queued(runtime: ManualRuntime, recentMs: number): FakeStream {
+  const stream = new FakeStream();
+  new FlowControl({ runtime, rttMs: () => 20, recentRttMs: () => recentMs }).tune(stream);
+  return stream;
+}
+
 function tuned(runtime: ManualRuntime, rttMs: number | undefined, count = 1): FakeStream[] {
   const windows = new FlowControl({ runtime, rttMs: () => rttMs, streamWindowBytes: MAX_BYTES });
   return Array.from({ length: count }, () => {
@@ -135,7 +142,7 @@ describe('windows', () => {
 
   it('shrink on a slow connection with an update in each second, and grow again when it is fast', async () => {
     const runtime = manualRuntime();
-    const [stream] = tuned(runtime, 20) as [FakeStream];
+    const stream = queued(runtime, 2_000);
     for (let second = 0; second < 10; second++) {
       await transfer(runtime, [stream], { bytes: 16 * KIB, stepMs: 250, steps: 4 });
       expect(stream.deltas.splice(0)).not.toEqual([]);
@@ -145,9 +152,16 @@ describe('windows', () => {
     expect(stream.recvWindow).toBeGreaterThanOrEqual(1024 * KIB);
   });
 
+  it('neither grow nor shrink for a sender that has little data', async () => {
+    const runtime = manualRuntime();
+    const stream = queued(runtime, 30);
+    await transfer(runtime, [stream], { bytes: 16 * KIB, stepMs: 250, steps: 40 });
+    expect(stream.recvWindow).toBe(INITIAL_BYTES);
+  });
+
   it('do not shrink while a sender would then wait many seconds to send a frame', async () => {
     const runtime = manualRuntime();
-    const [stream] = tuned(runtime, 20) as [FakeStream];
+    const stream = queued(runtime, 2_000);
     await transfer(runtime, [stream], { bytes: 16 * KIB, stepMs: 1_000, steps: 20 });
     expect(stream.recvWindow).toBe(INITIAL_BYTES);
   });

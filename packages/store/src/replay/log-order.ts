@@ -1,4 +1,4 @@
-import type { PeerId, Scope } from '@mosaik/primitives';
+import { type PeerId, type Scope, withTimeout } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { LogSource } from '../fetch/log-source.ts';
 import type { Replicas } from '../fetch/replicas.ts';
@@ -7,6 +7,8 @@ import type { LogQueue, Merge } from './merge.ts';
 
 /** Interval at which a log that others wait for must make progress, in ms. */
 const PROGRESS_MS = 30_000;
+/** Time for which the new log of a producer waits for mirrors to report the end of the previous one, in ms. */
+const RENEWAL_MS = 1_000;
 /** Size of the waiting logs of a producer that are fetched ahead. More would slow down the log that is being read, and fill the memory. */
 const AHEAD_BYTES = 256 * 1024;
 
@@ -21,6 +23,8 @@ interface Place extends Followed {
   readonly bytes: number;
   /** The highest end that a mirror has offered. Offers disappear while a mirror restarts, or answers too slowly. */
   end: Sequence;
+  /** Whether the mirrors are being asked for the end. */
+  isEndOutdated: boolean;
 }
 
 interface LogOrderOptions {
@@ -48,20 +52,9 @@ export class LogOrder {
   /** Adds logs whose sources have not started. `earlier` are those that were added before. Must also be called when offers have changed. */
   add(added: readonly Followed[], earlier: readonly Followed[]): void {
     const before = Map.groupBy(earlier, producerOf);
-    const placeOf = (log: Followed): Place => {
-      const bytes = Math.max(0, ...this.#offersOf(log).map((offer) => offer.bytes));
-      return { ...log, bytes, end: 0 };
-    };
     for (const [producer, logs] of Map.groupBy(added, producerOf)) {
-      const line = this.#lines.get(producer) ?? before.get(producer)?.map(placeOf) ?? [];
-      logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
-      for (const { queue } of logs) this.#options.merge.hold(queue);
-      // The producer can offer its current log before a mirror offers the previous one.
-      const last = line.at(-1);
-      const later = last?.queue.isHeld && this.#isWritten(last) ? 1 : 0;
-      this.#lines.set(producer, line.toSpliced(line.length - later, 0, ...logs.map(placeOf)));
-      // New data pushes old data out of the current log.
-      for (const log of logs) if (this.#isWritten(log)) log.source.start();
+      const line = this.#lines.get(producer) ?? before.get(producer)?.map((log) => this.#placeOf(log)) ?? [];
+      this.#lines.set(producer, this.#extended(line, logs));
     }
     for (const [producer, line] of this.#lines) {
       for (const place of line)
@@ -73,6 +66,26 @@ export class LogOrder {
       this.#fetchAhead(line);
     }
     this.#watch();
+  }
+
+  #placeOf(log: Followed): Place {
+    const bytes = Math.max(0, ...this.#offersOf(log).map((offer) => offer.bytes));
+    return { ...log, bytes, end: 0, isEndOutdated: false };
+  }
+
+  /** Holds new logs of a producer, and returns its line with them. */
+  #extended(line: readonly Place[], logs: Followed[]): Place[] {
+    logs.sort((a, b) => this.#endMsOf(a) - this.#endMsOf(b));
+    for (const { queue } of logs) this.#options.merge.hold(queue);
+    // New data pushes old data out of the current log.
+    for (const log of logs) if (this.#isWritten(log)) log.source.start();
+    const places = logs.map((log) => this.#placeOf(log));
+    const last = line.at(-1);
+    if (last === undefined) return places;
+    if (!this.#isWritten(last)) this.#renewEnd(last);
+    // The producer can offer its current log before a mirror offers the previous one.
+    else if (last.queue.isHeld) return line.toSpliced(-1, 0, ...places);
+    return [...line, ...places];
   }
 
   /** Whether later logs wait for this one. It may continue even after its end was reported, when its mirror returns. */
@@ -113,11 +126,25 @@ export class LogOrder {
   }
 
   /** Whether a log has ended and may have unread data. No log follows one that is still written. */
-  #blocks({ queue, source, end }: Place): boolean {
-    const { kind } = this.#options.replicas.producerStateOf(queue.identity.producer, queue.identity.log);
-    // Offers can be outdated, but a source asks all replicas again before it reports the end.
-    if (kind === 'writesAnother' && !queue.isOver) return true;
-    return kind !== 'writes' && queue.next < Math.max(source.position, end);
+  #blocks(place: Place): boolean {
+    const { queue, source, end, isEndOutdated } = place;
+    return (isEndOutdated || queue.next < Math.max(source.position, end)) && !this.#isWritten(place);
+  }
+
+  /** Asks the mirrors where a log ends whose producer has begun another one. They renew their offers only once a minute. */
+  #renewEnd(place: Place): void {
+    const { scope, replicas, merge } = this.#options;
+    place.isEndOutdated = true;
+    scope.spawn('end of a log', async (signal) => {
+      const limits = { what: 'the offers', timeoutMs: RENEWAL_MS, signal };
+      await withTimeout(scope.runtime, limits, (until) => replicas.refresh({ signal: until })).catch(
+        () => {},
+      );
+      if (signal.aborted) return;
+      place.isEndOutdated = false;
+      this.advance(producerOf(place));
+      merge.onArrival();
+    });
   }
 
   #isWritten(log: Followed): boolean {

@@ -191,6 +191,19 @@ describe('the logs of a producer that has restarted without its data', () => {
     },
   );
 
+  it('wait only briefly for a mirror that the reader cannot reach', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirroring, producing, reading } = await withBackup(world);
+      const replay = reading.store.replay(Numbers);
+      await takeToMark(replay);
+      world.faults.partition([mirroring.host], [reading.host]);
+      const { producer } = await produce(await restart(producing, reading), new LogDisk());
+      await producer.send(20);
+      const sinceMs = world.now;
+      expect(await takeData(replay, 1)).toEqual([20]);
+      expect(world.now - sinceMs).toBeLessThan(2_000);
+    }));
+
   it('do not wait for data that was lost with its producer', () =>
     inWorld({ seed: 1 }, async (world) => {
       const nodes = await startNodes(world, 'producing', 'reading');

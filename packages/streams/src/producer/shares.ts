@@ -9,7 +9,7 @@ import { ShareMember } from './share-member.ts';
 
 /** Maximum number of shares to remember after they have ended. */
 const ENDS_MAX = 2_048;
-/** Number of shares without members from which each new share ends the oldest of them. They still receive all data. */
+/** Number of shares without members from which each new share ends the one that has waited longest. They still receive all data. */
 const EMPTY_MAX = 256;
 const log = createLog('streams');
 
@@ -90,7 +90,7 @@ export class Shares {
   #create(key: string, candidate: ShareCandidate): Share {
     const { scope, epoch, subscribe, onChange } = this.#options;
     const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
-    if (empty.length >= EMPTY_MAX) empty[0]?.expire();
+    if (empty.length >= EMPTY_MAX) empty.sort((a, b) => a.leftAtMs - b.leftAtMs)[0]?.expire();
     const share = new Share({
       ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,

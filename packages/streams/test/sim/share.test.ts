@@ -49,7 +49,7 @@ describe('consumers that share a stream', () => {
         return consumer;
       };
       const sinceMs = world.now;
-      for (const number of range(0, 257)) {
+      for (const number of [1, 0, ...range(1, 257)]) {
         await (await join(`share ${number}`)).close();
         await world.until(() => items.consumers.length === 0);
       }

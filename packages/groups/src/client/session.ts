@@ -122,7 +122,7 @@ export class CommandSession {
     }
     this.#waiting.push(command);
     this.#waitingBytes += command.bytes.length;
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   /** Withdraws commands whose caller gave up. Those that were not sent never will be. */
@@ -152,7 +152,7 @@ export class CommandSession {
   }
 
   /** Sends commands at the end of the current microtasks, so that those of one turn of the event loop are sent together. */
-  #flushSoon(): void {
+  flushSoon(): void {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
     queueMicrotask(() => {
@@ -183,7 +183,7 @@ export class CommandSession {
     this.#isOpenSent = false;
     this.#resends.clear();
     this.#progressAtMs = this.#options.runtime.now();
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   /**
@@ -202,7 +202,7 @@ export class CommandSession {
     this.#hasProgressed = false;
     if (this.length > 0) {
       if (nowMs - this.#progressAtMs > probeAfterMs) this.probe();
-      this.#flushSoon();
+      this.flushSoon();
     } else this.#closeIfIdle();
   }
 
@@ -217,7 +217,7 @@ export class CommandSession {
     this.#session = session;
     setNewest(this.#sessions, session, Number.POSITIVE_INFINITY, SESSIONS_MAX);
     this.#progressAtMs = this.#options.runtime.now();
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   outcome(sequence: number, outcome: Outcome<unknown>): void {
@@ -373,7 +373,7 @@ export class CommandSession {
     command.settle(
       outcome.kind === 'forgotten' ? { kind: 'forgotten', session: this.#session ?? 0, sequence } : outcome,
     );
-    if (this.#waiting.length > 0) this.#flushSoon();
+    if (this.#waiting.length > 0) this.flushSoon();
   }
 
   #resendFrom(expected: number, sequence: number): void {
@@ -382,7 +382,7 @@ export class CommandSession {
     if (place < 0 || place >= this.#sent) return;
     if (!this.#resends.begin({ expected, sequence, lastSent: this.#first + this.#sent - 1 })) return;
     this.#sent = place;
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   /** Handles an expired session. If this member has received all outcomes, the commands without one were never applied. */
@@ -390,7 +390,7 @@ export class CommandSession {
     if (!hasAllOutcomes) this.endSent();
     this.#sessions.set(this.#session as number, this.#first);
     this.#startOver();
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   #forgetSession(): void {

@@ -83,6 +83,7 @@ export class Replica {
   #commit: LogIndex;
   #applied: LogIndex;
   #appliedBytes = 0;
+  #appliedWeight = 0;
   /** Monotonic time since which each entry has needed several slices. */
   #slowSinceMs: number | undefined;
 
@@ -117,9 +118,14 @@ export class Replica {
     return this.#hasConfirmedReads;
   }
 
-  /** Size of the entries that were applied since the log was opened, in bytes. See {@link weightOf}. */
+  /** Size of the entries that were applied since the log was opened, in bytes. */
   get appliedBytes(): number {
     return this.#appliedBytes;
+  }
+
+  /** Their size as it counts towards the next snapshot, see {@link weightOf}. */
+  get appliedWeight(): number {
+    return this.#appliedWeight;
   }
 
   /** Returns since when the state machine has been slow, if more than this number of committed entries wait for it. */
@@ -308,7 +314,10 @@ export class Replica {
     this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
     void applying.spendMs(runtime.now() - beganAtMs);
     const count = applier.applied.index - this.#applied;
-    for (const entry of this.#backlog.splice(0, count)) this.#appliedBytes += weightOf(entry);
+    for (const entry of this.#backlog.splice(0, count)) {
+      this.#appliedBytes += entry.data.length;
+      this.#appliedWeight += weightOf(entry);
+    }
     this.#applied = applier.applied.index;
     raft.appliedTo(this.#applied);
     // The observer may take a snapshot.

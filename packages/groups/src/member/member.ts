@@ -394,5 +394,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (leader === undefined) return;
     log('%s: %s leads', this.label, leader);
     if (this.leaders.found(leader, term)) this.session.restart();
+    else this.session.flushSoon();
   }
 }

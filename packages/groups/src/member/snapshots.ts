@@ -58,8 +58,9 @@ export class Snapshots {
   #bytes: number;
   /** Number of steps for which commands waited at the last snapshot that this member took. */
   #captureSteps = 0;
-  /** `appliedBytes` of the replica at the time of the newest snapshot. */
+  /** `appliedBytes` and `appliedWeight` of the replica at the time of the newest snapshot. */
   #appliedBytes = 0;
+  #appliedWeight = 0;
   /** The snapshots whose entries are not pruned yet, with `appliedBytes` of the replica at that time. */
   #recent: readonly { readonly index: number; readonly appliedBytes: number }[] = [];
   #writing: Promise<void> = Promise.resolve();
@@ -86,7 +87,7 @@ export class Snapshots {
 
   /** Size of the entries that can be applied before a snapshot is due, in bytes. Not above 0 if it is due. */
   get bytesLeft(): number {
-    const applied = this.#options.replica.appliedBytes - this.#appliedBytes;
+    const applied = this.#options.replica.appliedWeight - this.#appliedWeight;
     return LOG_BYTES * this.#factor - applied;
   }
 
@@ -117,19 +118,21 @@ export class Snapshots {
    */
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
-    const isLarge = this.bytesLeft <= 0;
     const every = this.#every;
-    const isDue = isLarge || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
+    const isDue = this.bytesLeft <= 0 || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
     // After a switch to another version of the state machine, a snapshot is due at once: earlier entries need the earlier version.
     if (!isDue && applier.versionSince <= this.#lastIndex) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
     const pace = this.#paceAfter(this.#lastIndex);
-    // Large entries are only kept since the previous snapshot.
+    // Large entries are only kept since the previous snapshot. Changes of the members can make a snapshot due a little earlier.
+    const isLarge =
+      replica.appliedBytes - this.#appliedBytes >= (LOG_BYTES * this.#factor) / 2 && this.bytesLeft <= 0;
     const unneeded = isLarge ? this.#lastIndex : 0;
     this.#lastIndex = index;
     this.#appliedBytes = replica.appliedBytes;
+    this.#appliedWeight = replica.appliedWeight;
     const unpruned = this.#recent.filter((snapshot) => snapshot.index > this.#pruned);
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
@@ -169,6 +172,7 @@ export class Snapshots {
     this.#storedIndex = index;
     this.#bytes = bytes;
     this.#appliedBytes = this.#options.replica.appliedBytes;
+    this.#appliedWeight = this.#options.replica.appliedWeight;
     this.#pruned = Math.max(this.#pruned, index);
   }
 

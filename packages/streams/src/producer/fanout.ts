@@ -280,16 +280,20 @@ export class Fanout {
     await Promise.all([...this.#channels].map((channel) => channel.flushed(options)));
   }
 
-  /** Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. */
-  async finish(withinMs: number): Promise<void> {
+  /**
+   * Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. Returns the
+   * consumers that were too slow.
+   */
+  async finish(withinMs: number): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
     const channels = [...this.#channels];
-    if (this.#journalWriter?.hasFailed === true)
-      for (const channel of channels) channel.close(StreamCode.Failed);
-    else await Promise.all(channels.map((channel) => channel.finish(this.#next, withinMs)));
+    const hasFailed = this.#journalWriter?.hasFailed === true;
+    if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);
+    const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(this.#next, withinMs)));
     for (const channel of channels) this.remove(channel);
+    return channels.filter((_, index) => sent[index] === false);
   }
 
   async #settled(withinMs: number): Promise<void> {

@@ -30,6 +30,7 @@ import {
   type SubscriptionRequest,
 } from './capacity.ts';
 import { Fanout } from './fanout.ts';
+import { FINISH_MS, finishOrAlert } from './finish.ts';
 import type { Journal } from './journal.ts';
 import { PeerAccounts } from './peer-accounts.ts';
 import type { ProducerStats } from './producer.ts';
@@ -58,9 +59,6 @@ interface ProducerNodeOptions<In> {
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
 }
-
-/** Time for which a closing producer still delivers the data that it has accepted. */
-const FINISH_MS = 5_000;
 
 /** The producer of one stream on this node. Owns its subscriptions, its epoch and its sequence numbers. */
 export class ProducerNode<In> {
@@ -172,7 +170,7 @@ export class ProducerNode<In> {
     this.#epoch = journal?.epoch ?? freshEpoch(this.#scope.runtime);
     this.#fanout = this.#newFanout(journal);
     this.#shares = this.#newShares();
-    this.#scope.spawn('end of a sequence', () => former.finish(FINISH_MS));
+    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS)));
     this.#changed();
     this.#updateOnline();
   }
@@ -219,9 +217,8 @@ export class ProducerNode<In> {
   async close(): Promise<void> {
     this.stopAccepting();
     this.#scope.after(FINISH_MS, () => this.#shares.abandon());
-    const sharesEnded = this.#shares.ended('was closed');
-    await Promise.all([this.#fanout.finish(FINISH_MS), this.sendQueue.close(this.#sends)]);
-    await sharesEnded;
+    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name)];
+    await Promise.all([...ends, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();
     this.#changes.close();

@@ -1,5 +1,13 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { Queue, type Runtime, type WaitOptions, waitFor } from '@mosaik/primitives';
+import {
+  abortable,
+  Queue,
+  type Runtime,
+  TimeoutError,
+  type WaitOptions,
+  waitFor,
+  withTimeout,
+} from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { describeStreamCode, StreamCode } from '../codes.ts';
 import type { Selector } from '../criteria/filter.ts';
@@ -227,23 +235,34 @@ export class Subscriber implements LimitedSender {
 
   /**
    * Sends what is queued and then notifies the consumer that the epoch ends at `next`. If the consumer does not take the queued data within
-   * `withinMs`, the subscription is closed as too slow, and the consumer sees a gap.
+   * `withinMs`, the subscription is closed as too slow. Resolves to whether all data was sent.
    */
-  async finish(next: Sequence, withinMs: number): Promise<void> {
-    const late = this.#options.runtime.setTimer(withinMs, () => this.close(StreamCode.TooSlow));
-    await this.idle();
-    if (!this.#isOver) {
-      await this.#sendFinished(next).catch(() => {});
-      await this.link.close(0, 'the producer has ended');
+  async finish(next: Sequence, withinMs: number): Promise<boolean> {
+    const limits = { what: 'ending a stream', timeoutMs: withinMs };
+    try {
+      await withTimeout(this.#options.runtime, limits, async (signal) => {
+        await this.idle({ signal });
+        if (this.#isOver) return;
+        await this.#sendFinished(next, { signal });
+        // Closing a link waits for only two seconds, and the node may be closed right afterwards.
+        await this.link.flushed({ signal });
+        await abortable(this.link.close(0, 'the producer has ended'), limits.what, { signal });
+      });
+    } catch (thrown) {
+      // The consumer has left.
+      if (!(thrown instanceof TimeoutError)) return true;
+      const isSent = this.isIdle && this.link.stats.unsentBytes === 0;
+      this.close(StreamCode.TooSlow);
+      return isSent;
     }
-    late.cancel();
+    return this.link.stats.unsentBytes === 0;
   }
 
-  async #sendFinished(next: Sequence): Promise<void> {
+  async #sendFinished(next: Sequence, options: WaitOptions): Promise<void> {
     const rest = this.#criteriaWriter?.rest(next);
     rest?.lease?.give(rest.bytes.length);
-    if (rest !== undefined) await this.link.sendEncoded(rest.bytes);
-    await this.link.sendEncoded(encodeFinished({ next }));
+    if (rest !== undefined) await this.link.sendEncoded(rest.bytes, options);
+    await this.link.sendEncoded(encodeFinished({ next }), options);
   }
 
   /** Closes the subscription with a code. Queued data is dropped. */

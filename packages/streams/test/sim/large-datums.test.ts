@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { DATUM_BYTES_MAX } from '../../src/wire/protocol.ts';
@@ -53,5 +54,40 @@ it('a consumer with criteria receives a datum of the maximum size that follows s
       producer.trySend({ folder: 0, content: new Uint8Array(size) });
     await world.sleep(10_000);
     expect(consumers[0]?.stats).toMatchObject({ datums: 5, gaps: 0 });
+  });
+});
+
+it.each([
+  { datums: 70, isAlerted: true },
+  { datums: 2, isAlerted: false },
+])(
+  'closing with $datums datums that a consumer does not read prints an alert: $isAlerted',
+  async (example) => {
+    const alerts: string[] = [];
+    using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Blobs);
+      consumerNode.streams.consumer(Blobs);
+      await producer.when().subscribed();
+      await producer.sendMany(Array.from({ length: example.datums }, () => new Uint8Array(50_000)));
+      await producer.close();
+    });
+    expect(alerts.some((alert) => alert.includes('had sent all data'))).toBe(example.isAlerted);
+  },
+);
+
+it('closing a producer sends its data for more than two seconds on a slow connection', async () => {
+  await inWorld({ seed: 1, network: { bytesPerSecond: 100_000 } }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producer = producerNode.streams.producer(Blobs);
+    const consumer = consumerNode.streams.consumer(Blobs);
+    void Array.fromAsync(consumer.records());
+    await producer.when().subscribed();
+    await producer.send(new Uint8Array(540_000));
+    await producer.close();
+    producerNode.host.crash();
+    await world.sleep(10_000);
+    expect(consumer.stats).toMatchObject({ datums: 1, gaps: 0 });
   });
 });

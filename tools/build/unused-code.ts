@@ -145,12 +145,33 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: NO_NUMBERS,
   },
+  {
+    module: 'netmask/dist/netmask6.js',
+    names: [
+      'ip6bigint',
+      'parseIPv6Pure',
+      'bigint2ip6',
+      'constructor',
+      'contains',
+      'next',
+      'forEach',
+      'toString',
+    ],
+    onlyInBrowsers: true,
+    reason: 'libp2p uses netmasks only for its constant ranges of private IPv4 addresses',
+  },
+  {
+    module: 'netmask/dist/netmask4.js',
+    names: ['next', 'forEach', 'toString'],
+    onlyInBrowsers: true,
+    reason: 'libp2p only checks whether a netmask contains an address',
+  },
   { module: 'libp2p/dist/src/peer-routing.js', names: ['findPeer', 'getClosestPeers'], reason: NO_ROUTERS },
   { module: 'libp2p/dist/src/random-walk.js', names: ['walk', 'startWalk'], reason: NO_ROUTERS },
 ];
 
-/** The exported functions of a module, and the methods of its classes, as TypeScript formats them. */
-const FUNCTIONS = /^(export (?:async )?function )(\w+)\(.*?^\}/gms;
+/** The functions of a module, and the methods of its classes, as TypeScript formats them. */
+const FUNCTIONS = /^((?:export )?(?:async )?function )(\w+)\(.*?^\}/gms;
 const METHODS = /^( {4}(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
 
 /**
@@ -166,7 +187,7 @@ export function removeUnused(code: string, id: string, platform: 'node' | 'brows
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {
-    if (names?.includes(name) === false) return whole;
+    if (!(names?.includes(name) ?? head.startsWith('export'))) return whole;
     removed.set(name, `${head}${name}() {${body}}`);
     return `${head}${name}() {${body}}`;
   };

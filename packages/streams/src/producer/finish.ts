@@ -13,7 +13,7 @@ export async function finishOrAlert(fanout: Fanout, stream: string): Promise<voi
   const peers = new Set(slow.flatMap(({ isShare, info }) => (isShare ? [] : [shortId(info.peer)])));
   if (peers.size === 0) return;
   log.alert(
-    'the producer of "%s" was closed before it had sent all data to the consumers on %s. To wait for slow consumers, await flushed() before close()',
+    'the producer of "%s" was closed before the consumers on %s had confirmed all data, so they may lack some. To give slow consumers more time, await flushed() before close()',
     stream,
     [...peers].join(', '),
   );

@@ -356,6 +356,7 @@ export class ProducerNode<In> {
       link,
       shareStalledMs,
       info,
+      isLocal: info.peer === this.#discovery.me.peer,
       selector,
       bounds: this.settings.bounds,
       egress: this.#egress,

@@ -1,14 +1,6 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import {
-  abortable,
-  Queue,
-  type Runtime,
-  TimeoutError,
-  type WaitOptions,
-  waitFor,
-  withTimeout,
-} from '@mosaik/primitives';
-import type { Link } from '@mosaik/transport';
+import { abortable, Queue, type Runtime, type WaitOptions, waitFor, withTimeout } from '@mosaik/primitives';
+import { type Link, LinkEndedError } from '@mosaik/transport';
 import { describeStreamCode, StreamCode } from '../codes.ts';
 import type { Selector } from '../criteria/filter.ts';
 import { type ChannelView, channelStats } from '../stats.ts';
@@ -35,6 +27,8 @@ export interface SubscriberOptions {
   /** Set if the link leads to a share, whose members are the actual consumers. See `Share.stalledMs`. */
   readonly shareStalledMs?: ((nowMs: number) => number) | undefined;
   readonly info: PeerInfo;
+  /** Whether the consumer is on the node of the producer. */
+  readonly isLocal?: boolean;
   readonly selector: Selector | undefined;
   readonly bounds: SubscriberLimits;
   readonly egress: RateLimiter | undefined;
@@ -235,7 +229,7 @@ export class Subscriber implements LimitedSender {
 
   /**
    * Sends what is queued and then notifies the consumer that the epoch ends at `next`. If the consumer does not take the queued data within
-   * `withinMs`, the subscription is closed as too slow. Resolves to whether all data was sent.
+   * `withinMs`, the subscription is closed as too slow. Resolves to false then, or if the consumer has not confirmed the end by then.
    */
   async finish(next: Sequence, withinMs: number): Promise<boolean> {
     const limits = { what: 'ending a stream', timeoutMs: withinMs };
@@ -244,18 +238,17 @@ export class Subscriber implements LimitedSender {
         await this.idle({ signal });
         if (this.#isOver) return;
         await this.#sendFinished(next, { signal });
-        // Closing a link waits for only two seconds, and the node may be closed right afterwards.
-        await this.link.flushed({ signal });
-        await abortable(this.link.close(0, 'the producer has ended'), limits.what, { signal });
+        // The node may be closed right afterwards, and data that is still on its way is then lost.
+        const linger = this.#options.isLocal ? {} : { lingerMs: 2 * withinMs };
+        const closed = this.link.close(0, 'the producer has ended', linger);
+        await abortable(closed, limits.what, { signal });
       });
     } catch (thrown) {
-      // The consumer has left.
-      if (!(thrown instanceof TimeoutError)) return true;
-      const isSent = this.isIdle && this.link.stats.unsentBytes === 0;
+      if (thrown instanceof LinkEndedError) return true;
       this.close(StreamCode.TooSlow);
-      return isSent;
+      return false;
     }
-    return this.link.stats.unsentBytes === 0;
+    return true;
   }
 
   async #sendFinished(next: Sequence, options: WaitOptions): Promise<void> {

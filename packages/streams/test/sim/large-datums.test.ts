@@ -73,7 +73,7 @@ it.each([
       await producer.sendMany(Array.from({ length: example.datums }, () => new Uint8Array(50_000)));
       await producer.close();
     });
-    expect(alerts.some((alert) => alert.includes('had sent all data'))).toBe(example.isAlerted);
+    expect(alerts.some((alert) => alert.includes('had confirmed all data'))).toBe(example.isAlerted);
   },
 );
 
@@ -90,4 +90,19 @@ it('closing a producer sends its data for more than two seconds on a slow connec
     await world.sleep(10_000);
     expect(consumer.stats).toMatchObject({ datums: 1, gaps: 0 });
   });
+});
+
+it('closing a producer prints an alert if its last data is still on the connection after five seconds', async () => {
+  const alerts: string[] = [];
+  using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+  await inWorld({ seed: 1, network: { bytesPerSecond: 20_000 } }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producer = producerNode.streams.producer(Blobs);
+    void Array.fromAsync(consumerNode.streams.consumer(Blobs).records());
+    await producer.when().subscribed();
+    await producer.send(new Uint8Array(200_000));
+    await producer.flushed();
+    await producer.close();
+  });
+  expect(alerts).toContainEqual(expect.stringContaining('had confirmed all data'));
 });

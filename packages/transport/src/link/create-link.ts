@@ -163,7 +163,7 @@ class ChannelLink<M> implements Link<M> {
     return this.#receiver.iterate();
   }
 
-  close(code: number = CloseCode.Done, reason = ''): Promise<void> {
+  close(code: number = CloseCode.Done, reason = '', { lingerMs = LINGER_MS } = {}): Promise<void> {
     if (!isCloseCode(code)) {
       return Promise.reject(new InvalidArgumentError('code', 'must be an integer from 0 to 2^32 - 1', code));
     }
@@ -171,7 +171,7 @@ class ChannelLink<M> implements Link<M> {
       const end: LinkEnd = { kind: 'closed', by: 'local', code, reason };
       this.#settle(end);
       this.#receiver.stop(end);
-      this.#lingerTimer = this.#runtime.setTimer(LINGER_MS, () => this.#onFinished());
+      this.#lingerTimer = this.#runtime.setTimer(lingerMs, () => this.#onFinished());
       this.#sendCloseRecord(end, { code, reason }, STALLED_MS);
     }
     return this.#finished;

@@ -64,11 +64,11 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   batches(options?: WaitOptions): AsyncIterableIterator<M[], void, void>;
   /**
    * Closes the link. Accepted messages are sent first, then the code and the reason. Resolves when the other side has finished too, or
-   * after two seconds.
+   * after `lingerMs`, by default two seconds.
    *
    * @throws {InvalidArgumentError} when the code is not an integer from 0 to 2^32 - 1. The link stays open.
    */
-  close(code?: number, reason?: string): Promise<void>;
+  close(code?: number, reason?: string, options?: { readonly lingerMs?: number }): Promise<void>;
   /** Ends the link at once and drops unsent messages. The other side sees a reset. */
   abort(reason?: string): void;
   /**

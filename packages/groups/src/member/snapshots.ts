@@ -126,10 +126,7 @@ export class Snapshots {
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
     const pace = this.#paceAfter(this.#lastIndex);
-    // Large entries are only kept since the previous snapshot. Changes of the members can make a snapshot due a little earlier.
-    const isLarge =
-      replica.appliedBytes - this.#appliedBytes >= (LOG_BYTES * this.#factor) / 2 && this.bytesLeft <= 0;
-    const unneeded = isLarge ? this.#lastIndex : 0;
+    const unneeded = this.bytesLeft <= 0 ? this.#beforeLargeEntries() : 0;
     this.#lastIndex = index;
     this.#appliedBytes = replica.appliedBytes;
     this.#appliedWeight = replica.appliedWeight;
@@ -137,6 +134,13 @@ export class Snapshots {
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
     this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
+  }
+
+  /** Large entries are only kept since the newest snapshot that is followed by {@link LOG_BYTES}. Returns its index, or 0. */
+  #beforeLargeEntries(): number {
+    const latestBytes = this.#options.replica.appliedBytes - LOG_BYTES * this.#factor;
+    const earlier = [...this.#recent, { index: this.#lastIndex, appliedBytes: this.#appliedBytes }];
+    return earlier.findLast(({ appliedBytes }) => appliedBytes <= latestBytes)?.index ?? 0;
   }
 
   /** Returns how fast to write the snapshot that follows the one at `previous`, and when to give it up. */

@@ -312,6 +312,7 @@ export class StoreNode extends Closable implements Store {
       runtime,
       self: local.peerId,
       open: (peer, wait) => links.open(peer, wait),
+      isConnected: (peer) => transport.connections.value.has(peer),
       introductions: new Introductions({
         runtime,
         self: local.peerId,

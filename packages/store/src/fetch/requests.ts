@@ -24,13 +24,16 @@ import type { Introductions } from './introductions.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
 const ANSWER_MS = 5_000;
+/** Time for answers that are worth waiting for behind other data on a slow connection. */
+export const SLOW_ANSWER_MS = 30_000;
 
 /** Opens links to replicas, including this node itself. */
 export interface Reach {
   readonly runtime: Runtime;
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  /** Time limit for opening a link and for an answer, in ms. Default {@link ANSWER_MS}. */
+  readonly isConnected: (peer: PeerId) => boolean;
+  /** Time limit for an answer on an open link, in ms. Default {@link ANSWER_MS}. */
   readonly answerMs?: number;
   readonly introductions: Introductions;
   /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
@@ -51,6 +54,13 @@ export interface ReadSession {
   readonly opened: ReadStart;
 }
 
+interface LinkTarget {
+  readonly peer: PeerId;
+  readonly signal: AbortSignal;
+  /** Time limit for opening the link, in ms. Default {@link ANSWER_MS}. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** Like {@link withLinkNow}, but waits for its turn among the requests of the node. */
 export const withLink: typeof withLinkNow = async (reach, target, use) => {
   await reach.budget.admit();
@@ -59,11 +69,11 @@ export const withLink: typeof withLinkNow = async (reach, target, use) => {
 
 /** Opens a link and closes it when `use` has ended, with a code if the replica violated the protocol. */
 async function withLinkNow<T>(
-  { runtime, open, answerMs = ANSWER_MS }: Reach,
-  { peer, signal }: { readonly peer: PeerId; readonly signal: AbortSignal },
+  { runtime, open }: Reach,
+  { peer, signal, timeoutMs = ANSWER_MS }: LinkTarget,
   use: (link: Link<Uint8Array>) => Promise<T>,
 ): Promise<T> {
-  const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs: answerMs, signal };
+  const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs, signal };
   const link = await withTimeout(runtime, limits, (limit) => open(peer, { signal: limit }));
   let code = 0;
   try {
@@ -100,7 +110,10 @@ export async function request(
   { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
   encode: (entry: Uint8Array) => Uint8Array,
 ): Promise<Uint8Array> {
-  return await exchange(reach, { link, signal }, encode(await reach.introductions.entryFor(link, signal)));
+  const entry = await withTimeout(reach.runtime, answerLimits(reach, link, signal), (limit) =>
+    reach.introductions.entryFor(link, limit),
+  );
+  return await exchange(reach, { link, signal }, encode(entry));
 }
 
 /** Sends this node's catalog entry over a link of its own. Resolves when the peer has read it. */
@@ -110,19 +123,23 @@ export async function introduce(
   entry: Uint8Array,
 ): Promise<void> {
   // Behind thousands of requests, their links would all wait for this one, and might leave no room for it at the replica.
+  // Each of these requests has its own limit.
   await withLinkNow(reach, { peer, signal }, (link) =>
-    exchange(reach, { link, signal }, encodeIntroduce(entry)),
+    exchange({ ...reach, answerMs: SLOW_ANSWER_MS }, { link, signal }, encodeIntroduce(entry)),
   );
+}
+
+function answerLimits({ answerMs = ANSWER_MS }: Reach, link: Link<Uint8Array>, signal: AbortSignal) {
+  return { what: `an answer of ${shortId(link.peer)}`, timeoutMs: answerMs, signal };
 }
 
 /** Sends an encoded request. Resolves to the first message of the answer. */
 export async function exchange(
-  { runtime, answerMs = ANSWER_MS }: Reach,
+  reach: Reach,
   { link, signal }: { readonly link: Link<Uint8Array>; readonly signal: AbortSignal },
   message: Uint8Array,
 ): Promise<Uint8Array> {
-  const limits = { what: `an answer of ${shortId(link.peer)}`, timeoutMs: answerMs, signal };
-  const answer = await withTimeout(runtime, limits, async (limit) => {
+  const answer = await withTimeout(reach.runtime, answerLimits(reach, link, signal), async (limit) => {
     await link.sendEncoded(message, { signal: limit });
     let received = await link.receive({ signal: limit });
     // This message concerns the previous answer.

@@ -84,7 +84,7 @@ export class LogOrder {
     if (last === undefined) return places;
     if (!this.#isWritten(last)) this.#renewEnd(last);
     // The producer can offer its current log before a mirror offers the previous one.
-    else if (last.queue.isHeld) return line.toSpliced(-1, 0, ...places);
+    else if (line.some(({ isEndOutdated }) => isEndOutdated)) return line.toSpliced(-1, 0, ...places);
     return [...line, ...places];
   }
 

@@ -64,6 +64,11 @@ export class MirrorLog implements Sink {
     this.#source.start();
   }
 
+  /** Whether a replica is sending the log. */
+  get isFetching(): boolean {
+    return this.#source.from !== undefined;
+  }
+
   get state(): string {
     return this.#failure?.message ?? this.#source.why;
   }

@@ -134,8 +134,10 @@ export class Mirror {
   /** Removes empty copies for which no more data is expected, except the newest ones that had data. */
   #sweep(): void {
     const { scope, replicas } = this.#options;
-    const empty = this.copies.filter(({ log: { extent, identity } }) => {
+    const empty = this.copies.filter(({ log: { extent, identity }, isFetching }) => {
       const offers = replicas.offersOf(identity.producer, identity.log);
+      // On a slow connection, the offers are missing while their renewal waits behind the first block.
+      if (isFetching && offers.length === 0) return false;
       return extent.first === extent.next && !offers.some(({ offer }) => this.#isWanted(offer));
     });
     const kept = empty

@@ -10,7 +10,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
-import { type Reach, request, unanswered, withLink } from '../fetch/requests.ts';
+import { type Reach, request, SLOW_ANSWER_MS, unanswered, withLink } from '../fetch/requests.ts';
 import {
   type AskSnapshot,
   CHUNK_BYTES,
@@ -53,7 +53,7 @@ export async function askHeads(
   const heads = await Promise.all(
     peers.map(async (peer, index): Promise<HeldViewSnapshot | undefined> => {
       try {
-        const head = await withLink(reach, { peer, signal }, (link) =>
+        const head = await withLink(reach, { peer, signal, timeoutMs: openingMs(reach, peer) }, (link) =>
           askHead(
             { reach, link, signal },
             { view, hash: undefined, from: 0, to: 0, wantsFresh: index < fresh },
@@ -100,20 +100,17 @@ export interface Download {
  * some chunks could not be fetched.
  */
 export async function fetchSnapshot(
-  options: FetchViewOptions,
+  { reach, view, signal, onRefused }: FetchViewOptions,
   download: Download,
   peers: readonly PeerId[],
 ): Promise<Uint8Array | undefined> {
-  const { view, signal, onRefused } = options;
-  // On a slow connection, the answers wait behind the chunks of other downloads.
-  const reach = { ...options.reach, answerMs: CHUNK_MS };
   const { head, data } = download;
   const to = head.chunks.length;
   const attempts = peers.map((peer) => ({ peer, resumes: RESUMES_MAX }));
   for (const { peer, resumes } of attempts) {
     const from = download.next;
     try {
-      await withLink(reach, { peer, signal }, async (link) => {
+      await withLink(reach, { peer, signal, timeoutMs: openingMs(reach, peer) }, async (link) => {
         const asked = { reach, link, signal };
         const answer = await askHead(asked, { view, hash: head.hash, from, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
@@ -136,6 +133,11 @@ export async function fetchSnapshot(
   return undefined;
 }
 
+/** Time limit for opening a link. A connected peer may be slow, but is not offline, because its connection would then end. */
+function openingMs({ isConnected }: Reach, peer: PeerId): number | undefined {
+  return isConnected(peer) ? SLOW_ANSWER_MS : undefined;
+}
+
 function isInterruption(thrown: unknown): boolean {
   return thrown instanceof LinkEndedError || thrown instanceof PeerUnreachableError;
 }
@@ -156,7 +158,9 @@ async function askHead(
   asked: AskedPeer,
   question: Omit<AskSnapshot, 'entry'>,
 ): Promise<SnapshotHead | undefined> {
-  const answer = await request(asked.reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
+  // On a slow connection, the answer waits behind the data of other views and replays.
+  const reach = { ...asked.reach, answerMs: SLOW_ANSWER_MS };
+  const answer = await request(reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
   return decodeSnapshotHead(answer);
 }
 

@@ -7,7 +7,7 @@ export function whyView(
   { gaps, missing, isCaughtUp }: ViewStats & { readonly isCaughtUp: boolean },
 ): Why {
   if (replay === undefined) {
-    const text = 'waiting for a replica of the stream, or for a node with a snapshot';
+    const text = 'waiting for a replica of the stream, or for the snapshot of another node';
     return { isOnline: false, text, facts: {} };
   }
   const lacked = gaps > 0 ? `the data of ${gaps} gaps` : `${missing} datums since an earlier gap`;

@@ -316,3 +316,14 @@ describe('retain with replicas', () => {
     });
   });
 });
+
+it('a mirror fetches its first datum once, although that takes longer than a minute', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const Blobs = stream<Uint8Array>('blobs');
+    const { mirroring, producing } = await startNodes(world, 'mirroring', 'producing');
+    await producing.store.retain(Blobs, { storage: memory() });
+    await producing.streams.producer(Blobs).send(new Uint8Array(900_000));
+    world.faults.slow(producing.host, mirroring.host, { bytesPerSecond: 10_000 });
+    const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
+    await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 105_000, everyMs: 1_000 });
+  }));

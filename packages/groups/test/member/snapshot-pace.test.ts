@@ -22,6 +22,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
   const log = await memory().open({ group: groupId('large'), runtime });
   const replica = {
     appliedBytes: 0,
+    appliedWeight: 0,
     isOver: false,
     snapshotAt: (index: LogIndex) => ({ index, term, configuration: { voters: [], learners: [] } }),
     compacted: () => {},
@@ -51,6 +52,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
     const index = ++applier.applied.index as LogIndex;
     void log.append({ entries: [{ index, term, kind: 'command', data: new Uint8Array(1) } as Entry] });
     replica.appliedBytes += bytes;
+    replica.appliedWeight += bytes;
     snapshots.applied(index);
   };
   /** Begins a snapshot, and applies an entry every 10 ms until it has ended. Returns its duration in ms. */

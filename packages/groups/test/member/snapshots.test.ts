@@ -35,6 +35,7 @@ async function snapshotsOf({
   await using log = await memory().open({ group: groupId('large'), runtime });
   const replica = {
     appliedBytes: 0,
+    appliedWeight: 0,
     snapshotAt: (index: LogIndex) => ({ index, term, configuration: { voters: [], learners: [] } }),
     compacted: (upTo: LogIndex) => taken.push({ removed: upTo }),
   };
@@ -64,6 +65,7 @@ async function snapshotsOf({
     await log.append({ entries: [{ index, term, kind: 'command', data } as Entry] });
     applier.applied.index = index;
     replica.appliedBytes += entryBytes;
+    replica.appliedWeight += entryBytes;
     snapshots.applied(index as LogIndex);
     if (snapshots.lastIndex === index) taken.push(index);
     await snapshots.idle();

@@ -201,8 +201,10 @@ class Swarm {
       what: 'the group rests',
     });
     await this.#checkIdleRecovery();
-    // After a fault, discovery waits up to four times as long for answers.
-    await this.#nodes.until(() => this.#nodes.live.every(({ discovery }) => discovery.stats.health === 0), {
+    // After a fault, discovery waits up to four times as long for answers. Only answers end this, so a node without peers is exempt.
+    const isHealthy = ({ discovery }: Node): boolean =>
+      discovery.stats.health === 0 || discovery.catalog.size === 0;
+    await this.#nodes.until(() => this.#nodes.live.every(isHealthy), {
       withinMs: 30_000,
       what: 'discovery is healthy',
     });

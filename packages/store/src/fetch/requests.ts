@@ -123,7 +123,7 @@ export async function introduce(
   entry: Uint8Array,
 ): Promise<void> {
   // Behind thousands of requests, their links would all wait for this one, and might leave no room for it at the replica.
-  // Each of these requests has its own limit.
+  // A waiting request gives up by itself. The entry stays on its way, so that the next request need not send it again.
   await withLinkNow(reach, { peer, signal }, (link) =>
     exchange({ ...reach, answerMs: SLOW_ANSWER_MS }, { link, signal }, encodeIntroduce(entry)),
   );

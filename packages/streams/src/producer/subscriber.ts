@@ -238,7 +238,7 @@ export class Subscriber implements LimitedSender {
         await this.idle({ signal });
         if (this.#isOver) return;
         await this.#sendFinished(next, { signal });
-        // The node may be closed right afterwards, and data that is still on its way is then lost.
+        // The node may be closed right afterwards, and data that is still on its way is then lost. So the link waits beyond the time limit.
         const linger = this.#options.isLocal ? {} : { lingerMs: 2 * withinMs };
         const closed = this.link.close(0, 'the producer has ended', linger);
         await abortable(closed, limits.what, { signal });

@@ -9,7 +9,7 @@ export const ExitCode = {
   NotFound: 3,
   /** The command timed out. */
   TimedOut: 4,
-  /** The command succeeded, but data is missing: lines were skipped or undelivered, or a consumer reported a gap. */
+  /** The command succeeded, but data is missing: lines were skipped, undelivered or not confirmed, or a consumer reported a gap. */
   Incomplete: 5,
   /** The command was interrupted before it was done (128 + SIGINT). */
   Interrupted: 130,

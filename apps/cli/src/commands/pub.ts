@@ -43,6 +43,8 @@ interface Report {
   undelivered: number;
   /** Consumers that disconnected before the last line was sent. */
   left: number;
+  /** Consumers that did not confirm the last lines in time. The producer prints an alert about them. */
+  unconfirmed: number;
   isInterrupted: boolean;
 }
 
@@ -57,7 +59,14 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
       'without --key, this node has a new identity after a restart and cannot continue the stored stream',
     );
   const network = await joinToUse(context);
-  const report: Report = { lines: 0, skipped: 0, undelivered: 0, left: 0, isInterrupted: false };
+  const report: Report = {
+    lines: 0,
+    skipped: 0,
+    undelivered: 0,
+    left: 0,
+    unconfirmed: 0,
+    isInterrupted: false,
+  };
   try {
     const definition = stream<unknown>(options.stream);
     if (options.retain !== undefined) {
@@ -73,7 +82,9 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
       await interrupted(io.interrupted);
     }
     const consumers = producer.consumers.length;
+    const droppedBefore = producer.stats.droppedTooSlow;
     await producer.close();
+    report.unconfirmed = producer.stats.droppedTooSlow - droppedBefore;
     await print(context, {
       ...report,
       ms,
@@ -85,7 +96,7 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
     await network.close();
   }
   if (report.isInterrupted) return ExitCode.Interrupted;
-  return report.skipped + report.undelivered > 0 ? ExitCode.Incomplete : ExitCode.Ok;
+  return report.skipped + report.undelivered + report.unconfirmed > 0 ? ExitCode.Incomplete : ExitCode.Ok;
 }
 
 function producerOptions(options: PubOptions, report: Report): ProducerOptions<unknown> {

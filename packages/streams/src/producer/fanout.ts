@@ -293,7 +293,9 @@ export class Fanout {
     if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);
     const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(this.#next, withinMs)));
     for (const channel of channels) this.remove(channel);
-    return channels.filter((_, index) => sent[index] === false);
+    const slow = channels.filter((_, index) => sent[index] === false);
+    for (const _ of slow) this.#options.onTooSlow();
+    return slow;
   }
 
   async #settled(withinMs: number): Promise<void> {

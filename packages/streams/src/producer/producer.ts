@@ -45,7 +45,7 @@ export interface ProducerStats {
   readonly datums: number;
   /** Encoded size of the accepted data, without framing. Each datum counts once, regardless of the number of consumers. */
   readonly bytes: number;
-  /** Number of subscriptions that were ended because the consumer was too slow. */
+  /** Number of subscriptions that were ended because the consumer was too slow, also while the producer was closing. */
   readonly droppedTooSlow: number;
   /** Number of subscriptions that were refused. */
   readonly refused: number;

@@ -103,6 +103,7 @@ it('closing a producer prints an alert if its last data is still on the connecti
     await producer.send(new Uint8Array(200_000));
     await producer.flushed();
     await producer.close();
+    expect(producer.stats.droppedTooSlow).toBe(1);
   });
   expect(alerts).toContainEqual(expect.stringContaining('had confirmed all data'));
 });

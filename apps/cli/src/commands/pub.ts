@@ -43,7 +43,7 @@ interface Report {
   undelivered: number;
   /** Consumers that disconnected before the last line was sent. */
   left: number;
-  /** Consumers that did not confirm the last lines in time. The producer prints an alert about them. */
+  /** Consumers that did not confirm the last lines in time. Always 0 if the lines are retained, like `undelivered`. */
   unconfirmed: number;
   isInterrupted: boolean;
 }
@@ -84,7 +84,7 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
     const consumers = producer.consumers.length;
     const droppedBefore = producer.stats.droppedTooSlow;
     await producer.close();
-    report.unconfirmed = producer.stats.droppedTooSlow - droppedBefore;
+    if (options.retain === undefined) report.unconfirmed = producer.stats.droppedTooSlow - droppedBefore;
     await print(context, {
       ...report,
       ms,

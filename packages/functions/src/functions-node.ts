@@ -25,6 +25,7 @@ import { CallLinks } from './caller/links.ts';
 import type { PendingCall } from './caller/pending-call.ts';
 import { CallerChecks } from './caller/ticket-checks.ts';
 import { whyCaller } from './caller/why.ts';
+import { FunctionCode } from './codes.ts';
 import { type AnyDefinition, isStreamed } from './definition.ts';
 import type { Functions, FunctionsOptions, WaitingCalls } from './functions.ts';
 import type { CallContext, Handler, HandlerOptions } from './handler/handler.ts';
@@ -37,8 +38,8 @@ import { functionMetrics } from './metrics.ts';
 
 /** A peer needs two links. Further ones may open while the previous ones end. */
 const LIMITS = { maxLinks: 4 } as const;
-/** Maximum time for which a closing node refuses the calls that it has received, in ms. */
-const REFUSING_MS = 1_000;
+/** Maximum time for which a closing node waits until its callers have the last responses, in ms. */
+const LAST_RESPONSES_MS = 2_000;
 
 /** The handlers and callers of a node. */
 export class FunctionsNode extends Closable implements Functions {
@@ -181,10 +182,9 @@ export class FunctionsNode extends Closable implements Functions {
   }
 
   protected override async onClose(): Promise<void> {
-    const refusing = this.#refuseReceived();
     // The running calls of the handlers may need other functions until they have ended.
     await inTurns(this.#scope.runtime, this.#running, (handler) => handler.close());
-    await refusing;
+    await this.#refuseRest();
     this.#refusesCalls = true;
     const closed = new ClosedError('the functions of this node are closed');
     await inTurns(this.#scope.runtime, this.#pending, (call) => call.abort(closed), {
@@ -194,11 +194,11 @@ export class FunctionsNode extends Closable implements Functions {
     this.#changes.close();
   }
 
-  /** Waits until the calls that have arrived and not begun are refused. Otherwise their callers could not know that they may repeat them. */
-  async #refuseReceived(): Promise<void> {
+  /** Refuses the calls that are unread or still on their way. Otherwise their callers could not know that they may repeat them. */
+  async #refuseRest(): Promise<void> {
     const limit = new AbortController();
-    const timer = this.#scope.after(REFUSING_MS, () => limit.abort());
-    await Promise.allSettled(Array.from(this.#served, (served) => served.drained({ signal: limit.signal })));
+    const timer = this.#scope.after(LAST_RESPONSES_MS, () => limit.abort());
+    await Promise.allSettled(Array.from(this.#served, (served) => served.refuseRest({ signal: limit.signal })));
     timer.cancel();
   }
 
@@ -209,6 +209,7 @@ export class FunctionsNode extends Closable implements Functions {
 
   #serve(link: Link<Uint8Array>): Promise<void> {
     const { transport, discovery } = this.#options;
+    if (this.isClosing) return link.close(FunctionCode.Closing, 'the handler is closing');
     link.setIdle(true);
     return serveCalls(link, {
       runtime: transport.runtime,

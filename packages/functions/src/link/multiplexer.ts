@@ -6,10 +6,10 @@ import {
   inTurns,
   type Runtime,
   type WaitOptions,
-  yieldNow,
 } from '@mosaik/primitives';
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
+import { FunctionCode } from '../codes.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import { LargeMessages } from './large-messages.ts';
 
@@ -31,8 +31,8 @@ export interface LinkCall {
   next(): Uint8Array | undefined;
   /** @throws {DecodeError} when the frame violates the protocol. */
   receive(frame: Frame): void;
-  /** Ends the call, because the link has ended. */
-  lose(reason: string): void;
+  /** Ends the call, because the link has ended. `isRefused` means that the handler has not run it. */
+  lose(reason: string, isRefused: boolean): void;
 }
 
 /** Handles a frame that belongs to no known call. No further frame is read before the returned promise resolves. */
@@ -62,8 +62,10 @@ export class Multiplexer {
   /** Resolves when the link has accepted the last frame that had to wait. */
   #accepted: Promise<void> | undefined;
   #lastId = 0;
-  /** Pending while received frames are being handled. */
-  #taking: Promise<void> | undefined;
+  /** Resolves when the last call has ended, while `refuseRest` waits for that. */
+  #empty: PromiseWithResolvers<void> | undefined;
+  /** Whether the handler has closed the link, and has not run the remaining calls. */
+  #isRestRefused = false;
   #runLength = RUN_MIN;
   #runAtMs = Number.NEGATIVE_INFINITY;
 
@@ -91,6 +93,7 @@ export class Multiplexer {
 
   remove(call: LinkCall): void {
     this.#calls.delete(call.id);
+    if (this.#calls.size === 0) this.#empty?.resolve();
   }
 
   /** Returns whether a call may send parts of a large message. Otherwise it gets a turn when it may. */
@@ -131,32 +134,37 @@ export class Multiplexer {
     this.#link = link;
     this.#flush();
     try {
-      for await (const batch of link.batches(options)) {
-        this.#taking = this.#takeAll(batch);
-        await this.#taking;
-        this.#taking = undefined;
-      }
+      for await (const batch of link.batches(options)) await this.#takeAll(batch);
     } catch (thrown) {
-      if (thrown instanceof DecodeError) void link.close(CloseCode.Malformed, thrown.message);
-      else if (!(thrown instanceof LinkEndedError || thrown instanceof AbortedError)) throw thrown;
+      // Only this error follows the last frame. After an abort, the end of a call may be unread.
+      if (thrown instanceof LinkEndedError)
+        this.#isRestRefused = thrown.end.kind === 'closed' && thrown.end.code === FunctionCode.Closing;
+      else if (thrown instanceof DecodeError) void link.close(CloseCode.Malformed, thrown.message);
+      else if (!(thrown instanceof AbortedError)) throw thrown;
     } finally {
       void link.close();
     }
     return describeLinkEnd(await link.ended);
   }
 
-  /** Resolves when the frames that wait for their turn are handled, and their answers are sent. Rejects if the link ends. */
-  async drained(options: WaitOptions): Promise<void> {
-    while (this.#taking !== undefined) {
-      await abortable(this.#taking, 'handling received calls', options);
-      await this.#link?.flushed(options);
-      await yieldNow(this.#runtime);
+  /**
+   * Waits until the link has accepted the ends of all calls, and closes it. The code tells the caller that its other calls have not run, like
+   * GOAWAY in HTTP/2. The handler must not run further calls.
+   */
+  async refuseRest(options: WaitOptions): Promise<void> {
+    while (this.#calls.size > 0 || this.#isFull) {
+      if (this.#link?.end !== undefined) return;
+      this.#empty = Promise.withResolvers();
+      const progress = (this.#isFull && this.#accepted) || this.#empty.promise;
+      await abortable(progress, 'ending calls', options);
     }
+    const closed = this.#link?.close(FunctionCode.Closing, 'the handler is closing');
+    if (closed !== undefined) await abortable(closed, 'ending calls', options);
   }
 
   /** Ends all calls, because the link has ended or could not be opened. */
   lose(reason: string): Promise<void> {
-    return inTurns(this.#runtime, this.#calls.values(), (call) => call.lose(reason), {
+    return inTurns(this.#runtime, this.#calls.values(), (call) => call.lose(reason, this.#isRestRefused), {
       perTurn: FAILURES_PER_TURN,
     });
   }

@@ -1,3 +1,4 @@
+import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
 import {
   type CallFailure,
@@ -111,10 +112,11 @@ export class OutgoingCall extends CallSide {
     this.#options.listener.onResponse((flags & Flag.Empty) === 0 ? payload : undefined, isLast);
   }
 
-  lose(reason: string): void {
+  lose(reason: string, isRefused: boolean): void {
     if (this.isOver) return;
     this.end();
-    this.#options.listener.onLost(reason);
+    if (isRefused) this.#options.listener.onFailure({ code: FunctionCode.Closing, message: reason });
+    else this.#options.listener.onLost(reason);
   }
 
   protected override end(): void {

@@ -198,7 +198,9 @@ export class FunctionsNode extends Closable implements Functions {
   async #refuseRest(): Promise<void> {
     const limit = new AbortController();
     const timer = this.#scope.after(LAST_RESPONSES_MS, () => limit.abort());
-    await Promise.allSettled(Array.from(this.#served, (served) => served.refuseRest({ signal: limit.signal })));
+    await Promise.allSettled(
+      Array.from(this.#served, (served) => served.refuseRest({ signal: limit.signal })),
+    );
     timer.cancel();
   }
 

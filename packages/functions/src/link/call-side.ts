@@ -52,7 +52,7 @@ export abstract class CallSide implements LinkCall {
   abstract next(): Uint8Array | undefined;
   /** Encodes the frame of a part of a message. */
   protected abstract encodePart(flags: number, part: Uint8Array): Uint8Array;
-  abstract lose(reason: string): void;
+  abstract lose(reason: string, isRefused: boolean): void;
 
   get isOver(): boolean {
     return this.#isOver;

@@ -7,29 +7,32 @@ const Work = fn<number, Uint8Array>('work');
 it.each([
   { responseBytes: 10, callers: 200 },
   { responseBytes: 100_000, callers: 20 },
-])('a node that closes under load fails no call and runs none twice: %o', async ({ responseBytes, callers }) => {
-  for (let seed = 1; seed <= 5; seed++) {
-    await inWorld({ seed }, async (world) => {
-      const { closing, other, client } = await startNodes(world, 'closing', 'other', 'client');
-      const runs: number[] = [];
-      const run = (request: number): Uint8Array => {
-        runs.push(request);
-        return new Uint8Array(responseBytes);
-      };
-      closing.functions.handler(Work, run);
-      other.functions.handler(Work, run);
-      const work = client.functions.caller(Work);
-      await work.when().available().minimumOf(2);
-      let next = 0;
-      const loops = Array.from({ length: callers }, async () => {
-        while (next < 10 * callers) await work(next++);
+])(
+  'a node that closes under load fails no call and runs none twice: %o',
+  async ({ responseBytes, callers }) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      await inWorld({ seed }, async (world) => {
+        const { closing, other, client } = await startNodes(world, 'closing', 'other', 'client');
+        const runs: number[] = [];
+        const run = (request: number): Uint8Array => {
+          runs.push(request);
+          return new Uint8Array(responseBytes);
+        };
+        closing.functions.handler(Work, run);
+        other.functions.handler(Work, run);
+        const work = client.functions.caller(Work);
+        await work.when().available().minimumOf(2);
+        let next = 0;
+        const loops = Array.from({ length: callers }, async () => {
+          while (next < 10 * callers) await work(next++);
+        });
+        await world.until(() => runs.length > 3 * callers);
+        await Promise.all([...loops, closing.functions.close().then(() => closing.transport.close())]);
+        expect(runs.toSorted((a, b) => a - b)).toEqual(Array.from({ length: next }, (_, index) => index));
       });
-      await world.until(() => runs.length > 3 * callers);
-      await Promise.all([...loops, closing.functions.close().then(() => closing.transport.close())]);
-      expect(runs.toSorted((a, b) => a - b)).toEqual(Array.from({ length: next }, (_, index) => index));
-    });
-  }
-});
+    }
+  },
+);
 
 it('a call whose response a closing node cannot send is not repeated', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -41,6 +41,7 @@ import type {
 } from './group.ts';
 import { BondViews, roleOf } from './member/bond-views.ts';
 import { diagnose } from './member/diagnosis.ts';
+import { untilAnswered } from './member/last-commands.ts';
 import type { Member } from './member/member.ts';
 import { Queries } from './queries.ts';
 
@@ -290,6 +291,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   async #close(forGood?: boolean): Promise<void> {
     const { leaves } = this.#member.options;
     if (leaves.spendItems() !== undefined) await leaves.admit();
+    if (this.#member.session.length > 0) await untilAnswered(this.#member, this.#hurry.signal);
     this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
     await this.#member.leave(this.#hurry.signal, forGood);
     this.#options.onClosed();

@@ -23,6 +23,34 @@ async function comeAndGo(
   await first.group.execute({ put: 'y', value: 2 });
 }
 
+describe('a member that closes with pending commands', () => {
+  it.each([
+    ['the only member', 1, true],
+    ['the leader', 3, true],
+    ['a follower', 3, false],
+  ])('receives their results first as %s', (_, members, leads) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, members);
+      await world.until(() => isFormed(nodes, members));
+      const { group } = nodes.find((node) => (node === leaderOf(nodes)) === leads) as Node;
+      const writes = [1, 2, 3].map((value) => group.execute({ put: 'x', value }));
+      const closed = group.close();
+      await expect(group.execute({ put: 'x', value: 4 })).rejects.toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+      await Promise.all([...writes, closed]);
+    }),
+  );
+
+  it('does not wait for them in a group that has not been founded', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group } = await startNode(world, 'n0', { consensus: { founders: 3 } });
+      const write = group.execute({ put: 'x', value: 1 }).catch((error: unknown) => error);
+      const sinceMs = world.now;
+      await group.close();
+      expect(world.now - sinceMs).toBeLessThan(100);
+      expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED', unknown: [] });
+    }));
+});
+
 describe('a member that joins and leaves at once', () => {
   it.each([1, 2, 3, 4, 5])('leaves a working group when it is just becoming a voter (seed %i)', (seed) =>
     inWorld({ seed }, (world) =>

@@ -2,6 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +10,7 @@ import { Counter, fn, memory, Network, stream } from 'mosaik';
 import { servePrometheus } from 'mosaik/prometheus';
 import { expect, it } from 'vitest';
 import { inFolder } from '../support/folder.ts';
+import { startPlain } from '../support/plain-program.ts';
 import { until } from '../support/wait.ts';
 
 const MONITORING = fileURLToPath(new URL('../../../../docs/monitoring/', import.meta.url));
@@ -218,6 +220,18 @@ it('does not answer websites that point their host name to this machine', async 
   };
   const { host } = new URL(server.url);
   expect(await Promise.all([host, 'localhost:9464', 'example.org'].map(statusFor))).toEqual([200, 200, 403]);
+});
+
+it('an open connection of a scraper does not keep the process running', async () => {
+  await using program = startPlain('scraped', []);
+  await until('the address is printed', 30_000, () => program.stdout.includes('\n'));
+  const url = new URL(program.stdout.trim());
+  const socket = connect(Number(url.port), url.hostname).on('error', () => {});
+  const scrape = (): boolean => socket.write('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n');
+  scrape();
+  await once(socket.on('data', scrape), 'data');
+  program.signal('SIGUSR2');
+  expect(await program.ended).toBe(0);
 });
 
 it('refuses an address that is malformed or in use', async () => {

@@ -89,6 +89,8 @@ export async function servePrometheus(
     response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
   });
   server.maxConnections = CONNECTIONS_MAX;
+  // Prometheus keeps its connection open between scrapes.
+  server.on('connection', (socket) => socket.unref());
   try {
     server.listen(port, host);
     await once(server, 'listening');

@@ -50,12 +50,16 @@ it('an inspection that would be too large for a message lists less of the node',
     const node = await Network.create('demo', { transport: world.host('busy').transport() });
     for (let index = 0; index < 300; index++) node.streams.producer(stream(`stream ${index}`));
     const inspected = { ...node, startedAtMs: 0 };
-    const countIn = (maxBytes: number): number => {
+    const countIn = (maxBytes: number): readonly unknown[] => {
       const encoded = encodeInspection(inspected, maxBytes);
       expect(encoded.length).toBeLessThanOrEqual(maxBytes);
-      return (decodeCbor(encoded) as Inspection).producers.length;
+      const { producers, omitted } = decodeCbor(encoded) as Inspection;
+      return [producers.length, omitted];
     };
-    expect([countIn(1_000_000), countIn(20_000)]).toEqual([256, 64]);
+    expect([countIn(1_000_000), countIn(20_000)]).toEqual([
+      [256, 44],
+      [64, 236],
+    ]);
     await node.close();
   });
 });

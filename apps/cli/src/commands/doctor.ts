@@ -18,6 +18,7 @@ import {
 import { checkTickets, type TicketOptions, ticketRulesOf } from '../doctor/tickets.ts';
 import { ExitCode } from '../exit-code.ts';
 import { join, requireWay } from '../node/join.ts';
+import { omittedTexts } from '../output/omitted.ts';
 
 export interface DoctorOptions extends TicketOptions {
   /** Peer id or its first characters. Default: all peers. */
@@ -49,8 +50,11 @@ export async function doctor(context: Context, options: DoctorOptions): Promise<
     findings.push(...checkStream(options.stream, all));
   }
   for (const rule of rules) findings.push(...(await checkTickets(rule, network, nodes)));
+  findings.push(...omittedTexts(nodes).map((text) => note('inspection', text)));
+  // Many groups that work would hide the answer about a stream.
+  const groups = checkGroups(nodes).filter(({ status }) => options.stream === undefined || status !== 'ok');
   // Last, because finding a relay takes a moment.
-  findings.push(...checkGroups(nodes), ...checkCalls(nodes), ...checkReach(network));
+  findings.push(...groups, ...checkCalls(nodes), ...checkReach(network));
   const isWell = findings.every(({ status }) => status !== 'wrong');
   await console.show({ isWell, findings }, () =>
     findings.map((finding) => lineOf(context, finding)).join('\n'),

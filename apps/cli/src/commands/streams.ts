@@ -3,6 +3,7 @@ import { safeText, shortId } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { joinToInspect } from '../node/join.ts';
 import { bytesText, countText } from '../output/format.ts';
+import { omittedTexts } from '../output/omitted.ts';
 import { table } from '../output/table.ts';
 
 /** Prints all streams with their producers and consumers. */
@@ -14,10 +15,11 @@ export async function streams(context: Context): Promise<void> {
   printOfSilent(context, topology);
 }
 
-/** Reports the nodes that did not answer. Their consumers and groups are missing in the output. */
+/** Reports the nodes that did not answer, or not completely. Their consumers and groups are missing in the output. */
 export function printOfSilent({ console }: Context, { nodes }: Topology): void {
   const silent = nodes.filter(({ inspection }) => inspection === undefined);
   for (const { peer, problem } of silent) console.note(`${shortId(peer.peer)} did not answer: ${problem}`);
+  for (const text of omittedTexts(nodes)) console.note(text);
 }
 
 function streamsText({ streams: views }: Topology): string {

@@ -22,7 +22,8 @@ export function checkStream(name: string, nodes: readonly Surveyed[]): Finding[]
       wrong('stream', `no node produces "${name}"`, 'check the name: mosaik streams lists all streams'),
     );
   for (const { peer, report } of producers) findings.push(producerFinding(peer, report));
-  if (consumers.length === 0 && advertised > 0)
+  const isComplete = nodes.every(({ inspection }) => inspection?.omitted === undefined);
+  if (consumers.length === 0 && advertised > 0 && isComplete)
     findings.push(note('stream', `no node that answers consumes "${name}"`));
   for (const { peer, report } of consumers) findings.push(...consumerFindings(peer, report));
   return findings;

@@ -2,6 +2,7 @@ import { type Edge, type GroupView, type StreamView, type Topology, tagsOf } fro
 import type { PeerId } from 'mosaik';
 import { safeText, shortId } from 'mosaik/primitives';
 import { bytesText, countText, durationText, plural, rateText } from '../output/format.ts';
+import { omittedTexts } from '../output/omitted.ts';
 import { table } from '../output/table.ts';
 
 /** Styles a heading. */
@@ -21,6 +22,7 @@ export function frameLines(network: string, topology: Topology, emphasis: Emphas
   ];
   return [
     `${emphasis(safeText(network))}  ${counts.join(', ')}`,
+    ...omittedTexts(nodes),
     '',
     emphasis('PEERS'),
     ...nodeLines(topology),

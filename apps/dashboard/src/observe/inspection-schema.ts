@@ -73,4 +73,5 @@ export const inspectionSchema: v.GenericSchema<unknown, Inspection> = v.object({
   groups: list(group),
   functions: v.exactOptional(list(handler)),
   waitingCalls: v.exactOptional(list(v.object({ name: text, count: amount, waitMs: amount, why: text }))),
+  omitted: v.exactOptional(amount),
 });

@@ -46,6 +46,13 @@ function inspectNode(
   const { code, text } = explainNode(transport, discovery);
   const commits = durationsBy('group', transport.metrics, 'mosaik.groups.commits');
   const calls = durationsBy('function', transport.metrics, 'mosaik.functions.handled');
+  const counts = [
+    streams.producers.length,
+    streams.consumers.length,
+    groups.joined.size,
+    functions.handlers.length,
+  ];
+  const omitted = counts.reduce((sum, count) => sum + Math.max(0, count - itemsMax), 0);
   return {
     uptimeMs: transport.runtime.now() - startedAtMs,
     wallMs: transport.runtime.wallNow(),
@@ -68,6 +75,7 @@ function inspectNode(
       ...calls.get(one.name),
     })),
     waitingCalls: functions.waiting.slice(0, itemsMax),
+    ...(omitted > 0 && { omitted }),
   };
 }
 

@@ -97,4 +97,6 @@ export interface Inspection {
   readonly functions?: readonly FunctionInspection[];
   /** Calls that wait for a handler, by function. Older nodes do not report them. */
   readonly waitingCalls?: readonly WaitingCalls[];
+  /** Number of producers, consumers, groups and handlers that are not listed. Undefined if all are. */
+  readonly omitted?: number;
 }

@@ -157,13 +157,45 @@ describe('a damaged store', () => {
     expect(await findDifference(log)).toBeUndefined();
   });
 
-  it('is refused if the last block is damaged, with its offsets', { timeout: 60_000 }, async () => {
+  it('continues a log whose last block has damaged data, and reports its offsets', {
+    timeout: 60_000,
+  }, async () => {
     await using place = createPlace();
     await closed(place);
     damageBlock(place.path, END - SIZE);
     const damaged = { first: END - SIZE, next: END };
-    const opened = place.open().openOwn(STREAM, PRODUCER, newLog);
-    await expect(opened).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
+    const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
+    await log.append(blockAt(END, END + 1));
+    await expect(log.read(END - SIZE, 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
+    expect(await log.read(END, 1)).toMatchObject([{ first: END }]);
+  });
+
+  it('loses only the blocks on a damaged page, also in searches by time', { timeout: 60_000 }, async () => {
+    await using place = createPlace();
+    const [count, size] = [400, 37];
+    const store = place.open();
+    const written = await store.openOwn(STREAM, PRODUCER, newLog);
+    const blocks = Array.from({ length: count }, (_, index) => ({
+      ...blockAt(index * size, (index + 1) * size),
+      timeMs: index,
+      bytes: Buffer.from(`<${index}>`.padEnd(1_000)),
+    }));
+    await Promise.all(blocks.map((block) => written.append(block)));
+    await store.close();
+    const file = readFileSync(place.path);
+    const pageBytes = file.readUInt16BE(16);
+    const start = Math.floor(file.indexOf('<200>') / pageBytes) * pageBytes;
+    const lost = blocks.filter(({ timeMs }) =>
+      file.subarray(start, start + pageBytes).includes(`<${timeMs}>`),
+    );
+    writeFileSync(place.path, file.fill(0, start, start + pageBytes));
+
+    const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
+    const damaged = { first: lost[0]?.first as number, next: lost.at(-1)?.next as number };
+    await expect(log.read(damaged.first, 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
+    expect((await log.read(damaged.next, 1_000_000)).at(-1)?.next).toBe(count * size);
+    const offsets = await Promise.all([50, 200, 350].map((timeMs) => log.offsetAt(timeMs)));
+    expect(offsets).toEqual([50 * size, damaged.first, 350 * size]);
   });
 
   it('is refused if its last acknowledged data was lost with the write-ahead log', {

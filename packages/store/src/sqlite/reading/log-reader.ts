@@ -19,6 +19,8 @@ import type { LogRecord, StoredPlace } from '../records.ts';
 const READ_BYTES_MAX = 4 * 1024 * 1024;
 /** Maximum number of blocks to read at once. The main thread receives them in one step, which took 46 ms for 21,000 single datums. */
 const READ_BLOCKS_MAX = 1_024;
+/** Size of a step in the search beyond damage, as a part of the distance so far. A million offsets take about 700 steps. */
+const PROBE_GROWTH = 1 / 64;
 
 /** The readable part of a log. */
 export interface LogBounds {
@@ -31,7 +33,7 @@ export class LogReader {
   readonly #log: number;
   readonly #range: StatementSync;
   readonly #headUpTo: StatementSync;
-  readonly #headAfter: StatementSync;
+  readonly #headFrom: StatementSync;
 
   constructor(database: DatabaseSync, log: number) {
     const table = blockTable(log);
@@ -43,8 +45,8 @@ export class LogReader {
     this.#headUpTo = database.prepare(
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first <= ? ORDER BY first DESC LIMIT 1`,
     );
-    this.#headAfter = database.prepare(
-      `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first > ? ORDER BY first LIMIT 1`,
+    this.#headFrom = database.prepare(
+      `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first >= ? ORDER BY first LIMIT 1`,
     );
   }
 
@@ -72,8 +74,8 @@ export class LogReader {
   *#blocks(bounds: LogBounds, begin: number, maxBytes: number): Generator<RetainedBlock, void, void> {
     let bytes = 0;
     let before: BlockHead | undefined;
-    for (const found of this.#range.iterate(begin, bounds.end.offset)) {
-      const row = found as unknown as BlockRow;
+    for (const found of this.#rows(begin, bounds.end.offset)) {
+      const row = found as BlockRow;
       this.#requireNext({ row, before, begin }, bounds);
       // A block that ends before `begin` is only needed to verify that no block is missing after it.
       if (row.next > begin) {
@@ -87,6 +89,16 @@ export class LogReader {
     if (before?.next === bounds.end.offset && endOf(before) === bounds.end.position) return;
     const first = Math.max(before?.next ?? begin, begin);
     throw damaged('blocks are missing', { first, next: bounds.end.offset });
+  }
+
+  *#rows(begin: number, end: number): Generator<unknown, void, void> {
+    const rows = this.#range.iterate(begin, end);
+    try {
+      yield* rows;
+    } finally {
+      // Resets the statement after an error. Otherwise its next use would report that error again.
+      rows.return?.();
+    }
   }
 
   /** Verifies that a row is unchanged and follows directly on the previous one. */
@@ -110,44 +122,83 @@ export class LogReader {
     return { first, next: this.#nextFirst(first, end) };
   }
 
+  /** Returns the offset of the next block after `first` that can be found, or the end of the log. */
   #nextFirst(first: number, { offset }: StoredPlace): number {
-    try {
-      const row = this.#headAfter.get(first) as HeadRow | undefined;
-      if (row !== undefined && isHeadSound(this.#log, row)) return Math.min(row.first, offset);
-    } catch {
-      // The rest of the table cannot be read either.
+    return Math.min(this.#headBeyond(first, offset)?.first ?? offset, offset);
+  }
+
+  /** Searches beyond damage at `first`, because one damaged page hides several blocks, and the search for each of them fails. */
+  #headBeyond(first: number, end: number): BlockHead | undefined {
+    let failed = first;
+    let probe = first + 1;
+    let head = this.#tryHeadFrom(probe);
+    while (head === undefined && probe < end - 1) {
+      failed = probe;
+      probe = Math.min(probe + Math.ceil((probe - first) * PROBE_GROWTH), end - 1);
+      head = this.#tryHeadFrom(probe);
     }
-    return offset;
+    // The last step may have skipped sound blocks.
+    while (head !== undefined && probe - failed > 1) {
+      const middle = Math.floor((failed + probe) / 2);
+      const earlier = this.#tryHeadFrom(middle);
+      if (earlier === undefined) failed = middle;
+      else [probe, head] = [middle, earlier];
+    }
+    return head;
+  }
+
+  /** Returns the first block that begins at an offset or later. Undefined if there is none, or if it cannot be read. */
+  #tryHeadFrom(offset: number): BlockHead | undefined {
+    try {
+      const row = this.#headFrom.get(offset) as HeadRow | undefined;
+      return row !== undefined && row.first >= offset && isHeadSound(this.#log, row) ? row : undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   offsetAt(bounds: LogBounds, timeMs: number): number {
-    const found = this.#find(bounds, (head) => head.timeMs >= timeMs);
-    return found === undefined ? bounds.end.offset : Math.max(found.first, bounds.record.first);
+    return Math.max(
+      this.#find(bounds, (head) => head.timeMs >= timeMs),
+      bounds.record.first,
+    );
   }
 
   offsetWithin(bounds: LogBounds, maxBytes: number): number {
     const { record, end } = bounds;
     const found = this.#find(bounds, (head) => end.position - head.position <= maxBytes);
-    if (found === undefined) return end.offset;
-    return found.position === record.kept.position ? record.first : found.first;
+    return Math.max(found, record.first);
   }
 
-  /** Binary search for the first retained block for which `holds` returns true. It must then be true for all later blocks. */
-  #find({ record, end }: LogBounds, holds: (head: BlockHead) => boolean): BlockHead | undefined {
-    let found: BlockHead | undefined;
+  /**
+   * Binary search for the offset of the first retained block for which `holds` returns true. It must then be true for all later blocks. Damaged
+   * blocks directly before that one are included, so that a reader reports them as a gap.
+   */
+  #find({ record, end }: LogBounds, holds: (head: BlockHead) => boolean): number {
+    let found = end.offset;
     let low = record.kept.offset;
     let high = end.offset;
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
-      const head = this.#headUpTo.get(middle) as unknown as HeadRow | undefined;
-      if (head === undefined || !isHeadSound(this.#log, head)) {
-        throw damaged('it is not found', this.#damagedRange(middle, end));
-      }
-      if (holds(head)) {
-        found = head;
-        high = head.first;
+      const own = this.#headAt(middle);
+      const head = own ?? this.#headBeyond(middle, high);
+      if (head === undefined || head.first >= high || holds(head)) {
+        high = own?.first ?? middle;
+        found = high;
       } else low = Math.max(head.next, middle + 1);
     }
-    return found;
+    // The search for an offset within the last block before a damaged page also fails.
+    return Math.max(found, low);
+  }
+
+  /** Returns the last block that begins at an offset or earlier. Undefined if it is damaged or missing. */
+  #headAt(offset: number): BlockHead | undefined {
+    try {
+      const row = this.#headUpTo.get(offset) as HeadRow | undefined;
+      return row !== undefined && isHeadSound(this.#log, row) ? row : undefined;
+    } catch (thrown) {
+      if (failureOf(thrown).kind === 'damaged') return undefined;
+      throw thrown;
+    }
   }
 }

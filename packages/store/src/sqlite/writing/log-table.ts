@@ -4,13 +4,11 @@ import { crc32 } from 'node:zlib';
 import { invariant } from '@mosaik/primitives';
 import {
   BLOCK_TABLE,
-  type BlockRow,
   blockTable,
   endOf,
   HEAD_COLUMNS,
   type HeadRow,
   headChecksumOf,
-  isDataSound,
   isHeadSound,
 } from '../block-row.ts';
 import { damaged } from '../failure.ts';
@@ -39,7 +37,7 @@ export class LogTable {
     this.#insert = database.prepare(
       `INSERT INTO ${table} (${HEAD_COLUMNS}, bytes) VALUES (?, ?, ?, ?, ?, ?, ?, ?)`,
     );
-    this.#last = database.prepare(`SELECT ${HEAD_COLUMNS}, bytes FROM ${table} ORDER BY first DESC LIMIT 1`);
+    this.#last = database.prepare(`SELECT ${HEAD_COLUMNS} FROM ${table} ORDER BY first DESC LIMIT 1`);
     this.#headUpTo = database.prepare(
       `SELECT ${HEAD_COLUMNS} FROM ${table} WHERE first <= ? ORDER BY first DESC LIMIT 1`,
     );
@@ -98,19 +96,18 @@ export class LogTable {
   }
 
   /**
-   * Verifies that the last block is the one that was acknowledged last.
+   * Verifies that the last block is the one that was acknowledged last. Damage to its data only concerns readers, as in any other block.
    *
    * @throws {FailureError} when it is not.
    */
   verifyEnd({ first, end, newestMs }: LogRecord): void {
     if (first === end.offset) return;
-    const row = this.#last.get() as unknown as BlockRow | undefined;
+    const row = this.#last.get() as HeadRow | undefined;
     const range = { first: row === undefined ? first : Math.max(first, row.first), next: end.offset };
     if (row === undefined || !isHeadSound(this.#log, row)) throw damaged('the last block is missing', range);
     if (row.next !== end.offset || endOf(row) !== end.position || row.timeMs !== newestMs) {
       throw damaged('blocks are missing at the end', { first: row.next, next: end.offset });
     }
-    if (!isDataSound(row)) throw damaged('the last block is not what was appended', range);
   }
 
   /** Whether the table contains blocks that are no longer retained. */

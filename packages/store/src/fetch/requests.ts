@@ -23,7 +23,7 @@ import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 import type { Introductions } from './introductions.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
-const ANSWER_MS = 5_000;
+export const ANSWER_MS = 5_000;
 /** Time for answers that are worth waiting for behind other data on a slow connection. */
 export const SLOW_ANSWER_MS = 30_000;
 

@@ -6,11 +6,12 @@ import {
   type Sliced,
   type StoreId,
   shortId,
+  type Timer,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
-import { type Reach, request, SLOW_ANSWER_MS, unanswered, withLink } from '../fetch/requests.ts';
+import { ANSWER_MS, type Reach, request, SLOW_ANSWER_MS, unanswered, withLink } from '../fetch/requests.ts';
 import {
   type AskSnapshot,
   CHUNK_BYTES,
@@ -49,7 +50,10 @@ export async function askHeads(
   peers: readonly PeerId[],
   fresh = 0,
 ): Promise<HeldViewSnapshot[]> {
-  const { reach, view, signal, onRefused } = options;
+  const { reach, view, onRefused } = options;
+  const patience = new AbortController();
+  const signal = AbortSignal.any([options.signal, patience.signal]);
+  let timer: Timer | undefined;
   const heads = await Promise.all(
     peers.map(async (peer, index): Promise<HeldViewSnapshot | undefined> => {
       try {
@@ -59,6 +63,9 @@ export async function askHeads(
             { view, hash: undefined, from: 0, to: 0, wantsFresh: index < fresh },
           ),
         );
+        // A slow node is only worth a long wait while no other one has what was asked for.
+        if (head !== undefined && (fresh === 0 || index < fresh))
+          timer ??= reach.runtime.setTimer(ANSWER_MS, () => patience.abort());
         return head && { peer, head };
       } catch (thrown) {
         if (!signal.aborted) onRefused(peer, toError(thrown));
@@ -66,6 +73,9 @@ export async function askHeads(
       }
     }),
   );
+  timer?.cancel();
+  // A combined signal with a listener is only collected after an abort.
+  patience.abort();
   return heads.filter((held) => held !== undefined);
 }
 

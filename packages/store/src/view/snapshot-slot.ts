@@ -1,5 +1,6 @@
 import { equalBytes, type Runtime, runInSlices, toError } from '@mosaik/primitives';
 import type { StoreContext } from '../context.ts';
+import { LogStorageError } from '../log/errors.ts';
 import type { LogStore } from '../log/log-storage.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { chunkHashesOf, decodeSaved, encodeSaved, readSnapshot } from './snapshot.ts';
@@ -48,15 +49,16 @@ export class SnapshotSlot {
     signal: AbortSignal,
   ): Promise<{ readonly version: string | undefined } | undefined> {
     const { storage, key, log, name } = this.#options;
-    const saved = await storage?.loadSnapshot(key);
-    if (saved === undefined) return undefined;
     try {
+      const saved = await storage?.loadSnapshot(key);
+      if (saved === undefined) return undefined;
       const found = await this.#verify(saved, signal);
       if (typeof found === 'string') return { version: found };
       await restore(found);
       return undefined;
     } catch (error) {
-      if (signal.aborted) throw error;
+      if (signal.aborted || (error instanceof LogStorageError && error.code !== 'ERR_LOG_DAMAGED'))
+        throw error;
       // The view can still be computed from the log.
       log.alert('the saved snapshot of "%s" is damaged: %s', name, String(error));
       return { version: undefined };

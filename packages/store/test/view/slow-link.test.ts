@@ -2,7 +2,7 @@ import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { memory, type ViewOptions } from '../../src/index.ts';
-import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 
 const Lengths = stream<number>('lengths');
 const padded: ViewOptions<string, number> = {
@@ -32,6 +32,20 @@ describe('a view adopts the snapshot of another node', () => {
       const view = joiner.store.view(Lengths, padded);
       await view.when().reaches(1);
       expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
+    }));
+
+  it('without a long wait for a further node that hardly answers', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { replica, joiner } = await start(world, 10_000_000);
+      const slow = await startNode(world.host('slow'), { bootstrap: [addressOf(replica.host)] });
+      const copy = slow.store.view(Lengths, padded);
+      await copy.when().reaches(1);
+      await copy.snapshot();
+      await world.sleep(1_000);
+      world.faults.slow(slow.host, joiner.host, { bytesPerSecond: 20 });
+      const sinceMs = world.now;
+      await joiner.store.view(Lengths, padded).when().reaches(1);
+      expect(world.now - sinceMs).toBeLessThan(8_000);
     }));
 
   it('although their connection ends during the transfer', () =>

@@ -2,7 +2,14 @@ import { decodeCbor, deriveId, runAtOnce, yieldNow } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { createWorld } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { type LogStore, memory, type View, type ViewEvent, type ViewOptions } from '../../src/index.ts';
+import {
+  LogStorageError,
+  type LogStore,
+  memory,
+  type View,
+  type ViewEvent,
+  type ViewOptions,
+} from '../../src/index.ts';
 import { decodeSaved, readSnapshot } from '../../src/view/snapshot.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { addressOf, inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
@@ -176,7 +183,10 @@ describe('a view', () => {
     });
   });
 
-  it('is calculated again if its saved state is damaged', async () => {
+  it.each([
+    ['the view', async () => Uint8Array.of(1, 2, 3)],
+    ['the storage', () => Promise.reject(new LogStorageError('damaged', 'a chunk differs'))],
+  ])('is calculated again if %s finds its saved state damaged', async (_, loadSnapshot) => {
     await inWorld({ seed: 8 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       await producerNode.store.retain(Deposits, { storage: memory() });
@@ -185,7 +195,7 @@ describe('a view', () => {
       const view = consumerNode.store.view(Deposits, { ...balances, storage });
       await view.when().caughtUp();
       await view.close();
-      const damaged: typeof storage = { ...bound(storage), loadSnapshot: async () => Uint8Array.of(1, 2, 3) };
+      const damaged: typeof storage = { ...bound(storage), loadSnapshot };
       const again = consumerNode.store.view(Deposits, { ...balances, storage: damaged });
       const events = eventsOf(again);
       await again.when().reaches(100);

@@ -204,7 +204,8 @@ export class SubChannel implements Channel {
     // The owner may call `resume` while it handles a chunk.
     if (this.#isDelivering) return;
     this.#isDelivering = true;
-    while (!this.#isPaused && !this.#isClosed) {
+    // After the last data, a pause has no effect on the sender. It would only delay the confirmation of the end.
+    while ((!this.#isPaused || this.#remote === 'ending') && !this.#isClosed) {
       const chunk = this.#arrived.shift();
       if (chunk === undefined) break;
       this.#arrivedBytes -= chunk.length;

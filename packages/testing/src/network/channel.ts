@@ -218,17 +218,17 @@ export class SimChannel implements Channel {
   #onEnd(): void {
     if (this.#isClosed) return;
     this.#hasEndArrived = true;
-    if (!this.#isPaused) this.#release();
+    this.#release();
   }
 
-  /** Delivers data that was held back until the channel is paused again. Then delivers the end, if it has arrived. */
+  /** Delivers data that was held back until the channel is paused again. If the end has arrived, delivers all data and then the end. */
   #release(): void {
-    while (!this.#isPaused && !this.#isClosed) {
+    while ((!this.#isPaused || this.#hasEndArrived) && !this.#isClosed) {
       const packet = this.#held.shift();
       if (packet === undefined) break;
       this.#take(packet);
     }
-    if (!this.#hasEndArrived || this.#isEndReported || this.#isPaused || this.#isClosed) return;
+    if (!this.#hasEndArrived || this.#isEndReported || this.#isClosed) return;
     this.#isEndReported = true;
     this.#events.remoteEnd();
     if (this.#hasSentEnd) this.#soon(() => this.#close({ kind: 'finished' }));

@@ -104,6 +104,18 @@ function afterCloseTests({ test }: Suite): void {
     expect(await endOf(far)).toEqual({ kind: 'closed', by: 'remote', code: 408 });
   });
 
+  test('reports its end to a side whose buffer is full, and keeps the messages', async (environment) => {
+    const { near, far } = await linked(environment);
+    const text = 'x'.repeat(1_000);
+    let sent = 0;
+    // The last messages wait in the window of the paused channel.
+    while (near.stats.sentBytes + near.stats.unsentBytes < Numbers.receiveBufferBytes + 100_000)
+      await near.send({ n: sent++, text });
+    await near.close();
+    expect(far.end).toMatchObject({ kind: 'closed', by: 'remote' });
+    expect(await readAll(far)).toHaveLength(sent);
+  });
+
   test('closes with code 0 when disposed', async (environment) => {
     const { near, far } = await linked(environment);
     await near[Symbol.asyncDispose]();

@@ -65,6 +65,8 @@ class StreamChannel implements Channel, WaitingSender {
     this.setIdle(false);
     stream.addEventListener('message', (event) => this.#guard(() => this.#onMessage(event)));
     stream.addEventListener('drain', () => queueMicrotask(() => this.#guard(() => this.#onDrain())));
+    // After the last data, a pause has no effect on the sender. It would only delay the confirmation of the end.
+    stream.addEventListener('remoteCloseWrite', () => queueMicrotask(() => this.#guard(() => this.resume())));
     stream.addEventListener('end', () => this.#guard(() => this.#onEnd()));
     stream.addEventListener('close', (event) => this.#guard(() => this.#onClose(event)));
     if (!this.#isOpen) queueMicrotask(() => this.#guard(() => this.#onClose(undefined)));

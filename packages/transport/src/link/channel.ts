@@ -33,7 +33,7 @@ export interface Channel {
    * @returns false when the channel is full. It has accepted these chunks; write more after the `drain` event.
    */
   write(chunks: readonly Uint8Array[]): boolean;
-  /** Pauses `data` events. The channel's window limits the bytes in flight. */
+  /** Pauses `data` events, until the other side has ended its direction. The channel's window limits the bytes in flight. */
   pause(): void;
   resume(): void;
   /** Ends this side's direction after everything written has been sent. */

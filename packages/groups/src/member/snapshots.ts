@@ -50,6 +50,8 @@ interface SnapshotsOptions {
 /** Takes snapshots regularly and prunes the entries that they cover. Only one snapshot is written at a time. */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
+  /** Index of the snapshot with which the member has started. The size of earlier entries is unknown. */
+  readonly #openedIndex: number;
   #isLocked = false;
   #lastIndex: number;
   /** Index of the newest snapshot that is complete. */
@@ -72,6 +74,7 @@ export class Snapshots {
     this.#options = options;
     this.#lastIndex = options.applier.applied.index;
     this.#storedIndex = this.#lastIndex;
+    this.#openedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
   }
 
@@ -136,11 +139,11 @@ export class Snapshots {
     this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
   }
 
-  /** Large entries are only kept since the newest snapshot that is followed by {@link LOG_BYTES}. Returns its index, or 0. */
+  /** Large entries are only kept since the newest snapshot that is followed by {@link LOG_BYTES}. Returns its index. */
   #beforeLargeEntries(): number {
     const latestBytes = this.#options.replica.appliedBytes - LOG_BYTES * this.#factor;
     const earlier = [...this.#recent, { index: this.#lastIndex, appliedBytes: this.#appliedBytes }];
-    return earlier.findLast(({ appliedBytes }) => appliedBytes <= latestBytes)?.index ?? 0;
+    return earlier.findLast(({ appliedBytes }) => appliedBytes <= latestBytes)?.index ?? this.#openedIndex;
   }
 
   /** Returns how fast to write the snapshot that follows the one at `previous`, and when to give it up. */

@@ -12,9 +12,12 @@ const term = 1 as Term;
 interface Run {
   readonly entries: number;
   readonly entryBytes?: number;
+  readonly entryWeight?: number;
   readonly stateBytes: number;
   /** Size of the snapshot from which the member has started. */
   readonly snapshotBytes?: number;
+  /** Index of that snapshot. */
+  readonly startIndex?: number;
   readonly snapshotEvery?: number;
   readonly captureSteps?: number;
   /** Number of entries to keep for another member that fetches the state from the beginning. Default: no member does. */
@@ -25,8 +28,10 @@ interface Run {
 async function snapshotsOf({
   entries,
   entryBytes = MIB,
+  entryWeight = entryBytes,
   stateBytes,
   snapshotBytes = stateBytes,
+  startIndex = 0,
   snapshotEvery = 10_000,
   captureSteps = 0,
   retainFetchedEntries = 0,
@@ -41,7 +46,7 @@ async function snapshotsOf({
   };
   const state = [new Uint8Array(stateBytes)];
   const applier = {
-    applied: { index: 0 },
+    applied: { index: startIndex },
     versionSince: 0,
     captureSteps,
     snapshot: () => ({ chunks: state }),
@@ -63,9 +68,10 @@ async function snapshotsOf({
   const data = new Uint8Array(entryBytes);
   for (let index = 1; index <= entries; index++) {
     await log.append({ entries: [{ index, term, kind: 'command', data } as Entry] });
+    if (index <= startIndex) continue;
     applier.applied.index = index;
     replica.appliedBytes += entryBytes;
-    replica.appliedWeight += entryBytes;
+    replica.appliedWeight += entryWeight;
     snapshots.applied(index as LogIndex);
     if (snapshots.lastIndex === index) taken.push(index);
     await snapshots.idle();
@@ -81,6 +87,11 @@ it('takes a snapshot after 16 MiB of entries, and removes those before the previ
     48,
     { removed: 32 },
   ]);
+});
+
+it('removes the entries from before a restart, whose size is unknown, with the first snapshot after changes of members', async () => {
+  const restarted = { entries: 21, startIndex: 5, entryBytes: 1, entryWeight: MIB, stateBytes: 1 };
+  expect(await snapshotsOf(restarted)).toEqual([21, { removed: 5 }]);
 });
 
 it('takes a snapshot of a large state only after entries of half of its size', async () => {

@@ -84,7 +84,7 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
     const consumers = producer.consumers.length;
     const droppedBefore = producer.stats.droppedTooSlow;
     await producer.close();
-    if (options.retain === undefined) report.unconfirmed = producer.stats.droppedTooSlow - droppedBefore;
+    if (!hasFile(options)) report.unconfirmed = producer.stats.droppedTooSlow - droppedBefore;
     await print(context, {
       ...report,
       ms,
@@ -97,6 +97,11 @@ export async function pub(context: Context, options: PubOptions): Promise<ExitCo
   }
   if (report.isInterrupted) return ExitCode.Interrupted;
   return report.skipped + report.undelivered + report.unconfirmed > 0 ? ExitCode.Incomplete : ExitCode.Ok;
+}
+
+/** Whether consumers can read the lines after this process has ended. */
+function hasFile({ retain }: PubOptions): boolean {
+  return retain !== undefined && retain !== 'memory';
 }
 
 function producerOptions(options: PubOptions, report: Report): ProducerOptions<unknown> {

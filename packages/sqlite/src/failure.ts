@@ -1,4 +1,5 @@
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { DecodeError, toError } from '@mosaik/primitives';
 
 /** The kinds of failures of a database, independent of its content. */
@@ -62,8 +63,10 @@ export function resultCodeOf(thrown: unknown): number {
 export function failureOfValidDatabase(path: string, thrown: unknown): SqliteFailure {
   const failure = failureOf(thrown);
   const code = resultCodeOf(thrown) & 0xff;
-  const isDamage = code === SQLITE_ERROR || (code === SQLITE_READONLY && isWritable(path));
-  return isDamage ? { kind: 'damaged', detail: failure.detail } : failure;
+  // SQLite has one code for a damaged header and for a missing permission on any of these.
+  const needed = [path, dirname(path), ...[`${path}-wal`, `${path}-shm`].filter(existsSync)];
+  const isDamage = code === SQLITE_ERROR || (code === SQLITE_READONLY && needed.every(isWritable));
+  return isDamage ? { kind: 'damaged', detail: toError(thrown).message } : failure;
 }
 
 /** Checks the permissions without opening the file. Closing a file that SQLite also has open would release SQLite's lock. */
@@ -90,7 +93,10 @@ export function describe(error: Error): string {
   const { code } = error as { code?: string };
   if (/\bE[MN]FILE\b/.test(error.message))
     return `${error.message}. This process has too many open files. Raise its limit (ulimit -n, or LimitNOFILE of systemd)`;
-  const isRefused = resultCodeOf(error) === SQLITE_CANTOPEN || (code !== undefined && REFUSED.has(code));
+  const isRefused =
+    resultCodeOf(error) === SQLITE_CANTOPEN ||
+    (resultCodeOf(error) & 0xff) === SQLITE_READONLY ||
+    (code !== undefined && REFUSED.has(code));
   if (!isRefused) return error.message;
   return `the file cannot be opened (${error.message}). Its folder must exist, and this user must be able to write to both`;
 }

@@ -23,6 +23,10 @@ const DESCRIPTIONS: Readonly<Record<StoreFailure['kind'], string>> = {
   io: 'could not be read or written',
 };
 
+/** The remedy for damage that prevents writing. */
+export const REPLACE_FILE =
+  'Let a mirror copy the data that you need, stop the process, and move all files of the store away';
+
 export function damaged(detail: string, range?: DamagedRange): FailureError<StoreFailure> {
   return new FailureError({ kind: 'damaged', detail, range });
 }

@@ -1,10 +1,12 @@
 /** The requests of a store to its two worker threads, which it shares with other stores. */
 
 import type { Runtime } from '@mosaik/primitives';
+import { createLog } from '@mosaik/primitives';
 import { programBeside, WorkerPool } from '@mosaik/sqlite';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import type { LogStorageError } from '../log/errors.ts';
 import { Appender, type AppendOrigin, type PlacedBlock } from './appender.ts';
-import { errorOf, type StoreFailure } from './failure.ts';
+import { errorOf, REPLACE_FILE, type StoreFailure } from './failure.ts';
 import type {
   AppendBlocks,
   ArgumentsOf,
@@ -16,6 +18,8 @@ import type {
 } from './messages.ts';
 import type { ReaderMethods } from './reading/worker.ts';
 import type { WriterMethods } from './writing/store-writer.ts';
+
+const log = createLog('store:sqlite');
 
 const STORE_ID_BYTES = 16;
 /** After these requests, data may exist that is no longer retained. */
@@ -49,6 +53,7 @@ export class StoreWorkers {
   readonly #appender: Appender;
   #reader: ReturnType<typeof readers.acquire> | undefined;
   #isSweeping = false;
+  #hasReportedDamage = false;
   #isClosing = false;
 
   private constructor(path: string) {
@@ -122,9 +127,16 @@ export class StoreWorkers {
         this.#isSweeping = false;
         if (hasMore) this.#sweep();
       },
-      // Retained data does not depend on this. The next write reports the error.
-      () => {
+      // Retained data does not depend on this. The next write reports other errors than damage.
+      (error: LogStorageError) => {
         this.#isSweeping = false;
+        if (error.code !== 'ERR_LOG_DAMAGED' || this.#hasReportedDamage) return;
+        this.#hasReportedDamage = true;
+        log.alert(
+          '%s. Old data cannot be removed, so the file grows. Remedy: %s',
+          error.message,
+          REPLACE_FILE,
+        );
       },
     );
   }

@@ -1,5 +1,6 @@
 import { copyFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
+import { setLogSink } from '@mosaik/primitives';
 import { isLongSimulation } from '@mosaik/testing/seeds';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -120,6 +121,30 @@ function damageBlock(path: string, first: number): void {
   database.close();
 }
 
+/** Writes 400 blocks, and zeroes the page of one of them. Returns the offsets of the blocks on that page. */
+async function damagePage(
+  place: Place,
+  block: number,
+  keptBytes: number,
+): Promise<{ first: number; next: number }> {
+  const store = place.open();
+  const log = await store.openOwn(STREAM, PRODUCER, newLog);
+  const blocks = Array.from({ length: 400 }, (_, index) => ({
+    ...blockAt(index * SIZE, (index + 1) * SIZE),
+    timeMs: index,
+    bytes: Buffer.from(`<${index}>`.padEnd(1_000)),
+  }));
+  await Promise.all(blocks.map((one) => log.append(one)));
+  await store.close();
+  const file = readFileSync(place.path);
+  const pageBytes = file.readUInt16BE(16);
+  // The root page still contains a copy of the first blocks.
+  const start = Math.floor(file.lastIndexOf(`<${block}>`) / pageBytes) * pageBytes;
+  const lost = blocks.filter(({ timeMs }) => file.subarray(start, start + pageBytes).includes(`<${timeMs}>`));
+  writeFileSync(place.path, file.fill(0, start + keptBytes, start + pageBytes));
+  return { first: lost[0]?.first as number, next: lost.at(-1)?.next as number };
+}
+
 describe('a damaged store', () => {
   it('is refused or returns its former data, with any bit flipped', { timeout: 600_000 }, async () => {
     await using place = createPlace();
@@ -170,32 +195,32 @@ describe('a damaged store', () => {
     expect(await log.read(END, 1)).toMatchObject([{ first: END }]);
   });
 
-  it('loses only the blocks on a damaged page, also in searches by time', { timeout: 60_000 }, async () => {
-    await using place = createPlace();
-    const [count, size] = [400, 37];
-    const store = place.open();
-    const written = await store.openOwn(STREAM, PRODUCER, newLog);
-    const blocks = Array.from({ length: count }, (_, index) => ({
-      ...blockAt(index * size, (index + 1) * size),
-      timeMs: index,
-      bytes: Buffer.from(`<${index}>`.padEnd(1_000)),
-    }));
-    await Promise.all(blocks.map((block) => written.append(block)));
-    await store.close();
-    const file = readFileSync(place.path);
-    const pageBytes = file.readUInt16BE(16);
-    const start = Math.floor(file.indexOf('<200>') / pageBytes) * pageBytes;
-    const lost = blocks.filter(({ timeMs }) =>
-      file.subarray(start, start + pageBytes).includes(`<${timeMs}>`),
-    );
-    writeFileSync(place.path, file.fill(0, start, start + pageBytes));
+  it.each([
+    ['in the middle', 200, 0],
+    ['of which only the header is left', 200, 512],
+    ['at the start', 0, 0],
+  ])(
+    'loses only the blocks on a damaged page %s, also in searches by time',
+    { timeout: 60_000 },
+    async (_, block, keptBytes) => {
+      await using place = createPlace();
+      const damaged = await damagePage(place, block, keptBytes);
+      const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
+      await expect(log.read(damaged.first, 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
+      expect((await log.read(damaged.next, 1_000_000)).at(-1)?.next).toBe(400 * SIZE);
+      const offsets = await Promise.all([50, block, 350].map((timeMs) => log.offsetAt(timeMs)));
+      expect(offsets).toEqual([50 * SIZE, damaged.first, 350 * SIZE]);
+    },
+  );
 
+  it('prints an alert if a damaged page prevents removing old data', { timeout: 60_000 }, async () => {
+    await using place = createPlace();
+    const alert = Promise.withResolvers<string>();
+    using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alert.resolve(message)) };
+    await damagePage(place, 200, 0);
     const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
-    const damaged = { first: lost[0]?.first as number, next: lost.at(-1)?.next as number };
-    await expect(log.read(damaged.first, 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
-    expect((await log.read(damaged.next, 1_000_000)).at(-1)?.next).toBe(count * size);
-    const offsets = await Promise.all([50, 200, 350].map((timeMs) => log.offsetAt(timeMs)));
-    expect(offsets).toEqual([50 * size, damaged.first, 350 * size]);
+    await log.trim(300 * SIZE);
+    expect(await alert.promise).toContain('Old data cannot be removed');
   });
 
   it('is refused if its last acknowledged data was lost with the write-ahead log', {

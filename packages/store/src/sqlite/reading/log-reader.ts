@@ -87,8 +87,11 @@ export class LogReader {
       before = row;
     }
     if (before?.next === bounds.end.offset && endOf(before) === bounds.end.position) return;
-    const first = Math.max(before?.next ?? begin, begin);
-    throw damaged('blocks are missing', { first, next: bounds.end.offset });
+    // A damaged offset beyond the end also ends the query.
+    throw damaged(
+      'blocks are missing',
+      this.#damagedRange(Math.max(before?.next ?? begin, begin), bounds.end),
+    );
   }
 
   *#rows(begin: number, end: number): Generator<unknown, void, void> {
@@ -108,13 +111,20 @@ export class LogReader {
   ): void {
     const isSound = isHeadSound(this.#log, row);
     if (!(isSound && isDataSound(row))) {
-      const next = isSound ? row.next : this.#nextFirst(row.first, end);
-      throw damaged('it is not what was appended', { first: Math.max(row.first, begin), next });
+      // The offsets of a damaged header mean nothing.
+      const first = Math.max(isSound ? row.first : (before?.next ?? begin), begin);
+      const next = isSound && row.next > first ? row.next : this.#nextFirst(first, end);
+      throw damaged('it is not what was appended', { first, next });
     }
     if (before === undefined && row.first <= begin) return;
     const expected = before === undefined ? record.kept.position : endOf(before);
     if (row.position === expected) return;
-    throw damaged('blocks are missing', { first: Math.max(before?.next ?? begin, begin), next: row.first });
+    const first = Math.max(before?.next ?? begin, begin);
+    // A page that was written to the wrong place contains sound blocks with earlier offsets.
+    throw damaged('blocks are missing', {
+      first,
+      next: row.first > first ? row.first : this.#nextFirst(first, end),
+    });
   }
 
   /** The range of a block that SQLite cannot read. */

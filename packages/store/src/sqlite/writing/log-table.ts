@@ -11,7 +11,7 @@ import {
   headChecksumOf,
   isHeadSound,
 } from '../block-row.ts';
-import { damaged } from '../failure.ts';
+import { damaged, failureOf } from '../failure.ts';
 import type { LogRecord } from '../records.ts';
 
 /** A block to append. */
@@ -110,9 +110,15 @@ export class LogTable {
     }
   }
 
-  /** Whether the table contains blocks that are no longer retained. */
+  /** Whether the table may contain blocks that are no longer retained. */
   hasLeftovers({ kept }: LogRecord): boolean {
-    return this.#headUpTo.get(kept.offset - 1) !== undefined;
+    try {
+      return this.#headUpTo.get(kept.offset - 1) !== undefined;
+    } catch (thrown) {
+      // Damage to the oldest blocks must not prevent reading the others.
+      if (failureOf(thrown).kind === 'damaged') return true;
+      throw thrown;
+    }
   }
 
   /** Removes up to `count` blocks that begin below an offset. Returns whether more may exist. */

@@ -1,7 +1,7 @@
 import { invariant } from '@mosaik/primitives';
 import type { Reply, WorkerRequest } from '@mosaik/sqlite';
 import type { LogIdentity } from '../../log/log-storage.ts';
-import { failureOf, type StoreFailure } from '../failure.ts';
+import { failureOf, REPLACE_FILE, type StoreFailure } from '../failure.ts';
 import {
   type AppendBlocks,
   CHECKPOINT_BYTES,
@@ -149,8 +149,13 @@ export class StoreWriter {
 
   #break(failure: StoreFailure): void {
     const remedy =
-      'Nothing more is written to this file. Check the disk and its free space, and restart the process';
-    this.#broken = { ...failure, detail: `${failure.detail}. ${remedy}` };
+      failure.kind === 'damaged'
+        ? REPLACE_FILE
+        : 'Check the disk and its free space, and restart the process';
+    this.#broken = {
+      ...failure,
+      detail: `${failure.detail}. Nothing more is written to this file. ${remedy}`,
+    };
   }
 
   #sweep(): boolean {

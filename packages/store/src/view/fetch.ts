@@ -64,7 +64,7 @@ export async function askHeads(
           ),
         );
         // A slow node is only worth a long wait while no other one has what was asked for.
-        if (head !== undefined && (fresh === 0 || index < fresh))
+        if (head !== undefined && missingIn(head.positions) === 0 && (fresh === 0 || index < fresh))
           timer ??= reach.runtime.setTimer(ANSWER_MS, () => patience.abort());
         return head && { peer, head };
       } catch (thrown) {

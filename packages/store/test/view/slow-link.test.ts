@@ -48,6 +48,35 @@ describe('a view adopts the snapshot of another node', () => {
       expect(world.now - sinceMs).toBeLessThan(8_000);
     }));
 
+  it('that answers late, if the snapshot of a quicker one lacks data', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { replica, whole, lacking, joiner } = await startNodes(
+        world,
+        'replica',
+        'whole',
+        'lacking',
+        'joiner',
+      );
+      await replica.store.retain(Lengths, { storage: memory(), retention: { maxItems: 10 } });
+      const producer = replica.streams.producer(Lengths);
+      const original = whole.store.view(Lengths, padded);
+      for (let count = 1; count <= 100; count++) {
+        await producer.send(1);
+        await original.when().reaches(count);
+      }
+      await original.snapshot();
+      await world.sleep(5_000);
+      world.faults.partition([whole.host], [lacking.host]);
+      const partial = lacking.store.view(Lengths, padded);
+      await partial.when().reaches(100);
+      await partial.snapshot();
+      await world.sleep(3_000);
+      world.faults.slow(whole.host, joiner.host, { latencyMs: 1_500 });
+      const view = joiner.store.view(Lengths, padded);
+      await view.when().reaches(100);
+      expect([partial.stats.missing, view.stats.missing]).toEqual([90, 0]);
+    }));
+
   it('although their connection ends during the transfer', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { replica, joiner } = await start(world, 200_000);

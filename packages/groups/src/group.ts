@@ -271,7 +271,7 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    * with {@link GroupClosedError}. Then it transfers leadership.
    *
    * A member with its log on disk keeps its vote, so that it can return without a change of configuration. With `forGood`, or with a log in
-   * memory, the other members first remove it from the group. The wait is limited by `leaveTimeoutMs`, and ends when `signal` is
+   * memory, the other members first remove it from the group. Each of these waits is limited by `leaveTimeoutMs`, and ends when `signal` is
    * aborted. After that the member ends as if its process had crashed, which is not an error.
    */
   close(options?: CloseOptions): Promise<void>;

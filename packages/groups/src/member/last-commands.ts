@@ -2,12 +2,13 @@ import type { Member } from './member.ts';
 
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait
- * ends without a quorum, and after two election timeouts.
+ * ends without a quorum, and after two election timeouts or `leaveTimeoutMs`.
  */
 export async function untilAnswered(member: Member, hurry: AbortSignal): Promise<void> {
   const { runtime, session, peers, changes, incarnation } = member;
   const limit = new AbortController();
-  const timer = runtime.setTimer(2 * (incarnation?.electionTimeoutMs() ?? 0), () => limit.abort());
+  const waitMs = Math.min(2 * (incarnation?.electionTimeoutMs() ?? 0), member.settings.leaveTimeoutMs);
+  const timer = runtime.setTimer(waitMs, () => limit.abort());
   const isOver = (): boolean =>
     session.length === 0 || member.state !== 'running' || member.works === undefined || peers.isCutOff;
   await changes

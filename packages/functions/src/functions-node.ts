@@ -39,7 +39,7 @@ import { functionMetrics } from './metrics.ts';
 /** A peer needs two links. Further ones may open while the previous ones end. */
 const LIMITS = { maxLinks: 4 } as const;
 /** Maximum time for which a closing node waits until its callers have the last responses, in ms. */
-const LAST_RESPONSES_MS = 2_000;
+const LAST_RESPONSES_MS = 1_000;
 
 /** The handlers and callers of a node. */
 export class FunctionsNode extends Closable implements Functions {

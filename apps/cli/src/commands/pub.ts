@@ -43,7 +43,7 @@ interface Report {
   undelivered: number;
   /** Consumers that disconnected before the last line was sent. */
   left: number;
-  /** Consumers that did not confirm the last lines in time. Always 0 if the lines are retained, like `undelivered`. */
+  /** Consumers that did not confirm the last lines in time. Always 0 if a file retains the lines. */
   unconfirmed: number;
   isInterrupted: boolean;
 }

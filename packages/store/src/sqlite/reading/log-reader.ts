@@ -87,7 +87,7 @@ export class LogReader {
       before = row;
     }
     if (before?.next === bounds.end.offset && endOf(before) === bounds.end.position) return;
-    // A damaged offset beyond the end also ends the query.
+    // The query also stops at a row whose damaged offset lies beyond the end, so sound blocks may follow.
     throw damaged(
       'blocks are missing',
       this.#damagedRange(Math.max(before?.next ?? begin, begin), bounds.end),

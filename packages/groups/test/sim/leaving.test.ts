@@ -40,6 +40,19 @@ describe('a member that closes with pending commands', () => {
     }),
   );
 
+  it('waits no longer than leaveTimeoutMs for them', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, 3, { consensus: { leaveTimeoutMs: 50 } });
+      await world.until(() => isFormed(nodes, 3));
+      const { group, host } = nodes.find((node) => node !== leaderOf(nodes)) as Node;
+      world.faults.isolate(host);
+      const write = group.execute({ put: 'x', value: 1 }).catch((error: unknown) => error);
+      const sinceMs = world.now;
+      await group.close();
+      expect(world.now - sinceMs).toBeLessThan(200);
+      expect(await write).toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+    }));
+
   it('does not wait for them in a group that has not been founded', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { group } = await startNode(world, 'n0', { consensus: { founders: 3 } });

@@ -1,5 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { DecodeError, toError } from '@mosaik/primitives';
 
 /** The kinds of failures of a database, independent of its content. */
@@ -37,6 +36,10 @@ const SQLITE_CANTOPEN = 14;
 const SQLITE_READONLY = 8;
 export const SQLITE_ERROR = 1;
 
+/** SQLite treats a database as read-only if this byte of its header exceeds the maximum (Database File Format, section 1.3.3). */
+const WRITE_VERSION_OFFSET = 18;
+const WRITE_VERSION_MAX = 2;
+
 /** The beginnings of SQLite's messages. In Deno, errors of `exec` and of the constructor have no result code. */
 const CODE_BY_MESSAGE: readonly (readonly [string, number])[] = [
   ['cannot rollback', SQLITE_ERROR],
@@ -63,19 +66,23 @@ export function resultCodeOf(thrown: unknown): number {
 export function failureOfValidDatabase(path: string, thrown: unknown): SqliteFailure {
   const failure = failureOf(thrown);
   const code = resultCodeOf(thrown) & 0xff;
-  // SQLite has one code for a damaged header and for a missing permission on any of these.
-  const needed = [path, dirname(path), ...[`${path}-wal`, `${path}-shm`].filter(existsSync)];
-  const isDamage = code === SQLITE_ERROR || (code === SQLITE_READONLY && needed.every(isWritable));
+  // SQLite has one code for a damaged header and for a missing permission.
+  const isDamage = code === SQLITE_ERROR || (code === SQLITE_READONLY && forbidsWriting(path));
   return isDamage ? { kind: 'damaged', detail: toError(thrown).message } : failure;
 }
 
-/** Checks the permissions without opening the file. Closing a file that SQLite also has open would release SQLite's lock. */
-function isWritable(path: string): boolean {
+/** Whether the header of a database has an unknown write version. The database must be closed, because closing a file releases its locks. */
+function forbidsWriting(path: string): boolean {
+  const version = new Uint8Array(1);
+  let file: number | undefined;
   try {
-    accessSync(path, constants.W_OK);
-    return true;
+    file = openSync(path, 'r');
+    readSync(file, version, { position: WRITE_VERSION_OFFSET });
+    return (version[0] as number) > WRITE_VERSION_MAX;
   } catch {
     return false;
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }
 

@@ -120,11 +120,8 @@ export class LogReader {
     const expected = before === undefined ? record.kept.position : endOf(before);
     if (row.position === expected) return;
     const first = Math.max(before?.next ?? begin, begin);
-    // A page that was written to the wrong place contains sound blocks with earlier offsets.
-    throw damaged('blocks are missing', {
-      first,
-      next: row.first > first ? row.first : this.#nextFirst(first, end),
-    });
+    // The row may be on a page that was written to the wrong place, so its offset says nothing about the end of the damage.
+    throw damaged('blocks are missing', this.#damagedRange(first, end));
   }
 
   /** The range of a block that SQLite cannot read. */
@@ -161,7 +158,10 @@ export class LogReader {
   #tryHeadFrom(offset: number): BlockHead | undefined {
     try {
       const row = this.#headFrom.get(offset) as HeadRow | undefined;
-      return row !== undefined && row.first >= offset && isHeadSound(this.#log, row) ? row : undefined;
+      if (row === undefined || row.first < offset || !isHeadSound(this.#log, row)) return undefined;
+      // A page that was written to the wrong place has sound blocks from further on.
+      const before = row.first > offset ? this.#headAt(row.first - 1) : undefined;
+      return before !== undefined && before.first >= offset ? undefined : row;
     } catch {
       return undefined;
     }
@@ -205,7 +205,11 @@ export class LogReader {
   #headAt(offset: number): BlockHead | undefined {
     try {
       const row = this.#headUpTo.get(offset) as HeadRow | undefined;
-      return row !== undefined && isHeadSound(this.#log, row) ? row : undefined;
+      if (row === undefined || row.first > offset || !isHeadSound(this.#log, row)) return undefined;
+      if (row.next > offset) return row;
+      // Either the log has no data at this offset, or the row is on a page that was written to the wrong place.
+      const after = this.#headFrom.get(offset) as HeadRow | undefined;
+      return after?.position === endOf(row) ? row : undefined;
     } catch (thrown) {
       if (failureOf(thrown).kind === 'damaged') return undefined;
       throw thrown;

@@ -81,6 +81,8 @@ export class LogTable {
   /** Returns the header of the block that contains an offset, or of the next one. */
   #blockAt(offset: number): HeadRow {
     const before = this.#verified(this.#headUpTo.get(offset), offset);
+    // A page that was written to the wrong place can have later blocks. All data before them would be removed.
+    if (before !== undefined && before.first > offset) throw damaged(`the block at ${offset} is not found`);
     if (before !== undefined && before.next > offset) return before;
     const after = this.#verified(this.#headAfter.get(offset), offset);
     const isNext = before === undefined || after?.position === endOf(before);
@@ -112,6 +114,7 @@ export class LogTable {
 
   /** Whether the table may contain blocks that are no longer retained. */
   hasLeftovers({ kept }: LogRecord): boolean {
+    if (kept.position === 0) return false;
     try {
       return this.#headUpTo.get(kept.offset - 1) !== undefined;
     } catch (thrown) {

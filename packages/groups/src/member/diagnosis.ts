@@ -4,6 +4,7 @@ import { MachineVersionError } from '@mosaik/state-machine';
 import { isCandidate } from '../founding/bootstrap.ts';
 import { diagnoseFounding } from '../founding/diagnosis.ts';
 import type { GroupReason } from '../group.ts';
+import { describeCount } from './discarded-lineage.ts';
 import type { Member } from './member.ts';
 import { DISK_STALL_MS } from './stalled-disk.ts';
 
@@ -159,9 +160,7 @@ function explainStalledDisk({ works, options, runtime }: Member): Cause | undefi
 function explainReversion({ reversions }: Member): Cause | undefined {
   if (reversions.unread === undefined) return undefined;
   const { report, sinceMs } = reversions.unread;
-  const committed = report.commands.filter(({ wasCommitted }) => wasCommitted).length;
-  // Commands that are damaged or only in a snapshot cannot be counted.
-  const lost = report.upTo === 0 ? committed : `${committed} or more`;
+  const lost = describeCount(report);
   const text =
     report.lost.id === report.kept.id
       ? `the other members have lost ${lost} acknowledged commands, because files were lost or replaced by earlier copies`
@@ -169,7 +168,8 @@ function explainReversion({ reversions }: Member): Cause | undefined {
   return {
     code: 'reverted',
     text,
-    remedy: 'call reverted() to list the commands, and send those again that you still need',
+    remedy:
+      'repeat the writes that you still need. reverted() of a group lists them, and ends this report. For a collection or queue, it ends when the process restarts',
     sinceMs,
   };
 }

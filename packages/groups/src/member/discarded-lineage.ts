@@ -70,12 +70,11 @@ export class Reversions {
     const report = reportOf(lineage, own);
     this.#reports.push(report);
     this.#unreadSinceMs ??= runtime.now();
-    const lost = report.commands.filter(({ wasCommitted }) => wasCommitted).length;
-    if (lost === 0) return;
+    if (report.commands.length === 0 && report.upTo === 0) return;
     log.alert(
-      '%s: %d acknowledged commands were discarded, because the other members have another log. A collection writes its entries again if it can. For other groups, reverted() lists the commands',
+      '%s: %s acknowledged commands were discarded, because the other members have another log. A collection writes its entries again if it can. For other groups, reverted() lists the commands',
       label,
-      lost,
+      describeCount(report),
     );
   }
 
@@ -84,6 +83,14 @@ export class Reversions {
     this.#unreadSinceMs = undefined;
     return [...this.#reports];
   }
+}
+
+/** Describes the number of acknowledged commands in a report. A member may not have learned that its last ones were committed. */
+export function describeCount({ commands, upTo }: Reverted): string {
+  const committed = commands.filter(({ wasCommitted }) => wasCommitted).length;
+  // Commands that are damaged or only in a snapshot cannot be counted.
+  if (upTo > 0) return `${committed} or more`;
+  return committed === commands.length ? `${committed}` : `${committed} to ${commands.length}`;
 }
 
 /** A command that was read from a log. */

@@ -140,7 +140,10 @@ function configurationsIn(entries: readonly Entry[]): readonly (Configuration | 
 
 /** Quarantines a damaged log, which must be closed. The next log belongs to a new member. Returns the new location of the damaged log. */
 export async function quarantine(storage: Storage, { message }: StorageDamagedError): Promise<string> {
-  log.alert('%s; this node is another member from now on', message);
+  log.alert(
+    '%s; this node is another member from now on, and copies the state from the others. Check its disk',
+    message,
+  );
   return (await storage.quarantine('damaged')) ?? storage.description;
 }
 

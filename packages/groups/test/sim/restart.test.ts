@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
@@ -156,6 +157,26 @@ describe('a member that returns after the others have lost acknowledged commands
       ]);
       expect(await colourOf(back, 'strong')).toBe(7);
       await world.until(() => isFormed([back, ...others], 3), { withinMs: 90_000 });
+    }));
+
+  it('prints an alert that includes the commands whose commit it had not stored', () =>
+    inWorld({ seed: 10 }, async (world) => {
+      const alerts: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+      const { nodes, disks, restart } = await idleGroup(world);
+      const [complete, restored, behind] = nodes as [Node, Node, Node];
+      behind.host.crash({ mode: 'kill' });
+      await world.sleep(1_000);
+      const before = disks[1]!.copy();
+      await complete.group.execute({ put: 'colour', value: 8 });
+      await complete.group.execute({ put: 'size', value: 9 });
+      complete.host.crash({ mode: 'kill' });
+      const others = [await restart(restored, (disk) => disk.restore(before)), await restart(behind)];
+      expect(await colourOf(others[0]!, 'strong')).toBe(7);
+      const back = await restart(complete);
+      await back.group.when().reverted();
+      expect(back.group.why().text).toMatch(/lost [01] to 2 acknowledged commands/);
+      expect(alerts).toContainEqual(expect.stringMatching(/[01] to 2 acknowledged commands were discarded/));
     }));
 });
 

@@ -205,7 +205,8 @@ function create(database: DatabaseSync, work: OpenWork, { marked, reach }: OpenC
 function requireSound(database: DatabaseSync): void {
   const [first] = database.prepare('PRAGMA quick_check(1)').all();
   const text = String(Object.values(first ?? {})[0]);
-  if (text !== 'ok') throw damaged(text);
+  // The first line is only a heading.
+  if (text !== 'ok') throw damaged(text.split('\n').at(-1) as string);
 }
 
 function readHead(statements: Statements): LogHead {

@@ -291,8 +291,16 @@ export class LogSource {
         this.#health.lacks(plan.peer, piece.from, piece.to);
         return true;
       case 'reached':
-        return plan.isLast ? this.#caughtUp().then(() => plan.untilEnd) : plan.untilEnd;
+        return plan.isLast && !this.#endsWithGap(plan)
+          ? this.#caughtUp().then(() => plan.untilEnd)
+          : plan.untilEnd;
     }
+  }
+
+  /** Whether the producer has begun another log. A reader that stops when it is caught up must have received the gap at the end of this one. */
+  #endsWithGap({ untilEnd }: Plan & { readonly kind: 'follow' }): boolean {
+    const { replicas, identity } = this.#options;
+    return untilEnd && replicas.producerStateOf(identity.producer, identity.log).kind === 'writesAnother';
   }
 
   #deliver(block: RetainedBlock, from: Sequence): Promise<undefined> | undefined {

@@ -10,6 +10,8 @@ export interface CursorPosition {
   readonly next: Sequence;
   /** Whether the log has ended and its end was reported as a gap. */
   readonly isOver?: boolean;
+  /** The last datum that was read. A replay that continues directly after it verifies that the log still has this datum. */
+  readonly last?: { readonly offset: Sequence; readonly timeMs: number };
 }
 
 /** Position of a replay in all logs of a stream. Plain data that can be stored as JSON. */
@@ -37,13 +39,22 @@ export function checkCursor(value: unknown, stream: StreamId): Cursor {
 }
 
 function checkPosition(value: unknown): CursorPosition {
-  const { producer, log, next, isOver } = fieldsOf(value);
+  const { producer, log, next, isOver, last } = fieldsOf(value);
   if (!isUniqueId(producer)) throw new CursorError('has a position without a producer');
   if (typeof log !== 'string' || !EPOCH.test(log)) throw new CursorError('has a position without a log');
-  if (!Number.isSafeInteger(next) || (next as number) < 0)
-    throw new CursorError('has a position without an offset');
-  const position = { producer: producer as PeerId, log: log as Epoch, next: next as number };
-  return isOver === true ? { ...position, isOver } : position;
+  if (!isCount(next)) throw new CursorError('has a position without an offset');
+  const position = { producer: producer as PeerId, log: log as Epoch, next };
+  if (isOver === true) return { ...position, isOver };
+  if (last === undefined) return position;
+  const { offset, timeMs } = fieldsOf(last);
+  if (!(isCount(offset) && isCount(timeMs)))
+    throw new CursorError('has a last datum without an offset or a time');
+  // A program may have changed `next`.
+  return offset + 1 === next ? { ...position, last: { offset, timeMs } } : position;
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
 function fieldsOf(value: unknown): Record<string, unknown> {

@@ -23,6 +23,7 @@ const MARK_BYTES = 64;
 interface LogQueueOptions {
   readonly identity: LogIdentity;
   readonly start: Sequence;
+  readonly lastMs?: number | undefined;
   readonly bufferBytes: number;
   readonly signal: AbortSignal;
 }
@@ -34,19 +35,22 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
   readonly #options: WaitOptions;
   /** Offset of the next datum to read. */
   next: Sequence;
+  /** Time of the datum before `next`. Undefined if it was not read. */
+  lastMs: number | undefined;
   isOver = false;
   /** Whether the reader has reached the position at which the source was caught up. */
   isCaughtUp = false;
   /** Whether the reader must not get its items yet. */
   isHeld = false;
 
-  constructor(merge: Merge, { identity, start, bufferBytes, signal }: LogQueueOptions) {
+  constructor(merge: Merge, { identity, start, lastMs, bufferBytes, signal }: LogQueueOptions) {
     const sizeOf = (item: MergeItem): number =>
       item.type === 'block' ? item.block.bytes.length : MARK_BYTES;
     super({ maxBytes: bufferBytes, sizeOf, onReady: merge.onReady });
     this.#merge = merge;
     this.identity = identity;
     this.next = start;
+    this.lastMs = lastMs;
     this.#options = { signal };
   }
 
@@ -79,7 +83,6 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   readonly #options: MergeOptions;
   #cursor: BlockCursor | undefined;
   #source: LogQueue | undefined;
-  #timeMs = 0;
   #from: Sequence = 0;
   #error: Error | undefined;
 
@@ -101,10 +104,15 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     return undefined;
   }
 
+  /** The error with which a source has failed. */
+  get error(): Error | undefined {
+    return this.#error;
+  }
+
   get place(): ReplayPlace {
-    const { identity, next } = this.#source as LogQueue;
+    const { identity, next, lastMs } = this.#source as LogQueue;
     const { producer, log } = identity;
-    return { producer, log, offset: next - 1, timeMs: this.#timeMs };
+    return { producer, log, offset: next - 1, timeMs: lastMs as number };
   }
 
   get gapHere(): ReplayGap {
@@ -159,7 +167,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     }
     source.isOver = false;
     this.#cursor = new BlockCursor(item.block);
-    this.#timeMs = item.block.timeMs;
+    source.lastMs = item.block.timeMs;
     this.#from = item.from;
     return undefined;
   }
@@ -168,6 +176,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
 function skip(source: LogQueue, from: Sequence, to: Sequence | undefined): ReplayGap {
   source.isOver = to === undefined;
   source.next = to ?? source.next;
+  source.lastMs = undefined;
   const { producer, log } = source.identity;
   return { type: 'gap', producer, log, from, to };
 }

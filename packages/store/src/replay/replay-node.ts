@@ -195,7 +195,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       ticketRefusal: this.replicas.ticketRefusal,
       sources: this.sources,
     });
-    return this.#isFull ? { ...why, isOnline: false, text: FULL } : why;
+    const problem = this.#merge.error?.message ?? (this.#isFull ? FULL : undefined);
+    return problem === undefined ? why : { ...why, isOnline: false, text: problem };
   }
 
   async #release(): Promise<void> {
@@ -222,7 +223,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       const ended = this.#ended.get(key);
       if (!this.#isKnown(key)) this.#add(offers, this.#laterStart(offers));
       else if (ended !== undefined && this.replicas.continues(ended, ended.next)) {
-        this.#follow(ended.producer, ended.log, ended.next, false);
+        this.#follow(ended, false);
         if (this.#followed.has(key)) this.#ended.delete(key);
       }
     }
@@ -284,13 +285,13 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { producer, log } = offers[0] as LogOffer;
     if (start > 0 && offers.every(({ isOwn, first, next }) => !isOwn && first === next && next <= start))
       this.#ended.add(keyOf(producer, log), { producer, log, next: start, isOver: true });
-    else this.#follow(producer, log, start, false);
+    else this.#follow({ producer, log, next: start }, false);
   }
 
   /** Follows the logs of the initial cursor, as far as there is room. */
   #resume(): void {
-    for (const [key, { producer, log, next }] of this.#resumed) {
-      this.#follow(producer, log, next, this.replicas.offersOf(producer, log).length === 0);
+    for (const [key, position] of this.#resumed) {
+      this.#follow(position, this.replicas.offersOf(position.producer, position.log).length === 0);
       if (this.#followed.has(key)) this.#resumed.delete(key);
     }
   }
@@ -321,7 +322,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     return byLog;
   }
 
-  #follow(producer: PeerId, log: Epoch, start: Sequence, isResumed: boolean): void {
+  #follow({ producer, log, next: start, last }: CursorPosition, isResumed: boolean): void {
     const { scope, settings, reach, definition, onMisbehaviour } = this.#options;
     if (this.#followed.size >= LOGS_MAX) {
       this.#reportFull();
@@ -330,18 +331,13 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const identity = { stream: definition.id, producer, log };
     const own = scope.child(`log ${shortId(producer)} ${log}`);
     const { maxBuffer, maxBusyMs, backoff } = settings;
-    const queue = new LogQueue(this.#merge, {
-      identity,
-      start,
-      bufferBytes: maxBuffer,
-      signal: own.signal,
-    });
+    const from = { identity, start, lastMs: last?.timeMs };
+    const queue = new LogQueue(this.#merge, { ...from, bufferBytes: maxBuffer, signal: own.signal });
     const source = new LogSource({
+      ...from,
       scope: own,
       reach,
       replicas: this.replicas,
-      identity,
-      start,
       isResumed,
       maxBusyMs,
       sink: queue,
@@ -387,6 +383,7 @@ function keyOf(producer: PeerId, log: Epoch): string {
   return `${producer} ${log}`;
 }
 
-function positionOf({ identity: { producer, log }, next, isOver }: LogQueue): CursorPosition {
+function positionOf({ identity: { producer, log }, next, isOver, lastMs }: LogQueue): CursorPosition {
+  if (lastMs !== undefined) return { producer, log, next, last: { offset: next - 1, timeMs: lastMs } };
   return isOver ? { producer, log, next, isOver } : { producer, log, next };
 }

@@ -69,6 +69,11 @@ export class MirrorLog implements Sink {
     return this.#source.from !== undefined;
   }
 
+  /** The error after which nothing more is copied. */
+  get failure(): Error | undefined {
+    return this.#failure;
+  }
+
   get state(): string {
     return this.#failure?.message ?? this.#source.why;
   }

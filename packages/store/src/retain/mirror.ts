@@ -91,8 +91,10 @@ export class Mirror {
 
   /** Explains why some logs are not copied. Undefined if all are. */
   get obstacle(): string | undefined {
-    if (!this.#isFull) return undefined;
-    return `has reached its limit of ${LOGS_MAX} logs, and does not copy further ones. Set a retention that empties old logs, or store the logs of producers on disk, so that a restart continues them`;
+    if (this.#isFull)
+      return `has reached its limit of ${LOGS_MAX} logs, and does not copy further ones. Set a retention that empties old logs, or store the logs of producers on disk, so that a restart continues them`;
+    const failed = this.#copies.values().find((copy) => copy?.failure !== undefined);
+    return failed && `cannot copy a log: ${failed.state}`;
   }
 
   /** Opens the existing copies, and copies all logs that are offered from then on. */

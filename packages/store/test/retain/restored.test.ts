@@ -2,7 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { LogStorageError, memory } from '../../src/index.ts';
+import { type Cursor, LogStorageError, memory } from '../../src/index.ts';
 import { MemoryLogState } from '../../src/memory/memory-log.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import {
@@ -70,6 +70,7 @@ describe('a producer that starts with an old copy of its log', () => {
       expect(isConfirmed).toBe(false);
       expect(mirror.logs[0]?.extent.next).toBe(20);
       expect(retained.why()).toMatchObject({ isOnline: false, text: expect.stringContaining('old copy') });
+      expect(mirror.why()).toMatchObject({ isOnline: false, text: expect.stringContaining('old copy') });
       expect(alerts.toSorted()).toEqual([
         expect.stringMatching(/^the log of "numbers" on this node .* old copy/),
         expect.stringMatching(/^the mirror of "numbers" .* old copy/),
@@ -86,8 +87,35 @@ describe('a producer that starts with an old copy of its log', () => {
       const { producer } = await produce(await restart(producing, mirroring), backup);
       await producer.sendMany(range(100, 115));
       await expect(takeData(replay, 1)).rejects.toThrow('old copy');
+      expect(replay.why()).toMatchObject({ isOnline: false, text: expect.stringContaining('old copy') });
+    }));
+
+  it('ends a replay whose saved cursor is after other data at these offsets', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading, backup } = await withBackup(world);
+      const first = reading.store.replay(Numbers);
+      await takeData(first, 15);
+      // A replay that reads nothing keeps what its cursor knows about the last datum.
+      const second = reading.store.replay(Numbers, { from: first.cursor });
+      await world.until(() => second.sources.length === 1);
+      const from = JSON.parse(JSON.stringify(second.cursor)) as Cursor;
+      await Promise.all([first.close(), second.close()]);
+      const { producer } = await produce(await restart(producing, mirroring), backup);
+      await producer.sendMany(range(100, 115));
+      await expect(takeData(reading.store.replay(Numbers, { from }), 1)).rejects.toThrow('old copy');
     }));
 });
+
+it('a cursor whose offset was changed does not make the log count as an old copy', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const { reading } = await withBackup(world);
+    const replay = reading.store.replay(Numbers);
+    await takeData(replay, 15);
+    const positions = replay.cursor.positions.map((position) => ({ ...position, next: 5 }));
+    const from = { ...replay.cursor, positions };
+    expect(await takeData(reading.store.replay(Numbers, { from }), 1)).toEqual([5]);
+  }));
 
 describe('the logs of a producer that has restarted without its data', () => {
   it.each([1, 2, 3, 4])('are replayed in their order, with seed %d', async (seed) => {
@@ -105,6 +133,15 @@ describe('the logs of a producer that has restarted without its data', () => {
       expect(dataIn(await takeToMark(reading.store.replay(Numbers)))).toEqual(range(0, 30));
     });
   });
+
+  it('have the gap at the end of the old one before the replay is caught up', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { mirroring, producing, reading } = await withBackup(world);
+      await (await produce(await restart(producing, mirroring), new LogDisk())).producer.send(20);
+      await world.sleep(10_000);
+      const records = await takeToMark(reading.store.replay(Numbers));
+      expect(records.filter(({ type }) => type === 'gap')).toMatchObject([{ from: 20, to: undefined }]);
+    }));
 
   it('stay in their order on a slow connection', () =>
     inWorld({ seed: 8 }, async (world) => {

@@ -166,13 +166,31 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: 'libp2p only checks whether a netmask contains an address',
   },
+  {
+    module: 'multiformats/dist/src/cid.js',
+    names: ['toV0', 'toV1', 'asCID'],
+    onlyInBrowsers: true,
+    reason: 'libp2p converts only peer ids to CIDs',
+  },
+  {
+    module: 'protons-runtime/dist/src/utils/longbits.js',
+    names: ['toNumber', 'toBigInt', 'toString', 'zzEncode', 'zzDecode', 'fromBigInt', 'from'],
+    onlyInBrowsers: true,
+    reason: NO_NUMBERS,
+  },
+  {
+    module: '@libp2p/utils/dist/src/rate-limiter.js',
+    names: ['penalty', 'reward', 'block', 'get', 'parseKey'],
+    onlyInBrowsers: true,
+    reason: 'libp2p only counts inbound connections with its rate limiter',
+  },
   { module: 'libp2p/dist/src/peer-routing.js', names: ['findPeer', 'getClosestPeers'], reason: NO_ROUTERS },
   { module: 'libp2p/dist/src/random-walk.js', names: ['walk', 'startWalk'], reason: NO_ROUTERS },
 ];
 
 /** The functions of a module, and the methods of its classes, as TypeScript formats them. */
 const FUNCTIONS = /^((?:export )?(?:async )?function )(\w+)\(.*?^\}/gms;
-const METHODS = /^( {4}(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
+const METHODS = /^( {4}(?:static )?(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
 
 /**
  * Returns a module without the bodies of its unused functions. Undefined if all are used.

@@ -1,5 +1,6 @@
-import { abortable, toError } from '@mosaik/primitives';
-import { SendManyError } from '../errors.ts';
+import { abortable, type Codec, DecodeError, toError } from '@mosaik/primitives';
+import { DatumRefusedError, SendManyError } from '../errors.ts';
+import type { BlockWriter } from '../wire/block.ts';
 
 /** The progress of a call of `sendMany`. */
 export class Batch<In> {
@@ -52,6 +53,22 @@ export class Batch<In> {
   }
 
   /**
+   * Accepts up to `count` datums that follow the last one in its block, until that is full. Returns their size in bytes. Sets
+   * {@link Batch.failure} if one cannot be encoded.
+   */
+  fill(writer: BlockWriter, codec: Codec<In>, count: number): number {
+    const end = Math.min(this.#accepted + count, this.#datums.length);
+    let bytes = 0;
+    try {
+      for (; this.#accepted < end && !writer.isFull; this.#accepted++)
+        bytes += writer.encode(writer.next, this.next, codec);
+    } catch (thrown) {
+      this.failure = refused(this.next, thrown);
+    }
+    return bytes;
+  }
+
+  /**
    * Waits until the accepted data is stored.
    *
    * @throws {SendManyError} for the first datum that has failed.
@@ -69,4 +86,11 @@ export class Batch<In> {
     }
     if (failure !== undefined) throw new SendManyError(this.#datums, { sent: accepted, accepted }, failure);
   }
+}
+
+/** Converts an error of a schema or a codec. */
+export function refused<T>(datum: T, thrown: unknown): DatumRefusedError<T> {
+  const error = toError(thrown);
+  const issues = error instanceof DecodeError ? error.issues : [];
+  return new DatumRefusedError(datum, error.message, { cause: error, issues });
 }

@@ -14,12 +14,14 @@ import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
 import type { Sequence } from '../wire/messages.ts';
 import { Backpressure } from './backpressure.ts';
+import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
 import { DeliveryTracker } from './delivery-tracker.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import { Matches } from './matches.ts';
 import { hasOthers } from './peer-accounts.ts';
+import { receiversOf } from './receivers.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
 import type { Subscriber } from './subscriber.ts';
 
@@ -180,13 +182,20 @@ export class Fanout {
     const persisted = this.#journalWriter?.current;
     const { hasCriteria } = this;
     if (hasCriteria) this.#select(sequence, datum);
-    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull) {
-      this.seal();
-      this.#endTurn();
-    } else if (!this.#isSealPending) {
-      this.#scheduleSeal();
-    }
+    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull) this.#sealFull();
+    else if (!this.#isSealPending) this.#scheduleSeal();
     return persisted ?? this.#turn;
+  }
+
+  /** See {@link Batch.fill}. Adds nothing if criteria or a trace need work for each datum. */
+  fill<In>(batch: Batch<In>, codec: Codec<In>, count: number): number {
+    if (this.#writer.isEmpty || this.hasCriteria || activeTrace() !== undefined) return 0;
+    this.#isReadingDatum = true;
+    const bytes = batch.fill(this.#writer, codec, count);
+    this.#isReadingDatum = false;
+    this.#next = this.#writer.next;
+    if (this.#writer.isFull) this.#sealFull();
+    return bytes;
   }
 
   /** Evaluates the criteria with the original datum, before only its encoded form is left. */
@@ -318,7 +327,8 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
-    const channels = this.#consumersOf(block);
+    this.#all ??= [...this.#channels];
+    const channels = receiversOf(block, this.#all);
     this.deliveries?.open(block, channels.length);
     // The calls below may accept more data. That data must not reach a consumer before this block does.
     this.#isDispatching = true;
@@ -337,22 +347,6 @@ export class Fanout {
     const isDue = this.#isAssessmentDue || this.#backpressure.hasFull;
     this.#isAssessmentDue = false;
     if (isDue) this.#backpressure.assess();
-  }
-
-  /** Returns the consumers that receive a block. Most blocks go to all of them, and share one array. */
-  #consumersOf(block: Block): readonly Subscriber[] {
-    this.#all ??= [...this.#channels];
-    const all = this.#all;
-    let later = 0;
-    for (const channel of all) if (!channel.covers(block)) later++;
-    return later === 0 ? all : this.#withoutLater(all, block);
-  }
-
-  /** Leaves out the consumers that were added while the journal was writing the block. They begin after it. */
-  #withoutLater(channels: readonly Subscriber[], block: Block): readonly Subscriber[] {
-    const covering = channels.filter((channel) => channel.covers(block));
-    for (const channel of channels) if (!channel.covers(block)) channel.begin(block.next);
-    return covering;
   }
 
   #scheduleSeal(): void {
@@ -376,7 +370,8 @@ export class Fanout {
     this.seal();
   }
 
-  #endTurn(): void {
+  #sealFull(): void {
+    this.seal();
     this.#turn ??= new Promise((resolve) =>
       this.#runtime.yieldTo(() => {
         this.#turn = undefined;

@@ -254,6 +254,10 @@ export class ProducerNode<In> {
 
   #target(): SendTarget<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
+    const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
+      const nextTurn = this.#count(1, bytes);
+      return this.#fanout.taken(datum) ?? nextTurn;
+    };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
       obstacle: <T>(datum: T) => this.#obstacle(datum),
@@ -267,19 +271,27 @@ export class ProducerNode<In> {
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
         const sent = isRestored ? datumCodec.decode(encoded) : datum;
         this.#fanout.append(encoded, trace);
-        return this.#onTaken(sent, encoded.length);
+        return taken(sent, encoded.length);
       },
       encode: (datum) => this.#fanout.encode(datum, this.definition.codec),
-      taken: (datum, bytes) => this.#onTaken(datum, bytes),
+      taken,
+      fill: (batch, count) => {
+        const { accepted } = batch;
+        const bytes = this.#fanout.fill(
+          batch,
+          this.definition.codec,
+          Math.min(count, this.#sends.untilClock),
+        );
+        void this.#count(batch.accepted - accepted, bytes);
+      },
       setWanted: (isWanted) => this.#fanout.setWanted(isWanted),
     };
   }
 
-  #onTaken(datum: unknown, bytes: number): Promise<void> | undefined {
-    this.#taken++;
+  #count(datums: number, bytes: number): Promise<void> | undefined {
+    this.#taken += datums;
     this.#takenBytes += bytes;
-    const nextTurn = this.#sends.spendDatum(bytes);
-    return this.#fanout.taken(datum) ?? nextTurn;
+    return this.#sends.spendDatums(datums, bytes);
   }
 
   #obstacle<T>(datum: T): (MosaikError & { readonly datum: T }) | undefined {
@@ -291,15 +303,11 @@ export class ProducerNode<In> {
 
   #subscribers(): Parameters<typeof peerCondition>[0] {
     return {
-      peers: () => this.#peers(),
+      peers: () => this.consumers.values().map(({ info }) => info),
       changes: this.#changes,
       closed: `the producer of ${this.definition.name} is closed`,
       scope: this.#scope,
     };
-  }
-
-  *#peers(): Iterable<PeerInfo> {
-    for (const { info } of this.consumers) yield info;
   }
 
   #follow(): void {
@@ -369,14 +377,12 @@ export class ProducerNode<In> {
       onSent: (datums, bytes) => this.#metrics.sent(datums, bytes),
     });
     fanout.add(channel);
-    void link.ended.then(() => {
-      if (fanout.remove(channel)) this.#changed();
-    });
+    void link.ended.then(() => this.#remove(channel, fanout));
     this.#changed();
   }
 
-  #remove(channel: Subscriber): void {
-    if (this.#fanout.remove(channel)) this.#changed();
+  #remove(channel: Subscriber, fanout = this.#fanout): void {
+    if (fanout.remove(channel)) this.#changed();
   }
 
   #onTooSlow(): void {

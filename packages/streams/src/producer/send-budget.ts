@@ -27,9 +27,14 @@ export class SendBudget extends TurnBudget {
     this.#runtime = runtime;
   }
 
-  /** Counts a datum with its encoded size, and returns {@link TurnBudget.pause}. */
-  spendDatum(bytes: number): Promise<void> | undefined {
-    const count = 1 + Math.floor(bytes / BYTES_PER_DATUM);
+  /** Number of datums after which the clock is read again. */
+  get untilClock(): number {
+    return this.#clockEvery - this.#untimed;
+  }
+
+  /** Counts datums with their encoded size, and returns {@link TurnBudget.pause}. */
+  spendDatums(datums: number, bytes: number): Promise<void> | undefined {
+    const count = datums + Math.floor(bytes / BYTES_PER_DATUM);
     this.#untimed += count;
     const pause = this.spendItems(
       this.#untimed >= this.#clockEvery && this.#isLate() ? DATUMS_PER_TURN : count,

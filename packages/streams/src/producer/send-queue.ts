@@ -1,7 +1,6 @@
 import {
   abortable,
   activeTrace,
-  DecodeError,
   EncodeError,
   type MosaikError,
   requireWaitOptions,
@@ -13,9 +12,9 @@ import {
   waitFor,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '../definition.ts';
-import { DatumRefusedError, FullError, UnsentError } from '../errors.ts';
+import { FullError, UnsentError } from '../errors.ts';
 import { checkDatumSize, encodeApart } from '../wire/block.ts';
-import { Batch } from './batch.ts';
+import { Batch, refused } from './batch.ts';
 
 /** Returned for all data that was accepted immediately, so that a datum costs no promise of its own. */
 const TAKEN: Promise<void> = Promise.resolve();
@@ -49,6 +48,8 @@ export interface SendTarget<In> {
   readonly encode: (datum: In) => number;
   /** Completes {@link SendTarget.encode}. Callers that can wait should await the returned promise. */
   readonly taken: (datum: In, bytes: number) => Promise<void> | undefined;
+  /** Adds up to `count` further datums of a batch to the current block, if none of them needs individual work. */
+  readonly fill: (batch: Batch<In>, count: number) => void;
   readonly setWanted: (isWanted: boolean) => void;
 }
 
@@ -176,14 +177,18 @@ export class SendQueue<In> {
 
   /** Adds a slice of data, as far as there is room. Returns a promise if the rest has to wait. */
   #takeSome(batch: Batch<In>): Promise<void> | undefined {
-    const { hasJournal, nextTurn } = this.#target;
+    const { hasJournal, nextTurn, fill } = this.#target;
+    const end = batch.accepted + SLICE_DATUMS;
+    const continues = (): boolean => this.#isOpen && batch.accepted < end && nextTurn() === undefined;
     this.#isInBatch = true;
     try {
       do {
         const taken = this.#take(batch.next);
         batch.advance(hasJournal() ? taken : undefined);
+        if (this.#definition.schema === undefined && continues()) fill(batch, end - batch.accepted);
+        if (batch.failure !== undefined) throw batch.failure;
         if (batch.isAccepted) return undefined;
-      } while (this.#isOpen && nextTurn() === undefined && batch.accepted % SLICE_DATUMS !== 0);
+      } while (continues());
     } finally {
       this.#isInBatch = false;
     }
@@ -268,12 +273,6 @@ export class SendQueue<In> {
       throw refused(datum, thrown);
     }
   }
-}
-
-function refused<T>(datum: T, thrown: unknown): DatumRefusedError<T> {
-  const error = toError(thrown);
-  const issues = error instanceof DecodeError ? error.issues : [];
-  return new DatumRefusedError(datum, error.message, { cause: error, issues });
 }
 
 function tooManyWaiting<T>(datum: T): UnsentError<T> {

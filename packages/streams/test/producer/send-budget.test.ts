@@ -11,7 +11,7 @@ it.each([
   const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });
   const sendUntilPause = async (): Promise<number> => {
     let count = 1;
-    for (; budget.spendDatum(100) === undefined; count++) nowMs += expected.datumMs;
+    for (; budget.spendDatums(1, 100) === undefined; count++) nowMs += expected.datumMs;
     await budget.pause;
     // Other events take long, which must not shorten the next turn.
     nowMs += 100;
@@ -24,7 +24,7 @@ it('producers do not pause because of the time in which they were idle', async (
   let nowMs = 0;
   const budget = new SendBudget({ ...systemRuntime, now: () => nowMs });
   for (; nowMs < 10_000; nowMs += 20) {
-    expect(budget.spendDatum(100)).toBeUndefined();
+    expect(budget.spendDatums(1, 100)).toBeUndefined();
     await yieldNow(systemRuntime);
   }
 });

@@ -77,6 +77,23 @@ describe('sendMany', () => {
     });
   });
 
+  it('counts its data, and numbers it like that of send, across blocks and large datums', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items, { disconnectLagging: false });
+      const consumer = consumerNode.streams.consumer(Items);
+      const seen = readAll(consumer);
+      await producer.when().subscribed();
+      // No message has room for both of them.
+      const large = [300, 301].map((n) => ({ n, weight: new Uint8Array(9_000_000) }));
+      await producer.sendMany([...heavy(0, 300), ...large, ...small(302, 600)]);
+      await producer.send({ n: 600 });
+      await world.until(() => seen.length >= 601);
+      expect(seen).toMatchObject(range(0, 601).map((n) => ({ sequence: n, datum: { n } })));
+      expect(producer.stats).toMatchObject({ datums: 601, bytes: consumer.stats.bytes });
+    });
+  });
+
   it.for(['aborted', 'closed'] as const)(
     'returns exactly the undelivered data when it is %s halfway',
     async (how) => {

@@ -57,10 +57,10 @@ export class Batch<In> {
    * {@link Batch.failure} if one cannot be encoded.
    */
   fill(writer: BlockWriter, codec: Codec<In>, count: number): number {
-    const end = Math.min(this.#accepted + count, this.#datums.length);
+    const end = this.#accepted + count;
     let bytes = 0;
     try {
-      for (; this.#accepted < end && !writer.isFull; this.#accepted++)
+      for (; this.#accepted < end && !this.isAccepted && !writer.isFull; this.#accepted++)
         bytes += writer.encode(writer.next, this.next, codec);
     } catch (thrown) {
       this.failure = refused(this.next, thrown);

@@ -121,16 +121,18 @@ function damageBlock(path: string, first: number): void {
   database.close();
 }
 
-/** Writes 400 blocks, and zeroes the page of one of them. Returns the offsets of the blocks on that page. */
+/** Writes 400 blocks, and zeroes the page of one of them. With a `hole` after that one, the log is a copy. Returns the offsets of the blocks on that page. */
 async function damagePage(
   place: Place,
   block: number,
   keptBytes: number,
+  hole = 0,
 ): Promise<{ first: number; next: number }> {
   const store = place.open();
-  const log = await store.openOwn(STREAM, PRODUCER, newLog);
+  const log = await (hole > 0 ? store.openMirror(MIRRORED) : store.openOwn(STREAM, PRODUCER, newLog));
+  const firstOf = (index: number): number => index * SIZE + (index > block ? hole : 0);
   const blocks = Array.from({ length: 400 }, (_, index) => ({
-    ...blockAt(index * SIZE, (index + 1) * SIZE),
+    ...blockAt(firstOf(index), firstOf(index) + SIZE),
     timeMs: index,
     bytes: Buffer.from(`<${index}>`.padEnd(1_000)),
   }));
@@ -212,6 +214,15 @@ describe('a damaged store', () => {
       expect(offsets).toEqual([50 * SIZE, damaged.first, 350 * SIZE]);
     },
   );
+
+  it('keeps the blocks after a damaged page with a large hole in its offsets', {
+    timeout: 60_000,
+  }, async () => {
+    await using place = createPlace();
+    const damaged = await damagePage(place, 200, 0, 100_000_000);
+    const log = await place.open().openMirror(MIRRORED);
+    await expect(log.read(damaged.first, 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED', damaged });
+  });
 
   it('prints an alert if a damaged page prevents removing old data', { timeout: 60_000 }, async () => {
     await using place = createPlace();

@@ -144,6 +144,9 @@ export class LogReader {
       probe = Math.min(probe + Math.ceil((probe - first) * PROBE_GROWTH), end - 1);
       head = this.#tryHeadFrom(probe);
     }
+    // After a large hole in the offsets, one step can skip the whole rest of the log.
+    const last = head === undefined ? this.#headAt(end - 1) : undefined;
+    if (last !== undefined && last.first > first) [failed, probe, head] = [first, last.first, last];
     // The last step may have skipped sound blocks.
     while (head !== undefined && probe - failed > 1) {
       const middle = Math.floor((failed + probe) / 2);

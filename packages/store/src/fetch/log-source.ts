@@ -17,6 +17,8 @@ const PACE_MS = 2_000;
 /** Factor by which a mirror must be faster than the log grows. */
 const PACE_FACTOR = 2;
 
+type Following = Plan & { readonly kind: 'follow' };
+
 /**
  * Delivers one log to a sink: first the retained data, from any replica, then live data. Recovers from all failures.
  *
@@ -29,6 +31,7 @@ export class LogSource {
   #position: Sequence;
   #lastMs: number | undefined;
   #isCaughtUp = false;
+  #hasReachedEnd = false;
   #isOver = false;
   #hasStarted = false;
   #hasMoved = false;
@@ -151,6 +154,7 @@ export class LogSource {
     signal: AbortSignal,
     continues?: () => boolean,
   ): Promise<void> {
+    if (this.#hasReachedEnd && !this.#isCaughtUp) return await this.#caughtUp();
     this.#why = why;
     const { replicas, scope } = this.#options;
     const count = replicas.changes.value;
@@ -203,7 +207,7 @@ export class LogSource {
     }
   }
 
-  async #follow(plan: Plan & { readonly kind: 'follow' }, signal: AbortSignal): Promise<void> {
+  async #follow(plan: Following, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     const { reach, identity, replicas } = this.#options;
     const { peer } = plan;
@@ -231,7 +235,6 @@ export class LogSource {
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
         if (this.#isBelow(peer, session.opened.first)) return true;
-        this.#health.succeeded(peer);
         this.#options.onFollowing?.(session);
         return await receive(session, either, (piece) => this.#take(piece, plan));
       });
@@ -271,7 +274,7 @@ export class LogSource {
   }
 
   /** Whether a replica has ended before the offset that it offered. */
-  #isShort({ peer, untilEnd }: Plan & { readonly kind: 'follow' }): boolean {
+  #isShort({ peer, untilEnd }: Following): boolean {
     const { replicas, identity } = this.#options;
     const offered = replicas.offersOf(identity.producer, identity.log).find((offer) => offer.peer === peer);
     if (!untilEnd || offered === undefined) return false;
@@ -280,10 +283,8 @@ export class LogSource {
   }
 
   /** Handles a message. Returns true if the link should be closed. */
-  #take(
-    piece: ReplicaMessage,
-    plan: Plan & { readonly kind: 'follow' },
-  ): Promise<boolean | undefined> | boolean | undefined {
+  #take(piece: ReplicaMessage, plan: Following): Promise<boolean | undefined> | boolean | undefined {
+    this.#health.succeeded(plan.peer);
     switch (piece.type) {
       case 'block':
         return this.#deliver(piece.block, piece.from);
@@ -291,16 +292,16 @@ export class LogSource {
         this.#health.lacks(plan.peer, piece.from, piece.to);
         return true;
       case 'reached':
-        return plan.isLast && !this.#endsWithGap(plan)
-          ? this.#caughtUp().then(() => plan.untilEnd)
-          : plan.untilEnd;
+        return plan.isLast ? this.#reachEnd(plan).then(() => plan.untilEnd) : plan.untilEnd;
     }
   }
 
-  /** Whether the producer has begun another log. A reader that stops when it is caught up must have received the gap at the end of this one. */
-  #endsWithGap({ untilEnd }: Plan & { readonly kind: 'follow' }): boolean {
+  /** A replaced log is caught up after its final gap, because many readers stop there. It does not wait for other replicas to confirm the gap. */
+  async #reachEnd({ untilEnd }: Following): Promise<void> {
     const { replicas, identity } = this.#options;
-    return untilEnd && replicas.producerStateOf(identity.producer, identity.log).kind === 'writesAnother';
+    this.#hasReachedEnd = true;
+    const { kind } = replicas.producerStateOf(identity.producer, identity.log);
+    if (!untilEnd || kind !== 'writesAnother') await this.#caughtUp();
   }
 
   #deliver(block: RetainedBlock, from: Sequence): Promise<undefined> | undefined {
@@ -331,13 +332,13 @@ export class LogSource {
   }
 
   /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */
-  #isBetter(now: Plan, present: Plan & { readonly kind: 'follow' }): boolean {
+  #isBetter(now: Plan, present: Following): boolean {
     // The mirror may have reached its end. What follows there is lost, or only the producer has it.
     if (now.kind === 'gap' || now.kind === 'over') return true;
     return now.kind === 'follow' && now.peer !== present.peer && now.isLast;
   }
 
-  #failed(plan: Plan & { readonly kind: 'follow' }, error: Error): void {
+  #failed(plan: Following, error: Error): void {
     const { replicas, identity } = this.#options;
     if (isTooMany(error)) {
       this.#overloaded(plan.peer, error);
@@ -350,6 +351,7 @@ export class LogSource {
       throw new OffsetAheadError(identity, this.#position, { wasRead: this.#lastMs !== undefined });
     // The rest of that mirror's data does not continue what was delivered.
     if (differs && offered !== undefined) this.#health.lacks(plan.peer, this.#position, offered.offer.next);
+    if (differs && plan.isLast && offered?.offer.next === this.#position) this.#hasReachedEnd = true;
     this.#failedPeer(plan.peer, error);
   }
 

@@ -11,7 +11,7 @@ export interface CursorPosition {
   /** Whether the log has ended and its end was reported as a gap. */
   readonly isOver?: boolean;
   /** The last datum that was read. A replay that continues directly after it verifies that the log still has this datum. */
-  readonly last?: { readonly offset: Sequence; readonly timeMs: number };
+  readonly last?: readonly [offset: Sequence, timeMs: number];
 }
 
 /** Position of a replay in all logs of a stream. Plain data that can be stored as JSON. */
@@ -46,11 +46,11 @@ function checkPosition(value: unknown): CursorPosition {
   const position = { producer: producer as PeerId, log: log as Epoch, next };
   if (isOver === true) return { ...position, isOver };
   if (last === undefined) return position;
-  const { offset, timeMs } = fieldsOf(last);
+  const [offset, timeMs]: unknown[] = Array.isArray(last) ? last : [];
   if (!(isCount(offset) && isCount(timeMs)))
     throw new CursorError('has a last datum without an offset or a time');
   // A program may have changed `next`.
-  return offset + 1 === next ? { ...position, last: { offset, timeMs } } : position;
+  return offset + 1 === next ? { ...position, last: [offset, timeMs] } : position;
 }
 
 function isCount(value: unknown): value is number {

@@ -331,7 +331,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const identity = { stream: definition.id, producer, log };
     const own = scope.child(`log ${shortId(producer)} ${log}`);
     const { maxBuffer, maxBusyMs, backoff } = settings;
-    const from = { identity, start, lastMs: last?.timeMs };
+    const from = { identity, start, lastMs: last?.[1] };
     const queue = new LogQueue(this.#merge, { ...from, bufferBytes: maxBuffer, signal: own.signal });
     const source = new LogSource({
       ...from,
@@ -384,6 +384,6 @@ function keyOf(producer: PeerId, log: Epoch): string {
 }
 
 function positionOf({ identity: { producer, log }, next, isOver, lastMs }: LogQueue): CursorPosition {
-  if (lastMs !== undefined) return { producer, log, next, last: { offset: next - 1, timeMs: lastMs } };
+  if (lastMs !== undefined) return { producer, log, next, last: [next - 1, lastMs] };
   return isOver ? { producer, log, next, isOver } : { producer, log, next };
 }

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { type Cursor, LogStorageError, memory } from '../../src/index.ts';
 import { MemoryLogState } from '../../src/memory/memory-log.ts';
 import { LogDisk } from '../simulated-disk.ts';
+import { startBusyNode } from '../support/busy-node.ts';
 import {
   dataIn,
   inWorld,
@@ -143,6 +144,20 @@ describe('the logs of a producer that has restarted without its data', () => {
       expect(records.filter(({ type }) => type === 'gap')).toMatchObject([{ from: 20, to: undefined }]);
     }));
 
+  it('let a replay be caught up although a busy node may have more of the old one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+      const { mirroring, producing, reading } = await withBackup(world);
+      await (await produce(await restart(producing, mirroring), new LogDisk())).producer.send(20);
+      const busy = await startBusyNode(world, mirroring, new Set([reading.transport.local.peerId]));
+      await busy.store.retain(Numbers, { storage: memory(), mirror: true });
+      await world.sleep(10_000);
+      const replay = reading.store.replay(Numbers);
+      const records = takeToMark(replay);
+      await world.until(() => replay.when().caughtUp().isMet, { withinMs: 40_000 });
+      expect(dataIn(await records)).toEqual(range(0, 21));
+    }));
+
   it('stay in their order on a slow connection', () =>
     inWorld({ seed: 8 }, async (world) => {
       const nodes = await startNodes(world, 'mirroring', 'producing', 'reading');
@@ -277,8 +292,10 @@ describe('the logs of a producer that has restarted without its data', () => {
       using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
       const { mirroring, producing, reading, mirrorDisk, mirror } = await withBackup(world);
       await mirror.close();
+      let reads = 0;
       for (const log of mirrorDisk.logs.values())
         log.read = () => {
+          reads++;
           throw new LogStorageError('io', 'an I/O error');
         };
       await mirroring.store.retain(Numbers, {
@@ -292,6 +309,7 @@ describe('the logs of a producer that has restarted without its data', () => {
       expect(await takeData(reading.store.replay(Numbers), 1)).toEqual([100]);
       expect(world.now - sinceMs).toBeLessThan(61_000);
       expect(alerts).toContainEqual(expect.stringContaining('may be out of order'));
+      expect(reads).toBeLessThan(100);
     }));
 
   it('reach a replay that has read an old copy, after a gap instead of the other data in a mirror', () =>

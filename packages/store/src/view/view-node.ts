@@ -40,7 +40,7 @@ import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewPeers } from './view-peers.ts';
-import { whyView } from './why.ts';
+import { LACKS_DATA, MAY_LACK_END, STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
@@ -154,7 +154,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const conditionOf = (check: () => boolean, description: string): Condition =>
       watchCondition({ ...source, watch: this.#versions, check, description });
     return {
-      caughtUp: () => conditionOf(() => this.#isCaughtUp, `the view ${name} is caught up`),
+      caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.#failure, `the view ${name} is caught up`),
       reaches: (place) => {
         const wanted = typeof place === 'number' ? place : checkCursor(place, this.#options.definition.id);
         return conditionOf(() => this.#covers(wanted), `the view ${name} reaches a place`);
@@ -221,6 +221,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     } catch (thrown) {
       if (signal.aborted || this.isClosing) return;
       this.#failure = toError(thrown);
+      if (this.events.subscribers === 0) context.log.alert(STOPPED, this.name, this.#failure.message);
       this.events.emit({ type: 'failed', error: this.#failure });
       this.#changed();
       throw thrown;
@@ -287,10 +288,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#positions.skip(gap);
     this.#current = undefined;
     if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
-      this.#options.context.log.alert(
-        'the view "%s" lacks data that is no longer retained, or is invalid. Subscribe to its events to handle it; stats.gaps counts it',
-        this.settings.name,
-      );
+      this.#options.context.log.alert(gap.to === undefined ? MAY_LACK_END : LACKS_DATA, this.name);
     this.events.emit({ type: 'missing', gap });
   }
 

@@ -1,6 +1,14 @@
 import type { Why } from '@mosaik/streams';
 import type { ViewStats } from './view.ts';
 
+const HANDLE_GAPS = 'Subscribe to its events to handle it; stats.gaps counts it';
+
+/** Alerts of a view whose events have no subscriber. They begin with its name. */
+export const LACKS_DATA: string = `the view "%s" lacks data that is no longer retained, or is invalid. ${HANDLE_GAPS}`;
+export const MAY_LACK_END: string = `the view "%s" may lack the last data of a log that its producer has lost. ${HANDLE_GAPS}`;
+export const STOPPED =
+  'the view "%s" has stopped: %s. After removing the cause, open the view again. If its state is wrong, increase its version';
+
 /** Explains the state of a view by that of its replay, which is undefined until the view has restored a snapshot or found none. */
 export function whyView(
   replay: Why | undefined,

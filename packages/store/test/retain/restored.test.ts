@@ -14,6 +14,7 @@ import {
   restart,
   startNodes,
   takeData,
+  takeErrors,
   takeToMark,
 } from '../support/cluster.ts';
 
@@ -89,6 +90,21 @@ describe('a producer that starts with an old copy of its log', () => {
       await producer.sendMany(range(100, 115));
       await expect(takeData(replay, 1)).rejects.toThrow('old copy');
       expect(replay.why()).toMatchObject({ isOnline: false, text: expect.stringContaining('old copy') });
+    }));
+
+  it('stops a view that has read other data, which prints an alert and is no longer caught up', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const alerts: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+      const { mirroring, producing, reading, backup } = await withBackup(world);
+      const counting = { name: 'count', version: 1, initial: () => 0, apply: (count: number) => count + 1 };
+      const view = reading.store.view(Numbers, counting);
+      await view.when().caughtUp();
+      await produce(await restart(producing, mirroring), backup);
+      await world.until(() => !view.why().isOnline);
+      await expect(view.when().caughtUp().wait()).rejects.toThrow('old copy');
+      expect(alerts).toContainEqual(expect.stringMatching(/^the view "count" has stopped: .* old copy/));
+      expect(takeErrors()).toMatchObject([{ cause: { code: 'ERR_OFFSET_AHEAD' } }]);
     }));
 
   it('ends a replay whose saved cursor is after other data at these offsets', () =>

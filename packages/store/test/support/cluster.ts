@@ -13,6 +13,11 @@ import {
 /** Errors in the stores of the current simulation. */
 let background: Error[] = [];
 
+/** Returns the errors in the background so far, which then do not fail the test. */
+export function takeErrors(): Error[] {
+  return background.splice(0);
+}
+
 /** A simulated node with streams and a store. */
 export interface Node {
   readonly host: Host;

@@ -2,6 +2,8 @@
 import { type Consumer, createStreams, type Producer, stream } from '@mosaik/streams';
 import { reportReady } from '../../child.ts';
 import { startMosaikNode } from '../../mosaik-node.ts';
+import { countArrivals } from './arrivals.ts';
+import { type Datum, payloads } from './payload.ts';
 
 const POLL_MS = 5;
 /** Number of streams that are created before other events are processed. */
@@ -10,6 +12,9 @@ const PER_TURN = 50;
 const [role = '', bootstrap = ''] = process.argv.slice(2);
 const { address, transport, discovery } = await startMosaikNode({ bootstrap, name: role });
 const streams = createStreams({ transport, discovery });
+const producers: Producer<Datum>[] = [];
+const consumers: Consumer<Datum>[] = [];
+const arrivals = countArrivals();
 
 reportReady(address, {
   /** Resolves when this node knows the other one. */
@@ -18,12 +23,26 @@ reportReady(address, {
   },
   /** Creates one side of the given number of streams. Resolves when all are subscribed. */
   async subscribe(count = 0) {
-    const sides: (Producer<number> | Consumer<number>)[] = [];
     for (let index = 0; index < count; index++) {
-      const definition = stream<number>(`bench.many.${index}`);
-      sides.push(role === 'producer' ? streams.producer(definition) : streams.consumer(definition));
+      const definition = stream<Datum>(`bench.many.${index}`);
+      if (role === 'producer') producers.push(streams.producer(definition, { disconnectLagging: false }));
+      else consumers.push(streams.consumer(definition));
       if (index % PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
     }
-    await Promise.all(sides.map((side) => side.when().subscribed()));
+    await Promise.all([...producers, ...consumers].map((side) => side.when().subscribed()));
+  },
+  /** Sends small datums to the streams in turn. */
+  async send(count = 0) {
+    for (let sent = 0; sent < count; sent++)
+      await (producers[sent % producers.length] as Producer<Datum>).send(payloads['75B'].create(sent));
+  },
+  /** Resolves when this number of further datums has arrived. */
+  async receive(count = 0) {
+    for (const consumer of consumers.splice(0)) void read(consumer);
+    await arrivals.next(count);
   },
 });
+
+async function read(consumer: Consumer<Datum>): Promise<void> {
+  for await (const batch of consumer.batches()) arrivals.arrived(batch.length);
+}

@@ -5,6 +5,8 @@ import { type Result, resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
 
 const STREAMS = [100, 1_000, 3_000];
+/** Number of datums for the rate, over all streams. As many are sent before, as a warm-up. */
+const DATUMS = 500_000;
 
 const nameOf = (streams: number): string => `streams/growth-streams-${streams}`;
 
@@ -14,6 +16,7 @@ export const manyGrowth: Growth = {
   columns: [
     { title: 'ms until all are subscribed', nameOf },
     { title: 'µs of CPU per stream, both nodes', nameOf: (streams) => `${nameOf(streams)}-cpu` },
+    { title: 'datums/s over all', nameOf: (streams) => `${nameOf(streams)}-rate` },
   ],
 };
 
@@ -24,9 +27,10 @@ export const manyNames: readonly string[] = STREAMS.flatMap((streams) =>
 interface Figures {
   readonly elapsedMs: number;
   readonly cpuMicros: number;
+  readonly perSecond: number;
 }
 
-/** Measures how long it takes until many new streams between two nodes are subscribed, compared with the smallest number. */
+/** Measures how long it takes until many new streams between two nodes are subscribed, and their rate, compared with the smallest number. */
 export async function measureMany(context: SuiteContext): Promise<Result[]> {
   const taken: Figures[][] = [];
   for (const streams of STREAMS) {
@@ -43,6 +47,10 @@ export async function measureMany(context: SuiteContext): Promise<Result[]> {
     return [
       resultOf({ ...about, name: nameOf(streams), unit: 'ms' }, beside('elapsedMs')),
       resultOf({ ...about, name: `${nameOf(streams)}-cpu`, unit: 'µs/stream' }, beside('cpuMicros')),
+      resultOf(
+        { peerName: about.peerName, name: `${nameOf(streams)}-rate`, unit: 'datums/s' },
+        beside('perSecond'),
+      ),
     ];
   });
 }
@@ -59,5 +67,12 @@ async function subscribeAll(streams: number): Promise<Figures> {
   const startedAt = performance.now();
   await Promise.all(nodes.map((node) => node.request('subscribe', streams)));
   const elapsedMs = performance.now() - startedAt;
-  return { elapsedMs, cpuMicros: (((await cpuSeconds()) - before) * 1_000_000) / streams };
+  const cpuMicros = (((await cpuSeconds()) - before) * 1_000_000) / streams;
+  const rate = async (): Promise<number> => {
+    const sentAt = performance.now();
+    await Promise.all([consumer.request('receive', DATUMS), producer.request('send', DATUMS)]);
+    return (DATUMS * 1_000) / (performance.now() - sentAt);
+  };
+  await rate();
+  return { elapsedMs, cpuMicros, perSecond: await rate() };
 }

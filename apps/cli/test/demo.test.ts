@@ -17,7 +17,7 @@ describe('mosaik demo', () => {
     await running.until('stdout', 'skipped line 1');
     await running.until('stdout', ' in term ');
     running.interrupt();
-    expect(await running.code).toBe(0);
+    expect(await running.code, running.stdout).toBe(0);
     expect(running.stdout).toMatch(/orders lost +0\n.*orders duplicated +0\n/);
     // No process was killed, and none joined late.
     expect(running.stdout).toMatch(

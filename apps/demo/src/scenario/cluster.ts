@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -12,6 +12,9 @@ import { type Journal, openJournal } from '../journal.ts';
 import { ALL_PROCESSES, BEACON, type DemoProcess, TRADERS } from './processes.ts';
 
 const LOOPBACK = '/ip4/127.0.0.1/tcp';
+/** Below the ports that operating systems assign. Otherwise a process that starts before the beacon could get its port. */
+const BEACON_PORTS = { first: 10_000, end: 20_000 } as const;
+const PORT_ATTEMPTS = 20;
 
 /** Name of the runner's own journal. */
 export const RUNNER_JOURNAL = 'runner.ndjson';
@@ -168,12 +171,16 @@ export class Cluster implements AsyncDisposable {
 
 /** Returns a port that is free at the moment. */
 async function freePort(): Promise<number> {
-  const server = createServer();
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  await once(server, 'close');
-  if (address === null || typeof address === 'string') throw new Error('there is no port');
-  return address.port;
+  for (let attempt = 1; ; attempt++) {
+    const port = randomInt(BEACON_PORTS.first, BEACON_PORTS.end);
+    const server = createServer().listen(port, '127.0.0.1');
+    try {
+      await once(server, 'listening');
+    } catch (error) {
+      if (attempt === PORT_ATTEMPTS) throw error;
+      continue;
+    }
+    await once(server.close(), 'close');
+    return port;
+  }
 }

@@ -70,8 +70,10 @@ class Swarm {
       await this.#world.sleep(4_000 * this.#runtime.random());
       await this.#disturb();
     }
-    this.#isOver = true;
     this.#world.faults.clear();
+    // A few faults can be over before any job was acknowledged.
+    await this.#world.until(() => this.#added.size > 3, { withinMs: 120_000 });
+    this.#isOver = true;
     await producer;
     await this.#world.until(() => this.#isWhole(), { withinMs: 120_000 });
     await this.#check();

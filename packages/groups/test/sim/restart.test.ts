@@ -130,23 +130,29 @@ describe('a member whose files were replaced by an earlier copy', () => {
     }));
 });
 
+/** Two members commit two commands. One is restored from an older copy, and the other crashes and returns last. */
+async function returnAfterLoss(world: World, crashAfterMs: number): Promise<{ back: Node; others: Node[] }> {
+  const { nodes, disks, restart } = await idleGroup(world);
+  const [complete, restored, behind] = nodes as [Node, Node, Node];
+  behind.host.crash({ mode: 'kill' });
+  await world.sleep(1_000);
+  const before = disks[1]!.copy();
+  await complete.group.execute({ put: 'colour', value: 8 });
+  await complete.group.execute({ put: 'size', value: 9 });
+  if (crashAfterMs > 0) await world.sleep(crashAfterMs);
+  complete.host.crash({ mode: 'kill' });
+  // These two cannot know that one of them had more entries.
+  const others = [await restart(restored, (disk) => disk.restore(before)), await restart(behind)];
+  expect(await colourOf(others[0]!, 'strong')).toBe(7);
+  const back = await restart(complete);
+  await back.group.when().reverted();
+  return { back, others };
+}
+
 describe('a member that returns after the others have lost acknowledged commands', () => {
   it('reports these commands and joins again', () =>
     inWorld({ seed: 10 }, async (world) => {
-      const { nodes, disks, restart } = await idleGroup(world);
-      const [complete, restored, behind] = nodes as [Node, Node, Node];
-      behind.host.crash({ mode: 'kill' });
-      await world.sleep(1_000);
-      const before = disks[1]!.copy();
-      await complete.group.execute({ put: 'colour', value: 8 });
-      await complete.group.execute({ put: 'size', value: 9 });
-      await world.sleep(1_000);
-      complete.host.crash({ mode: 'kill' });
-      // These two cannot know that one of them had more entries.
-      const others = [await restart(restored, (disk) => disk.restore(before)), await restart(behind)];
-      expect(await colourOf(others[0]!, 'strong')).toBe(7);
-      const back = await restart(complete);
-      await back.group.when().reverted();
+      const { back, others } = await returnAfterLoss(world, 1_000);
       const commands = [
         { put: 'colour', value: 8 },
         { put: 'size', value: 9 },
@@ -163,18 +169,7 @@ describe('a member that returns after the others have lost acknowledged commands
     inWorld({ seed: 10 }, async (world) => {
       const alerts: string[] = [];
       using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
-      const { nodes, disks, restart } = await idleGroup(world);
-      const [complete, restored, behind] = nodes as [Node, Node, Node];
-      behind.host.crash({ mode: 'kill' });
-      await world.sleep(1_000);
-      const before = disks[1]!.copy();
-      await complete.group.execute({ put: 'colour', value: 8 });
-      await complete.group.execute({ put: 'size', value: 9 });
-      complete.host.crash({ mode: 'kill' });
-      const others = [await restart(restored, (disk) => disk.restore(before)), await restart(behind)];
-      expect(await colourOf(others[0]!, 'strong')).toBe(7);
-      const back = await restart(complete);
-      await back.group.when().reverted();
+      const { back } = await returnAfterLoss(world, 0);
       expect(back.group.why().text).toMatch(/lost [01] to 2 acknowledged commands/);
       expect(alerts).toContainEqual(expect.stringMatching(/[01] to 2 acknowledged commands were discarded/));
     }));

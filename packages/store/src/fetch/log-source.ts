@@ -17,7 +17,7 @@ const PACE_MS = 2_000;
 /** Factor by which a mirror must be faster than the log grows. */
 const PACE_FACTOR = 2;
 
-type Following = Plan & { readonly kind: 'follow' };
+type FollowPlan = Plan & { readonly kind: 'follow' };
 
 /**
  * Delivers one log to a sink: first the retained data, from any replica, then live data. Recovers from all failures.
@@ -31,6 +31,7 @@ export class LogSource {
   #position: Sequence;
   #lastMs: number | undefined;
   #isCaughtUp = false;
+  /** Whether the replica with the most data has nothing further. */
   #hasReachedEnd = false;
   #isOver = false;
   #hasStarted = false;
@@ -207,7 +208,7 @@ export class LogSource {
     }
   }
 
-  async #follow(plan: Following, signal: AbortSignal): Promise<void> {
+  async #follow(plan: FollowPlan, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     const { reach, identity, replicas } = this.#options;
     const { peer } = plan;
@@ -274,7 +275,7 @@ export class LogSource {
   }
 
   /** Whether a replica has ended before the offset that it offered. */
-  #isShort({ peer, untilEnd }: Following): boolean {
+  #isShort({ peer, untilEnd }: FollowPlan): boolean {
     const { replicas, identity } = this.#options;
     const offered = replicas.offersOf(identity.producer, identity.log).find((offer) => offer.peer === peer);
     if (!untilEnd || offered === undefined) return false;
@@ -283,7 +284,7 @@ export class LogSource {
   }
 
   /** Handles a message. Returns true if the link should be closed. */
-  #take(piece: ReplicaMessage, plan: Following): Promise<boolean | undefined> | boolean | undefined {
+  #take(piece: ReplicaMessage, plan: FollowPlan): Promise<boolean | undefined> | boolean | undefined {
     this.#health.succeeded(plan.peer);
     switch (piece.type) {
       case 'block':
@@ -296,8 +297,8 @@ export class LogSource {
     }
   }
 
-  /** A replaced log is caught up after its final gap, because many readers stop there. It does not wait for other replicas to confirm the gap. */
-  async #reachEnd({ untilEnd }: Following): Promise<void> {
+  /** For a replaced log, the source reports the final gap first, because many readers stop at `caughtUp`. `#wait` reports `caughtUp` if the gap is delayed. */
+  async #reachEnd({ untilEnd }: FollowPlan): Promise<void> {
     const { replicas, identity } = this.#options;
     this.#hasReachedEnd = true;
     const { kind } = replicas.producerStateOf(identity.producer, identity.log);
@@ -332,13 +333,13 @@ export class LogSource {
   }
 
   /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */
-  #isBetter(now: Plan, present: Following): boolean {
+  #isBetter(now: Plan, present: FollowPlan): boolean {
     // The mirror may have reached its end. What follows there is lost, or only the producer has it.
     if (now.kind === 'gap' || now.kind === 'over') return true;
     return now.kind === 'follow' && now.peer !== present.peer && now.isLast;
   }
 
-  #failed(plan: Following, error: Error): void {
+  #failed(plan: FollowPlan, error: Error): void {
     const { replicas, identity } = this.#options;
     if (isTooMany(error)) {
       this.#overloaded(plan.peer, error);

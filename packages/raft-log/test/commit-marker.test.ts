@@ -1,4 +1,4 @@
-import fs, { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +13,11 @@ function createDatabase(): string {
   const path = join(folder, 'log.db');
   writeFileSync(path, '');
   return path;
+}
+
+function replace(path: string): void {
+  copyFileSync(path, `${path}.copy`);
+  renameSync(`${path}.copy`, path);
 }
 
 /** Runs `action` while writes fail with the code of a system error. */
@@ -44,6 +49,33 @@ describe('a commit marker', () => {
     const marker = new CommitMarker(createDatabase(), content);
     onTestFinished(() => marker.close());
     expect(() => withFailingWrites('EIO', () => marker.write(2))).toThrow('EIO');
+  });
+
+  it.each([
+    ['its database is deleted', (path: string) => rmSync(path)],
+    ['it is deleted', (path: string) => rmSync(`${path}-mark`)],
+    ['it and its database are replaced', (path: string) => [path, `${path}-mark`].forEach(replace)],
+  ])('fails after %s', (_, change) => {
+    const path = createDatabase();
+    const marker = new CommitMarker(path, content);
+    onTestFinished(() => marker.close());
+    marker.write(2);
+    change(path);
+    const failure = { kind: 'io', detail: expect.stringContaining('the file was deleted') };
+    expect(() => marker.write(3)).toThrow(expect.objectContaining({ failure }));
+  });
+
+  it('does not read its own status for each write, which would slow down the next fsync', () => {
+    const marker = new CommitMarker(createDatabase(), content);
+    const spy = vi.spyOn(fs, 'fstatSync');
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+      marker.close();
+    });
+    marker.write(2);
+    expect(spy).not.toHaveBeenCalled();
   });
 
   it('is not created on a full disk', () => {

@@ -96,6 +96,8 @@ export class CommitMarker {
   readonly #path: string;
   readonly #file: number;
   readonly #content: Omit<CommitMarkerContent, 'sequence'>;
+  /** Number of the database's file at the previous write. */
+  #inode: bigint | undefined;
 
   /** Opens the marker, or durably creates it. `onMade` is called when a new file exists and is still empty. */
   constructor(path: string, content: CommitMarkerContent, onMade: () => void = () => {}) {
@@ -132,7 +134,7 @@ export class CommitMarker {
   }
 
   #write(sequence: number): void {
-    if (!existsSync(this.#path) || fstatSync(this.#file).nlink === 0)
+    if (this.#isDeleted())
       throw new FailureError({
         kind: 'io',
         detail: 'the file was deleted or moved while this process was using it',
@@ -140,6 +142,20 @@ export class CommitMarker {
     const bytes = encodeMark({ ...this.#content, sequence });
     // Without the length, Bun ignores the position and appends.
     writeSync(this.#file, bytes, 0, bytes.length, 0);
+  }
+
+  /**
+   * Avoids reading the status of the marker. Since Linux 6.13, that gives the next write to the marker an exact time, and thereby a new time
+   * to the write-ahead log. Each fsync would then also commit the journal of the file system, which takes two to three times as long.
+   */
+  #isDeleted(): boolean {
+    const database = statSync(this.#path, { bigint: true, throwIfNoEntry: false });
+    if (database === undefined || !existsSync(markerPath(this.#path))) return true;
+    if (database.ino === this.#inode) return false;
+    // Both files may have been replaced, but some file systems also change the numbers of files.
+    if (fstatSync(this.#file).nlink === 0) return true;
+    this.#inode = database.ino;
+    return false;
   }
 
   close(): void {

@@ -43,11 +43,17 @@ export interface Reverted<Command = unknown> {
   readonly where: string | undefined;
 }
 
+interface UnreadReport {
+  readonly report: Reverted;
+  /** Monotonic time since which reports are unread. */
+  readonly sinceMs: number;
+}
+
 /** The reports of a member, and whether they have been read. */
 export class Reversions {
   readonly #member: MemberContext;
   readonly #reports: Reverted[] = [];
-  #unreadSinceMs: number | undefined;
+  #unread: UnreadReport | undefined;
 
   constructor(member: MemberContext) {
     this.#member = member;
@@ -57,11 +63,9 @@ export class Reversions {
     return this.#reports.length;
   }
 
-  /** The newest report and the monotonic time since which reports are unread. Undefined if all were read. */
-  get unread(): { readonly report: Reverted; readonly sinceMs: number } | undefined {
-    const report = this.#reports.at(-1);
-    const sinceMs = this.#unreadSinceMs;
-    return report === undefined || sinceMs === undefined ? undefined : { report, sinceMs };
+  /** The newest report with lost commands. Undefined if all of these were read. */
+  get unread(): UnreadReport | undefined {
+    return this.#unread;
   }
 
   /** Adds a report on a discarded lineage. */
@@ -69,10 +73,10 @@ export class Reversions {
     const { label, runtime } = this.#member;
     const report = reportOf(lineage, own);
     this.#reports.push(report);
-    this.#unreadSinceMs ??= runtime.now();
     if (report.commands.length === 0 && report.upTo === 0) return;
+    this.#unread = { report, sinceMs: this.#unread?.sinceMs ?? runtime.now() };
     log.alert(
-      '%s: %s acknowledged commands were discarded, because the other members have another log. A collection writes its entries again if it can. For other groups, reverted() lists the commands',
+      '%s: %s acknowledged commands were discarded, because the other members have another log. A collection that was in use writes its entries again if it can. After a restart, and for queues, repeat the writes yourself. For other groups, reverted() lists the commands',
       label,
       describeCount(report),
     );
@@ -80,7 +84,7 @@ export class Reversions {
 
   /** Returns all reports, the newest last, and marks them as read. */
   read(): readonly Reverted[] {
-    this.#unreadSinceMs = undefined;
+    this.#unread = undefined;
     return [...this.#reports];
   }
 }

@@ -107,6 +107,19 @@ describe('a group that has lost a majority of its logs', () => {
         ]);
     }));
 
+  it('gives the status ok to a former member that has lost no command', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { disks, nodes, start } = await startThree(world);
+      await world.sleep(1_000);
+      for (const { host } of nodes) host.crash({ mode: 'kill' });
+      for (const { host } of nodes) host.restart();
+      const survivor = await start(0, await recover(world, disks[0] as Disk));
+      const back = await Promise.all([1, 2].map((index) => start(index, simulated(disks[index] as Disk))));
+      await world.until(() => isFormed([survivor, ...back], 3), { withinMs: 30_000 });
+      expect(back.map(({ group }) => group.why().code)).toEqual(['ok', 'ok']);
+      for (const { group } of back) expect(group.reverted()).toMatchObject([{ commands: [], upTo: 0 }]);
+    }));
+
   it('reports no commands of a former member as lost that the survivor has in its snapshot', () =>
     inWorld({ seed: 2 }, async (world) => {
       const { disks, nodes, start } = await startThree(world, { snapshotEvery: 50, retainEntries: 0 });

@@ -4,7 +4,7 @@ import type { LogIdentity } from './log/log-storage.ts';
 
 /** Explains that a log differs from what readers have received of it. */
 export const OLD_COPY =
-  'The producer runs with an old copy of its files, or a second process has used a copy. Stop the one with the copy, and start it without these files. Keep them, because only they may have its newest data';
+  'The producer runs with an old copy of its files, or a second process has used a copy. Stop the one with the copy, and keep its files, because only they may have its newest data. Then follow "Repair a stream" in the deployment guide';
 
 /** The producer has not reached the requested offset, or its log lacks data that was already read. */
 export class OffsetAheadError extends MosaikError {

@@ -184,6 +184,12 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: 'libp2p only counts inbound connections with its rate limiter',
   },
+  {
+    module: '@libp2p/utils/dist/src/queue/index.js',
+    names: ['onEmpty', 'onSizeLessThan', 'onIdle', 'toGenerator'],
+    onlyInBrowsers: true,
+    reason: 'libp2p only adds jobs to its queues',
+  },
   { module: 'libp2p/dist/src/peer-routing.js', names: ['findPeer', 'getClosestPeers'], reason: NO_ROUTERS },
   { module: 'libp2p/dist/src/random-walk.js', names: ['walk', 'startWalk'], reason: NO_ROUTERS },
 ];

@@ -16,7 +16,7 @@ import {
 } from '@mosaik/transport';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import type { Bootstrap } from '../overlay/bootstrap.ts';
-import type { Holder, Holders, NetworkOrigin, ProcessTime } from './holders.ts';
+import { type Holder, type Holders, MISSING_DISK, type NetworkOrigin, type ProcessTime } from './holders.ts';
 import type { ClaimAnswer, ClaimReply, ClaimRequest, Inquiry } from './messages.ts';
 import type { Recorder } from './record.ts';
 
@@ -116,7 +116,16 @@ export class Arbiter {
     const [first] = bootstrap.others;
     if (first === undefined) return this.#origin();
     if (bootstrap.own !== undefined && bootstrap.own < first) return undefined;
-    return { address: first, peer: bootstrap.peerAt(first) };
+    return { address: first, peer: bootstrap.peerAt(first) ?? this.#bootstrapPeerWith(first) };
+  }
+
+  /** Returns the peer that lists an address, and has answered at another bootstrap address. A browser, for example, cannot dial TCP. */
+  #bootstrapPeerWith(address: Address): PeerId | undefined {
+    const { bootstrap, state } = this.#options;
+    const isSame = (listed: Address): boolean => withoutPeerId(listed) === withoutPeerId(address);
+    return bootstrap.others
+      .map((other) => bootstrap.peerAt(other))
+      .find((peer) => peer !== undefined && state.get(peer)?.entry.addresses.some(isSame));
   }
 
   /** Whether an address is one of the bootstrap addresses that the user has configured. */
@@ -127,7 +136,7 @@ export class Arbiter {
   /** Answers a request. Resolves after granted rights have been recorded. */
   async reply(claimant: PeerId, request: ClaimRequest): Promise<ClaimReply> {
     const { holders, recorder, bootstrap } = this.#options;
-    for (const key of request.returned) holders.disclaimed(key, claimant, request.atMs);
+    for (const key of request.returned) holders.disclaimed(key, claimant, request);
     // Another node may have become the arbiter, if it appeared behind a host name.
     if (bootstrap.hasNames) await bootstrap.refresh();
     const { incomplete } = bootstrap;
@@ -195,15 +204,14 @@ export class Arbiter {
   #decide(claimant: PeerId, inquiry: Inquiry, time: ProcessTime): ClaimAnswer {
     const { key, isReady, isDurable, ignoresAway } = inquiry;
     const { holders, state, transport, bootstrap, mayArbitrate, recorder } = this.#options;
-    holders.disclaimed(key, claimant, time.atMs);
+    holders.disclaimed(key, claimant, time);
     const others = holders.of(key).filter(({ peer }) => peer !== claimant);
     const present = others.filter(({ peer }) => state.get(peer) || peer === transport.local.peerId);
     // A peer whose right is not recorded has not received it yet.
     if (recorder.isFailing && present.some(({ isGranted }) => isGranted)) return this.#unrecorded();
     if (present.length > 0) return { kind: 'held', by: present.map(({ peer }) => peer) };
     const isBlocked = others.length > 0 && !(isReady && ignoresAway);
-    if (isBlocked) for (const holder of others) this.#check(holder);
-    if (isBlocked) return { kind: 'away', by: others.map(({ peer }) => peer) };
+    if (isBlocked) return this.#away(others);
     if (!mayArbitrate && !ignoresAway && bootstrap.others.length === 0) return { kind: 'undecided' };
     if (!isReady) return { kind: 'free' };
     if (!this.#isNew(inquiry)) return this.#unconfirmed();
@@ -212,6 +220,11 @@ export class Arbiter {
     holders.grant(key, { peer: claimant, addresses, isDurable }, time);
     log('%s is granted to %s', shortId(key), shortId(claimant));
     return { kind: 'granted' };
+  }
+
+  #away(holders: readonly Holder[]): ClaimAnswer {
+    for (const holder of holders) this.#check(holder);
+    return { kind: 'away', by: holders.map(({ peer }) => peer).filter((peer) => peer !== MISSING_DISK) };
   }
 
   /** Whether no unknown node can have something that no known node has. */

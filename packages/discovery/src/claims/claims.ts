@@ -16,7 +16,7 @@ export type ClaimState =
   | { readonly kind: 'unconfirmed' }
   /** The peers in `by` have it. */
   | { readonly kind: 'held'; readonly by: readonly PeerId[] }
-  /** The peers in `by` have it, or may have it, but they cannot be reached. */
+  /** The peers in `by` have it, or may have it, but they cannot be reached. `by` is empty if all of them have restarted without their disks. */
   | { readonly kind: 'away'; readonly by: readonly PeerId[] }
   /** The arbiter cannot be reached at `address`. */
   | { readonly kind: 'unreachable'; readonly address: Address }

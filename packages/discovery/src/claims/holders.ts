@@ -13,6 +13,12 @@ const PEER_KEYS_KEPT = 14_000;
 /** Maximum number of keys of all peers. Beyond it, those peers are removed that have most, until an eighth is free. */
 const KEYS_MAX = 1_000_000;
 
+/**
+ * Holder of what a peer had on disk and lacks after a restart. The disk may only be unmounted, or the program may have started in another
+ * folder, so the data can return.
+ */
+export const MISSING_DISK = '0'.repeat(64) as PeerId;
+
 /** What one peer has of one key. */
 interface HeldClaim {
   readonly isDurable: boolean;
@@ -184,9 +190,12 @@ export class Holders {
   }
 
   /** Handles a peer's statement that it does not have something, as of a time of its own clock. */
-  disclaimed(key: UniqueId, peer: PeerId, atMs: number): void {
+  disclaimed(key: UniqueId, peer: PeerId, { process, atMs }: ProcessTime): void {
     const holding = this.#peers.get(peer)?.keys.get(prefixOf(key));
-    if (holding !== undefined && holding.atMs <= atMs) this.delete(key, peer);
+    if (holding === undefined || holding.atMs > atMs) return;
+    this.delete(key, peer);
+    if (holding.isDurable && !holding.isGranted && holding.process !== process)
+      this.#set(MISSING_DISK, prefixOf(key), holding, []);
   }
 
   /** Handles the proven end of a peer's process. Only what it has on disk is kept. */

@@ -42,6 +42,11 @@ export function diagnoseClaim({
         remedy: 'wait, or check the network between the two and the rules for members',
       };
     case 'away':
+      if (claim.by.length === 0)
+        return {
+          text: 'the group existed on disk, and its members have restarted with empty logs',
+          remedy: `check the path of the log, and that its disk is mounted; only if the data is permanently lost, ${forgetting(group)}`,
+        };
       return {
         text: `the group exists at ${names(claim.by)}, which does not answer`,
         remedy: `start it again; only if its data is permanently lost, ${forgetting(group)}`,

@@ -139,7 +139,9 @@ export class LineageResolution {
     // Gives up the claim, because another member may be able to found the group in the meantime.
     if (claim.state.kind === 'granted' && !isReady) claim.giveUp();
     claim.seek(isReady, isNew);
-    if (claim.state.kind === 'unconfirmed') this.#reportUnconfirmed();
+    const { state } = claim;
+    if (state.kind === 'unconfirmed' || (state.kind === 'away' && state.by.length === 0))
+      this.#reportUnconfirmed();
   }
 
   /** Prints once that the group waits for a decision of the operator. */

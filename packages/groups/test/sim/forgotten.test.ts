@@ -1,8 +1,9 @@
 import { setLogSink, shortId } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
-import { createDisk, type Disk } from '@mosaik/testing';
+import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { forgetGroup } from '../../src/founding/forget.ts';
+import type { ConsensusOptions } from '../../src/options.ts';
 import { inWorld, startBase } from '../support/world.ts';
 import { isFormed, startNode } from './cluster.ts';
 
@@ -32,6 +33,52 @@ describe('a group in memory whose only member disappears without an answer', () 
         message: expect.stringContaining(`it still has members, such as ${shortId(next.peer)}`),
       });
       await next.group.execute({ put: 'x', value: 3 });
+    }));
+});
+
+describe('the only member of a group on disk that restarts with its key and an empty log', () => {
+  async function restartEmpty(world: World, consensus: ConsensusOptions) {
+    const { discovery } = await startBase(world.host('arbiter'), [], { isNewNetwork: true });
+    const disk = createDisk(world.host('only'), { runtime: world.runtime });
+    const start = (name: string) =>
+      startNode(world, 'only', {
+        bootstrap: ['sim://arbiter'],
+        secretKey: 'only',
+        storage: simulated(disk, { name }),
+        consensus,
+      });
+    const first = await start('right');
+    await first.group.execute({ put: 'x', value: 1 });
+    await world.sleep(1_000);
+    await first.close();
+    const empty = await start('wrong');
+    expect(empty.peer).toBe(first.peer);
+    await world.sleep(60_000);
+    expect(empty.group.why()).toMatchObject({
+      code: 'founding',
+      text: expect.stringContaining('the group existed on disk'),
+      remedy: expect.stringContaining('check the path of the log'),
+    });
+    return { discovery, start, empty };
+  }
+
+  it.each([{}, { founders: 1 }])('prints an alert, and continues with its former log (%o)', (consensus) =>
+    inWorld({ seed: 5 }, async (world) => {
+      const alerts: string[] = [];
+      using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+      const { start, empty } = await restartEmpty(world, consensus);
+      expect(alerts).toEqual([expect.stringContaining('the group existed on disk')]);
+      await empty.close();
+      const { group } = await start('right');
+      expect((await group.query({ get: 'x' }, 'strong')).result.entries[0]?.value).toBe(1);
+    }),
+  );
+
+  it('founds the group again after forgetGroup', () =>
+    inWorld({ seed: 6 }, async (world) => {
+      const { discovery, empty } = await restartEmpty(world, {});
+      expect(await forgetGroup({ discovery, group: empty.group.id })).toEqual([]);
+      await empty.group.execute({ put: 'x', value: 2 });
     }));
 });
 

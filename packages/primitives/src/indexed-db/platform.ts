@@ -36,6 +36,8 @@ export interface PlatformDatabase {
     mode: 'readonly' | 'readwrite',
     options?: { readonly durability: 'strict' },
   ): DatabaseTransaction;
+  addEventListener(type: 'close', listener: () => void): void;
+  removeEventListener(type: 'close', listener: () => void): void;
   close(): void;
 }
 

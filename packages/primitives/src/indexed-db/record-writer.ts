@@ -36,18 +36,21 @@ export class RecordWriter {
   }
 }
 
-function commit(database: PlatformDatabase, changes: readonly RecordChanges[]): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const transaction = begin(database, 'readwrite');
-    transaction.oncomplete = () => resolve();
-    transaction.onabort = () => reject(DatabaseError.of(transaction.error));
-    const records = transaction.objectStore(RECORDS);
-    for (const { remove = [], put = [] } of changes) {
-      for (const range of remove) records.delete(platform.IDBKeyRange.bound(...range));
-      for (const [key, value] of put) records.put(value, key);
-    }
-    transaction.commit();
-  });
+async function commit(database: PlatformDatabase, changes: readonly RecordChanges[]): Promise<void> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const transaction = begin(database, 'readwrite');
+  const fail = (): void => reject(DatabaseError.of(transaction.error));
+  transaction.oncomplete = () => resolve();
+  transaction.onabort = fail;
+  const records = transaction.objectStore(RECORDS);
+  for (const { remove = [], put = [] } of changes) {
+    for (const range of remove) records.delete(platform.IDBKeyRange.bound(...range));
+    for (const [key, value] of put) records.put(value, key);
+  }
+  transaction.commit();
+  // Chromium may never end a committed transaction if the user deletes the data of the page.
+  database.addEventListener('close', fail);
+  await promise.finally(() => database.removeEventListener('close', fail));
 }
 
 /** Returns the same bytes without the rest of their buffer. IndexedDB would store the whole buffer of a view. */

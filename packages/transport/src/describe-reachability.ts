@@ -33,7 +33,7 @@ const OBSTACLES: Readonly<Record<DirectObstacle, string>> = {
   firewall:
     'a firewall blocks direct connections (allow outgoing TCP connections to all ports on both sides, or open the port of one of the nodes)',
   webRtc:
-    'the tabs have not reached each other by WebRTC (if they are in different networks, set the option transport.iceServers)',
+    'the tabs have not reached each other by WebRTC (if they are in different networks, set the option transport.iceServers, or check its servers and passwords)',
 };
 
 function describeBlocked({ blocked = new Map() }: Reachability): readonly string[] {

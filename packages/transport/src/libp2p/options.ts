@@ -154,13 +154,19 @@ export function relayLimitsOf({
   return limits;
 }
 
-/** @throws {InvalidArgumentError} when an address does not belong to a STUN or TURN server. */
+/** @throws {InvalidArgumentError} when an address does not belong to a STUN or TURN server, or a TURN server has no password. */
 export function iceServersOf({
   iceServers = [],
 }: Pick<Libp2pTransportOptions, 'iceServers'>): readonly IceServer[] {
-  const wrong = iceServers.flatMap(({ urls }) => urls).find((url) => !/^(stun|turn)s?:[^/]/.test(url));
-  if (wrong === undefined) return iceServers;
-  throw new InvalidArgumentError('iceServers', 'must have URLs such as stun:stun.example.org', wrong);
+  for (const { urls, username, credential } of iceServers)
+    for (const url of [urls].flat()) {
+      if (!/^(stun|turn)s?:[^/]/.test(url))
+        throw new InvalidArgumentError('iceServers', "must contain objects like { urls: 'stun:host' }", url);
+      // A browser would refuse all WebRTC connections.
+      if (url.startsWith('turn') && !(username && credential))
+        throw new InvalidArgumentError('iceServers', 'must have a username and credential for TURN', url);
+    }
+  return iceServers;
 }
 
 function requirePortForwarder({ portForwarder }: Pick<Libp2pTransportOptions, 'portForwarder'>): void {

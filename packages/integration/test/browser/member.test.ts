@@ -19,6 +19,15 @@ function webSocketsOf(addresses: readonly string[]): readonly string[] {
   return addresses.filter((address) => address.includes('/ws'));
 }
 
+/** Starts a node whose TCP address is smaller than that of its WebSocket. The system chooses both ports. */
+async function startWithTcpFirst(): Promise<Network> {
+  for (;;) {
+    const node = await Network.create('kiosk', { listen: LISTEN });
+    if (webSocketsOf(node.local.addresses.value.toSorted().slice(0, 1)).length === 0) return node;
+    await node.close();
+  }
+}
+
 // Debian's package `chromium` is sufficient.
 describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE_MS }, () => {
   let scripts: Awaited<ReturnType<typeof bundlePages>>;
@@ -131,6 +140,14 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     await notes.set('welcome', 'Bonjour');
   });
 
+  it('founds a group if it may vote, although it cannot dial the smallest address of the arbiter', async () => {
+    await using pages = await hostPages(scripts, '');
+    await using arbiter = await startWithTcpFirst();
+    const tab = await pages.open('member');
+    await tab.evaluate((bootstrap) => page.join('kiosk', { bootstrap }), arbiter.local.addresses.value);
+    expect(await tab.evaluate(() => page.foundMap())).toBe(1);
+  });
+
   it('continues stored streams and group logs when it is loaded again, and refuses them in a second tab', async () => {
     await using pages = await hostPages(
       scripts,
@@ -140,6 +157,10 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     await visits.getByText('1 visits').waitFor({ timeout: DEADLINE_MS });
     await visits.reload();
     await visits.getByText('2 visits').waitFor({ timeout: DEADLINE_MS });
+    const duplicate = await pages.open('visits');
+    await expect
+      .poll(async () => (await duplicate.pageErrors()).join(), { timeout: DEADLINE_MS })
+      .toContain('the secret key "default" is in use by this or another tab');
 
     const [first, second] = await Promise.all([pages.open('member'), pages.open('member')]);
     expect(await first.evaluate(() => page.addStoredAddress())).toBe(1);

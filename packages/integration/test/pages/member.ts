@@ -1,6 +1,6 @@
 // A page that joins a network. The tests call its functions.
 
-import { type Cursor, Network, type NetworkOptions, stream } from 'mosaik';
+import { type Cursor, map, Network, type NetworkOptions, stream } from 'mosaik';
 import { indexedDb } from 'mosaik/indexed-db';
 import { groupId, type PeerId, systemRuntime } from 'mosaik/primitives';
 
@@ -48,6 +48,13 @@ const page = {
     await using consumer = node.streams.consumer(Blocks);
     for (let received = 0; received < count; received++) await consumer.receive();
     return node.transport.connections.value.get(from)?.relay;
+  },
+
+  /** Creates a map as its only voter, and returns its size after a write. */
+  async foundMap(): Promise<number> {
+    const notes = await node.collections.open(map<string>('notes'), { consensus: { mayVote: true } });
+    await notes.set('welcome', 'Hello');
+    return notes.size;
   },
 
   breakWebRtc(): void {

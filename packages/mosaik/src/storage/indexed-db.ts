@@ -5,6 +5,7 @@ import { type AnyStorage, combineStorage } from './any-storage.ts';
 
 export type { IndexedDbOptions } from '@mosaik/groups/indexed-db';
 export type { AnyStorage } from './any-storage.ts';
+export { StoredKeyError, storedSecretKey } from './stored-key.ts';
 
 /**
  * Keeps data in the browser, in the IndexedDB database `name`. Each group, collection and queue needs a name of its own. All retained streams

@@ -144,7 +144,9 @@ describe.skipIf(CHROMIUM === undefined)('a browser tab', { timeout: 2 * DEADLINE
     await using pages = await hostPages(scripts, '');
     await using arbiter = await startWithTcpFirst();
     const tab = await pages.open('member');
-    await tab.evaluate((bootstrap) => page.join('kiosk', { bootstrap }), arbiter.local.addresses.value);
+    // As in an invite. With a peer id, any connection to that peer would count for an address.
+    const addresses = arbiter.local.addresses.value.map((address) => address.replace(/\/p2p\/.*/, ''));
+    await tab.evaluate((bootstrap) => page.join('kiosk', { bootstrap }), addresses);
     expect(await tab.evaluate(() => page.foundMap())).toBe(1);
   });
 

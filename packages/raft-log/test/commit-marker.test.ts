@@ -65,6 +65,19 @@ describe('a commit marker', () => {
     expect(() => marker.write(3)).toThrow(expect.objectContaining({ failure }));
   });
 
+  it('fails after its files were moved, replaced by copies, and deleted later', () => {
+    const path = createDatabase();
+    const marker = new CommitMarker(path, content);
+    onTestFinished(() => marker.close());
+    for (const file of [path, `${path}-mark`]) {
+      renameSync(file, `${file}.moved`);
+      copyFileSync(`${file}.moved`, file);
+    }
+    marker.write(2);
+    rmSync(`${path}-mark.moved`);
+    expect(() => marker.write(3)).toThrow(expect.objectContaining({ failure: expect.anything() }));
+  });
+
   it('does not read its own status for each write, which would slow down the next fsync', () => {
     const marker = new CommitMarker(createDatabase(), content);
     const spy = vi.spyOn(fs, 'fstatSync');

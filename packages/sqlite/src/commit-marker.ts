@@ -96,7 +96,7 @@ export class CommitMarker {
   readonly #path: string;
   readonly #file: number;
   readonly #content: Omit<CommitMarkerContent, 'sequence'>;
-  /** Number of the database's file at the previous write. */
+  /** Number of the database's file at the first write. */
   #inode: bigint | undefined;
 
   /** Opens the marker, or durably creates it. `onMade` is called when a new file exists and is still empty. */
@@ -151,11 +151,9 @@ export class CommitMarker {
   #isDeleted(): boolean {
     const database = statSync(this.#path, { bigint: true, throwIfNoEntry: false });
     if (database === undefined || !existsSync(markerPath(this.#path))) return true;
-    if (database.ino === this.#inode) return false;
+    this.#inode ??= database.ino;
     // Both files may have been replaced, but some file systems also change the numbers of files.
-    if (fstatSync(this.#file).nlink === 0) return true;
-    this.#inode = database.ino;
-    return false;
+    return database.ino !== this.#inode && fstatSync(this.#file).nlink === 0;
   }
 
   close(): void {

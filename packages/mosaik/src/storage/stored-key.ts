@@ -1,4 +1,4 @@
-import { MosaikError, requireKnownOptions, systemRuntime } from '@mosaik/primitives';
+import { InvalidArgumentError, MosaikError, requireKnownOptions, systemRuntime } from '@mosaik/primitives';
 import {
   ALL_RECORDS,
   DatabaseError,
@@ -30,6 +30,7 @@ export class StoredKeyError extends MosaikError {
  * @throws {StoredKeyError} when another tab uses the key for longer than `waitMs`, or the browser cannot store it.
  */
 export async function storedSecretKey(name = 'default', options: IndexedDbOptions = {}): Promise<Uint8Array> {
+  if (typeof name !== 'string') throw new InvalidArgumentError('name', 'must be a string', typeof name);
   const { waitMs } = options;
   requireKnownOptions(options, { waitMs });
   let database: IndexedDatabase | undefined;

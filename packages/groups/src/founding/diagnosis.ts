@@ -45,7 +45,7 @@ export function diagnoseClaim({
       if (claim.by.length === 0)
         return {
           text: 'the group existed on disk, and its members have restarted with empty logs',
-          remedy: `check the path of the log, and that its disk is mounted; only if the data is permanently lost, ${forgetting(group)}`,
+          remedy: `check the storage and the path of the log, and that its disk is mounted; only if the data is permanently lost, ${forgetting(group)}`,
         };
       return {
         text: `the group exists at ${names(claim.by)}, which does not answer`,

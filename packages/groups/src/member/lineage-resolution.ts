@@ -51,6 +51,8 @@ export class LineageResolution {
   /** Monotonic time at which the member opened its log or joined its lineage, in ms. {@link UNESTABLISHED_WAIT_MS} counts from then. */
   #lineageSinceMs: number;
   #decision: FoundingDecision | undefined;
+  /** Whether a lineage has begun that this node does not list in its entry yet. */
+  #isUnannounced = false;
   #hasReportedDecision = false;
   /** Whether the lineage had commits when this member joined it. It is then none of the first voters. */
   #hasJoinedLate = false;
@@ -261,16 +263,30 @@ export class LineageResolution {
 
   #begin(incarnation: LogIncarnation, lineage: Lineage, voters: readonly MemberId[]): void {
     this.#lineageSinceMs = this.#runtime.now();
-    this.claim.keep();
+    this.#isUnannounced = true;
+    // A founder announces the group once it is stored. After an earlier crash, the arbiter would otherwise wait for a log that never existed.
+    if (voters.length === 0) this.#announce();
     this.#member.options.scope.spawn('begin history', async () => {
       try {
         await incarnation.begin(lineage, voters);
+        this.#announce();
       } catch (thrown) {
         this.#member.onFailed(toError(thrown));
         return;
       }
       this.#member.onStatusChanged();
     });
+  }
+
+  #announce(): void {
+    if (this.#isUnannounced) this.claim.keep();
+    this.#isUnannounced = false;
+  }
+
+  /** Ends the claim. A lineage that is being written may reach the disk, so the right to found the group is not returned. */
+  release(): void {
+    this.#announce();
+    this.claim[Symbol.dispose]();
   }
 
   #revert(incarnation: LogIncarnation, lost: Lineage, kept: Lineage): void {

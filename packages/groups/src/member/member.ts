@@ -140,7 +140,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   /** Releases the resources of a member that could not be started. */
   async release(): Promise<void> {
     this.bonds?.leave('the group was not joined');
-    this.lineages.claim[Symbol.dispose]();
+    this.lineages.release();
     await this.current?.close();
   }
 
@@ -307,7 +307,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.failure = error;
     this.standing.value = 'failed';
     this.bonds?.leave('the member has failed');
-    this.lineages.claim[Symbol.dispose]();
+    this.lineages.release();
     this.afterFailure?.();
     this.changed();
   }
@@ -332,7 +332,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (forGood && this.#leaving?.isReleased !== true) reportKeptVote(this);
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');
-    this.lineages.claim[Symbol.dispose]();
+    this.lineages.release();
     await this.replacement.idle();
     await closeUnlessStalled(this);
     this.changed();

@@ -1,4 +1,5 @@
 import { setLogSink, shortId } from '@mosaik/primitives';
+import type { Storage } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
@@ -57,7 +58,7 @@ describe('the only member of a group on disk that restarts with its key and an e
     expect(empty.group.why()).toMatchObject({
       code: 'founding',
       text: expect.stringContaining('the group existed on disk'),
-      remedy: expect.stringContaining('check the path of the log'),
+      remedy: expect.stringContaining('the path of the log'),
     });
     return { discovery, start, empty };
   }
@@ -79,6 +80,33 @@ describe('the only member of a group on disk that restarts with its key and an e
       const { discovery, empty } = await restartEmpty(world, {});
       expect(await forgetGroup({ discovery, group: empty.group.id })).toEqual([]);
       await empty.group.execute({ put: 'x', value: 2 });
+    }));
+});
+
+describe('a founder that crashes before it has stored the group', () => {
+  it('founds the group after a restart', () =>
+    inWorld({ seed: 7 }, async (world) => {
+      await startBase(world.host('arbiter'), []);
+      const storage = simulated(createDisk(world.host('only'), { runtime: world.runtime }));
+      const options = { bootstrap: ['sim://arbiter'], secretKey: 'only' };
+      let isWriting = false;
+      const open: Storage['open'] = async (opening) => {
+        const log = await storage.open(opening);
+        log.stageSnapshot = () => {
+          isWriting = true;
+          return new Promise(() => {});
+        };
+        return log;
+      };
+      const { description, durability } = storage;
+      const stalled = { ...storage, description, durability, open };
+      const { host } = await startNode(world, 'only', { ...options, storage: stalled });
+      await world.until(() => isWriting, { withinMs: 10_000 });
+      await world.sleep(500);
+      host.crash({ mode: 'kill' });
+      host.restart();
+      const { group } = await startNode(world, 'only', { ...options, storage });
+      await world.until(() => group.why().code === 'ok', { withinMs: 10_000 });
     }));
 });
 

@@ -73,7 +73,17 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/address-manager/index.js',
-    names: ['addObservedAddr', 'confirmObservedAddr', 'maybeUpgradeToIPMapping'],
+    names: ['addObservedAddr', 'confirmObservedAddr', 'removeObservedAddr', 'maybeUpgradeToIPMapping'],
+    reason: NO_AUTONAT,
+  },
+  {
+    module: 'libp2p/dist/src/address-manager/observed-addresses.js',
+    names: ['has', 'add', 'remove', 'confirm'],
+    reason: NO_AUTONAT,
+  },
+  {
+    module: 'libp2p/dist/src/address-manager/transport-addresses.js',
+    names: ['has', 'remove', 'confirm', 'unconfirm'],
     reason: NO_AUTONAT,
   },
   {

@@ -116,13 +116,13 @@ export class Arbiter {
     const [first] = bootstrap.others;
     if (first === undefined) return this.#origin();
     if (bootstrap.own !== undefined && bootstrap.own < first) return undefined;
-    return { address: first, peer: bootstrap.peerAt(first) ?? this.#bootstrapPeerWith(first) };
+    return { address: first, peer: bootstrap.peerAt(first) };
   }
 
-  /** Returns the peer that lists an address, and has answered at another bootstrap address. A browser, for example, cannot dial TCP. */
-  #bootstrapPeerWith(address: Address): PeerId | undefined {
+  /** Returns the peer that lists an address without a peer id, and has answered at another bootstrap address. */
+  bootstrapPeerWith(address: Address): PeerId | undefined {
     const { bootstrap, state } = this.#options;
-    const isSame = (listed: Address): boolean => withoutPeerId(listed) === withoutPeerId(address);
+    const isSame = (listed: Address): boolean => withoutPeerId(listed) === address;
     return bootstrap.others
       .map((other) => bootstrap.peerAt(other))
       .find((peer) => peer !== undefined && state.get(peer)?.entry.addresses.some(isSame));

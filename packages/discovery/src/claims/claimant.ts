@@ -171,7 +171,8 @@ export class Claimant {
   /** Follows redirects to the arbiter. If they lead in a circle, the node at the smallest address in the circle decides. */
   async #follow(request: ClaimRequest, signal: AbortSignal): Promise<FinalAnswer> {
     const path = new Map<Address, PeerId>();
-    let reply = await this.#options.arbiter.reply(this.#options.transport.local.peerId, request);
+    const { arbiter, transport } = this.#options;
+    let reply = await arbiter.reply(transport.local.peerId, request);
     /** The node that sent the redirect; undefined for this node. */
     let previousPeer: PeerId | undefined;
     while (reply.kind === 'redirect') {
@@ -179,8 +180,10 @@ export class Claimant {
       if (path.size > MAX_HOPS) return { kind: 'unreachable', address };
       try {
         const designated = designatedOf(path, address);
-        const peer = designated ?? (await this.#connect(reply, previousPeer, signal));
-        path.set(address, peer);
+        // A browser, for example, cannot dial TCP. Another node may list the same address, so this one must never be designated.
+        const listing = (previousPeer ?? reply.peer) ? undefined : arbiter.bootstrapPeerWith(address);
+        const peer = designated ?? listing ?? (await this.#connect(reply, previousPeer, signal));
+        if (listing === undefined) path.set(address, peer);
         previousPeer = peer;
         reply = await this.#request(peer, { ...request, isDesignated: designated !== undefined }, signal);
       } catch {

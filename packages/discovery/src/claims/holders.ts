@@ -14,8 +14,8 @@ const PEER_KEYS_KEPT = 14_000;
 const KEYS_MAX = 1_000_000;
 
 /**
- * Holder of what a peer had on disk and lacks after a restart. The disk may only be unmounted, or the program may have started in another
- * folder, so the data can return.
+ * Holder of what a peer had on disk and lacks after a restart, unless other peers still have it. The disk may only be unmounted, or the program may
+ * have started in another folder, so the data can return.
  */
 export const MISSING_DISK = '0'.repeat(64) as PeerId;
 
@@ -192,9 +192,11 @@ export class Holders {
   /** Handles a peer's statement that it does not have something, as of a time of its own clock. */
   disclaimed(key: UniqueId, peer: PeerId, { process, atMs }: ProcessTime): void {
     const holding = this.#peers.get(peer)?.keys.get(prefixOf(key));
-    if (holding === undefined || holding.atMs > atMs) return;
-    this.delete(key, peer);
-    if (holding.isDurable && !holding.isGranted && holding.process !== process)
+    if (holding === undefined) return;
+    // The clock of another process may be behind.
+    const isMissing = holding.isDurable && !holding.isGranted && holding.process !== process;
+    if (isMissing || holding.atMs <= atMs) this.delete(key, peer);
+    if (isMissing && !this.of(key).some((other) => other.isDurable || this.#isPresent(other.peer)))
       this.#set(MISSING_DISK, prefixOf(key), holding, []);
   }
 

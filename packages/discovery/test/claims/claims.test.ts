@@ -2,6 +2,7 @@ import type { PeerId } from '@mosaik/primitives';
 import { setLogSink, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
+import { Arbiter } from '../../src/claims/arbiter.ts';
 import { ANSWERS_PER_TURN } from '../../src/claims/claimant.ts';
 import type { Claim, ClaimOptions, ClaimRecord, ClaimState, DiscoveryOptions } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../sim/cluster.ts';
@@ -65,6 +66,19 @@ describe('many claims of one node', () => {
       for (const claim of claims) claim.seek(true);
       await world.until(() => claims.every(({ state }) => state.kind === 'granted'));
       expect(Math.max(...turns)).toBe(ANSWERS_PER_TURN);
+    }));
+});
+
+describe('a bootstrap node that also lists the address of an absent arbiter', () => {
+  it('grants nothing', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const bootstrap = ['a', 'b', 'c'];
+      const { peer } = await start(world, 'b', bootstrap);
+      await start(world, 'c', bootstrap);
+      const claimant = await start(world, 'claimant', bootstrap);
+      using _spy = vi.spyOn(Arbiter.prototype, 'bootstrapPeerWith').mockReturnValue(peer);
+      expect(await race(world, [claimant], 20_000)).toEqual([]);
+      expect(claimant.claim.state).toEqual({ kind: 'unreachable', address: 'sim://a' });
     }));
 });
 

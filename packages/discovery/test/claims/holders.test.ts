@@ -1,6 +1,6 @@
 import type { PeerId, UniqueId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { Holders } from '../../src/claims/holders.ts';
+import { Holders, MISSING_DISK } from '../../src/claims/holders.ts';
 import { Recorder } from '../../src/claims/record.ts';
 import { prefixesOf } from '../../src/entry/id-prefixes.ts';
 import type { PeerEntry } from '../../src/entry/peer-entry.ts';
@@ -25,6 +25,42 @@ function entryWith(
 function countOf(holders: Holders): number {
   return holders.describe(peerId('self')).peers.reduce((sum, [, , keys]) => sum + keys.length, 0);
 }
+
+describe('a peer that lacks what it had on its disk', () => {
+  const [first, second] = [peerId('first'), peerId('second')];
+  const key = keyOf(1);
+
+  function createHolders(...peers: readonly PeerId[]) {
+    const holders = new Holders(() => false);
+    const entries = peers.map((peer) => entryWith(peer, { from: 1, count: 1, update: 100 }));
+    for (const entry of entries) holders.announced(entry);
+    const peersOf = (): PeerId[] => holders.of(key).map(({ peer }) => peer);
+    return { holders, process: entries[0]?.process ?? 0, peersOf };
+  }
+
+  it.each([
+    ['later', 200],
+    ['behind', 50],
+  ])('leaves a missing disk if it has restarted with a clock that is %s', (_, atMs) => {
+    const { holders, process, peersOf } = createHolders(first);
+    holders.disclaimed(key, first, { process: process + 1, atMs });
+    expect(peersOf()).toEqual([MISSING_DISK]);
+  });
+
+  it('leaves a missing disk only if it is the last holder', () => {
+    const { holders, process, peersOf } = createHolders(first, second);
+    holders.disclaimed(key, first, { process: process + 1, atMs: 200 });
+    expect(peersOf()).toEqual([second]);
+    holders.disclaimed(key, second, { process: process + 1, atMs: 200 });
+    expect(peersOf()).toEqual([MISSING_DISK]);
+  });
+
+  it('leaves nothing if the same process has changed its storage', () => {
+    const { holders, process, peersOf } = createHolders(first);
+    holders.disclaimed(key, first, { process, atMs: 200 });
+    expect(peersOf()).toEqual([]);
+  });
+});
 
 describe('the record of what peers have', () => {
   it('has a limit for each peer, and keeps what the peer has announced last', () => {

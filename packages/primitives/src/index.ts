@@ -48,6 +48,7 @@ export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { keyBytes, keyText } from './key-text.ts';
 export * from './log.ts';
 export * from './memory.ts';
+export { budgetPerRuntime, type MemoryAccount, type MemoryBudget } from './memory-budget.ts';
 export * from './metrics.ts';
 export {
   type AllOptions,

@@ -1,4 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
+import { budgetPerRuntime, type MemoryAccount, type Runtime } from '@mosaik/primitives';
 import type { StateChange } from '../state/change.ts';
 import type { GroupState } from '../state/group-state.ts';
 import { LEASE_AGES } from '../state/lease.ts';
@@ -12,6 +12,8 @@ import { SubscriberScheduler } from './subscriber-scheduler.ts';
 const RECENT_MAX = 1_024;
 /** The same limit for the size of these changes. Without it, overwriting one value of 500 KB kept 1 GB in use. */
 const RECENT_BYTES_MAX = 16 * 1024 ** 2;
+/** Limits the recent changes of all groups of a process. */
+const budgetOf = budgetPerRuntime(64 * 1024 ** 2);
 
 type Subscriber = Pick<ChangeSubscription, 'receive' | 'end'>;
 
@@ -39,6 +41,7 @@ export class ChangeFeed {
   readonly #topics = new Map<string, Topic>();
   /** The topics with unpublished events. */
   readonly #changed = new Set<Topic>();
+  readonly #account: MemoryAccount;
   #recent: StateChange[] = [];
   #recentBytes = 0;
   /** All changes after this position are in `#recent`. */
@@ -50,6 +53,7 @@ export class ChangeFeed {
     this.#runtime = runtime;
     this.#state = state;
     this.#scheduler = new SubscriberScheduler(runtime);
+    this.#account = budgetOf(runtime).open(() => this.#trim(this.#recentBytes / 2));
   }
 
   /** Discards the recent changes, up to those at a position. */
@@ -57,6 +61,7 @@ export class ChangeFeed {
     this.#recent = [];
     this.#recentBytes = 0;
     this.#completeSince = at;
+    this.#account.set(0);
   }
 
   /** Adds an event. Runs inside `apply`, so subscribers are only notified by {@link ChangeFeed.flush}. */
@@ -83,19 +88,27 @@ export class ChangeFeed {
   }
 
   #keep(change: StateChange, bytes: number): void {
-    const recent = this.#recent;
-    recent.push(change);
+    if (this.#isClosed) return;
+    const count = this.#recent.push(change);
     this.#recentBytes += bytes;
-    if (recent.length < 2 * RECENT_MAX && this.#recentBytes < 2 * RECENT_BYTES_MAX) return;
+    if (count < 2 * RECENT_MAX && this.#recentBytes < 2 * RECENT_BYTES_MAX)
+      this.#account.set(this.#recentBytes);
+    else this.#trim(RECENT_BYTES_MAX);
+  }
+
+  /** Removes at least the oldest of the recent changes. */
+  #trim(maxBytes: number): void {
+    const recent = this.#recent;
     let first = recent.length;
     this.#recentBytes = 0;
     for (; first > Math.max(1, recent.length - RECENT_MAX); first--) {
       const withEarlier = this.#recentBytes + bytesOfChange(recent[first - 1] as StateChange);
-      if (withEarlier > RECENT_BYTES_MAX) break;
+      if (withEarlier > maxBytes) break;
       this.#recentBytes = withEarlier;
     }
     this.#completeSince = (recent[first - 1] as StateChange).at;
     this.#recent = recent.slice(first);
+    this.#account.set(this.#recentBytes);
   }
 
   /** Publishes the new events. All subscribers of a collection share one array of them. */

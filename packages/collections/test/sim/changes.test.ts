@@ -129,6 +129,26 @@ describe('the changes of a collection', () => {
       expect(copy.notices).toEqual([]);
     }));
 
+  it('are kept up to a common size for all collections of a process', () =>
+    onNode(async ({ collections }) => {
+      const value = new Uint8Array(500_000);
+      // Each collection alone stays below its own limit.
+      const write = async (name: string) => {
+        const files = await collections.open(map<Uint8Array>(name));
+        const writes = await Promise.all(Array.from({ length: 30 }, () => files.set('file', value)));
+        return writes.slice(0, -1).map(
+          ({ version }) =>
+            () =>
+              take(files.changes({ from: version }), 1),
+        );
+      };
+      const readers = (await Promise.all([...'abcdef'].map(write))).flat();
+      const firsts = await Promise.all(readers.map((read) => read()));
+      const kept = firsts.filter(([first]) => first?.type === 'set').length;
+      expect(kept * value.length).toBeGreaterThan(48 * 1024 ** 2);
+      expect(kept * value.length).toBeLessThan(64 * 1024 ** 2);
+    }));
+
   it('begin with all entries when the version is too old', () =>
     inWorld({ seed: 3 }, async (world) => {
       const { collections } = await startNode(world, 'node');

@@ -149,7 +149,7 @@ export class LogIncarnation {
     const works = this.#works;
     works?.replica.stop();
     works?.fetcher.close();
-    await works?.snapshots.idle();
+    await works?.snapshots.close();
     await works?.server.close();
     await this.opened.log.close();
   }

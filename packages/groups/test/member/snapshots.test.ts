@@ -76,6 +76,7 @@ async function snapshotsOf({
     if (snapshots.lastIndex === index) taken.push(index);
     await snapshots.idle();
   }
+  await snapshots.close();
   return taken;
 }
 

@@ -1,0 +1,63 @@
+import type { Runtime } from './runtime/index.ts';
+
+/** The share of one object in a {@link MemoryBudget}. */
+export interface MemoryAccount {
+  /** Reports the memory that the object uses, in bytes. Report 0 when the object is closed. */
+  set(bytes: number): void;
+}
+
+interface Usage {
+  bytes: number;
+  readonly shrink: () => void;
+}
+
+/** A common limit for the memory in which many objects keep data that they can do without. Above the limit, the largest ones shrink. */
+export class MemoryBudget {
+  readonly #maxBytes: number;
+  /** The usages above 0. */
+  readonly #usages = new Set<Usage>();
+  #bytes = 0;
+  #isShrinking = false;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  /** @param shrink frees a part of the object's memory, and reports the rest. It runs inside `set` of any account. */
+  open(shrink: () => void): MemoryAccount {
+    const usage: Usage = { bytes: 0, shrink };
+    return { set: (bytes) => this.#set(usage, bytes) };
+  }
+
+  #set(usage: Usage, bytes: number): void {
+    if (bytes === 0) this.#usages.delete(usage);
+    else if (usage.bytes === 0) this.#usages.add(usage);
+    this.#bytes += bytes - usage.bytes;
+    usage.bytes = bytes;
+    if (this.#bytes <= this.#maxBytes || this.#isShrinking) return;
+    this.#isShrinking = true;
+    try {
+      while (this.#bytes > this.#maxBytes && this.#shrinkLargest());
+    } finally {
+      this.#isShrinking = false;
+    }
+  }
+
+  /** Returns whether memory was freed. */
+  #shrinkLargest(): boolean {
+    const before = this.#bytes;
+    const largest = this.#usages.values().reduce((a, b) => (b.bytes > a.bytes ? b : a));
+    largest.shrink();
+    return this.#bytes < before;
+  }
+}
+
+/** Returns a function that gives one budget to each runtime. All nodes of a process thus share it, and simulated hosts do not. */
+export function budgetPerRuntime(maxBytes: number): (runtime: Runtime) => MemoryBudget {
+  const budgets = new WeakMap<Runtime, MemoryBudget>();
+  return (runtime) => {
+    const budget = budgets.get(runtime) ?? new MemoryBudget(maxBytes);
+    budgets.set(runtime, budget);
+    return budget;
+  };
+}

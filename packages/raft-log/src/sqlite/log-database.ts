@@ -298,7 +298,7 @@ export class LogDatabase {
 
   close(): void {
     this.#open.mark.close();
-    this.#open.database.close();
+    this.#open.close();
   }
 }
 

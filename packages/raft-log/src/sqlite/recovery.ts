@@ -30,6 +30,7 @@ import {
 } from './layout.ts';
 import type { OpenedState, OpenWork } from './messages.ts';
 import { claim } from './owner.ts';
+import { readAhead } from './read-ahead.ts';
 import { chunkRange, createTables, prepareAll, type RunRow, type Statements, snapshotOf } from './schema.ts';
 
 /** An open and verified database. */
@@ -39,6 +40,8 @@ export interface RecoveredDatabase {
   readonly mark: CommitMarker;
   readonly head: LogHead;
   readonly opened: OpenedState;
+  /** Closes the database, but not the marker. */
+  close(): void;
 }
 
 /**
@@ -78,10 +81,16 @@ interface OpenContext {
 
 function openMarked(work: OpenWork, context: OpenContext): RecoveredDatabase {
   const database = connect(work.path, context.marked);
-  try {
-    return verified(database, work, context);
-  } catch (thrown) {
+  let closeFile = (): void => {};
+  const close = (): void => {
     database.close();
+    closeFile();
+  };
+  try {
+    closeFile = readAhead(work.path);
+    return { ...verified(database, work, context), close };
+  } catch (thrown) {
+    close();
     throw thrown;
   }
 }
@@ -136,7 +145,11 @@ function countTables(database: DatabaseSync): number {
   return numberOf(database, 'SELECT count(*) FROM sqlite_schema');
 }
 
-function verified(database: DatabaseSync, work: OpenWork, { marked, reach }: OpenContext): RecoveredDatabase {
+function verified(
+  database: DatabaseSync,
+  work: OpenWork,
+  { marked, reach }: OpenContext,
+): Omit<RecoveredDatabase, 'close'> {
   if (countTables(database) === 0) create(database, work, { marked, reach });
   reach('created');
   requireSound(database);

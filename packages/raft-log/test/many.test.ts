@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { groupId, systemRuntime } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { sqlite } from '../src/sqlite/index.ts';
 import { entries, metaAt, readAll, readSnapshot, writeSnapshot } from './compliance/kit.ts';
+import { Gate } from './support/gate.ts';
 
 it('many logs of one process are separate, whichever worker they share', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'mosaik-many-'));
@@ -98,4 +99,40 @@ it('a log that another process has opened is refused in both processes', { timeo
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+it('a large log stays locked after it was read ahead', { timeout: 60_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-many-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'log.db');
+  const open = () => sqlite(path).open({ group: groupId('killed'), runtime: systemRuntime });
+  {
+    await using log = await open();
+    await log.append({
+      entries: entries(1, 5).map((each) => ({ ...each, data: new Uint8Array(1024 ** 2) })),
+    });
+  }
+  await using _log = await open();
+  await expect(open()).rejects.toMatchObject({ code: 'ERR_STORAGE_LOCKED' });
+  const program = new URL('./programs/log-writer.ts', import.meta.url).pathname;
+  const refused = spawnSync(process.execPath, [program, path, '0', 'written', '3'], { encoding: 'utf8' });
+  expect(refused.stderr).toContain('ERR_STORAGE_LOCKED');
+});
+
+it('as many logs as maxThreads wait for their disks at the same time', { timeout: 60_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-many-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [gate, maxThreads] = [new Gate('committed'), 6];
+  const opening = { group: groupId('parallel'), runtime: systemRuntime };
+  const logs = await Promise.all(
+    Array.from({ length: maxThreads }, (_, index) =>
+      sqlite(join(folder, `${index}.db`), { maxThreads, pauseAt: gate }).open(opening),
+    ),
+  );
+  gate.close();
+  const appended = logs.map((log) => log.append({ entries: entries(1, 1) }));
+  await gate.reached(maxThreads);
+  gate.open();
+  await expect(Promise.all(appended)).resolves.toHaveLength(maxThreads);
+  await Promise.all(logs.map((log) => log.close()));
 });

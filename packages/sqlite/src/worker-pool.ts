@@ -1,7 +1,7 @@
 import type { SqliteFailure } from './failure.ts';
 import { WorkerClient } from './worker-client.ts';
 
-/** Maximum number of workers of a pool. Each costs about 12 MiB. An fsync waits for the disk, so more parallel ones do not make writes faster. */
+/** Default for the maximum number of workers of a pool. Each costs about 12 MiB. More only help with disks that need long for each of many parallel syncs. */
 const WORKERS_MAX = 4;
 
 /** The place of one database at a worker. */
@@ -28,11 +28,11 @@ export class WorkerPool<W, V, F extends { readonly kind: string } = SqliteFailur
     this.#name = name;
   }
 
-  /** Assigns a database to the worker with the fewest databases. */
-  acquire(): WorkerPlace<W, V, F> {
+  /** Assigns a database to the worker with the fewest databases. Starts another worker if all have one, and fewer than `maxWorkers` exist. */
+  acquire(maxWorkers: number = WORKERS_MAX): WorkerPlace<W, V, F> {
     this.#workers = this.#workers.filter(({ client }) => !client.hasFailed);
     let [worker] = this.#workers.toSorted((a, b) => a.databases - b.databases);
-    if (worker === undefined || (worker.databases > 0 && this.#workers.length < WORKERS_MAX)) {
+    if (worker === undefined || (worker.databases > 0 && this.#workers.length < maxWorkers)) {
       worker = { client: new WorkerClient(this.#program, this.#name), databases: 0 };
       this.#workers.push(worker);
     }

@@ -13,5 +13,5 @@ export type { AnyStorage } from './any-storage.ts';
  * `<path>-mark` belong to the data: always copy or delete all three together.
  */
 export function sqlite(path: string, options: SqliteOptions = {}): AnyStorage {
-  return combineStorage(groupSqlite(path, options), storeSqlite(path));
+  return combineStorage(groupSqlite(path, options), storeSqlite(path, { maxThreads: options.maxThreads }));
 }

@@ -3,7 +3,7 @@
  * a loss of power. See {@link sqlite}.
  */
 import { resolve } from 'node:path';
-import { requireKnownOptions } from '@mosaik/primitives';
+import { requireInteger, requireKnownOptions } from '@mosaik/primitives';
 import { createIncarnation } from '../incarnation.ts';
 import type { LogStorage, OpenOptions, Storage } from '../storage.ts';
 import type { LogKillFailpoint, LogPauseFailpoint } from './failpoints.ts';
@@ -21,6 +21,11 @@ export interface SqliteOptions {
    * throws `ERR_STORAGE_COPIED` for such a log. Default false.
    */
   readonly isMoved?: boolean | undefined;
+  /**
+   * Number of writing threads up to which this file gets a thread of its own. Further files share the threads, and wait for each other's syncs.
+   * Raise it if a process writes to many files at once on a slow disk. Each thread takes about 12 MiB. Default 4.
+   */
+  readonly maxThreads?: number | undefined;
 }
 
 /** Options for tests. Not part of the public contract. */
@@ -37,11 +42,12 @@ export interface SqliteTestOptions {
  * starts with another key continues as the same member of the group.
  *
  * Writes run in a worker thread, in WAL mode with `synchronous=FULL`. All writes that wait share one fsync. The logs of
- * a process share up to four threads.
+ * a process share up to `maxThreads` threads.
  */
 export function sqlite(path: string, options: SqliteOptions & SqliteTestOptions = {}): Storage {
-  const { isMoved, killAt, pauseAt } = options;
-  requireKnownOptions(options, { isMoved, killAt, pauseAt });
+  const { isMoved, maxThreads, killAt, pauseAt } = options;
+  requireKnownOptions(options, { isMoved, maxThreads, killAt, pauseAt });
+  if (maxThreads !== undefined) requireInteger('maxThreads', 1, maxThreads);
   const where = resolve(path);
   return {
     durability: 'fsync',
@@ -54,9 +60,9 @@ export function sqlite(path: string, options: SqliteOptions & SqliteTestOptions 
 async function open(
   where: string,
   { group, peer, runtime }: OpenOptions,
-  { killAt, pauseAt, isMoved = false }: SqliteOptions & SqliteTestOptions,
+  { killAt, pauseAt, maxThreads, isMoved = false }: SqliteOptions & SqliteTestOptions,
 ): Promise<LogStorage> {
-  const port = acquirePort(where);
+  const port = acquirePort(where, maxThreads);
   const incarnation = createIncarnation(runtime);
   const fullSince = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   try {

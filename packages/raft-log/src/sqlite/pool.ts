@@ -21,8 +21,8 @@ const pool = new WorkerPool<WorkerWork, Value, LogFailure>(
 );
 
 /** Assigns a log to a worker. */
-export function acquirePort(where: string): WorkerPort {
-  const { client, number: log, release } = pool.acquire();
+export function acquirePort(where: string, maxThreads?: number): WorkerPort {
+  const { client, number: log, release } = pool.acquire(maxThreads);
   let isHeld = true;
   const toError = (failure: LogFailure): Error => errorOf(where, failure);
   return {

@@ -3,7 +3,7 @@
  * Files that are damaged, in use or of an unknown format are rejected with a specific error. See {@link sqlite}.
  */
 import { resolve } from 'node:path';
-import { type Runtime, requireKnownOptions, systemRuntime } from '@mosaik/primitives';
+import { type Runtime, requireInteger, requireKnownOptions, systemRuntime } from '@mosaik/primitives';
 import type { LogStore } from '../log/log-storage.ts';
 import type { StoreTestOptions } from './messages.ts';
 import { SqliteLogStore } from './sqlite-store.ts';
@@ -15,6 +15,11 @@ export type { StoreTestOptions } from './messages.ts';
 export interface SqliteOptions extends StoreTestOptions {
   /** Source of randomness. Default: the system's. */
   readonly runtime?: Pick<Runtime, 'randomBytes'> | undefined;
+  /**
+   * Number of writing threads up to which this file gets a thread of its own. Further files share the threads, and wait for each other's syncs.
+   * Raise it if a process writes to many files at once on a slow disk. Each thread takes about 12 MiB. Default 4.
+   */
+  readonly maxThreads?: number | undefined;
 }
 
 /**
@@ -22,14 +27,16 @@ export interface SqliteOptions extends StoreTestOptions {
  * `<path>-wal`, `-shm`, `-mark` and `-lock` are created beside it. To copy or move the store, include `-wal` and `-mark`.
  *
  * SQLite runs in WAL mode with `synchronous=FULL`. One thread writes, with one fsync for all pending blocks, and another one reads;
- * neither waits for the other. The stores of a process share up to four threads of each kind. The file is opened on first use.
+ * neither waits for the other. The stores of a process share up to `maxThreads` threads that write, and four that read.
+ * The file is opened on first use.
  *
  * Reading a damaged block throws a {@link LogStorageError} with the reason `damaged` and its offsets. The data before and after it stays
  * readable. When the disk is full, pending blocks are rejected with `io`; acknowledged data is not lost. The log can be written again
  * after it was closed and opened.
  */
 export function sqlite(path: string, options: SqliteOptions = {}): LogStore {
-  const { runtime = systemRuntime, ...test } = options;
-  requireKnownOptions(options, { runtime, killAt: true, maxPages: true, checkpointBytes: true });
-  return new SqliteLogStore({ path: resolve(path), runtime, ...test });
+  const { runtime = systemRuntime, maxThreads, ...test } = options;
+  requireKnownOptions(options, { runtime, maxThreads, killAt: true, maxPages: true, checkpointBytes: true });
+  if (maxThreads !== undefined) requireInteger('maxThreads', 1, maxThreads);
+  return new SqliteLogStore({ path: resolve(path), runtime, maxThreads, ...test });
 }

@@ -44,19 +44,21 @@ const readers = new WorkerPool<ForStore<WorkerCall<ReaderMethods>>, unknown, Sto
 export interface SqliteStoreOptions extends StoreTestOptions {
   readonly path: string;
   readonly runtime: Pick<Runtime, 'randomBytes'>;
+  readonly maxThreads?: number | undefined;
 }
 
 export class StoreWorkers {
   readonly where: string;
   readonly #path: string;
-  readonly #writer: ReturnType<typeof writers.acquire> = writers.acquire();
+  readonly #writer: ReturnType<typeof writers.acquire>;
   readonly #appender: Appender;
   #reader: ReturnType<typeof readers.acquire> | undefined;
   #isSweeping = false;
   #hasReportedDamage = false;
   #isClosing = false;
 
-  private constructor(path: string) {
+  private constructor(path: string, maxThreads: number | undefined) {
+    this.#writer = writers.acquire(maxThreads);
     this.where = `SQLite at ${path}`;
     this.#path = path;
     this.#appender = new Appender((work) => {
@@ -73,11 +75,11 @@ export class StoreWorkers {
    *
    * @throws {LogStorageError} when the store cannot be used.
    */
-  static async open({ path, runtime, ...test }: SqliteStoreOptions): Promise<{
+  static async open({ path, runtime, maxThreads, ...test }: SqliteStoreOptions): Promise<{
     readonly workers: StoreWorkers;
     readonly logs: readonly OpenedStoreLog[];
   }> {
-    const workers = new StoreWorkers(path);
+    const workers = new StoreWorkers(path, maxThreads);
     const store = bytesToHex(runtime.randomBytes(STORE_ID_BYTES));
     try {
       return { workers, logs: await workers.write('open', { path, store, ...test }) };

@@ -14,7 +14,7 @@ const PEER_KEYS_KEPT = 14_000;
 const KEYS_MAX = 1_000_000;
 
 /**
- * Holder of what a peer had on disk and lacks after a restart, unless other peers still have it. The disk may only be unmounted, or the program may
+ * Holder of what a peer had on disk and lacks after a restart. The disk may only be unmounted, or the program may
  * have started in another folder, so the data can return.
  */
 export const MISSING_DISK = '0'.repeat(64) as PeerId;
@@ -196,8 +196,8 @@ export class Holders {
     // The clock of another process may be behind.
     const isMissing = holding.isDurable && !holding.isGranted && holding.process !== process;
     if (isMissing || holding.atMs <= atMs) this.delete(key, peer);
-    if (isMissing && !this.of(key).some((other) => other.isDurable || this.#isPresent(other.peer)))
-      this.#set(MISSING_DISK, prefixOf(key), holding, []);
+    // Other holders do not replace this record. They may be in memory, or have received only the beginning of the data.
+    if (isMissing) this.#set(MISSING_DISK, prefixOf(key), holding, []);
   }
 
   /** Handles the proven end of a peer's process. Only what it has on disk is kept. */

@@ -47,10 +47,10 @@ describe('a peer that lacks what it had on its disk', () => {
     expect(peersOf()).toEqual([MISSING_DISK]);
   });
 
-  it('leaves a missing disk only if it is the last holder', () => {
+  it('leaves a missing disk even if another peer is a holder', () => {
     const { holders, process, peersOf } = createHolders(first, second);
     holders.disclaimed(key, first, { process: process + 1, atMs: 200 });
-    expect(peersOf()).toEqual([second]);
+    expect(peersOf()).toEqual([second, MISSING_DISK]);
     holders.disclaimed(key, second, { process: process + 1, atMs: 200 });
     expect(peersOf()).toEqual([MISSING_DISK]);
   });

@@ -1,4 +1,4 @@
-import { budgetPerRuntime, createLog, type MemoryAccount, type Runtime, toError } from '@mosaik/primitives';
+import { createLog, type Runtime, toError } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage } from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
@@ -30,11 +30,6 @@ const FETCHED_BYTES = 256 * 1024 ** 2;
  */
 const CAPTURE_STEPS = 8;
 const CAPTURE_FACTOR_MAX = 32;
-
-/** Limits the entries in all logs in memory of a process. Three busy groups stay below it. */
-const budgetOf = budgetPerRuntime(6 * LOG_BYTES);
-/** Share of its entries that a log keeps when it shrinks. Members that lag slightly would otherwise have to fetch the snapshot. */
-const KEPT_SHARE = 1 / 4;
 
 interface SnapshotsOptions {
   readonly runtime: Runtime;
@@ -73,11 +68,6 @@ export class Snapshots {
   #writing: Promise<void> = Promise.resolve();
   /** Entries up to this index have been pruned. */
   #pruned = 0;
-  /** Undefined if the log is on disk or closed. */
-  #account: MemoryAccount | undefined;
-  /** `appliedBytes` of the replica before the entries that the log has kept when it last shrank. */
-  #shrunkBytes = 0;
-  #shouldShrink = false;
   taken = 0;
 
   constructor(options: SnapshotsOptions) {
@@ -86,8 +76,6 @@ export class Snapshots {
     this.#storedIndex = this.#lastIndex;
     this.#openedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
-    if (options.log.durability === 'memory')
-      this.#account = budgetOf(options.runtime).open(() => this.#shrink());
   }
 
   /** Index of the newest snapshot. */
@@ -117,30 +105,6 @@ export class Snapshots {
     return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(factor));
   }
 
-  /** Upper estimate of the size of the entries in the log, in bytes. */
-  get #logBytes(): number {
-    return Math.min(this.#options.replica.appliedBytes - this.#shrunkBytes, 2 * LOG_BYTES);
-  }
-
-  /** Reports the size of the entries. Those up to twice the size of the state do not count, because a snapshot would cost more than it saves. */
-  #report(): void {
-    this.#account?.set(Math.max(0, this.#logBytes - 2 * this.#bytes));
-  }
-
-  /** Takes a snapshot as soon as possible, and removes most entries. */
-  #shrink(): void {
-    this.#shrunkBytes = this.#options.replica.appliedBytes - Math.floor(KEPT_SHARE * this.#logBytes);
-    this.#shouldShrink = true;
-    this.#report();
-    this.takeMissed();
-  }
-
-  /** Whether a snapshot is due at once. After a switch to another version of the state machine, earlier entries need the earlier version. */
-  get #isOverdue(): boolean {
-    const { applied, versionSince } = this.#options.applier;
-    return versionSince > this.#lastIndex || (this.#shouldShrink && applied.index > this.#lastIndex);
-  }
-
   /** Prevents new snapshots until the returned object is disposed. Returns undefined while a snapshot is being written. */
   lock(): Disposable | undefined {
     if (this.#isLocked) return undefined;
@@ -157,16 +121,15 @@ export class Snapshots {
    */
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
-    this.#report();
     const every = this.#every;
     const isDue = this.bytesLeft <= 0 || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
-    if (!isDue && !this.#isOverdue) return;
+    // After a switch to another version of the state machine, a snapshot is due at once: earlier entries need the earlier version.
+    if (!isDue && applier.versionSince <= this.#lastIndex) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
     const pace = this.#paceAfter(this.#lastIndex);
-    const unneeded = this.#unneededAt(index);
-    this.#shouldShrink = false;
+    const unneeded = this.bytesLeft <= 0 ? this.#beforeLargeEntries() : 0;
     this.#lastIndex = index;
     this.#appliedBytes = replica.appliedBytes;
     this.#appliedWeight = replica.appliedWeight;
@@ -174,13 +137,6 @@ export class Snapshots {
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
     this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
-  }
-
-  /** Returns the index up to which entries are removed because of their size. */
-  #unneededAt(index: LogIndex): number {
-    const beforeLarge = this.bytesLeft <= 0 ? this.#beforeLargeEntries() : 0;
-    if (!this.#shouldShrink) return beforeLarge;
-    return Math.max(beforeLarge, index - Math.floor(KEPT_SHARE * (index - this.#pruned)));
   }
 
   /** Large entries are only kept since the newest snapshot that is followed by {@link LOG_BYTES}. Returns its index. */
@@ -225,20 +181,11 @@ export class Snapshots {
     this.#appliedBytes = this.#options.replica.appliedBytes;
     this.#appliedWeight = this.#options.replica.appliedWeight;
     this.#pruned = Math.max(this.#pruned, index);
-    this.#shrunkBytes = this.#appliedBytes;
-    this.#report();
   }
 
   /** Resolves when no snapshot is being written. */
   async idle(): Promise<void> {
     await this.#writing;
-  }
-
-  /** Releases the share of the common memory, and resolves when no snapshot is being written. */
-  close(): Promise<void> {
-    this.#account?.set(0);
-    this.#account = undefined;
-    return this.idle();
   }
 
   async #write(capture: Omit<Capture, 'runtime'>, unneeded: number): Promise<void> {
@@ -271,10 +218,10 @@ export class Snapshots {
     if (!wasStored && this.isSwitchStored) this.#options.onSwitchStored();
   }
 
-  /** Takes a snapshot that became due while none was possible, or without a new entry. No further entry may follow. */
+  /** Takes the snapshot of a version switch that was applied while none was possible. No further entry may follow. */
   takeMissed(): void {
     const { applier, replica, fail } = this.#options;
-    if (!this.#isOverdue) return;
+    if (applier.versionSince <= this.#lastIndex) return;
     try {
       if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
     } catch (thrown) {

@@ -1,4 +1,4 @@
-import { createLog, type Runtime, toError } from '@mosaik/primitives';
+import { createLog, type Runtime, type Timer, toError } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage } from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
@@ -6,6 +6,7 @@ import type { RetentionLeases } from '../catch-up/retention-leases.ts';
 import type { Replica } from '../driver/replica.ts';
 import type { ConsensusSettings } from '../options.ts';
 import type { Lineage } from '../wire/lineage.ts';
+import { type LogMark, LogMemory } from './log-memory.ts';
 import { type Capture, writeSnapshot } from './log-recovery.ts';
 import { SnapshotPacer } from './snapshot-pacer.ts';
 
@@ -30,6 +31,9 @@ const FETCHED_BYTES = 256 * 1024 ** 2;
  */
 const CAPTURE_STEPS = 8;
 const CAPTURE_FACTOR_MAX = 32;
+
+/** Interval at which a log in memory tries again to remove entries that another member is fetching, in ms. */
+const PRUNE_RETRY_MS = 10_000;
 
 interface SnapshotsOptions {
   readonly runtime: Runtime;
@@ -64,10 +68,13 @@ export class Snapshots {
   #appliedBytes = 0;
   #appliedWeight = 0;
   /** The snapshots whose entries are not pruned yet, with `appliedBytes` of the replica at that time. */
-  #recent: readonly { readonly index: number; readonly appliedBytes: number }[] = [];
+  #recent: readonly LogMark[] = [];
   #writing: Promise<void> = Promise.resolve();
   /** Entries up to this index have been pruned. */
   #pruned = 0;
+  /** Undefined if the log is on disk or closed. */
+  #memory: LogMemory | undefined;
+  #retry: Timer | undefined;
   taken = 0;
 
   constructor(options: SnapshotsOptions) {
@@ -76,6 +83,8 @@ export class Snapshots {
     this.#storedIndex = this.#lastIndex;
     this.#openedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
+    if (options.log.durability === 'memory')
+      this.#memory = new LogMemory(options.runtime, () => this.takeMissed());
   }
 
   /** Index of the newest snapshot. */
@@ -105,6 +114,11 @@ export class Snapshots {
     return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(factor));
   }
 
+  /** Whether a snapshot is due at once: entries need an earlier version of the state machine, or the process needs their memory. */
+  get #isOverdue(): boolean {
+    return Math.max(this.#options.applier.versionSince, this.#memory?.unneeded ?? 0) > this.#lastIndex;
+  }
+
   /** Prevents new snapshots until the returned object is disposed. Returns undefined while a snapshot is being written. */
   lock(): Disposable | undefined {
     if (this.#isLocked) return undefined;
@@ -121,10 +135,10 @@ export class Snapshots {
    */
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
+    this.#memory?.applied({ index, appliedBytes: replica.appliedBytes }, this.#bytes);
     const every = this.#every;
     const isDue = this.bytesLeft <= 0 || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
-    // After a switch to another version of the state machine, a snapshot is due at once: earlier entries need the earlier version.
-    if (!isDue && applier.versionSince <= this.#lastIndex) return;
+    if (!isDue && !this.#isOverdue) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
@@ -181,6 +195,7 @@ export class Snapshots {
     this.#appliedBytes = this.#options.replica.appliedBytes;
     this.#appliedWeight = this.#options.replica.appliedWeight;
     this.#pruned = Math.max(this.#pruned, index);
+    this.#memory?.pruned(index);
   }
 
   /** Resolves when no snapshot is being written. */
@@ -188,28 +203,61 @@ export class Snapshots {
     await this.#writing;
   }
 
-  async #write(capture: Omit<Capture, 'runtime'>, unneeded: number): Promise<void> {
+  /** Releases the log's share of the common memory, and resolves when no snapshot is being written. */
+  close(): Promise<void> {
+    this.#memory?.close();
+    this.#memory = undefined;
+    this.#retry?.cancel();
+    return this.idle();
+  }
+
+  #write(capture: Omit<Capture, 'runtime'>, unneeded: number): Promise<void> {
     const { meta } = capture;
-    const { log: opened, lineage, replica, runtime, applier } = this.#options;
-    this.#isLocked = true;
-    try {
+    const { log: opened, lineage, runtime, applier } = this.#options;
+    return this.#whileLocked(async () => {
       this.#bytes = await writeSnapshot(opened, lineage, { ...capture, runtime });
       this.#captureSteps = applier.captureSteps;
       this.taken++;
       this.#stored(meta.index);
-      const upTo = this.#prunable(meta.index, unneeded);
-      if (upTo > this.#pruned && !replica.isOver) {
-        await opened.prune(upTo);
-        this.#pruned = upTo;
-        replica.compacted(upTo);
-      }
+      await this.#prune(this.#prunable(meta.index, unneeded));
       log('snapshot at %d', meta.index);
+    });
+  }
+
+  async #whileLocked(work: () => Promise<void>): Promise<void> {
+    this.#isLocked = true;
+    try {
+      await work();
     } catch (thrown) {
-      if (!replica.isOver) this.#options.fail(toError(thrown));
+      if (!this.#options.replica.isOver) this.#options.fail(toError(thrown));
     } finally {
       this.#isLocked = false;
     }
     this.takeMissed();
+  }
+
+  async #prune(upTo: LogIndex): Promise<void> {
+    const { log: opened, replica } = this.#options;
+    if (upTo <= this.#pruned || replica.isOver) return;
+    await opened.prune(upTo);
+    this.#pruned = upTo;
+    replica.compacted(upTo);
+    this.#memory?.pruned(upTo);
+  }
+
+  /** Removes the entries whose memory the process needs, as far as a snapshot covers them. */
+  #freeMemory(): void {
+    const { runtime, replica } = this.#options;
+    const unneeded = Math.min(this.#memory?.unneeded ?? 0, this.#storedIndex);
+    if (unneeded <= this.#pruned || replica.isOver) return;
+    const upTo = this.#prunable(this.#storedIndex as LogIndex, unneeded);
+    if (upTo > this.#pruned && !this.#isLocked && !replica.isBusyWithSnapshot)
+      this.#writing = this.#whileLocked(() => this.#prune(upTo));
+    else
+      this.#retry ??= runtime.setTimer(PRUNE_RETRY_MS, () => {
+        this.#retry = undefined;
+        this.takeMissed();
+      });
   }
 
   #stored(index: LogIndex): void {
@@ -218,12 +266,12 @@ export class Snapshots {
     if (!wasStored && this.isSwitchStored) this.#options.onSwitchStored();
   }
 
-  /** Takes the snapshot of a version switch that was applied while none was possible. No further entry may follow. */
+  /** Takes a snapshot that became due while none was possible, or frees memory. No further entry may follow. */
   takeMissed(): void {
     const { applier, replica, fail } = this.#options;
-    if (applier.versionSince <= this.#lastIndex) return;
     try {
-      if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
+      if (!this.#isOverdue) this.#freeMemory();
+      else if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
     } catch (thrown) {
       fail(toError(thrown));
     }

@@ -23,7 +23,10 @@ async function bufferBytes(): Promise<number> {
   return process.memoryUsage().arrayBuffers;
 }
 
-it('collections that two nodes close together do not stay in memory', () =>
+it.each([
+  ['one after the other', 1],
+  ['at once', COLLECTIONS],
+])('collections that two nodes open %s and close together do not stay in memory', (_, batch) =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
     const replicas: WeakRef<object>[] = [];
@@ -34,17 +37,20 @@ it('collections that two nodes close together do not stay in memory', () =>
       joined.apply(this, given);
     };
     using _restore = { [Symbol.dispose]: () => Object.assign(CollectionsReplica.prototype, { joined }) };
-    for (let index = 0; index < COLLECTIONS; index++) {
+    const use = async (index: number): Promise<void> => {
       const definition = map<number>(`temporary ${index}`);
       const handles = await Promise.all(nodes.map(({ collections }) => collections.open(definition)));
       await Promise.all(handles.map((handle) => handle.set('key', index)));
       await Promise.all(handles.map((handle) => handle.close()));
-    }
+    };
+    for (let first = 0; first < COLLECTIONS; first += batch)
+      await Promise.all(Array.from({ length: batch }, (_, place) => use(first + place)));
     await world.sleep(60_000);
     // A node may still refer to the last one.
     expect(replicas).toHaveLength(COLLECTIONS * nodes.length);
     expect(await countLive(replicas)).toBeLessThanOrEqual(nodes.length);
-  }));
+  }),
+);
 
 it('a closed handle keeps neither the log nor the recent changes in memory', () =>
   inWorld({ seed: 1 }, async (world) => {

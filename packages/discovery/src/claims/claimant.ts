@@ -105,7 +105,7 @@ export class Claimant {
     const returned = [...this.#returned].slice(0, MAX_KEYS);
     if (scope.isClosing || seeking.length + returned.length === 0) return;
     if (returned.length === 0 && waiting.every((claim) => this.#isStillHeld(claim))) {
-      this.#pause = scope.after(SLOW_MS, () => this.#run());
+      this.#runAfter(SLOW_MS);
       return;
     }
     this.#isRunning = true;
@@ -115,9 +115,14 @@ export class Claimant {
       this.#isRunning = false;
       const waitMs = this.#isAwaited ? SOON_MS : 'waitMs' in reply ? reply.waitMs : SLOW_MS;
       this.#isAwaited = false;
-      this.#pause = scope.after(Math.min(this.#pauseMs, waitMs), () => this.#run());
+      this.#runAfter(Math.min(this.#pauseMs, waitMs));
       this.#pauseMs = Math.min(SLOW_MS, GROWTH * this.#pauseMs);
     });
+  }
+
+  /** A callback that is created in `#run` would keep its claims in memory, and with them the states of closed groups. */
+  #runAfter(delayMs: number): void {
+    this.#pause = this.#options.scope.after(delayMs, () => this.#run());
   }
 
   /** Whether the catalog confirms the last answer to a claim, so that the arbiter would only repeat it. */

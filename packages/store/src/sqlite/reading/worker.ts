@@ -11,6 +11,8 @@ import { LogReader } from './log-reader.ts';
 
 /** Time to wait while the writer restarts the write-ahead log. */
 const BUSY_TIMEOUT_MS = 5_000;
+/** Size of SQLite's cache. Each write of the other connection empties it, and the operating system caches the file, too. */
+const CACHE_KIB = 256;
 
 /** An open database, and the readers of its logs. */
 interface OpenStore {
@@ -77,7 +79,7 @@ function methodsOf(store: number): ReaderMethods {
 function open(path: string): OpenStore {
   const database = new DatabaseSync(path, { readOnly: true });
   try {
-    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}; PRAGMA cache_size = -${CACHE_KIB}`);
     return { database, records: new StoreRecords(database, { isReadOnly: true }), logs: new Map() };
   } catch (error) {
     database.close();

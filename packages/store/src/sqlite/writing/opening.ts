@@ -37,6 +37,8 @@ const BUSY_TIMEOUT_MS = 200;
  * smaller ones take longer to copy.
  */
 export const PAGE_BYTES: number = 16 * 1024;
+/** Size of SQLite's cache. Blocks are written once, so it only needs the inner pages of the tables. By default, a new file would get 8 MiB. */
+const CACHE_KIB = 1024;
 
 /** An open and locked database. Everything except its blocks was verified. */
 export interface OpenDatabase {
@@ -140,7 +142,7 @@ function connect(work: OpenStoreOptions, marked: CommitMarkerContent | undefined
     });
     if (isNew && marked !== undefined) throw lost('empty', work.path);
     if (!isThere) database.exec(`PRAGMA page_size = ${PAGE_BYTES}`);
-    database.exec(`${DURABLE}; PRAGMA wal_autocheckpoint = 0`);
+    database.exec(`${DURABLE}; PRAGMA wal_autocheckpoint = 0; PRAGMA cache_size = -${CACHE_KIB}`);
     database.exec('PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON');
     database.exec(`PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
     if (isNew) create(database, work.store);

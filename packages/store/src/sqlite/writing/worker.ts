@@ -1,4 +1,5 @@
 /** A thread that writes stores. */
+import { freeMemory } from '@mosaik/primitives';
 import { serve } from '@mosaik/sqlite';
 import type { StoreFailure } from '../failure.ts';
 import type { ForStore } from '../messages.ts';
@@ -13,4 +14,6 @@ serve<ForStore<WriterRequest['work']>, unknown, StoreFailure>((requests, reply) 
     if (writer.isOpen) writers.set(store, writer);
     else writers.delete(store);
   }
+  // This thread creates few objects, so its garbage collections are rare.
+  for (const { work } of requests) if (work.kind === 'append') freeMemory(work.bytes);
 });

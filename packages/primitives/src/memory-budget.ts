@@ -11,7 +11,7 @@ interface Usage {
   readonly shrink: () => void;
 }
 
-/** A common limit for the memory in which many objects keep data that they can do without. Above the limit, the largest ones shrink. */
+/** A memory limit that many objects share for discardable data. Above the limit, the largest ones shrink. */
 export class MemoryBudget {
   readonly #maxBytes: number;
   /** The usages above 0. */

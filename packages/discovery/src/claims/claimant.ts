@@ -120,7 +120,7 @@ export class Claimant {
     });
   }
 
-  /** A callback that is created in `#run` would keep its claims in memory, and with them the states of closed groups. */
+  /** Schedules the next request. A closure inside `#run` would retain its claims, and with them the states of closed groups. */
   #runAfter(delayMs: number): void {
     this.#pause = this.#options.scope.after(delayMs, () => this.#run());
   }
@@ -185,10 +185,11 @@ export class Claimant {
       if (path.size > MAX_HOPS) return { kind: 'unreachable', address };
       try {
         const designated = designatedOf(path, address);
-        // A browser, for example, cannot dial TCP. Another node may list the same address, so this one must never be designated.
-        const listing = (previousPeer ?? reply.peer) ? undefined : arbiter.bootstrapPeerWith(address);
-        const peer = designated ?? listing ?? (await this.#connect(reply, previousPeer, signal));
-        if (listing === undefined) path.set(address, peer);
+        // A browser cannot dial TCP, so it finds the arbiter among its bootstrap peers. Two nodes can list the same
+        // address. A peer that was found this way therefore stays out of `path`, and is never designated.
+        const listedBy = (previousPeer ?? reply.peer) ? undefined : arbiter.bootstrapPeerWith(address);
+        const peer = designated ?? listedBy ?? (await this.#connect(reply, previousPeer, signal));
+        if (listedBy === undefined) path.set(address, peer);
         previousPeer = peer;
         reply = await this.#request(peer, { ...request, isDesignated: designated !== undefined }, signal);
       } catch {

@@ -14,8 +14,8 @@ const PEER_KEYS_KEPT = 14_000;
 const KEYS_MAX = 1_000_000;
 
 /**
- * Holder of what a peer had on disk and lacks after a restart. The disk may only be unmounted, or the program may
- * have started in another folder, so the data can return.
+ * Placeholder peer id. It holds a key after the peer that stored the key on disk restarts with empty storage.
+ * The data may still exist, because the cause can be an unmounted disk or a wrong working directory.
  */
 export const MISSING_DISK = '0'.repeat(64) as PeerId;
 

@@ -26,7 +26,7 @@ function countOf(holders: Holders): number {
   return holders.describe(peerId('self')).peers.reduce((sum, [, , keys]) => sum + keys.length, 0);
 }
 
-describe('a peer that lacks what it had on its disk', () => {
+describe('a peer that reports empty storage', () => {
   const [first, second] = [peerId('first'), peerId('second')];
   const key = keyOf(1);
 

@@ -264,7 +264,7 @@ export class LineageResolution {
   #begin(incarnation: LogIncarnation, lineage: Lineage, voters: readonly MemberId[]): void {
     this.#lineageSinceMs = this.#runtime.now();
     this.#isUnannounced = true;
-    // A founder announces the group once it is stored. After an earlier crash, the arbiter would otherwise wait for a log that never existed.
+    // A founder stores the group before announcing it. Otherwise a crash would make the arbiter wait for a log that never existed.
     if (voters.length === 0) this.#announce();
     this.#member.options.scope.spawn('begin history', async () => {
       try {

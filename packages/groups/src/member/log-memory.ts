@@ -1,6 +1,6 @@
 import { budgetPerRuntime, IndexedQueue, type MemoryAccount, type Runtime } from '@mosaik/primitives';
 
-/** Size up to which a log counts. A busy group with a small state keeps about this much. */
+/** Maximum size that one log reports to the budget. A busy group with a small state keeps about this much. */
 const COUNTED_BYTES_MAX = 32 * 1024 ** 2;
 /** Limits the entries in all logs in memory of a process. Three busy groups stay below it. */
 const budgetOf = budgetPerRuntime(3 * COUNTED_BYTES_MAX);
@@ -16,7 +16,7 @@ export interface LogMark {
   readonly appliedBytes: number;
 }
 
-/** The share of a log in memory in the budget of its process. */
+/** Tracks the size of an in-memory log, and reports it to the memory budget of the process. */
 export class LogMemory {
   readonly #account: MemoryAccount;
   readonly #onShrunk: () => void;

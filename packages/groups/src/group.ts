@@ -156,7 +156,7 @@ export interface GroupConditions {
   offline(): Condition;
   /**
    * Met when this member has applied everything that was committed when it joined, or when its log had to be replaced. Weak queries can
-   * fall behind again later: `why()` reports `catchingUp` while this member lacks more entries than its leader can send it.
+   * fall behind again later: `why()` reports `catchingUp` while this member fetches entries, or is more than 5 s behind its leader.
    */
   caughtUp(): Condition;
   /** Met when the group applies the newest version of the state machine that this program has, and the log no longer needs an earlier one. */

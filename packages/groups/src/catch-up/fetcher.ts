@@ -40,8 +40,6 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
-  /** The last index that a leader has told this member to fetch. It is committed. */
-  neededIndex = 0;
   /** Number of fetched entries, for statistics. */
   fetchedEntries = 0;
   /** Number of fetched snapshots, for statistics. */
@@ -66,7 +64,6 @@ export class Fetcher {
    * with its next heartbeat.
    */
   async fetch(need: CatchUpNeed): Promise<void> {
-    this.neededIndex = need.to;
     if (this.isActive || this.#closing.signal.aborted) return;
     this.#activeSinceMs = this.#options.runtime.now();
     try {

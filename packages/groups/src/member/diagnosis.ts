@@ -334,13 +334,13 @@ const LAG_ENTRIES = 512;
 
 /** Reports how far this member is behind. The numbers show whether it makes progress. */
 function explainLag(member: Member): Cause | undefined {
-  const { startup, lineages } = member;
+  const { startup, lineages, works } = member;
   const behindSinceMs =
-    member.works?.fetcher.activeSinceMs ?? member.works?.replica.behindSinceMs(LAG_ENTRIES);
+    works?.lag.sinceMs ?? works?.fetcher.activeSinceMs ?? works?.replica.behindSinceMs(LAG_ENTRIES);
   const sinceMs = startup.isCaughtUp ? behindSinceMs : lineages.startedAtMs;
   if (sinceMs === undefined) return undefined;
-  const { applied = 0, commit = 0 } = member.works?.replica ?? {};
-  const known = Math.max(commit, member.works?.fetcher.neededIndex ?? 0);
+  const { applied = 0, commit = 0 } = works?.replica ?? {};
+  const known = Math.max(commit, works?.lag.commit ?? 0);
   const text = `catching up: applied ${applied}, committed at least ${known}`;
   return { code: 'catchingUp', text, remedy: 'wait', sinceMs };
 }

@@ -22,6 +22,7 @@ import { MembershipManager } from '../membership/manager.ts';
 import type { MembershipRules } from '../membership/reconfiguration.ts';
 import { type ConsensusSettings, ticksOf } from '../options.ts';
 import { type Lineage, termAfterRestart } from '../wire/lineage.ts';
+import { FollowerLag } from './follower-lag.ts';
 import type { IncarnationHost } from './incarnation-host.ts';
 import { beginLineage, type OpenedLog, restoreFrom } from './log-recovery.ts';
 import { type RoundTripKind, RoundTrips } from './round-trips.ts';
@@ -47,6 +48,7 @@ interface IncarnationOptions {
 export interface Components {
   readonly lineage: Lineage;
   readonly replica: Replica;
+  readonly lag: FollowerLag;
   readonly applier: Applier<unknown, unknown, unknown>;
   readonly proposals: Proposals;
   readonly fetcher: Fetcher;
@@ -255,7 +257,8 @@ export class LogIncarnation {
       asksMembers: this.#host.options.rules?.asksBeforeSwitch ?? true,
       onReady: () => this.#host.onStatusChanged(),
     });
-    return { lineage, replica, applier, proposals, fetcher, server, manager, placement, snapshots, upgrades };
+    const own = { lineage, replica, applier, snapshots, lag: new FollowerLag(runtime, replica) };
+    return { ...own, proposals, fetcher, server, manager, placement, upgrades };
   }
 
   #createFetcher(replica: Replica, snapshots: Snapshots, isOurs: (id: MemberId) => boolean): Fetcher {

@@ -90,6 +90,7 @@ export class Router {
       case 'raft':
         if (this.#parts.quiescence.ignores(message.message)) break;
         if (message.message.type === 'readRequest') works.placement.requested(from);
+        if ('commit' in message.message) works.lag.announced(message.message.commit);
         works.manager.responded(from);
         works.replica.step(message.message);
         break;

@@ -119,6 +119,8 @@ export interface Applier<Result, Query, Answer> {
   query(query: Query): Answer;
   /** Returns the stored outcome of a command. Undefined if it was not applied yet. */
   outcomeOf(session: number, sequence: number): Outcome<Result> | undefined;
+  /** Returns the size of the outcomes that are stored for a session, in bytes. */
+  outcomeBytesOf(session: number): number;
   /** Captures the current state. Its chunks can be read while further entries are applied, once `isCapturing` is false. */
   snapshot(): AppliedSnapshot;
   /**

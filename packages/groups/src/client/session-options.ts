@@ -18,6 +18,8 @@ export interface SessionOptions {
   readonly offer: (record: Uint8Array) => boolean;
   /** The outcome of a command, as far as this member has applied the log. */
   readonly outcomeOf: (session: number, sequence: number) => Outcome<unknown> | undefined;
+  /** Size of the outcomes that each member stores for a session, in bytes. */
+  readonly outcomeBytesOf: (session: number) => number;
   /** Whether each applied command has either reported its outcome, or was followed by a call of `restored`. */
   readonly hasAllOutcomes: () => boolean;
   /** Time without progress after which the session checks whether commands were lost, in ms. */

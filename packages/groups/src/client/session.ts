@@ -42,6 +42,8 @@ const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024;
 const RUN_BYTES = 16 * 1024;
 /** Time after which an unused session is closed, in ms. The group ends sessions after an hour of silence. */
 const IDLE_MS = 30 * 60_000;
+/** Size of settled outcomes above which an idle session spends an entry to release them. */
+const IDLE_OUTCOME_BYTES = 32 * 1024;
 /** Maximum number of former sessions that are remembered. */
 const SESSIONS_MAX = 1_024;
 
@@ -199,11 +201,18 @@ export class CommandSession {
   tick(nowMs: number): void {
     const { probeAfterMs } = this.#options;
     if (this.#hasProgressed) this.#progressAtMs = nowMs;
+    if (this.#hasProgressed && this.length === 0) this.#releaseOutcomes();
     this.#hasProgressed = false;
     if (this.length > 0) {
       if (nowMs - this.#progressAtMs > probeAfterMs) this.probe();
       this.flushSoon();
     } else this.#closeIfIdle();
+  }
+
+  /** All members store outcomes until a later run reports them as settled. Without further commands, an empty run does this. */
+  #releaseOutcomes(): void {
+    if (this.#session !== undefined && this.#options.outcomeBytesOf(this.#session) > IDLE_OUTCOME_BYTES)
+      this.#offerRun(this.#session, this.#first, []);
   }
 
   /** Processes the opening of a session by any member. */

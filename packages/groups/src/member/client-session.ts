@@ -22,6 +22,7 @@ export function createSession(member: MemberContext, { isCaughtUp, ...parts }: S
     runtime: member.runtime,
     ...parts,
     outcomeOf: (session, sequence) => member.works?.applier.outcomeOf(session, sequence),
+    outcomeBytesOf: (session) => member.works?.applier.outcomeBytesOf(session) ?? 0,
     probeAfterMs: WAIT_BUDGET * member.settings.electionTimeoutMs,
     versions: versionOf(member.machine) === 1 ? undefined : commandVersions(member, isCaughtUp),
     onTimed: (durationMs) => commits.record(durationMs / 1000),

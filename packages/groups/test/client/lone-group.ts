@@ -73,6 +73,7 @@ export class LoneGroup {
         return this.isOnline;
       },
       outcomeOf: (session, sequence) => this.applier.outcomeOf(session, sequence),
+      outcomeBytesOf: (session) => this.applier.outcomeBytesOf(session),
       hasAllOutcomes: () => this.hasAllOutcomes,
       probeAfterMs: 1_000,
     });

@@ -144,6 +144,24 @@ describe('a session', () => {
     expect(await call).toMatchObject({ unsent: [1], unknown: [] });
   });
 
+  it.each([
+    { count: 10, isReleased: false },
+    { count: 3_000, isReleased: true },
+  ])(
+    'spends an entry to release the results of $count commands: $isReleased',
+    async ({ count, isReleased }) => {
+      const group = new LoneGroup();
+      await Promise.all([...Array.from({ length: count }, () => group.commands.runOne(1)), group.deliver()]);
+      expect(group.applier.outcomeOf(1, count)?.kind).toBe('applied');
+      for (const nowMs of [100, 200]) group.session.tick(nowMs);
+      expect(await group.offered()).toHaveLength(isReleased ? 1 : 0);
+      await group.deliver();
+      expect(group.applier.outcomeBytesOf(1) === 0).toBe(isReleased);
+      const [{ result }] = await Promise.all([group.commands.runOne(1), group.deliver()]);
+      expect(result).toBe(count + 1);
+    },
+  );
+
   it('is closed after 30 minutes without a command', async () => {
     const group = new LoneGroup();
     await Promise.all([group.commands.runOne(1), group.deliver()]);

@@ -295,6 +295,10 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     return this.#outcomeIn(known, sequence);
   }
 
+  outcomeBytesOf(session: number): number {
+    return this.#sessions.get(session)?.bytes ?? 0;
+  }
+
   #outcomeIn(session: Session | undefined, sequence: number): Outcome<Result> {
     if (session === undefined) return { kind: 'expired' };
     if (sequence >= session.next) return { kind: 'gap', expected: session.next };

@@ -58,6 +58,11 @@ export class Session {
     return this.#next;
   }
 
+  /** Size of the stored outcomes. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Returns the run of a command before `next` and its position in it, or undefined if its outcome is no longer stored. */
   find(sequence: number): { readonly run: SettledRun; readonly place: number } | undefined {
     invariant(sequence < this.#next, 'the command has not been applied yet');

@@ -1,4 +1,4 @@
-import { jetstream, jetstreamManager, StorageType } from '@nats-io/jetstream';
+import { jetstream, jetstreamManager, PersistMode, StorageType, type StreamConfig } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { startChild } from '../../child.ts';
 import { pipelined } from '../../in-flight.ts';
@@ -15,10 +15,11 @@ export async function startJetStream(program: Program): Promise<StoreContender> 
   const connection = await connect({ servers: server.url });
   const manager = await jetstreamManager(connection);
   const client = jetstream(connection);
-  const addStream = (name: string): Promise<unknown> =>
-    manager.streams.add({ name, subjects: [name], storage: StorageType.File });
+  const addStream = (name: string, config: Partial<StreamConfig> = {}): Promise<unknown> =>
+    manager.streams.add({ name, subjects: [name], storage: StorageType.File, ...config });
   await addStream('appended');
-  await addStream('replayed');
+  // Filling this stream is not measured, and takes minutes with a sync for each datum. Servers before 2.12 refuse the option.
+  await addStream('replayed', { persist_mode: PersistMode.Async }).catch(() => addStream('replayed'));
   const appendTo = (subject: string, count: number, inFlight: number): Promise<number> =>
     pipelined(count, inFlight, (index) => client.publish(subject, datumCodec.encode(create(index))));
   return {

@@ -2,9 +2,9 @@ import type { Condition, GroupId, PeerId, WaitOptions, Watch } from '@mosaik/pri
 import type { Configuration, LogIndex, MemberId, Term } from '@mosaik/raft';
 import type { Durability } from '@mosaik/raft-log';
 import type { Direction } from '@mosaik/transport';
-import type { Reverted } from './member/discarded-lineage.ts';
+import type { Reverted } from './member/integrity/discarded-lineage.ts';
 
-export type { Reverted, RevertedCommand } from './member/discarded-lineage.ts';
+export type { Reverted, RevertedCommand } from './member/integrity/discarded-lineage.ts';
 
 /** The result of an applied command. */
 export interface Executed<Result> {

@@ -41,7 +41,7 @@ import type {
 } from './group.ts';
 import { BondViews, roleOf } from './member/bond-views.ts';
 import { diagnose } from './member/diagnosis.ts';
-import { untilAnswered } from './member/last-commands.ts';
+import { untilAnswered } from './member/leaving/last-commands.ts';
 import type { Member } from './member/member.ts';
 import { Queries } from './queries.ts';
 

@@ -7,7 +7,7 @@ import {
 } from '@mosaik/primitives';
 import { GroupOverloadedError } from './errors.ts';
 import type { Consistency, Queried } from './group.ts';
-import type { Components } from './member/log-incarnation.ts';
+import type { Components } from './member/incarnation/log-incarnation.ts';
 import type { Member } from './member/member.ts';
 
 /** Answers the queries of a member. Those that have waited together are spread over several turns of the event loop. */

@@ -25,8 +25,8 @@ import {
   requireComplete,
   restoreFrom,
   writeSnapshot,
-} from './member/log-recovery.ts';
-import { temporary } from './member/upgrades.ts';
+} from './member/incarnation/log-recovery.ts';
+import { temporary } from './member/incarnation/upgrades.ts';
 import { skippedInMemory, skippedOnDisk } from './skipped-numbers.ts';
 import { decodeLineage, encodeLineage, endsOfTerms, type Lineage, recoveredLineage } from './wire/lineage.ts';
 import { firstPeerOf, memberId } from './wire/member.ts';

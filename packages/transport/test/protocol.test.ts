@@ -2,7 +2,7 @@ import { bytesCodec, InvalidArgumentError, networkId, uniqueId } from '@mosaik/p
 import { describe, expect, it } from 'vitest';
 import { PeerUnreachableError, WrongPeerError } from '../src/errors.ts';
 import { dialError, nameAddress } from '../src/libp2p/address.ts';
-import { AddressBook } from '../src/libp2p/address-book.ts';
+import { AddressBook } from '../src/libp2p/dialling/address-book.ts';
 import { toLibp2pPeerId } from '../src/libp2p/keys.ts';
 import { limitsOf } from '../src/libp2p/options.ts';
 import { protocol, protocolId } from '../src/protocol.ts';

@@ -15,7 +15,7 @@ import { type GroupState, lastWriteOf, type StoredCollection } from '../state/gr
 import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
-import type { ChangeSubscription } from './change-subscription.ts';
+import type { ChangeSubscription } from './changes/change-subscription.ts';
 import { conditionEndingLater, endLater, rejectLater } from './end-later.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';

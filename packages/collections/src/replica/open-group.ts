@@ -24,8 +24,8 @@ import {
   collectionsMachine,
   machineOfAnyVersion,
 } from '../state/machine.ts';
-import { JobKeeper } from './job-keeper.ts';
-import { LeaseKeeper } from './lease-keeper.ts';
+import { JobKeeper } from './leases/job-keeper.ts';
+import { LeaseKeeper } from './leases/lease-keeper.ts';
 import { labelOf, nameConflict } from './name-conflict.ts';
 import { type CollectionsGroup, CollectionsReplica } from './replica.ts';
 import { requireSameKind, requireSameLimits } from './same-limits.ts';

@@ -19,14 +19,14 @@ import type { Command, CommandOperation, CommandResult, Creation } from '../stat
 import { GroupState } from '../state/group-state.ts';
 import type { CollectionsInstance, StateEvent } from '../state/machine.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
-import { ChangeFeed } from './change-feed.ts';
+import { ChangeFeed } from './changes/change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
-import { HandleLeases } from './handle-leases.ts';
+import { HandleLeases } from './leases/handle-leases.ts';
+import { TiedEntries } from './leases/tied-entries.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { explainMigrationWait, reportIfSlow } from './slow-wait.ts';
-import { TiedEntries } from './tied-entries.ts';
 import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;

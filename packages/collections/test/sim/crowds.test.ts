@@ -3,7 +3,7 @@ import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { lock, map, space } from '../../src/index.ts';
 import { LockClaim } from '../../src/kinds/lock-claim.ts';
-import { ChangeSubscription } from '../../src/replica/change-subscription.ts';
+import { ChangeSubscription } from '../../src/replica/changes/change-subscription.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const COUNT = 200;

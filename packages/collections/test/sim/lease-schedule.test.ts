@@ -1,8 +1,8 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { map } from '../../src/index.ts';
-import { LeaseDeadlines } from '../../src/replica/lease-deadlines.ts';
-import { LeaseSchedule } from '../../src/replica/lease-schedule.ts';
+import { LeaseDeadlines } from '../../src/replica/leases/lease-deadlines.ts';
+import { LeaseSchedule } from '../../src/replica/leases/lease-schedule.ts';
 import { LEASES_AT_ONCE } from '../../src/state/lease.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 

@@ -3,8 +3,8 @@ import { CommandMalformedError } from '@mosaik/state-machine';
 import type { ApplyObserver } from '@mosaik/state-machine/applier';
 import type { CommandSession } from '../client/session.ts';
 import type { MemberContext } from './context.ts';
-import type { GracefulLeave } from './graceful-leave.ts';
-import { StateHashes } from './state-hashes.ts';
+import { StateHashes } from './integrity/state-hashes.ts';
+import type { GracefulLeave } from './leaving/graceful-leave.ts';
 
 const log = createLog('groups:member');
 

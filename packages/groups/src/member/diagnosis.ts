@@ -4,9 +4,9 @@ import { MachineVersionError } from '@mosaik/state-machine';
 import { isCandidate } from '../founding/bootstrap.ts';
 import { diagnoseFounding } from '../founding/diagnosis.ts';
 import type { GroupReason } from '../group.ts';
-import { describeCount } from './discarded-lineage.ts';
+import { describeCount } from './integrity/discarded-lineage.ts';
+import { DISK_STALL_MS } from './integrity/stalled-disk.ts';
 import type { Member } from './member.ts';
-import { DISK_STALL_MS } from './stalled-disk.ts';
 
 /** Returns the most important reason why a group does not work normally, from the view of one member. */
 export function diagnose(member: Member): GroupReason {

@@ -6,13 +6,13 @@ import type { Bond } from '../bonds/bond.ts';
 import type { Question } from '../catch-up/server.ts';
 import { GroupCode } from '../codes.ts';
 import { decodeGroupMessage, type GroupMessage } from '../wire/messages.ts';
-import type { Acknowledgements } from './acknowledgements.ts';
 import type { MemberContext } from './context.ts';
-import { endsLog, isLastEntry } from './graceful-leave.ts';
-import type { Components } from './log-incarnation.ts';
+import type { Components } from './incarnation/log-incarnation.ts';
+import type { Acknowledgements } from './integrity/acknowledgements.ts';
+import type { StateHashes } from './integrity/state-hashes.ts';
+import { endsLog, isLastEntry } from './leaving/graceful-leave.ts';
+import type { Quiescence } from './liveness/quiescence.ts';
 import { isOfReader } from './message-kinds.ts';
-import type { Quiescence } from './quiescence.ts';
-import type { StateHashes } from './state-hashes.ts';
 
 const log = createLog('groups:router');
 

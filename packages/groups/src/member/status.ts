@@ -4,7 +4,7 @@ import { endsOfTerms } from '../wire/lineage.ts';
 import type { MemberStatus } from '../wire/status.ts';
 import { encodeStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
-import type { LogIncarnation } from './log-incarnation.ts';
+import type { LogIncarnation } from './incarnation/log-incarnation.ts';
 
 function endsOf({ works, opened }: LogIncarnation): readonly LogPosition[] {
   if (works === undefined) return [];

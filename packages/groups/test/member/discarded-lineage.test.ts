@@ -4,7 +4,7 @@ import { type LogStorage, memory } from '@mosaik/raft-log';
 import { keyValue } from '@mosaik/state-machine';
 import { commandEntry, open, run } from '@mosaik/state-machine/testing';
 import { describe, expect, it } from 'vitest';
-import { readCommands } from '../../src/member/discarded-lineage.ts';
+import { readCommands } from '../../src/member/integrity/discarded-lineage.ts';
 
 async function logOf(...entries: Entry[]): Promise<LogStorage> {
   const log = await memory().open({ group: groupId('reverted'), runtime: systemRuntime });

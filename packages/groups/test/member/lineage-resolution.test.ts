@@ -2,8 +2,8 @@ import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition, Term } from '@mosaik/raft';
 import { expect, it } from 'vitest';
 import type { MemberContext } from '../../src/member/context.ts';
-import { LineageResolution } from '../../src/member/lineage-resolution.ts';
-import type { LogIncarnation } from '../../src/member/log-incarnation.ts';
+import type { LogIncarnation } from '../../src/member/incarnation/log-incarnation.ts';
+import { LineageResolution } from '../../src/member/integrity/lineage-resolution.ts';
 import type { BondedPeer } from '../../src/member/peers.ts';
 import { createLineage } from '../../src/wire/lineage.ts';
 

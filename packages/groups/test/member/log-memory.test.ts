@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { LogMemory } from '../../src/member/log-memory.ts';
+import { LogMemory } from '../../src/member/incarnation/log-memory.ts';
 
 const MIB = 1024 ** 2;
 

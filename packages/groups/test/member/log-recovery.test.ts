@@ -2,7 +2,7 @@ import { groupId, type PeerId, systemRuntime } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { memory } from '@mosaik/raft-log';
 import { expect, it } from 'vitest';
-import { openLog } from '../../src/member/log-recovery.ts';
+import { openLog } from '../../src/member/incarnation/log-recovery.ts';
 
 it('opens a log with more small entries than a function can have arguments', async () => {
   const options = { group: groupId('small entries'), peer: 'a'.repeat(64) as PeerId, runtime: systemRuntime };

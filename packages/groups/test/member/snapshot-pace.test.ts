@@ -4,7 +4,7 @@ import { memory } from '@mosaik/raft-log';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { RetentionLeases } from '../../src/catch-up/retention-leases.ts';
-import { Snapshots } from '../../src/member/snapshots.ts';
+import { Snapshots } from '../../src/member/incarnation/snapshots.ts';
 import { createLineage } from '../../src/wire/lineage.ts';
 import { inWorld } from '../support/world.ts';
 

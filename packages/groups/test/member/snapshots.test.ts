@@ -3,7 +3,7 @@ import type { Entry, LogIndex, Term } from '@mosaik/raft';
 import { memory } from '@mosaik/raft-log';
 import { expect, it } from 'vitest';
 import { RetentionLeases } from '../../src/catch-up/retention-leases.ts';
-import { Snapshots } from '../../src/member/snapshots.ts';
+import { Snapshots } from '../../src/member/incarnation/snapshots.ts';
 import { createLineage } from '../../src/wire/lineage.ts';
 
 const MIB = 1024 ** 2;

@@ -1,6 +1,6 @@
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import { describe, expect, it } from 'vitest';
-import { StateHashes } from '../../src/member/state-hashes.ts';
+import { StateHashes } from '../../src/member/integrity/state-hashes.ts';
 
 const A = 'a' as MemberId;
 const hash = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);

@@ -1,7 +1,7 @@
 import { keyValue, SESSION_LIMITS } from '@mosaik/state-machine';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
-import { Acknowledgements } from '../../src/member/acknowledgements.ts';
+import { Acknowledgements } from '../../src/member/integrity/acknowledgements.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
 

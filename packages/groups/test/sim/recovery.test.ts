@@ -2,7 +2,7 @@ import type { Storage } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { openLog } from '../../src/member/log-recovery.ts';
+import { openLog } from '../../src/member/incarnation/log-recovery.ts';
 import type { ConsensusOptions } from '../../src/options.ts';
 import { inspectSurvivor, recoverGroup } from '../../src/recovery.ts';
 import { inWorld } from '../support/world.ts';

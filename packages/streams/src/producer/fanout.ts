@@ -13,17 +13,17 @@ import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
 import type { Sequence } from '../wire/messages.ts';
-import { Backpressure } from './backpressure.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
-import { DeliveryTracker } from './delivery-tracker.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
-import { Matches } from './matches.ts';
-import { hasOthers } from './peer-accounts.ts';
-import { receiversOf } from './receivers.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
-import type { Subscriber } from './subscriber.ts';
+import { Backpressure } from './subscribers/backpressure.ts';
+import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
+import { Matches } from './subscribers/matches.ts';
+import { hasOthers } from './subscribers/peer-accounts.ts';
+import { receiversOf } from './subscribers/receivers.ts';
+import type { Subscriber } from './subscribers/subscriber.ts';
 
 /**
  * With more consumers, sending a block takes too long to estimate the end of the turn from the time, so it is detected exactly. Otherwise each

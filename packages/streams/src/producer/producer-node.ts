@@ -23,26 +23,26 @@ import type { StreamMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
+import { Fanout } from './fanout.ts';
+import { FINISH_MS, finishOrAlert } from './finish.ts';
+import type { Journal } from './journal.ts';
+import type { ProducerStats } from './producer.ts';
+import type { SealScheduler } from './seal-scheduler.ts';
+import type { SendBudget } from './send-budget.ts';
+import { SendQueue, type SendTarget } from './send-queue.ts';
+import type { ProducerSettings } from './settings.ts';
+import type { ShareMember } from './shares/share-member.ts';
+import { Shares } from './shares/shares.ts';
 import {
   refusalOfCriteria,
   refusalOfNumber,
   type SubscriptionRefusal,
   type SubscriptionRequest,
-} from './capacity.ts';
-import { Fanout } from './fanout.ts';
-import { FINISH_MS, finishOrAlert } from './finish.ts';
-import type { Journal } from './journal.ts';
-import { PeerAccounts } from './peer-accounts.ts';
-import type { ProducerStats } from './producer.ts';
-import { RateLimiter } from './rate-limiter.ts';
-import { Rejections } from './rejections.ts';
-import type { SealScheduler } from './seal-scheduler.ts';
-import type { SendBudget } from './send-budget.ts';
-import { SendQueue, type SendTarget } from './send-queue.ts';
-import type { ProducerSettings } from './settings.ts';
-import type { ShareMember } from './share-member.ts';
-import { Shares } from './shares.ts';
-import { Subscriber } from './subscriber.ts';
+} from './subscribers/capacity.ts';
+import { PeerAccounts } from './subscribers/peer-accounts.ts';
+import { RateLimiter } from './subscribers/rate-limiter.ts';
+import { Rejections } from './subscribers/rejections.ts';
+import { Subscriber } from './subscribers/subscriber.ts';
 import { UndeliveredQueue } from './undelivered-queue.ts';
 
 interface ProducerNodeOptions<In> {

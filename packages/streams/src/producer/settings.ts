@@ -2,7 +2,7 @@ import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discov
 import { checkedPredicate, requireKnownOptions, requirePositive } from '@mosaik/primitives';
 import type { OnlineWhen } from '../conditions/when.ts';
 import type { ProducerOptions } from './producer.ts';
-import type { SubscriberLimits } from './subscriber.ts';
+import type { SubscriberLimits } from './subscribers/subscriber.ts';
 
 /** The options of a producer with defaults applied. */
 export interface ProducerSettings<In> {

@@ -4,7 +4,7 @@ import { StreamCode } from '../codes.ts';
 import type { When } from '../conditions/when.ts';
 import type { Why } from '../why.ts';
 import type { Journal } from './journal.ts';
-import type { Rejections } from './rejections.ts';
+import type { Rejections } from './subscribers/rejections.ts';
 
 /** State of a producer that the explanation is based on. */
 interface ProducerFacts {

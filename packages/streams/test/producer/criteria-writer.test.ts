@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CriteriaWriter } from '../../src/producer/criteria-writer.ts';
+import { CriteriaWriter } from '../../src/producer/subscribers/criteria-writer.ts';
 import { type Block, BlockWriter } from '../../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../../src/wire/block-reader.ts';
 

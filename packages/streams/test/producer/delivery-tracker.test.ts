@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DeliveryTracker } from '../../src/producer/delivery-tracker.ts';
+import { DeliveryTracker } from '../../src/producer/subscribers/delivery-tracker.ts';
 import { type Block, BlockWriter } from '../../src/wire/block.ts';
 
 function blockOf(first: number, next: number): Block {

@@ -1,9 +1,9 @@
 import { createScope, type PeerId, type Scope, systemRuntime, yieldNow } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { Fanout } from '../../src/producer/fanout.ts';
-import { PeerAccounts } from '../../src/producer/peer-accounts.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
-import { Subscriber } from '../../src/producer/subscriber.ts';
+import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
+import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
 import type { Epoch } from '../../src/wire/messages.ts';
 import { streamProtocol } from '../../src/wire/protocol.ts';

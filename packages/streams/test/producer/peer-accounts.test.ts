@@ -1,7 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { PeerAccounts } from '../../src/producer/peer-accounts.ts';
-import { TimeAccount } from '../../src/producer/time-account.ts';
+import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
+import { TimeAccount } from '../../src/producer/subscribers/time-account.ts';
 
 const consumer = 'a'.repeat(64) as PeerId;
 

@@ -1,7 +1,7 @@
 import { createScope } from '@mosaik/primitives';
 import { createWorld, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { type LimitedSender, RateLimiter } from '../../src/producer/rate-limiter.ts';
+import { type LimitedSender, RateLimiter } from '../../src/producer/subscribers/rate-limiter.ts';
 
 const RATE = 100_000;
 

@@ -2,7 +2,7 @@ import type { PeerInfo } from '@mosaik/discovery';
 import { createScope } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { expect, it } from 'vitest';
-import { Shares } from '../../src/producer/shares.ts';
+import { Shares } from '../../src/producer/shares/shares.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
 import type { Epoch } from '../../src/wire/messages.ts';
 import { streamProtocol } from '../../src/wire/protocol.ts';

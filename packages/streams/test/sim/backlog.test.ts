@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';
-import { Subscriber } from '../../src/producer/subscriber.ts';
+import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 
 const Pages = stream<{ n: number; text: string }>('pages');

@@ -3,7 +3,7 @@ import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Epoch, type Gap, stream } from '../../src/index.ts';
-import { ShareMember } from '../../src/producer/share-member.ts';
+import { ShareMember } from '../../src/producer/shares/share-member.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import { Items, range, type Seen, sendItems } from '../support/traffic.ts';
 import { runShareSwarm } from './share-swarm.ts';

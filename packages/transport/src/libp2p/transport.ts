@@ -38,19 +38,21 @@ import type {
   Transport,
   TransportEvent,
 } from '../transport.ts';
-import { BulkScheduler } from './bulk-scheduler.ts';
+import { type OpenedMembership, openMembership } from './admission/membership.ts';
+import { disconnectNonMembers } from './admission/non-members.ts';
+import { StreamLimiter } from './admission/stream-limits.ts';
+import { BulkScheduler } from './channels/bulk-scheduler.ts';
 import { atMost } from './connection.ts';
-import { Connections } from './connections.ts';
-import { Dialler } from './dialler.ts';
+import { Connections } from './connections/connections.ts';
+import { Links } from './connections/links.ts';
+import { livenessProtocol } from './connections/liveness.ts';
+import { NetworkHandshake } from './connections/network-handshake.ts';
+import { Dialler } from './dialling/dialler.ts';
+import { OwnReachability } from './dialling/reachability.ts';
 import type { Identity } from './identity.ts';
 import { verifySignature } from './keys.ts';
-import { Links } from './links.ts';
 import { listenErrorOf } from './listen-error.ts';
-import { livenessProtocol } from './liveness.ts';
-import { type OpenedMembership, openMembership } from './membership.ts';
-import { NetworkHandshake } from './network-handshake.ts';
 import { createNode, type Libp2pNode } from './node.ts';
-import { disconnectNonMembers } from './non-members.ts';
 import {
   iceServersOf,
   type Libp2pTransportOptions,
@@ -59,10 +61,8 @@ import {
   type TransportLimits,
 } from './options.ts';
 import { hasOnlyFreePorts, hasOnlyLoopback, parseAddress } from './parse-address.ts';
-import { OwnReachability } from './reachability.ts';
 import { RelayedConnections } from './relay/relayed-connections.ts';
 import { stopNode } from './stop.ts';
-import { StreamLimiter } from './stream-limits.ts';
 
 /** Maximum time for closing the links of a connection before it is closed. */
 const CLOSE_MESSAGE_MS = 500;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ownBuffer, releaseBuffer } from '../../src/libp2p/buffer-release.ts';
+import { ownBuffer, releaseBuffer } from '../../src/libp2p/channels/buffer-release.ts';
 
 const READ_BYTES = 16_384;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BulkPacer } from '../../src/libp2p/bulk-pacer.ts';
+import { BulkPacer } from '../../src/libp2p/channels/bulk-pacer.ts';
 
 const KIB = 1024;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BulkScheduler, type WaitingSender } from '../../src/libp2p/bulk-scheduler.ts';
+import { BulkScheduler, type WaitingSender } from '../../src/libp2p/channels/bulk-scheduler.ts';
 import { manualRuntime } from '../kit/manual-runtime.ts';
 
 const FRAME_BYTES = 64 * 1024;

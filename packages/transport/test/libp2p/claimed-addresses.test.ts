@@ -1,8 +1,8 @@
 import { createScope, type PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import { AddressBook } from '../../src/libp2p/address-book.ts';
-import { dialable, isAllowedFromStranger } from '../../src/libp2p/claimed-addresses.ts';
-import { Dialler } from '../../src/libp2p/dialler.ts';
+import { AddressBook } from '../../src/libp2p/dialling/address-book.ts';
+import { dialable, isAllowedFromStranger } from '../../src/libp2p/dialling/claimed-addresses.ts';
+import { Dialler } from '../../src/libp2p/dialling/dialler.ts';
 import { manualRuntime } from '../kit/manual-runtime.ts';
 
 describe('an address that a peer claims', () => {

@@ -1,7 +1,7 @@
 import { createScope, createWatch, type PeerId } from '@mosaik/primitives';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { expect, it } from 'vitest';
-import { Dialler } from '../../src/libp2p/dialler.ts';
+import { Dialler } from '../../src/libp2p/dialling/dialler.ts';
 import { manualRuntime, settle } from '../kit/manual-runtime.ts';
 
 const peer = 'a'.repeat(64) as PeerId;

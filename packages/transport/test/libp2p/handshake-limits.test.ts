@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
-import { HandshakeLimiter } from '../../src/libp2p/handshake-limits.ts';
+import { HandshakeLimiter } from '../../src/libp2p/admission/handshake-limits.ts';
 
 /** Limit for all hosts together. One host may have 3. */
 const MAX = 6;

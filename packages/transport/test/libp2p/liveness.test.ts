@@ -1,8 +1,12 @@
 import { createScope, DecodeError } from '@mosaik/primitives';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type LivenessMessage, livenessProtocol, watchLiveness } from '../../src/libp2p/liveness.ts';
-import { createTraffic, type Traffic } from '../../src/libp2p/traffic.ts';
+import { createTraffic, type Traffic } from '../../src/libp2p/channels/traffic.ts';
+import {
+  type LivenessMessage,
+  livenessProtocol,
+  watchLiveness,
+} from '../../src/libp2p/connections/liveness.ts';
 import type { Link } from '../../src/link/link.ts';
 import { linkPair } from '../kit/links.ts';
 import { type ManualRuntime, manualRuntime } from '../kit/manual-runtime.ts';

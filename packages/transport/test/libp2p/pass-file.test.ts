@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createScope, InvalidArgumentError, systemRuntime } from '@mosaik/primitives';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { usePass } from '../../src/libp2p/pass-file.ts';
+import { usePass } from '../../src/libp2p/admission/pass-file.ts';
 import { formatPass } from '../../src/membership/pass.ts';
 import { Clock, member, membershipAt, passOf } from '../membership/support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { smoothedRtt } from '../../src/libp2p/smoothed-rtt.ts';
+import { smoothedRtt } from '../../src/libp2p/connections/smoothed-rtt.ts';
 
 function smooth(...samplesMs: readonly number[]): number | undefined {
   return samplesMs.reduce<number | undefined>(smoothedRtt, undefined);

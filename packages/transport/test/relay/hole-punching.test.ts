@@ -1,8 +1,8 @@
 import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import { createScope, type PeerId, uniqueId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
-import type { Connections } from '../../src/libp2p/connections.ts';
-import { Dialler } from '../../src/libp2p/dialler.ts';
+import type { Connections } from '../../src/libp2p/connections/connections.ts';
+import { Dialler } from '../../src/libp2p/dialling/dialler.ts';
 import type { Libp2pNode } from '../../src/libp2p/node.ts';
 import { HolePuncher } from '../../src/libp2p/platform/node/hole-punching.ts';
 import type { DirectObstacle } from '../../src/transport.ts';

@@ -7,7 +7,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import type { DirectObstacle } from '../../transport.ts';
-import type { Connections } from '../connections.ts';
+import type { Connections } from '../connections/connections.ts';
 
 /** Time after a failure in which no further attempt is made to connect directly to the same peer. */
 const RETRY_AFTER_MS = 600_000;

@@ -15,9 +15,9 @@ import {
 import { type ForwardedRequest, Relay, type RelayLimits } from '../../relay/relay.ts';
 import type { Address, DirectObstacle, Transport } from '../../transport.ts';
 import { peerNamedIn } from '../address.ts';
-import { isAllowedFromRelay } from '../claimed-addresses.ts';
-import type { Connections } from '../connections.ts';
-import type { Links } from '../links.ts';
+import type { Connections } from '../connections/connections.ts';
+import type { Links } from '../connections/links.ts';
+import { isAllowedFromRelay } from '../dialling/claimed-addresses.ts';
 import type { Libp2pNode } from '../node.ts';
 import type { IceServer } from '../options.ts';
 import { WebRtcConnector } from '../webrtc/connector.ts';

@@ -5,7 +5,7 @@ import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
 import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
-import { ownBuffer } from '../buffer-release.ts';
+import { ownBuffer } from '../channels/buffer-release.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;

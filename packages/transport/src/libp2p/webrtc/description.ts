@@ -1,4 +1,4 @@
-import { isAllowedFromRelay } from '../claimed-addresses.ts';
+import { isAllowedFromRelay } from '../dialling/claimed-addresses.ts';
 
 /** Maximum size of a description. Those of browsers have about 1 KB, and 100 bytes for each address. */
 export const MAX_DESCRIPTION_BYTES: number = 8 * 1024;

@@ -5,7 +5,7 @@ import type { Runtime } from '@mosaik/primitives';
 import type { Libp2pOptions } from 'libp2p';
 import type { Address } from '../../../transport.ts';
 import type { DialOptions } from '../../address-service.ts';
-import { isLocal } from '../../claimed-addresses.ts';
+import { isLocal } from '../../dialling/claimed-addresses.ts';
 import type { CertificateFiles } from '../../options.ts';
 import { isSecure } from '../../websocket/address.ts';
 import { webSocketTransport } from '../../websocket/transport.ts';

@@ -1,0 +1,139 @@
+import { GroupOverloadedError } from '@mosaik/groups/definitions';
+import { ClosedError, type Runtime, sleep, withTimeout, yieldNow } from '@mosaik/primitives';
+import type { Command, CommandOperation } from '../../state/command.ts';
+import type { GroupState } from '../../state/group-state.ts';
+import type { Lease } from '../../state/lease.ts';
+import { endingsOf } from './lease-endings.ts';
+
+/** Maximum time for which closing a handle waits for the end of its leases. */
+const END_LEASES_MS = 1_000;
+/** Interval between attempts to end the leases of a handle. */
+const END_AGAIN_MS = 100;
+
+type Process = NonNullable<Lease['process']>;
+
+/** The parts of a replica that end leases. */
+interface LeaseReplica {
+  readonly runtime: Runtime;
+  readonly by: string;
+  readonly state: GroupState;
+  readonly closed: AbortSignal;
+  readonly isSuspended: boolean;
+  execute(command: Pick<Command, 'if' | 'do'>): Promise<unknown>;
+  executeEach(operations: readonly CommandOperation[]): Promise<void>;
+}
+
+interface LeaseOwner {
+  readonly process: Process;
+  /** Number of sent commands with leases of the handle that have no result. The group may still apply them. */
+  unconfirmed: number;
+  /** Whether the handle has sent such a command. Otherwise closing it needs no search of all leases. */
+  hasLeases: boolean;
+}
+
+/** The open handles of a replica. Closing one ends the leases that are tied to it. */
+export class HandleLeases {
+  readonly #replica: LeaseReplica;
+  readonly #open = new Map<number, LeaseOwner>();
+  /** Endings in progress. The node must not leave the group before them. */
+  readonly #endings = new Set<Promise<void>>();
+
+  constructor(replica: LeaseReplica) {
+    this.#replica = replica;
+  }
+
+  opened(process: Process): void {
+    this.#open.set(process[2], { process, unconfirmed: 0, hasLeases: false });
+  }
+
+  /** Whether an open handle has sent a command that ties entries to it. */
+  get hasLeases(): boolean {
+    return this.#open.values().some(({ hasLeases }) => hasLeases);
+  }
+
+  /** Whether a lease is tied to an open handle of this process. */
+  isAlive({ by, process }: Lease): boolean {
+    if (by !== this.#replica.by || process === undefined) return false;
+    return this.#open.get(process[2])?.process[1] === process[1];
+  }
+
+  /** Whether a command ties entries to a closed handle, or to one of an earlier process. */
+  isForClosed(command: Pick<Command, 'do'>): boolean {
+    const process = processOf(command);
+    return process !== undefined && this.#open.get(process[2])?.process[1] !== process[1];
+  }
+
+  /**
+   * Records that a command is sent. Returns the handle to which it ties entries.
+   *
+   * @throws {ClosedError} when that handle is closed, because the entries would then stay until this node leaves the group.
+   */
+  sending(command: Pick<Command, 'do'>): LeaseOwner | undefined {
+    const handle = processOf(command)?.[2];
+    if (handle === undefined) return undefined;
+    const owner = this.#open.get(handle);
+    if (owner === undefined) throw new ClosedError('the collection is closed');
+    owner.hasLeases = true;
+    owner.unconfirmed++;
+    return owner;
+  }
+
+  async endAll(): Promise<void> {
+    await Promise.all([
+      ...this.#endings,
+      ...[...this.#open.values()].map(({ process }) => this.end(process)),
+    ]);
+  }
+
+  /**
+   * Removes the entries that are tied to a handle. Without a quorum, the leader removes them later, when it detects that this process has left
+   * the group.
+   */
+  async end(process: Process): Promise<void> {
+    const owner = this.#open.get(process[2]);
+    this.#open.delete(process[2]);
+    // The closing node has already begun to end these leases.
+    if (owner === undefined) await Promise.all(this.#endings);
+    if (owner?.hasLeases !== true) return;
+    const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owner)).catch(() => {});
+    this.#endings.add(ending);
+    await ending;
+    this.#endings.delete(ending);
+  }
+
+  /** Tries until the leases have ended or the group is closed. The leader does not end them while this node is a member. */
+  async #endLeases(owner: LeaseOwner): Promise<void> {
+    const replica = this.#replica;
+    while (true) {
+      const { lineage } = replica.state;
+      try {
+        await this.#sendEndings(owner);
+        // The group ignores endings from another log lineage.
+        if (replica.state.lineage === lineage) return;
+      } catch (thrown) {
+        if (!(thrown instanceof GroupOverloadedError || replica.isSuspended)) throw thrown;
+      }
+      await sleep(replica.runtime, END_AGAIN_MS, { signal: replica.closed });
+    }
+  }
+
+  async #sendEndings({ process: [, id, handle], unconfirmed }: LeaseOwner): Promise<void> {
+    const replica = this.#replica;
+    // The commands of a member are applied in order, so the state shows all leases after an empty one.
+    if (unconfirmed > 0) await replica.execute({ if: [], do: [] });
+    const isOwn = ({ by, process }: Lease): boolean =>
+      by === replica.by && process?.[1] === id && process[2] === handle;
+    for (const operations of endingsOf(replica.state.leases.clone(), isOwn))
+      await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
+  }
+}
+
+/** Returns the number of the handle to which a command ties entries. */
+function processOf(command: Pick<Command, 'do'>): Process | undefined {
+  for (const operation of command.do) {
+    const process = 'lease' in operation ? operation.lease?.process : undefined;
+    if (process !== undefined) return process;
+  }
+  return undefined;
+}

@@ -1,0 +1,144 @@
+import type { Discovery } from '@mosaik/discovery';
+import type { Runtime, Timer } from '@mosaik/primitives';
+import type { CommandOperation } from '../../state/command.ts';
+import type { GroupState } from '../../state/group-state.ts';
+import type { JobRules } from '../../state/jobs/job.ts';
+import { JobStore } from '../../state/jobs/job-store.ts';
+import { jobRulesForTests } from '../../state/jobs/test-overrides.ts';
+import type { CollectionsReplica } from '../replica.ts';
+import type { LeaseAges } from './lease-ages.ts';
+
+/** Interval between checks of the leases of workers that have jobs. Also the minimum interval for members that do not lead. */
+const CHECK_MS = 200;
+/** Maximum interval between checks while something is due later, because the wall clock may be corrected. */
+const CLOCK_CHECK_MS = 60_000;
+/** Minimum interval between commands that advance a queue. */
+const ADVANCE_MS = 5;
+
+interface KeptQueue {
+  readonly name: string;
+  readonly store: JobStore;
+  readonly rules: JobRules;
+}
+
+/**
+ * Advances the job queues of a group when no other command does: starts delayed jobs, and ends the leases of workers. Only the leader sends
+ * commands. All members measure the leases, so a new leader knows them at once.
+ *
+ * As in the `LeaseKeeper`, neither a wrong clock nor an outdated leader can end a lease too early.
+ */
+export class JobKeeper {
+  readonly #replica: CollectionsReplica;
+  readonly #runtime: Runtime;
+  readonly #ages: LeaseAges;
+  readonly #discovery: Pick<Discovery, 'wallNow'>;
+  /** For each worker with jobs, the position of its last renewal, and the monotonic time since when this member has known it. */
+  #known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
+  /** Names of the queues, and the collections that were searched for them. */
+  #names:
+    | { readonly among: GroupState['collections']; readonly size: number; readonly queues: string[] }
+    | undefined;
+  /** For each queue that the timer covers, the number of its operations and its rules at that time. */
+  #covered = new WeakMap<JobStore, { readonly operations: number; readonly rules: JobRules }>();
+  readonly #unsubscribe: () => void;
+  #timer: Timer | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+  #isSending = false;
+  #isClosed = false;
+
+  constructor(replica: CollectionsReplica, discovery: Pick<Discovery, 'wallNow'>, ages: LeaseAges) {
+    this.#ages = ages;
+    this.#replica = replica;
+    this.#discovery = discovery;
+    this.#runtime = replica.runtime;
+    this.#unsubscribe = replica.subscribe(() => this.#schedule());
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#unsubscribe();
+    this.#timer?.cancel();
+  }
+
+  *#queues(): Generator<KeptQueue, void, void> {
+    const { collections } = this.#replica.state;
+    // A space can contain thousands of other collections.
+    if (this.#names?.among !== collections || this.#names.size !== collections.size) {
+      const queues = [...collections].filter(([, { kind }]) => kind === 'queue').map(([name]) => name);
+      this.#names = { among: collections, size: collections.size, queues };
+    }
+    for (const name of this.#names.queues) {
+      const { store, limits } = collections.get(name) ?? {};
+      if (store instanceof JobStore && limits?.jobs !== undefined) yield { name, store, rules: limits.jobs };
+    }
+  }
+
+  get #isLeader(): boolean {
+    return this.#replica.group.stats.role === 'leader';
+  }
+
+  /** Sets the timer for the next check, unless an earlier one is set. */
+  #schedule(): void {
+    if (this.#isClosed) return;
+    let delayMs = Number.POSITIVE_INFINITY;
+    for (const { store, rules } of this.#queues()) {
+      // A space can contain thousands of queues, and a write changes few of them.
+      const covered = this.#covered.get(store);
+      if (covered?.operations === store.operations && covered.rules === rules) continue;
+      this.#covered.set(store, { operations: store.operations, rules });
+      const wallNow = this.#discovery.wallNow();
+      const dueInMs = store.nextDueMs(rules, wallNow) - wallNow;
+      if (dueInMs < Number.POSITIVE_INFINITY)
+        delayMs = Math.min(
+          delayMs,
+          CLOCK_CHECK_MS,
+          Math.max(dueInMs, this.#isLeader ? ADVANCE_MS : CHECK_MS),
+        );
+      if (store.table.count('active') > 0) delayMs = Math.min(delayMs, CHECK_MS);
+    }
+    const atMs = this.#runtime.now() + delayMs;
+    if (delayMs === Number.POSITIVE_INFINITY || atMs >= this.#timerAtMs) return;
+    this.#timer?.cancel();
+    this.#timerAtMs = atMs;
+    this.#timer = this.#runtime.setTimer(delayMs, () => {
+      this.#timerAtMs = Number.POSITIVE_INFINITY;
+      this.#covered = new WeakMap();
+      this.#check();
+      this.#schedule();
+    });
+  }
+
+  #check(): void {
+    const operations = this.#due();
+    if (operations.length === 0 || this.#isSending || !this.#isLeader) return;
+    this.#isSending = true;
+    // If this fails, the next check tries again.
+    const ended = (): void => {
+      this.#isSending = false;
+      this.#schedule();
+    };
+    this.#replica.executeEach(operations).then(ended, ended);
+  }
+
+  #due(): CommandOperation[] {
+    const now = this.#runtime.now();
+    const wallNow = this.#discovery.wallNow();
+    const known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
+    const due: CommandOperation[] = [];
+    for (const { name, store, rules } of this.#queues()) {
+      if (store.nextDueMs(rules, wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
+      for (const { id, active, leasedAt, leaseMs } of store.table.workers()) {
+        if (active === 0) continue;
+        const before = this.#known.get(id);
+        const sinceMs = before?.leasedAt === leasedAt ? before.sinceMs : now;
+        known.set(id, { leasedAt, sinceMs });
+        const ageMs = now - this.#ages.sinceMs({ at: leasedAt, forMs: leaseMs }, sinceMs);
+        if (ageMs >= leaseMs * jobRulesForTests.leaseShare)
+          due.push({ in: name, type: 'expireWorker', worker: id, at: leasedAt });
+      }
+    }
+    this.#known = known;
+    return due;
+  }
+}

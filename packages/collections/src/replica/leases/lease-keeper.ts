@@ -1,0 +1,216 @@
+import type { Discovery, TicketRules } from '@mosaik/discovery';
+import { createLog, type MosaikError, type Timer } from '@mosaik/primitives';
+import type { CommandOperation } from '../../state/command.ts';
+import type { GroupState } from '../../state/group-state.ts';
+import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../../state/lease.ts';
+import { isRemoved } from '../../state/removed-leases.ts';
+import type { SortKey } from '../../state/sort-key.ts';
+import type { CollectionsReplica } from '../replica.ts';
+import { LeaseAges } from './lease-ages.ts';
+import { LeaseDeadlines } from './lease-deadlines.ts';
+import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
+import { LockLines } from './lock-lines.ts';
+
+const log = createLog('collections');
+
+/** Shortest interval between two checks, in ms. Checking 100,000 leases takes a second. */
+const SLICE_MS = 10;
+
+/**
+ * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
+ * the command that ends a lease, except that each process ends those of its closed handles.
+ *
+ * The group ignores this command if the lease was renewed in the meantime. The leader has also known the lease for its full duration, or
+ * earlier leaders have measured a part of it. So
+ * neither a wrong clock nor an outdated leader can end a lease too early.
+ *
+ * A lease is checked when it is granted, when its entry becomes first in a lock, and at its deadline. All leases are scanned only if the state was replaced, if a node with tied entries
+ * has changed in the catalog, or if most of the schedule is obsolete.
+ */
+export class LeaseKeeper {
+  readonly ages: LeaseAges;
+  readonly #replica: CollectionsReplica;
+  readonly #discovery: Discovery;
+  readonly #deadlines: LeaseDeadlines;
+  readonly #locks = new LockLines();
+  readonly #unsubscribes: readonly (() => void)[];
+  #schedule = new LeaseSchedule();
+  /** Leases that ended while a command was pending, oldest first. At a fixed later time, they could meet a pending command again and again. */
+  #postponed: LeaseRow[] = [];
+  #timer: Timer | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+  /** The state that collects new leases for this keeper. */
+  #watched: GroupState | undefined;
+  /** The lease with which the current scan continues. */
+  #next: SortKey | undefined;
+  #needsScan = false;
+  #hasCatalogChanged = false;
+  #isEnding = false;
+  #hasReported = false;
+  #isClosed = false;
+
+  /** @param ticketRules Rules for the tickets of all members. */
+  constructor(replica: CollectionsReplica, discovery: Discovery, ticketRules: readonly TicketRules[]) {
+    this.#replica = replica;
+    this.#discovery = discovery;
+    this.ages = new LeaseAges(replica);
+    const onCatalog = (): void => {
+      if (!this.#deadlines.hasOwners) return;
+      this.#hasCatalogChanged = true;
+      this.#setTimer();
+    };
+    const tickets = discovery.checkTickets(ticketRules, onCatalog);
+    this.#deadlines = new LeaseDeadlines({ discovery, tickets, group: replica.group.id, ages: this.ages });
+    this.#unsubscribes = [
+      () => tickets[Symbol.dispose](),
+      replica.subscribe(() => this.#scheduleNew()),
+      discovery.watch().subscribe(onCatalog),
+      discovery.watchMe().subscribe(onCatalog),
+    ];
+    this.#scheduleNew();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const unsubscribe of this.#unsubscribes) unsubscribe();
+    if (this.#watched !== undefined) this.#watched.newLeases = undefined;
+    this.#timer?.cancel();
+    this.ages.close();
+  }
+
+  get #isScanning(): boolean {
+    return this.#needsScan || this.#next !== undefined;
+  }
+
+  get #canEndPostponed(): boolean {
+    return !this.#isEnding && this.#postponed.length > 0;
+  }
+
+  /** Schedules the leases that were granted or renewed since the last call. */
+  #scheduleNew(): void {
+    if (this.#isClosed) return;
+    const { state, runtime } = this.#replica;
+    if (this.ages.update()) this.#needsScan ||= state.leases.size > 0;
+    if (state !== this.#watched || state.newLeases === undefined) {
+      this.#watched = state;
+      state.newLeases = [];
+      this.#needsScan ||= state.leases.size > 0;
+    }
+    for (const row of this.#locks.takePromoted(state)) state.newLeases.push(row);
+    if (state.newLeases.length > 0) {
+      const now = runtime.now();
+      for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlineOf(row, now));
+    }
+    this.#needsScan ||= this.#schedule.size > 2 * state.leases.size + LEASES_AT_ONCE;
+    this.#setTimer();
+  }
+
+  #deadlineOf(row: LeaseRow, nowMs: number): number {
+    const [, lease] = row;
+    if (this.#isAbandoned(lease)) return nowMs;
+    const position = this.#locks.positionOf(this.#replica.state, row);
+    return position === undefined
+      ? this.#deadlines.of(lease, nowMs)
+      : this.#deadlines.ofLock(lease, position, nowMs);
+  }
+
+  /** Whether a handle of this process has closed without ending a lease, because it had no quorum. The leader cannot know this. */
+  #isAbandoned(lease: Lease): boolean {
+    const { by, handles } = this.#replica;
+    return lease.by === by && lease.process?.[1] === this.#discovery.me.process && !handles.isAlive(lease);
+  }
+
+  /** Sets the timer for the next check, unless an earlier one is set. */
+  #setTimer(): void {
+    if (this.#isClosed) return;
+    const isDue = this.#isScanning || this.#canEndPostponed;
+    let dueMs = isDue ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
+    const { runtime } = this.#replica;
+    if (this.#hasCatalogChanged) dueMs = Math.min(dueMs, runtime.now() + CHECK_MS);
+    if (dueMs >= this.#timerAtMs) return;
+    const now = runtime.now();
+    const atMs = Math.max(dueMs, now + SLICE_MS);
+    if (atMs >= this.#timerAtMs) return;
+    this.#timer?.cancel();
+    this.#timerAtMs = atMs;
+    this.#timer = runtime.setTimer(atMs - now, () => {
+      this.#timerAtMs = Number.POSITIVE_INFINITY;
+      const ended = this.#check();
+      this.#setTimer();
+      void this.#end(ended);
+    });
+  }
+
+  /** If this fails, the leases are due again after {@link CHECK_MS}. */
+  async #end(ended: readonly LeaseRow[]): Promise<void> {
+    const replica = this.#replica;
+    if (ended.length === 0) return;
+    const isLeader = replica.group.stats.role === 'leader';
+    const own = isLeader ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
+    if (own.length === 0) return;
+    this.#isEnding = true;
+    await replica.executeEach(own.map(endingOf)).catch((error: MosaikError) => this.#report(error));
+    this.#isEnding = false;
+    this.#setTimer();
+  }
+
+  /** Reports the first command that is too large. Other errors are temporary, such as those during an election. */
+  #report({ code, message }: MosaikError): void {
+    if (code !== 'ERR_COMMAND_TOO_LARGE' || this.#hasReported) return;
+    this.#hasReported = true;
+    log.alert('an expired entry cannot be removed, because its key is too long: %s', message);
+  }
+
+  /** Checks a slice of the leases, and schedules them again. Returns those that have ended. */
+  #check(): LeaseRow[] {
+    const { state, runtime } = this.#replica;
+    const now = runtime.now();
+    if (this.#hasCatalogChanged && this.#deadlines.updateOwners()) this.#needsScan = true;
+    this.#hasCatalogChanged = false;
+    const ended: LeaseRow[] = [];
+    for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
+      const [name, key] = row[0] as readonly [string, SortKey];
+      const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
+      if (endMs > now) this.#schedule.add(row, endMs);
+      else if (this.#isEnding) this.#postponed.push(row);
+      else {
+        ended.push(row, ...this.#expiredBehind(row, now));
+        this.#schedule.add(row, now + CHECK_MS);
+      }
+    }
+    return ended;
+  }
+
+  /** A process that has missed its turn at a lock would miss its later ones as well, and block the lock for a lease each time. */
+  #expiredBehind(row: LeaseRow, nowMs: number): LeaseRow[] {
+    if (this.#isAbandoned(row[1])) return [];
+    const followers = this.#locks.followersOf(this.#replica.state, row);
+    return followers.filter(([, lease]) => this.#deadlines.expiryOf(lease, nowMs) <= nowMs);
+  }
+
+  #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
+    const rows = this.#canEndPostponed ? this.#postponed.splice(0, LEASES_AT_ONCE) : [];
+    rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
+    return rows.filter(([place, lease]) => leases.get(place) === lease);
+  }
+
+  /** Returns the next leases of a scan. A scan always reaches the last lease before another one begins. */
+  #scanSlice({ leases }: GroupState): LeaseRow[] {
+    if (this.#next === undefined) {
+      this.#needsScan = false;
+      this.#schedule = new LeaseSchedule();
+      this.#postponed = [];
+      this.#deadlines.forgetOwners();
+    }
+    const slice = Iterator.from(leases.entries(this.#next))
+      .take(LEASES_AT_ONCE + 1)
+      .toArray();
+    this.#next = slice.splice(LEASES_AT_ONCE)[0]?.[0];
+    return slice;
+  }
+}
+
+function endingOf([place, { at }]: LeaseRow): CommandOperation {
+  const [name, key] = place as readonly [string, SortKey];
+  return { in: name, type: 'endLease', key, at };
+}

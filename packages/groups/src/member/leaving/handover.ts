@@ -1,0 +1,120 @@
+// A voter with a log in memory does not return. These rules decide whether it has to wait for other members before it leaves.
+
+import type { PeerInfo } from '@mosaik/discovery';
+import { createLog } from '@mosaik/primitives';
+import { type MemberId, majority } from '@mosaik/raft';
+import type { VoterState } from '../../membership/reconfiguration.ts';
+import type { MemberStatus } from '../../wire/status.ts';
+import type { MemberContext } from '../context.ts';
+
+const log = createLog('groups:member');
+
+/** Returns what a leaving member knows about a voter. Like the leader, it assumes that a voter without a bond stays. */
+export function voterState(member: MemberContext, id: MemberId): VoterState {
+  const { peers, incarnation } = member;
+  if (id === incarnation?.member)
+    return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
+  const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+  return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
+}
+
+/**
+ * Whether a voter that does not return has just lost its connection to a member that stays. A reset looks like the end of that member's
+ * process, so the voter allows one election timeout for a new bond. If the group would end with it, it waits as long as discovery lists the peer.
+ */
+export function awaitsReconnect(member: MemberContext): boolean {
+  return reconnecting(member).length > 0;
+}
+
+/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member yet. */
+export function awaitsNewcomer(member: MemberContext): boolean {
+  const { id, options, peers } = member;
+  const isJoining = (info: PeerInfo): boolean => !peers.hasMet(info.peer) && member.admission.mayBond(info);
+  return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
+}
+
+/** Whether the group would end with this member, and a member that stays can still take over. That needs a quorum of the current voters. */
+export function canHandOver(member: MemberContext): boolean {
+  if (!isIndispensable(member)) return false;
+  const expected = reconnecting(member);
+  const voters = votersOf(member);
+  const isPresent = (id: MemberId): boolean =>
+    id === member.incarnation?.member ||
+    member.peers.of(id)?.status.isDiskStalled === false ||
+    expected.includes(id);
+  const hasQuorum = voters.filter(isPresent).length >= majority(voters.length);
+  return hasQuorum && (expected.length > 0 || successors(member).some(({ isDiskStalled }) => !isDiskStalled));
+}
+
+/** Prints an alert if the group ends with this member, although another writer has wanted to stay since a monotonic time. */
+export function reportFailedHandover(member: MemberContext, sinceMs: number): void {
+  if (member.state !== 'leaving' || !isIndispensable(member)) return;
+  const hadSuccessor = successors(member).length > 0 || member.peers.lostAfter(sinceMs).some(mayTakeOver);
+  if (!hadSuccessor && !awaitsNewcomer(member)) return;
+  log.alert(
+    '%s leaves before another writer has taken over its vote. The group loses its quorum, and its state if only this member has it in memory. Remedy: check the other writers and their connections, or increase leaveTimeoutMs',
+    member.label,
+  );
+}
+
+/** Prints an alert if a member that was asked to leave for good keeps its vote, and other voters stay or return. */
+export function reportKeptVote(member: MemberContext): void {
+  const { incarnation, peers } = member;
+  if (!votersOf(member).some((id) => id === incarnation?.member)) return;
+  const staysOrReturns = (id: MemberId): boolean =>
+    !(peers.isLeaving(id) && voterState(member, id).isEphemeral);
+  if (!votersOf(member).some((id) => id !== incarnation?.member && staysOrReturns(id))) return;
+  log.alert(
+    '%s was closed for good, but keeps its vote, so the group tolerates fewer failures. Remedy: keep its file, start it again while the other voters run, and close it for good once more',
+    member.label,
+  );
+}
+
+/** Returns the members for which {@link awaitsReconnect} holds. */
+function reconnecting(member: MemberContext): readonly MemberId[] {
+  const { incarnation, works, peers, runtime, options } = member;
+  if (incarnation === undefined || works === undefined || !member.isEphemeral()) return [];
+  const { voters, learners } = works.replica.status.configuration.configuration;
+  if (!voters.includes(incarnation.member)) return [];
+  const isListed = ({ member: id }: MemberStatus): boolean =>
+    options.discovery.catalog.get(peers.peerOf(id))?.offers(member.id) === true;
+  const recent = peers.lostAfter(runtime.now() - incarnation.electionTimeoutMs());
+  const listed = isIndispensable(member) ? peers.lostAfter(Number.NEGATIVE_INFINITY).filter(isListed) : [];
+  return [...recent, ...listed]
+    .filter(mayTakeOver)
+    .map(({ member: id }) => id)
+    .filter((id) => voters.includes(id) || learners.includes(id));
+}
+
+/**
+ * Whether this member leaves for good with a vote, and the voters that stay or return are no majority. During a change of the voters, the
+ * other members may only know the previous ones.
+ */
+function isIndispensable(member: MemberContext): boolean {
+  const { works, incarnation } = member;
+  const voters = votersOf(member);
+  if (!member.isEphemeral() || !voters.some((id) => id === incarnation?.member)) return false;
+  const previous = works?.replica.snapshotAt(works.replica.applied)?.configuration.voters ?? [];
+  const isStaying = (id: MemberId): boolean => {
+    const { isLeaving, isEphemeral } = voterState(member, id);
+    return !(isLeaving || member.peers.isLeaving(id)) || !isEphemeral;
+  };
+  return [voters, previous].some(
+    (ids) => ids.length > 0 && ids.filter(isStaying).length < majority(ids.length),
+  );
+}
+
+function successors(member: MemberContext): readonly MemberStatus[] {
+  return member.peers
+    .writers()
+    .map(({ status }) => status)
+    .filter((status) => mayTakeOver(status) && member.isOurs(status.member));
+}
+
+function mayTakeOver({ isLeaving, preference }: MemberStatus): boolean {
+  return !isLeaving && preference !== 'observer';
+}
+
+function votersOf({ works }: MemberContext): readonly MemberId[] {
+  return works?.replica.status.configuration.configuration.voters ?? [];
+}

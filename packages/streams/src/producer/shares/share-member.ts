@@ -1,0 +1,90 @@
+import type { PeerInfo } from '@mosaik/discovery';
+import type { Runtime } from '@mosaik/primitives';
+import type { Link } from '@mosaik/transport';
+import { describeStreamCode, type StreamCode } from '../../codes.ts';
+import { type ChannelView, channelStats } from '../../stats.ts';
+import type { Block, CopiedDatum } from '../../wire/block.ts';
+import { encodeFinished, type Sequence } from '../../wire/messages.ts';
+
+/** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
+const BATCH_MAX = 64;
+/** A member that processes a block within this time, or within two round trips, gets a larger one next. */
+const QUICK_MS = 20;
+
+/** An encoded datum in the block in which the share received it. */
+export interface ShareEntry extends CopiedDatum {
+  readonly sequence: Sequence;
+  /** Whether a consumer was lost while it had the datum, which may be the cause. */
+  readonly isSuspect: boolean;
+}
+
+/** One of the consumers that share the data of a producer. It gets a block, and the next one when it has processed that. */
+export class ShareMember {
+  info: PeerInfo;
+  readonly link: Link<Uint8Array>;
+  readonly #runtime: Runtime;
+  readonly #openedAtMs: number;
+  /** Data that was sent and is not processed yet. */
+  #unread: readonly ShareEntry[] = [];
+  #unreadBytes = 0;
+  #batch = 1;
+  #sentAtMs = 0;
+  #datums = 0;
+  #bytes = 0;
+
+  constructor(link: Link<Uint8Array>, info: PeerInfo, runtime: Runtime) {
+    this.link = link;
+    this.info = info;
+    this.#runtime = runtime;
+    this.#openedAtMs = runtime.now();
+  }
+
+  /** Number of datums for the next block. It grows while the member processes blocks quickly, and is 1 otherwise. */
+  get batch(): number {
+    return this.#batch;
+  }
+
+  get unread(): readonly ShareEntry[] {
+    return this.#unread;
+  }
+
+  send(entries: readonly ShareEntry[], { bytes, dataBytes }: Block): void {
+    this.#unread = entries;
+    this.#unreadBytes = bytes.length;
+    this.#sentAtMs = this.#runtime.now();
+    this.#datums += entries.length;
+    this.#bytes += dataBytes;
+    // If the link has ended, the data goes to another member.
+    this.link.sendEncoded(bytes).catch(() => {});
+  }
+
+  /** Call this when the consumer has processed a number of datums. */
+  processed(count: number): void {
+    this.#unread = this.#unread.slice(count);
+    if (this.#unread.length > 0) return;
+    this.#unreadBytes = 0;
+    const isQuick = this.#runtime.now() - this.#sentAtMs < Math.max(QUICK_MS, 2 * (this.info.rttMs ?? 0));
+    this.#batch = isQuick ? Math.min(2 * this.#batch, BATCH_MAX) : 1;
+  }
+
+  /** Reports the end of the epoch. */
+  finish(next: Sequence): void {
+    this.link.sendEncoded(encodeFinished({ next })).catch(() => {});
+  }
+
+  view(): ChannelView {
+    const stats = channelStats({
+      datums: this.#datums,
+      bytes: this.#bytes,
+      uptimeMs: this.#runtime.now() - this.#openedAtMs,
+      lagDatums: this.#unread.length,
+      lagBytes: this.#unreadBytes,
+      lastError: undefined,
+    });
+    return { peer: this.info, state: 'live', stats };
+  }
+
+  close(code: StreamCode | 0, reason: string = describeStreamCode(code) ?? ''): void {
+    void this.link.close(code, reason);
+  }
+}

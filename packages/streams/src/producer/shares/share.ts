@@ -1,0 +1,258 @@
+import { DecodeError, onAbort, type Scope, type Timer } from '@mosaik/primitives';
+import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
+import { StreamCode } from '../../codes.ts';
+import { type Block, BlockWriter } from '../../wire/block.ts';
+import { BlockCursor, scanBlock } from '../../wire/block-reader.ts';
+import {
+  decodeFinished,
+  decodeProcessed,
+  type Epoch,
+  encodeAccepted,
+  encodeCheck,
+  encodeLost,
+  Kind,
+  kindOf,
+  type Sequence,
+} from '../../wire/messages.ts';
+import type { ShareEntry, ShareMember } from './share-member.ts';
+
+/** Time for which the data of a share waits for a member if there is none. */
+const KEEP_MS = 10_000;
+/** Time that the members have for processing the last data of an epoch. */
+const FINISH_MS = 5_000;
+
+/** The state in which a share has ended. */
+export interface ShareEnd {
+  /** Data from this sequence number on may not have been processed. */
+  readonly lostFrom: Sequence;
+  /** Whether the members have processed all data that was sent while the share existed. */
+  readonly isComplete: boolean;
+}
+
+interface ShareOptions {
+  readonly scope: Scope;
+  readonly epoch: Epoch;
+  /** Sequence number at which the share begins. */
+  readonly first: Sequence;
+  /** First sequence number of the data that an earlier share of the same name has lost. */
+  readonly lostFrom: Sequence | undefined;
+  /** Receives the data of the share like a single consumer. */
+  readonly source: Link<Uint8Array>;
+  /** Called when a member has joined or left. */
+  readonly onChange: () => void;
+  readonly onEnd: (end: ShareEnd) => void;
+}
+
+/**
+ * Consumers that share the data of a producer. The producer treats them as one consumer, and this class distributes its data: each datum goes to one
+ * idle member. Unprocessed data of a lost member goes to another one.
+ */
+export class Share {
+  /** Resolves when the share has ended. */
+  readonly ended: Promise<void>;
+  readonly members: Set<ShareMember> = new Set();
+  /** Monotonic time at which a member last left, in ms. */
+  leftAtMs = 0;
+  readonly #options: ShareOptions;
+  readonly #writer = new BlockWriter();
+  /** The members without data. The one that has waited longest comes first. */
+  readonly #idle = new Set<ShareMember>();
+  /** The members that were sent a check since a member was last removed. If one of them is idle, it has answered and did not fail as well. */
+  readonly #checked = new Set<ShareMember>();
+  /** Data that no member has, in ascending order. */
+  #waiting: ShareEntry[] = [];
+  /** Sequence number after the last datum that the share has received. */
+  #next: Sequence;
+  /** Data that no further member gets. The members have not received a gap for it yet. */
+  readonly #abandoned: Sequence[] = [];
+  #lostFrom: Sequence | undefined;
+  #sentAtMs: number;
+  #isOver = false;
+  #timer: Timer | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(options: ShareOptions) {
+    this.#options = options;
+    this.#next = options.first;
+    this.#sentAtMs = options.scope.runtime.now();
+    this.#lostFrom = options.lostFrom;
+    this.ended = new Promise((resolve) => {
+      options.scope.spawn('share', (closing) => this.#run(closing).finally(resolve));
+    });
+    void options.source.ended.then((end) => this.#onSourceEnded(end));
+  }
+
+  add(member: ShareMember): void {
+    this.#timer?.cancel();
+    const { epoch, first, onChange } = this.#options;
+    // A new link has room for this message.
+    member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
+    this.#lostFrom = undefined;
+    this.members.add(member);
+    this.#idle.add(member);
+    void this.#follow(member);
+    onChange();
+    this.#reportAbandoned();
+    this.#distribute();
+  }
+
+  /** Time in ms since a member was last given data. */
+  stalledMs(nowMs: number): number {
+    return nowMs - this.#sentAtMs;
+  }
+
+  /** Ends the share although its members have not processed all data. */
+  abandon(): void {
+    this.#end(StreamCode.TooSlow);
+  }
+
+  /** Ends a share that has no members. */
+  expire(): void {
+    this.#end(0);
+  }
+
+  /** Receives the data of the share, and waits until the members have processed it. */
+  async #run(closing: AbortSignal): Promise<void> {
+    const { source, scope } = this.#options;
+    const stopListening = onAbort(closing, () => this.#end(0));
+    try {
+      for await (const batch of source.batches()) for (const message of batch) await this.#take(message);
+      const late = scope.after(FINISH_MS, () => this.abandon());
+      await this.#until(() => this.members.size === 0 || this.#firstUnread === undefined);
+      late.cancel();
+    } catch (thrown) {
+      if (!(thrown instanceof LinkEndedError)) throw thrown;
+    }
+    if (!this.#isOver) for (const member of this.members) member.finish(this.#next);
+    this.#end(0);
+    stopListening();
+  }
+
+  async #take(message: Uint8Array): Promise<void> {
+    if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
+    if (kindOf(message) !== Kind.Block) return;
+    const block = scanBlock(message);
+    const cursor = new BlockCursor(block);
+    while (!cursor.isDone) {
+      cursor.advance();
+      const { sequence, encoded, definitions, trace } = cursor;
+      this.#waiting.push({ sequence, encoded, definitions, trace, isSuspect: false });
+    }
+    this.#next = block.next;
+    this.#distribute();
+    // Further data waits in the queue of the producer, where it is counted.
+    await this.#until(() => this.#waiting.length === 0);
+  }
+
+  /** Gives the waiting data to idle members, in equal parts if there is little. */
+  #distribute(): void {
+    for (const member of this.#idle) {
+      if (this.#waiting.length === 0 || this.#isOver) break;
+      const count = Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size));
+      this.#idle.delete(member);
+      if (this.#waiting[0]?.isSuspect && !this.#checked.has(member)) {
+        // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
+        this.#checked.add(member);
+        member.link.sendEncoded(encodeCheck()).catch(() => {});
+        continue;
+      }
+      const block = this.#write(count);
+      this.#sentAtMs = this.#options.scope.runtime.now();
+      member.send(this.#waiting.splice(0, block.count), block);
+    }
+    this.#wake?.();
+  }
+
+  /** Writes up to `count` datums. A suspect one is sent in a separate block, so that its next consumer shows whether it is the cause. */
+  #write(count: number): Block {
+    for (const entry of this.#waiting) {
+      const { isSuspect } = entry;
+      if ((isSuspect && this.#writer.count > 0) || !this.#writer.canCopy(entry)) break;
+      this.#writer.copy(entry.sequence, entry);
+      if (isSuspect || this.#writer.count === count || this.#writer.isFull) break;
+    }
+    return this.#writer.seal();
+  }
+
+  /** Receives the reports of a member until its link ends. */
+  async #follow(member: ShareMember): Promise<void> {
+    try {
+      for await (const batch of member.link.batches())
+        for (const message of batch) this.#onProcessed(member, message);
+    } catch (thrown) {
+      if (thrown instanceof DecodeError) member.close(StreamCode.Malformed, thrown.message);
+      else if (!(thrown instanceof LinkEndedError)) throw thrown;
+    }
+    this.#remove(member);
+  }
+
+  #onProcessed(member: ShareMember, message: Uint8Array): void {
+    const count = decodeProcessed(message);
+    if (count > member.unread.length) throw new DecodeError('malformed', 'more data processed than sent');
+    member.processed(count);
+    if (member.unread.length > 0 || !this.members.has(member)) return;
+    this.#idle.add(member);
+    this.#distribute();
+  }
+
+  #remove(member: ShareMember): void {
+    if (!this.members.delete(member)) return;
+    this.leftAtMs = this.#options.scope.runtime.now();
+    this.#idle.delete(member);
+    this.#checked.clear();
+    this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
+    if (this.members.size === 0 && !this.#isOver)
+      this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());
+    this.#options.onChange();
+    this.#reportAbandoned();
+    this.#distribute();
+  }
+
+  /** Returns the data that other members get. A datum that was lost with two members may make each consumer crash, and is abandoned. */
+  #returnedBy({ unread, link }: ShareMember): readonly ShareEntry[] {
+    if (link.end?.kind === 'closed') return unread;
+    this.#abandoned.push(...unread.filter(({ isSuspect }) => isSuspect).map(({ sequence }) => sequence));
+    return unread.filter(({ isSuspect }) => !isSuspect).map((entry) => ({ ...entry, isSuspect: true }));
+  }
+
+  /** Reports abandoned data to all members, because any of them may be lost before it reads the gap. */
+  #reportAbandoned(): void {
+    if (this.members.size === 0) return;
+    for (const sequence of this.#abandoned.splice(0))
+      for (const { link } of this.members) link.sendEncoded(encodeLost(sequence)).catch(() => {});
+  }
+
+  get #firstUnread(): Sequence | undefined {
+    const sequences = [...this.members].flatMap(({ unread }) => unread[0]?.sequence ?? []);
+    if (this.#waiting[0] !== undefined) sequences.push(this.#waiting[0].sequence);
+    sequences.push(...this.#abandoned);
+    return sequences.length === 0 ? undefined : Math.min(...sequences);
+  }
+
+  /** If the producer has disconnected the share, its members have to subscribe again. */
+  #onSourceEnded(end: LinkEnd): void {
+    if (!('code' in end && end.code === 0)) this.#end(StreamCode.TooSlow);
+  }
+
+  #end(code: StreamCode | 0): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#timer?.cancel();
+    const { source, onEnd } = this.#options;
+    const unread = this.#firstUnread;
+    // A consumer that returns from now on begins another share.
+    onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
+    void source.close();
+    for (const member of this.members) member.close(code);
+    this.#wake?.();
+  }
+
+  /** Resolves when a condition holds or the share is over. */
+  async #until(condition: () => boolean): Promise<void> {
+    while (!this.#isOver && !condition()) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+  }
+}

@@ -1,0 +1,109 @@
+import type { PeerInfo } from '@mosaik/discovery';
+import { createLog, type Scope } from '@mosaik/primitives';
+import type { Link } from '@mosaik/transport';
+import type { Selector } from '../../criteria/filter.ts';
+import { forgetOldest } from '../../forget-oldest.ts';
+import type { Epoch, Sequence } from '../../wire/messages.ts';
+import { Share, type ShareEnd } from './share.ts';
+import { ShareMember } from './share-member.ts';
+
+/** Maximum number of shares to remember after they have ended. */
+const ENDS_MAX = 2_048;
+/** Number of shares without members from which each new share ends the one that has waited longest. They still receive all data. */
+const EMPTY_MAX = 256;
+const log = createLog('streams');
+
+/** A consumer that wants to join a share. */
+interface ShareCandidate {
+  readonly link: Link<Uint8Array>;
+  readonly info: PeerInfo;
+  readonly selector: Selector | undefined;
+  /** Name of the share. */
+  readonly share: string;
+}
+
+interface SharesOptions {
+  /** Name of the stream. */
+  readonly name: string;
+  readonly scope: Scope;
+  readonly epoch: Epoch;
+  /** Subscribes a share like a single consumer. */
+  readonly subscribe: (
+    first: ShareCandidate,
+    stalledMs: (nowMs: number) => number,
+  ) => {
+    readonly source: Link<Uint8Array>;
+    readonly first: Sequence;
+  };
+  /** Called when a member has joined or left. */
+  readonly onChange: () => void;
+}
+
+/** The shares of one epoch of a producer. Consumers with the same name and the same criteria belong to the same share. */
+export class Shares {
+  readonly #options: SharesOptions;
+  readonly #shares = new Map<string, Share>();
+  /** The ends of shares that no consumer has joined since. The next one receives a gap. */
+  readonly #ends = new Map<string, ShareEnd>();
+  #hasAlerted = false;
+
+  constructor(options: SharesOptions) {
+    this.#options = options;
+  }
+
+  get members(): readonly ShareMember[] {
+    return [...this.#shares.values()].flatMap(({ members }) => [...members]);
+  }
+
+  join(candidate: ShareCandidate): void {
+    const { link, info, selector, share: name } = candidate;
+    const key = JSON.stringify([name, selector?.id]);
+    const share = this.#shares.get(key) ?? this.#create(key, candidate);
+    share.add(new ShareMember(link, info, this.#options.scope.runtime));
+  }
+
+  /** Waits until the current shares have ended, and alerts if no consumer has received the gap for lost data. Call this when the epoch ends. */
+  async ended(cause: 'was closed' | 'began another epoch'): Promise<void> {
+    await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
+    if ([...this.#ends.values()].every(({ isComplete }) => isComplete)) return;
+    log.alert('the producer of "%s" %s before its shares had processed all data', this.#options.name, cause);
+  }
+
+  /** Ends all shares at once. */
+  abandon(): void {
+    for (const share of [...this.#shares.values()]) share.abandon();
+  }
+
+  #remember(key: string, end: ShareEnd): void {
+    this.#ends.set(key, end);
+    if (this.#ends.size <= ENDS_MAX) return;
+    const forgotten = forgetOldest(this.#ends, ({ isComplete }) => isComplete);
+    if (forgotten?.isComplete !== false || this.#hasAlerted) return;
+    this.#hasAlerted = true;
+    log.alert(
+      'more than %d shares of "%s" have ended before they had processed all data. The oldest get no gap if they return. Reuse the names of shares',
+      ENDS_MAX / 2,
+      this.#options.name,
+    );
+  }
+
+  #create(key: string, candidate: ShareCandidate): Share {
+    const { scope, epoch, subscribe, onChange } = this.#options;
+    const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
+    if (empty.length >= EMPTY_MAX) empty.sort((a, b) => a.leftAtMs - b.leftAtMs)[0]?.expire();
+    const share = new Share({
+      ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
+      scope,
+      epoch,
+      lostFrom: this.#ends.get(key)?.lostFrom,
+      onChange,
+      onEnd: (end) => {
+        if (this.#shares.get(key) === share) this.#shares.delete(key);
+        this.#remember(key, end);
+      },
+    });
+    this.#ends.delete(key);
+    this.#shares.set(key, share);
+    return share;
+  }
+}

@@ -1,0 +1,79 @@
+import type { Block, BlockDatum } from '../../wire/block.ts';
+import { BlockCursor } from '../../wire/block-reader.ts';
+import type { Sequence } from '../../wire/messages.ts';
+
+/** A block whose data may still be delivered. */
+interface TrackedBlock {
+  readonly block: Block;
+  /** One byte for each datum: 1 if it was handed to a connection. */
+  readonly isDelivered: Uint8Array;
+  /** Number of consumers that still have data of the block in their queue. */
+  holders: number;
+}
+
+/**
+ * Finds data that was handed to no connection, for `onUndelivered`. It keeps each block until all consumers are done with it, so it is
+ * only created if `onUndelivered` is set.
+ */
+export class DeliveryTracker {
+  readonly #onUndelivered: (datum: BlockDatum) => void;
+  readonly #pages: TrackedBlock[] = [];
+
+  constructor(onUndelivered: (datum: BlockDatum) => void) {
+    this.#onUndelivered = onUndelivered;
+  }
+
+  /** Adds a block that was queued for `holders` consumers, in full or in part. */
+  open(block: Block, holders: number): void {
+    const page: TrackedBlock = { block, isDelivered: new Uint8Array(block.count), holders };
+    if (holders === 0) this.#settle(page);
+    else this.#pages.push(page);
+  }
+
+  /** Marks data as delivered. `sent` is a block, or the matching part of blocks, that was handed to a connection. */
+  delivered(sent: Block): void {
+    const cursor = new BlockCursor(sent);
+    let at = this.#indexOf(sent.first);
+    while (!cursor.isDone) {
+      cursor.advance();
+      while (this.#isBefore(at, cursor.sequence)) at++;
+      const page = this.#pages[at];
+      if (page !== undefined) page.isDelivered[cursor.sequence - page.block.first] = 1;
+    }
+  }
+
+  /** Call this when a consumer has sent or dropped everything from `from` up to `next`. */
+  released(from: Sequence, next: Sequence): void {
+    for (let at = this.#indexOf(from); at < this.#pages.length; at++) {
+      const page = this.#pages[at] as TrackedBlock;
+      if (page.block.next > next) break;
+      page.holders--;
+    }
+    while (this.#pages[0]?.holders === 0) this.#settle(this.#pages.shift() as TrackedBlock);
+  }
+
+  /** Index of the page that contains `sequence`, or of the next page. Pages are in ascending order. */
+  #indexOf(sequence: Sequence): number {
+    let low = 0;
+    let high = this.#pages.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#pages[middle] as TrackedBlock).block.next > sequence) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+
+  #isBefore(at: number, sequence: Sequence): boolean {
+    const page = this.#pages[at];
+    return page !== undefined && page.block.next <= sequence;
+  }
+
+  #settle({ block, isDelivered }: TrackedBlock): void {
+    const cursor = new BlockCursor(block);
+    for (let index = 0; index < block.count; index++) {
+      cursor.advance();
+      if (isDelivered[index] === 0) this.#onUndelivered(cursor);
+    }
+  }
+}

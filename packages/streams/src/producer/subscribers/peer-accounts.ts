@@ -1,0 +1,82 @@
+import { type PeerId, type Runtime, setNewest } from '@mosaik/primitives';
+import { describeStreamCode, StreamCode } from '../../codes.ts';
+import type { Selector } from '../../criteria/filter.ts';
+import type { SubscriptionRefusal } from './capacity.ts';
+import { TimeAccount } from './time-account.ts';
+
+/** Share of its time for which a producer waits for one peer that holds up the others. */
+const WAITING_SHARE = 0.02;
+/** Share of its time that a producer spends on the criteria of one peer. */
+const CRITERIA_SHARE = 0.1;
+/** Maximum number of peers whose accounts are kept. Those of the peer that has subscribed least recently are removed first. */
+const ACCOUNTS_MAX = 4_096;
+
+/** A subscription of a peer. */
+interface PeerChannel {
+  readonly info: { readonly peer: PeerId };
+}
+
+/** What one peer takes from the other consumers of a producer. All of its subscriptions share the account. */
+export interface PeerAccount {
+  /** Time for which senders wait for the peer. */
+  readonly waiting: TimeAccount;
+  /** Time for which the criteria of the peer are evaluated. */
+  readonly criteria: TimeAccount;
+  /**
+   * Size of the queued blocks of its subscriptions with criteria. They are copies of the matching data, while all other subscriptions share
+   * their blocks. Hundreds of full queues of a peer that does not read would otherwise exhaust the memory.
+   */
+  copiedBytes: number;
+}
+
+/**
+ * The accounts of all peers. They are kept after a disconnection: a consumer that was disconnected as too slow subscribes again at once. With a
+ * full account it would hold up the others again each time.
+ */
+export class PeerAccounts {
+  readonly #runtime: Pick<Runtime, 'now'>;
+  readonly #accounts = new Map<PeerId, PeerAccount>();
+
+  constructor(runtime: Pick<Runtime, 'now'>) {
+    this.#runtime = runtime;
+  }
+
+  /** Returns the account for a new subscription of a peer. */
+  of(peer: PeerId): PeerAccount {
+    const nowMs = this.#runtime.now();
+    const account = this.#accounts.get(peer) ?? {
+      waiting: new TimeAccount(WAITING_SHARE, nowMs),
+      criteria: new TimeAccount(CRITERIA_SHARE, nowMs),
+      copiedBytes: 0,
+    };
+    setNewest(this.#accounts, peer, account, ACCOUNTS_MAX);
+    return account;
+  }
+
+  /**
+   * Compiles the criteria of a peer, and charges the peer for the time. Refuses them if the peer has used up its time. Otherwise it could
+   * subscribe again for each datum.
+   */
+  compile(
+    peer: PeerId,
+    channels: Iterable<PeerChannel>,
+    compile: () => Selector,
+  ): Selector | SubscriptionRefusal {
+    const startMs = this.#runtime.now();
+    const { criteria } = this.of(peer);
+    try {
+      if (criteria.leftMs(startMs) > 0 || !hasOthers(channels, peer)) return compile();
+      const code = StreamCode.CostlyCriteria;
+      return { code, reason: describeStreamCode(code) ?? '' };
+    } finally {
+      const nowMs = this.#runtime.now();
+      criteria.spend(nowMs - startMs, nowMs);
+    }
+  }
+}
+
+/** Whether a producer has consumers on other nodes than this peer. */
+export function hasOthers(channels: Iterable<PeerChannel>, peer: PeerId): boolean {
+  for (const { info } of channels) if (info.peer !== peer) return true;
+  return false;
+}

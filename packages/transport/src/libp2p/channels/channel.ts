@@ -1,0 +1,239 @@
+import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface';
+import type { FlowControl } from '../../adapter/flow-control.ts';
+import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../link/channel.ts';
+import { keptChunk } from '../../link/channel.ts';
+import type { Priority } from '../../protocol.ts';
+import { sendChunks } from '../yamux/muxer.ts';
+import { releaseBuffer } from './buffer-release.ts';
+import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
+import { reportSent, type Traffic } from './traffic.ts';
+
+/** State of the connection that its streams need. */
+export interface StreamContext {
+  /** Why the connection has ended, as its liveness check has determined. */
+  readonly connectionEnd: () => Extract<ChannelEnd, { reason: string }>;
+  /** Receives errors that mosaik code throws in an event listener of the stream. libp2p would end the process because of them. */
+  readonly onError: (error: unknown) => void;
+  readonly priority: Priority;
+  /** Whether the stream does not count as use of the connection. */
+  readonly isBackground: boolean;
+  /** Schedules bulk data. Shared by all streams of the node. */
+  readonly scheduler: BulkScheduler;
+  /** Flow control of the connection. Shared by all its streams. */
+  readonly windows: FlowControl;
+  readonly traffic: Traffic;
+}
+
+/** Maximum size of a frame that is sent without waiting. A link that sends no more at once is not bulk, whatever its priority. */
+const SMALL_BYTES = 8_192;
+
+/** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
+const SMALL_AMONG_BULK = 4;
+
+/**
+ * Adapts a libp2p stream to {@link Channel}. Attach it in the turn of the event loop in which libp2p provides the stream.
+ *
+ * It works around these properties of libp2p streams: a listener that throws ends the process; `drain` is dispatched before the stream
+ * has checked whether it can write; on a paused stream, the end of the remote side is reported before its last bytes; and when the peer's
+ * process was killed, the stream seems to end cleanly.
+ */
+export function streamChannel(stream: Stream, context: StreamContext): ChannelFactory {
+  return (events) => new StreamChannel(stream, context, events);
+}
+
+class StreamChannel implements Channel, WaitingSender {
+  readonly #stream: Stream;
+  readonly #context: StreamContext;
+  readonly #events: ChannelEvents;
+  /** A frame that waits for its turn. Nothing else is written before it. */
+  #held: readonly Uint8Array[] | undefined;
+  #smallInARow = 0;
+  #hasRemoteEnded = false;
+  #hasFinished = false;
+  #isAborted = false;
+  #isClosed = false;
+  #isActive = false;
+  #isResuming = false;
+  #pausesAfterwards = false;
+
+  constructor(stream: Stream, context: StreamContext, events: ChannelEvents) {
+    this.#stream = stream;
+    this.#context = context;
+    this.#events = events;
+    context.windows.tune(stream);
+    if (!context.isBackground) context.traffic.linksInUse++;
+    this.setIdle(false);
+    stream.addEventListener('message', (event) => this.#guard(() => this.#onMessage(event)));
+    stream.addEventListener('drain', () => queueMicrotask(() => this.#guard(() => this.#onDrain())));
+    // After the last data, a pause has no effect on the sender. It would only delay the confirmation of the end.
+    stream.addEventListener('remoteCloseWrite', () => queueMicrotask(() => this.#guard(() => this.resume())));
+    stream.addEventListener('end', () => this.#guard(() => this.#onEnd()));
+    stream.addEventListener('close', (event) => this.#guard(() => this.#onClose(event)));
+    if (!this.#isOpen) queueMicrotask(() => this.#guard(() => this.#onClose(undefined)));
+    else if (stream.readableEnded) queueMicrotask(() => this.#guard(() => this.#onEnd()));
+  }
+
+  get #isOpen(): boolean {
+    return this.#stream.status === 'open' || this.#stream.status === 'closing';
+  }
+
+  write(chunks: readonly Uint8Array[]): boolean {
+    // A closing stream reports its end by an event. Data written until then is lost, as on any failing link.
+    if (this.#stream.writeStatus !== 'writable') return true;
+    const bytes = lengthOf(chunks);
+    const { scheduler, priority, traffic } = this.#context;
+    if (this.#isIdleBulk) traffic.onData();
+    else reportSent(traffic);
+    // Control frames do not count: with many connections heartbeats are frequent, but no caller waits for them.
+    if (priority === 'control') {
+      traffic.controlSent++;
+      return sendChunks(this.#stream, chunks, bytes);
+    }
+    if (bytes <= SMALL_BYTES) {
+      if (++this.#smallInARow > SMALL_AMONG_BULK) scheduler.small();
+      return sendChunks(this.#stream, chunks, bytes);
+    }
+    this.#smallInARow = 0;
+    if (scheduler.isFree && !this.#stream.writableNeedsDrain) {
+      scheduler.spend(bytes);
+      return sendChunks(this.#stream, chunks, bytes);
+    }
+    this.#held = chunks;
+    // If the connection or the window is full, the `drain` event continues instead.
+    if (!this.#stream.writableNeedsDrain) scheduler.join(this);
+    return false;
+  }
+
+  go(): number {
+    if (!this.#isOpen || this.#stream.writableNeedsDrain) return 0;
+    const bytes = lengthOf(this.#held ?? []);
+    this.#guard(() => this.#sendHeld() && this.#events.drain());
+    return bytes;
+  }
+
+  /** Sends the waiting frame, if there is one. Returns false when the stream has no room for another. */
+  #sendHeld(): boolean {
+    const frame = this.#held;
+    this.#held = undefined;
+    if (frame === undefined || this.#stream.writeStatus !== 'writable') return true;
+    return sendChunks(this.#stream, frame, lengthOf(frame));
+  }
+
+  /**
+   * Pauses the stream, after a running `resume` if necessary. A resuming stream first emits its buffered data and then opens the window.
+   * If it were paused in between, Yamux would lose that state, grant further windows although nothing is read, and reset the stream once
+   * 4 MiB are buffered.
+   */
+  pause(): void {
+    if (this.#isResuming) this.#pausesAfterwards = true;
+    else if (this.#stream.readStatus === 'readable') this.#stream.pause();
+  }
+
+  resume(): void {
+    this.#pausesAfterwards = false;
+    if (this.#isResuming || this.#stream.readStatus !== 'paused') return;
+    this.#isResuming = true;
+    try {
+      this.#stream.resume();
+    } finally {
+      this.#isResuming = false;
+    }
+    if (this.#pausesAfterwards) this.pause();
+  }
+
+  closeWrite(): void {
+    if (this.#hasFinished) return;
+    this.#hasFinished = true;
+    this.#sendHeld();
+    // It rejects when the stream closes first, which the close event reports.
+    this.#stream.close().catch(() => {});
+  }
+
+  abort(reason: string): void {
+    this.#isAborted = true;
+    this.#stream.abort(new Error(reason));
+  }
+
+  setIdle(isIdle: boolean): void {
+    const { isBackground, traffic } = this.#context;
+    const isActive = !isIdle && !isBackground && !this.#isClosed;
+    if (isActive === this.#isActive) return;
+    this.#isActive = isActive;
+    if (!isActive) traffic.linksActive--;
+    else if (++traffic.linksActive === 1) traffic.onActive();
+  }
+
+  get #isIdleBulk(): boolean {
+    return this.#context.priority === 'bulk' && !this.#context.isBackground && !this.#isActive;
+  }
+
+  #onMessage(event: StreamMessageEvent): void {
+    if (this.#isIdleBulk) this.#context.traffic.onData();
+    this.#context.traffic.received++;
+    if (event.data instanceof Uint8Array) this.#onChunk(event.data);
+    else for (const chunk of event.data) this.#onChunk(chunk);
+  }
+
+  #onChunk(chunk: Uint8Array): void {
+    if (this.#events.data(keptChunk(chunk))) releaseBuffer(chunk);
+  }
+
+  #onDrain(): void {
+    if (this.#stream.writableNeedsDrain || !this.#isOpen) return;
+    if (this.#context.priority === 'control') this.#events.drain();
+    else this.#context.scheduler.join(this);
+  }
+
+  #onEnd(): void {
+    // libp2p also dispatches this event after an abort and when the connection is lost. The close event reports those.
+    if (!this.#isOpen || this.#hasRemoteEnded) return;
+    this.#hasRemoteEnded = true;
+    this.#events.remoteEnd();
+  }
+
+  #onClose(event: StreamCloseEvent | undefined): void {
+    if (this.#isClosed) return;
+    this.#takeWhatWaits();
+    this.#isClosed = true;
+    this.#held = undefined;
+    if (!this.#context.isBackground) this.#context.traffic.linksInUse--;
+    this.setIdle(true);
+    this.#context.scheduler.leave(this);
+    this.#events.closed(this.#endOf(event));
+  }
+
+  /** Reads data that arrived while the stream was paused, so that it is delivered before the end. */
+  #takeWhatWaits(): void {
+    if (this.#stream.readBufferLength === 0 || this.#stream.readStatus !== 'paused') return;
+    try {
+      this.#stream.resume();
+    } catch {
+      // The buffered data has been dispatched. Only the window update has failed, because the other side has disconnected.
+    }
+  }
+
+  #endOf(event: StreamCloseEvent | undefined): ChannelEnd {
+    if (this.#isAborted) return { kind: 'finished' };
+    if (this.#stream.status === 'reset') return { kind: 'reset', reason: 'the peer reset the stream' };
+    if (event?.error?.name === 'StreamBufferError') return { kind: 'reset', reason: event.error.message };
+    if (this.#hasFinished && this.#stream.remoteWriteStatus === 'closed' && this.#hasRemoteEnded) {
+      return { kind: 'finished' };
+    }
+    return this.#context.connectionEnd();
+  }
+
+  #guard(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      this.#context.onError(error);
+      this.abort('internal error');
+    }
+  }
+}
+
+function lengthOf(chunks: readonly Uint8Array[]): number {
+  let length = 0;
+  for (const chunk of chunks) length += chunk.length;
+  return length;
+}

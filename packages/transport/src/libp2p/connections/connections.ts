@@ -1,0 +1,299 @@
+import type { Connection as Libp2pConnection, Stream } from '@libp2p/interface';
+import {
+  ClosedError,
+  createEventStream,
+  createWatch,
+  type EventSource,
+  type PeerId,
+  type Scope,
+  type WatchSource,
+} from '@mosaik/primitives';
+import { FlowControl } from '../../adapter/flow-control.ts';
+import { CloseCode } from '../../codes.ts';
+import type { ChannelEnd } from '../../link/channel.ts';
+import type { LinkEnd } from '../../link/close-reason.ts';
+import { createLink } from '../../link/create-link.ts';
+import type { Link } from '../../link/link.ts';
+import type { Protocol } from '../../protocol.ts';
+import type { Address, Connection, DisconnectReason, TransportEvent } from '../../transport.ts';
+import type { BulkScheduler } from '../channels/bulk-scheduler.ts';
+import { type StreamContext, streamChannel } from '../channels/channel.ts';
+import { createTraffic, type Traffic } from '../channels/traffic.ts';
+import { atMost, closeConnection, dropConnection, peerOf } from '../connection.ts';
+import { relayIn } from '../relay/address.ts';
+import { type LivenessMessage, livenessProtocol, watchLiveness } from './liveness.ts';
+import { smoothedRtt } from './smoothed-rtt.ts';
+
+/** Maximum time for closing a liveness link. A peer that is still connected answers within one round trip. */
+const CLOSE_MESSAGE_MS = 500;
+/** Interval at which a node checks whether it still needs a relayed connection. */
+const CHECK_RELAYED_MS = 2_000;
+
+/** A connection with an open liveness link. */
+interface MemberConnection {
+  readonly connection: Connection;
+  readonly raw: Libp2pConnection;
+  readonly link: Link<LivenessMessage>;
+  readonly scope: Scope;
+  /** Smoothed round-trip time. */
+  rttMs: number | undefined;
+  shortestRttMs: number | undefined;
+  reason: DisconnectReason | undefined;
+}
+
+/** State that the streams of a connection share. */
+type Shared = Pick<StreamContext, 'windows' | 'traffic'>;
+
+interface MembersOptions {
+  readonly scope: Scope;
+  readonly self: PeerId;
+  readonly protocolId: string;
+  readonly silenceMs: number;
+  readonly streamWindowBytes: number;
+  readonly scheduler: BulkScheduler;
+  /** Called with the address at which a peer sees this node. */
+  readonly onSeen: (raw: Libp2pConnection, address: Address) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/**
+ * The connections to peers of the network. A connection is listed from the time when its liveness link is open until that link or the
+ * connection ends.
+ */
+export class Connections {
+  readonly connections: WatchSource<ReadonlyMap<PeerId, Connection>> = createWatch<
+    ReadonlyMap<PeerId, Connection>
+  >(new Map());
+  readonly events: EventSource<TransportEvent> = createEventStream<TransportEvent>();
+  readonly #options: MembersOptions;
+  readonly #members = new Map<string, MemberConnection>();
+  readonly #silent = new WeakSet<Libp2pConnection>();
+  readonly #shared = new WeakMap<Libp2pConnection, Shared>();
+  #isClosing = false;
+  #isClosed = false;
+
+  constructor(options: MembersOptions) {
+    this.#options = options;
+  }
+
+  has(raw: Libp2pConnection): boolean {
+    return this.#members.has(raw.id);
+  }
+
+  /** Returns the connection to use for a peer. */
+  connectionTo(peer: PeerId): Libp2pConnection | undefined {
+    return this.#preferred(peer)?.raw;
+  }
+
+  /** Returns the connection to a peer if it leads through no relay. */
+  directConnectionTo(peer: PeerId): Libp2pConnection | undefined {
+    const member = this.#preferred(peer);
+    return member?.connection.relay === undefined ? member?.raw : undefined;
+  }
+
+  rtt(peer: PeerId): number | undefined {
+    return this.#preferred(peer)?.rttMs;
+  }
+
+  /** Returns the state of a connection that its streams need. */
+  contextOf(
+    raw: Libp2pConnection,
+    { priority, isBackground }: Pick<Protocol<never>, 'priority' | 'isBackground'>,
+  ): StreamContext {
+    const { onError, scheduler } = this.#options;
+    return {
+      priority,
+      isBackground,
+      scheduler,
+      onError,
+      connectionEnd: () => this.#endOf(raw),
+      ...this.#sharedOf(raw),
+    };
+  }
+
+  #sharedOf(raw: Libp2pConnection): Shared {
+    const known = this.#shared.get(raw);
+    if (known !== undefined) return known;
+    const { scope, streamWindowBytes } = this.#options;
+    const rttMs = (): number | undefined => this.#members.get(raw.id)?.shortestRttMs;
+    const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
+    const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
+    const shared: Shared = { windows, traffic: createTraffic() };
+    this.#shared.set(raw, shared);
+    return shared;
+  }
+
+  #endOf(raw: Libp2pConnection): Extract<ChannelEnd, { reason: string }> {
+    return this.#silent.has(raw)
+      ? { kind: 'silent', reason: `nothing was received for ${this.#options.silenceMs} ms` }
+      : { kind: 'lost', reason: 'the connection ended unexpectedly' };
+  }
+
+  /** Adds a connection. `stream` is the stream of its liveness link, opened by either side. */
+  add(raw: Libp2pConnection, stream: Stream): PeerId {
+    if (this.#isClosing) throw new ClosedError('the transport is closing');
+    const { scope, silenceMs } = this.#options;
+    const peer = peerOf(raw);
+    const member: MemberConnection = {
+      scope: scope.child('member'),
+      connection: {
+        peer,
+        direction: raw.direction,
+        address: raw.remoteAddr.toString(),
+        relay: relayIn(raw.remoteAddr.toString()),
+        openedAtMs: scope.runtime.now(),
+      },
+      raw,
+      link: this.#livenessLink(raw, peer, stream),
+      rttMs: undefined,
+      shortestRttMs: undefined,
+      reason: undefined,
+    };
+    // The peer may have dialled again because it has lost the other connection, which this side has not noticed.
+    for (const other of this.#trafficWith(peer)) other.onActive();
+    this.#members.set(raw.id, member);
+    this.#updateOthers(peer);
+    const { traffic } = this.#sharedOf(raw);
+    const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
+    watchLiveness(
+      { scope: member.scope, link: member.link, silenceMs, traffic, diallerAddress },
+      {
+        rtt: (rttMs) => {
+          member.shortestRttMs = Math.min(rttMs, member.shortestRttMs ?? rttMs);
+          member.rttMs = smoothedRtt(member.rttMs, rttMs);
+        },
+        seen: (address) => this.#options.onSeen(raw, `${address}`),
+        silent: () => this.#declareSilent(member),
+        ended: (end) => this.#onClosing(member, end),
+      },
+    );
+    if (member.connection.relay !== undefined)
+      member.scope.every(CHECK_RELAYED_MS, () => this.#closeReplaced(member));
+    this.#publish(peer);
+    return peer;
+  }
+
+  /** Returns the traffic of each connection to a peer. */
+  #trafficWith(peer: PeerId): Traffic[] {
+    const own = [...this.#members.values()].filter((member) => member.connection.peer === peer);
+    return own.map(({ raw }) => this.#sharedOf(raw).traffic);
+  }
+
+  #updateOthers(peer: PeerId): void {
+    const all = this.#trafficWith(peer);
+    for (const traffic of all) traffic.others = all.filter((other) => other !== traffic);
+  }
+
+  #livenessLink(raw: Libp2pConnection, peer: PeerId, stream: Stream): Link<LivenessMessage> {
+    return createLink({
+      peer,
+      protocol: livenessProtocol,
+      protocolId: this.#options.protocolId,
+      direction: raw.direction,
+      runtime: this.#options.scope.runtime,
+      // Its frames are not counted as traffic. A beat is skipped only if other links have sent something.
+      channel: streamChannel(stream, { ...this.contextOf(raw, livenessProtocol), traffic: createTraffic() }),
+    });
+  }
+
+  /** Handles libp2p's event for a closed connection. */
+  onClose(raw: Libp2pConnection): void {
+    const member = this.#members.get(raw.id);
+    // Waits one turn of the event loop, so that a close message that arrived in the same read is processed first.
+    if (member) this.#options.scope.runtime.yieldTo(() => this.#leave(member, 'lost'));
+  }
+
+  /** Announces the end on all connections to a peer, and closes them. */
+  async disconnect(peer: PeerId): Promise<void> {
+    const own = [...this.#members.values()].filter((member) => member.connection.peer === peer);
+    await Promise.all(own.map((member) => this.#part(member)));
+  }
+
+  /** Disconnects all peers, and stops reporting connections. Relayed connections close before those to their relays. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    const members = [...this.#members.values()];
+    const isRelayed = ({ connection }: MemberConnection): boolean => connection.relay !== undefined;
+    await Promise.all(members.filter(isRelayed).map((member) => this.#part(member)));
+    await Promise.all([...this.#members.values()].map((member) => this.#part(member)));
+    this.#isClosed = true;
+    this.connections.close();
+    this.events.close();
+  }
+
+  /** Closes a relayed connection if there is a direct one to the same peer, and no link uses the relayed one any more. */
+  #closeReplaced(member: MemberConnection): void {
+    const isReplaced = this.directConnectionTo(member.connection.peer) !== undefined;
+    if (isReplaced && this.#sharedOf(member.raw).traffic.linksInUse === 0) void this.#part(member);
+  }
+
+  async #part(member: MemberConnection): Promise<void> {
+    member.reason ??= 'closed';
+    await atMost(this.#options.scope.runtime, CLOSE_MESSAGE_MS, member.link.close(CloseCode.Done, 'closing'));
+    await closeConnection(member.raw);
+    this.#leave(member, 'closed');
+  }
+
+  #declareSilent(member: MemberConnection): void {
+    this.#silent.add(member.raw);
+    member.reason ??= 'silent';
+    dropConnection(member.raw, 'the peer is silent');
+  }
+
+  /** Handles the end of the liveness link while the connection is still open. */
+  #onClosing(member: MemberConnection, end: LinkEnd): void {
+    // After a local close, `#part` closes the connection, so that the close message is sent first.
+    if (end.kind === 'closed' && end.by === 'local') return;
+    member.reason ??= reasonOf(end);
+    if (!member.scope.isClosing) member.scope.spawn('close', () => closeConnection(member.raw));
+  }
+
+  #leave(member: MemberConnection, reason: DisconnectReason): void {
+    if (this.#isClosed || !this.#members.delete(member.raw.id)) return;
+    member.reason ??= reasonOf(member.link.end) ?? reason;
+    this.#updateOthers(member.connection.peer);
+    this.#publish(member.connection.peer, member.reason);
+    const { scope } = this.#options;
+    if (!scope.isClosing) scope.spawn('leave', () => member.scope.close());
+  }
+
+  /**
+   * Prefers direct connections to relayed ones. If both sides have dialled each other, both use the connection that the node with the smaller
+   * id has dialled.
+   */
+  #preferred(peer: PeerId): MemberConnection | undefined {
+    const dialler = this.#options.self < peer ? 'outbound' : 'inbound';
+    let preferred: MemberConnection | undefined;
+    for (const member of this.#members.values()) {
+      const { connection } = member;
+      if (connection.peer !== peer) continue;
+      const isDirect = connection.relay === undefined;
+      const isPreferredDirect = preferred !== undefined && preferred.connection.relay === undefined;
+      const isBetter = isDirect === isPreferredDirect ? connection.direction === dialler : isDirect;
+      if (preferred === undefined || isBetter) preferred = member;
+    }
+    return preferred;
+  }
+
+  /** Updates `connections` for a peer, and emits an event if it has connected or disconnected. */
+  #publish(peer: PeerId, reason: DisconnectReason = 'lost'): void {
+    const connection = this.#preferred(peer)?.connection;
+    const known = this.connections.value.get(peer);
+    if (known === connection) return;
+    const next = new Map(this.connections.value);
+    if (connection) next.set(peer, connection);
+    else next.delete(peer);
+    this.connections.set(next);
+    if (connection === undefined) this.events.emit({ type: 'disconnected', peer, reason });
+    else if (known === undefined) {
+      const { direction, address } = connection;
+      this.events.emit({ type: 'connected', peer, direction, address });
+    }
+  }
+}
+
+/** Derives why a connection has ended from the end of its liveness link. After a violation, this node closes the connection. */
+function reasonOf(end: LinkEnd | undefined): DisconnectReason | undefined {
+  if (end?.kind === 'closed' || end?.kind === 'violation') return 'closed';
+  return end?.kind === 'silent' ? 'silent' : undefined;
+}

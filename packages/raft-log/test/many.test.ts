@@ -136,3 +136,22 @@ it('as many logs as maxThreads wait for their disks at the same time', { timeout
   await expect(Promise.all(appended)).resolves.toHaveLength(maxThreads);
   await Promise.all(logs.map((log) => log.close()));
 });
+
+it('a file that is opened while it closes waits for that, so that its new lock stays', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-many-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const gate = new Gate('committed');
+  const opening = { group: groupId('reopened'), runtime: systemRuntime };
+  const open = (options = {}) => sqlite(join(folder, 'log.db'), options).open(opening);
+  const log = await open({ pauseAt: gate });
+  gate.close();
+  const closing = log.close();
+  await gate.reached(1);
+  const reopening = open();
+  // Another thread would have refused the file by the time that it has opened a further one.
+  await (await sqlite(join(folder, 'other.db')).open(opening)).close();
+  gate.open();
+  await closing;
+  await using reopened = await reopening;
+  expect(reopened.incarnation).toBe(log.incarnation);
+});

@@ -13,6 +13,12 @@ export interface WorkerPlace<W, V, F extends { readonly kind: string }> {
   release(): void;
 }
 
+interface PoolWorker<W, V, F extends { readonly kind: string }> {
+  readonly client: WorkerClient<W, V, F>;
+  /** The paths of its databases, by their numbers. */
+  readonly databases: Map<number, string | undefined>;
+}
+
 /**
  * Worker threads that the databases of a process share. Each database always uses the same worker. Workers are never ended, because starting and
  * ending many of them occasionally crashes V8 (`jit_page.has_value()`, nodejs/node issue 64500).
@@ -20,7 +26,7 @@ export interface WorkerPlace<W, V, F extends { readonly kind: string }> {
 export class WorkerPool<W, V, F extends { readonly kind: string } = SqliteFailure> {
   readonly #program: URL;
   readonly #name: string;
-  #workers: { readonly client: WorkerClient<W, V, F>; databases: number }[] = [];
+  #workers: PoolWorker<W, V, F>[] = [];
   #lastNumber = 0;
 
   constructor(program: URL, name: string) {
@@ -28,20 +34,31 @@ export class WorkerPool<W, V, F extends { readonly kind: string } = SqliteFailur
     this.#name = name;
   }
 
-  /** Assigns a database to the worker with the fewest databases. Starts another worker if all have one, and fewer than `maxWorkers` exist. */
-  acquire(maxWorkers: number = WORKERS_MAX): WorkerPlace<W, V, F> {
+  /**
+   * Assigns a database to the worker with the fewest databases. Starts another worker if all have one, and fewer than `maxWorkers` exist.
+   *
+   * @param path if it is already assigned, the same worker is used. That worker then opens and closes the file one step after the other.
+   */
+  acquire(maxWorkers: number = WORKERS_MAX, path?: string): WorkerPlace<W, V, F> {
     this.#workers = this.#workers.filter(({ client }) => !client.hasFailed);
-    let [worker] = this.#workers.toSorted((a, b) => a.databases - b.databases);
-    if (worker === undefined || (worker.databases > 0 && this.#workers.length < maxWorkers)) {
-      worker = { client: new WorkerClient(this.#program, this.#name), databases: 0 };
-      this.#workers.push(worker);
-    }
-    worker.databases++;
-    let isHeld = true;
-    const release = (): void => {
-      if (isHeld) worker.databases--;
-      isHeld = false;
+    const owner = this.#workers.find(
+      ({ databases }) => path !== undefined && databases.values().some((each) => each === path),
+    );
+    const { client, databases } = owner ?? this.#leastUsed(maxWorkers);
+    const number = ++this.#lastNumber;
+    databases.set(number, path);
+    return { client, number, release: () => void databases.delete(number) };
+  }
+
+  #leastUsed(maxWorkers: number): PoolWorker<W, V, F> {
+    const [least] = this.#workers.toSorted((a, b) => a.databases.size - b.databases.size);
+    if (least !== undefined && (least.databases.size === 0 || this.#workers.length >= maxWorkers))
+      return least;
+    const worker: PoolWorker<W, V, F> = {
+      client: new WorkerClient(this.#program, this.#name),
+      databases: new Map(),
     };
-    return { client: worker.client, number: ++this.#lastNumber, release };
+    this.#workers.push(worker);
+    return worker;
   }
 }

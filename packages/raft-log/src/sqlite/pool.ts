@@ -22,7 +22,8 @@ const pool = new WorkerPool<WorkerWork, Value, LogFailure>(
 
 /** Assigns a log to a worker. */
 export function acquirePort(where: string, maxThreads?: number): WorkerPort {
-  const { client, number: log, release } = pool.acquire(maxThreads);
+  // A log that closes its file would release the lock that another thread has just taken, see `readAhead`.
+  const { client, number: log, release } = pool.acquire(maxThreads, where);
   let isHeld = true;
   const toError = (failure: LogFailure): Error => errorOf(where, failure);
   return {

@@ -176,6 +176,9 @@ export class Holders {
       if (!held.has(key) && !isPending(holding, entry) && !holding.isDurable) this.#delete(key, peer);
     });
     held.forEach((holding, key) => {
+      // The peer may have copied the data from others without asking the arbiter.
+      const before = holding.isDurable ? undefined : known?.keys.get(key);
+      if (before !== undefined && isOfEarlierDisk(before, process)) this.#set(MISSING_DISK, key, before, []);
       this.#set(peer, key, holding, addresses);
     });
   }
@@ -194,7 +197,7 @@ export class Holders {
     const holding = this.#peers.get(peer)?.keys.get(prefixOf(key));
     if (holding === undefined) return;
     // The clock of another process may be behind.
-    const isMissing = holding.isDurable && !holding.isGranted && holding.process !== process;
+    const isMissing = isOfEarlierDisk(holding, process);
     if (isMissing || holding.atMs <= atMs) this.delete(key, peer);
     // Other holders do not replace this record. They may be in memory, or have received only the beginning of the data.
     if (isMissing) this.#set(MISSING_DISK, prefixOf(key), holding, []);
@@ -264,6 +267,11 @@ export class Holders {
     this.#hasForgotten ||= this.#peers.get(peer)?.keys.get(key)?.isDurable === true;
     this.#delete(key, peer);
   }
+}
+
+/** Whether another process of the peer has stored the data on its disk. */
+function isOfEarlierDisk(holding: HeldClaim, process: number): boolean {
+  return holding.isDurable && !holding.isGranted && holding.process !== process;
 }
 
 /** Whether a granted right is still valid although the entry does not list the key yet. A new process of the peer ends the right. */

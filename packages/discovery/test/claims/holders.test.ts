@@ -55,6 +55,14 @@ describe('a peer that reports empty storage', () => {
     expect(peersOf()).toEqual([MISSING_DISK]);
   });
 
+  it('leaves a missing disk if its next process announces the data in memory', () => {
+    const { holders, process, peersOf } = createHolders(first);
+    const entry = entryOf(first, { start: 200, update: 200 }, { heldInMemory: prefixesOf([key]) });
+    holders.announced({ ...entry, process: process + 1 });
+    holders.ended(first);
+    expect(peersOf()).toEqual([MISSING_DISK]);
+  });
+
   it('leaves nothing if the same process has changed its storage', () => {
     const { holders, process, peersOf } = createHolders(first);
     holders.disclaimed(key, first, { process, atMs: 200 });

@@ -8,15 +8,23 @@ export interface MemoryAccount {
 
 interface Usage {
   bytes: number;
+  /** The total growth of all objects when this one grew last, in bytes. */
+  grewAt: number;
   readonly shrink: () => void;
 }
 
-/** A memory limit that many objects share for discardable data. Above the limit, the largest ones shrink. */
+/** Share of the limit by which other objects have grown when an unchanged one counts as idle. */
+const IDLE_AFTER_SHARE = 1 / 4;
+/** Share of the limit that idle objects may keep while others need memory. */
+const IDLE_SHARE_MAX = 1 / 2;
+
+/** A memory limit that many objects share for discardable data. Above the limit, the largest ones shrink, or idle ones if they have most of it. */
 export class MemoryBudget {
   readonly #maxBytes: number;
   /** The usages above 0. */
   readonly #usages = new Set<Usage>();
   #bytes = 0;
+  #grownBytes = 0;
   #isShrinking = false;
 
   constructor(maxBytes: number) {
@@ -25,13 +33,17 @@ export class MemoryBudget {
 
   /** @param shrink frees a part of the object's memory, and reports the rest. It runs inside `set` of any account. */
   open(shrink: () => void): MemoryAccount {
-    const usage: Usage = { bytes: 0, shrink };
+    const usage: Usage = { bytes: 0, grewAt: 0, shrink };
     return { set: (bytes) => this.#set(usage, bytes) };
   }
 
   #set(usage: Usage, bytes: number): void {
     if (bytes === 0) this.#usages.delete(usage);
     else if (usage.bytes === 0) this.#usages.add(usage);
+    if (bytes > usage.bytes) {
+      this.#grownBytes += bytes - usage.bytes;
+      usage.grewAt = this.#grownBytes;
+    }
     this.#bytes += bytes - usage.bytes;
     usage.bytes = bytes;
     if (this.#bytes <= this.#maxBytes || this.#isShrinking) return;
@@ -46,7 +58,12 @@ export class MemoryBudget {
   /** Returns whether memory was freed. */
   #shrinkLargest(): boolean {
     const before = this.#bytes;
-    const largest = this.#usages.values().reduce((a, b) => (b.bytes > a.bytes ? b : a));
+    const all = [...this.#usages];
+    const idle = all.filter(({ grewAt }) => this.#grownBytes - grewAt > IDLE_AFTER_SHARE * this.#maxBytes);
+    const idleBytes = idle.reduce((sum, { bytes }) => sum + bytes, 0);
+    const largest = (idleBytes > IDLE_SHARE_MAX * this.#maxBytes ? idle : all).reduce((a, b) =>
+      b.bytes > a.bytes ? b : a,
+    );
     largest.shrink();
     return this.#bytes < before;
   }

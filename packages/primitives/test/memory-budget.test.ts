@@ -22,6 +22,18 @@ describe('a memory budget', () => {
     expect(sizes).toEqual([30, 20, 36]);
   });
 
+  it('leaves half of its limit to a busy object, even if many small idle ones have filled it', () => {
+    const { sizes, set } = createObjects(new MemoryBudget(1_000), 101);
+    for (let index = 1; index <= 100; index++) set(index, 10);
+    let largest = 0;
+    for (let step = 0; step < 2_000; step++) {
+      set(0, (sizes[0] as number) + 1);
+      largest = Math.max(largest, sizes[0] as number);
+    }
+    expect(largest).toBeGreaterThanOrEqual(499);
+    expect(sizes.slice(1).reduce((sum, size) => sum + size)).toBeGreaterThan(490);
+  });
+
   it('gives the memory of a closed object to the others', () => {
     const { sizes, set } = createObjects(new MemoryBudget(100), 2);
     set(0, 90);

@@ -21,6 +21,8 @@ interface PendingFetch {
 export class FetchClient {
   readonly #options: ClientOptions;
   readonly #pending = new Map<number, PendingFetch>();
+  /** The members that may keep entries or a snapshot for this one. */
+  readonly #asked = new Set<MemberId>();
   #lastId = 0;
 
   constructor(options: ClientOptions) {
@@ -34,6 +36,14 @@ export class FetchClient {
   /** Ends all requests, or those to one member. */
   cancel(member?: MemberId): void {
     for (const [id, { to }] of this.#pending) if (member === undefined || to === member) this.#settle(id);
+  }
+
+  /** Notifies the members that were asked that this one has caught up. It does so with a request for no entries. */
+  release(): void {
+    if (this.#asked.size === 0) return;
+    for (const to of this.#asked)
+      this.#options.send(to, { kind: 'entriesAsk', id: 0, from: 1 as LogIndex, to: 0 as LogIndex });
+    this.#asked.clear();
   }
 
   async range(to: MemberId): Promise<HeldRange | undefined> {
@@ -75,6 +85,7 @@ export class FetchClient {
     const id = ++this.#lastId;
     const { promise, resolve } = Promise.withResolvers<FetchAnswer | undefined>();
     this.#pending.set(id, { to, resolve });
+    this.#asked.add(to);
     if (!this.#options.send(to, question(id))) this.#settle(id);
     return promise;
   }

@@ -1,5 +1,5 @@
 import { createLog, type Runtime, toError } from '@mosaik/primitives';
-import type { CatchUpNeed, MemberId } from '@mosaik/raft';
+import type { CatchUpNeed, LogIndex, MemberId } from '@mosaik/raft';
 import { type LogStorage, StorageFailedError } from '@mosaik/raft-log';
 import type { Replica } from '../driver/replica.ts';
 import type { GroupMessage } from '../wire/messages.ts';
@@ -76,6 +76,13 @@ export class Fetcher {
       this.#client.cancel();
       this.#activeSinceMs = undefined;
     }
+  }
+
+  /** Handles the commit index in a message of the leader. If this member has reached it, the others need not keep anything for it. */
+  announced(commit: LogIndex): void {
+    const { replica } = this.#options;
+    if (!this.isActive && !replica.isBusyWithSnapshot && replica.status.commit >= commit)
+      this.#client.release();
   }
 
   answered(answer: FetchAnswer): void {

@@ -1,4 +1,4 @@
-import type { Runtime } from '@mosaik/primitives';
+import type { Runtime, Timer } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage, SnapshotReader } from '@mosaik/raft-log';
 
@@ -9,6 +9,8 @@ const READERS_MAX = 3;
  * answers.
  */
 const IDLE_MS = 60_000;
+/** Time without any read after which all snapshots are closed, in ms. On a very slow connection, one chunk can take minutes. */
+const ABANDONED_MS = 20 * 60_000;
 
 /** The snapshot that a member reads. */
 interface SnapshotUse {
@@ -27,6 +29,8 @@ export class OpenSnapshots {
   readonly #open = new Map<LogIndex, SnapshotReader>();
   /** By member id. Each member reads one snapshot at a time. */
   readonly #uses = new Map<string, SnapshotUse>();
+  #expiry: Timer | undefined;
+  #isClosed = false;
 
   constructor(runtime: Runtime, log: LogStorage) {
     this.#runtime = runtime;
@@ -55,14 +59,31 @@ export class OpenSnapshots {
     return newest;
   }
 
-  async close(): Promise<void> {
-    for (const index of [...this.#open.keys()]) await this.#close(index);
+  /** Closes the snapshot of a member that has caught up, unless another member reads it. It would keep a copy of the whole state. */
+  async release(member: string): Promise<void> {
+    const index = this.#uses.get(member)?.index;
+    this.#uses.delete(member);
+    if (index !== undefined && !this.#uses.values().some((use) => use.index === index))
+      await this.#close(index);
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#expiry?.cancel();
+    return this.#releaseAll();
+  }
+
+  async #releaseAll(): Promise<void> {
     this.#uses.clear();
+    await Promise.all([...this.#open.keys()].map((index) => this.#close(index)));
   }
 
   #use(index: LogIndex, member: string): SnapshotReader | undefined {
     const reader = this.#open.get(index);
-    if (reader !== undefined) this.#uses.set(member, { index, atMs: this.#runtime.now() });
+    if (reader === undefined) return undefined;
+    this.#uses.set(member, { index, atMs: this.#runtime.now() });
+    this.#expiry?.cancel();
+    if (!this.#isClosed) this.#expiry = this.#runtime.setTimer(ABANDONED_MS, () => void this.#releaseAll());
     return reader;
   }
 

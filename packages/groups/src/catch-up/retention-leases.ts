@@ -18,10 +18,10 @@ interface RetentionLease {
 export class RetentionLeases {
   readonly #runtime: Runtime;
   /**
-   * Invariant: ascending by index and time. A lease is dropped when a newer one has the same or a lower index (a
+   * By member id. Invariant: each list is ascending by index and time. A lease is dropped when a newer one has the same or a lower index (a
    * sliding minimum).
    */
-  #leases: RetentionLease[] = [];
+  readonly #leases = new Map<string, RetentionLease[]>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -31,17 +31,32 @@ export class RetentionLeases {
    * Records a request for the entries after an index, or for the snapshot at that index, which is useless without these
    * entries.
    */
-  asked(after: LogIndex): void {
+  asked(member: string, after: LogIndex): void {
     const atMs = this.#runtime.now();
-    this.#leases = this.#leases.filter((lease) => lease.after < after);
-    const newest = this.#leases.at(-1);
-    if (newest === undefined || atMs - newest.atMs >= GRAIN_MS) this.#leases.push({ after, atMs });
+    const leases = this.#validOf(member).filter((lease) => lease.after < after);
+    const newest = leases.at(-1);
+    if (newest === undefined || atMs - newest.atMs >= GRAIN_MS) leases.push({ after, atMs });
+    this.#leases.set(member, leases);
+  }
+
+  /** Ends the leases of a member that has caught up. */
+  release(member: string): void {
+    this.#leases.delete(member);
   }
 
   /** Index after which entries must be kept. Undefined if no member is catching up. */
   get after(): LogIndex | undefined {
+    let lowest: LogIndex | undefined;
+    for (const member of this.#leases.keys()) {
+      const [first] = this.#validOf(member);
+      if (first === undefined) this.release(member);
+      else if (lowest === undefined || first.after < lowest) lowest = first.after;
+    }
+    return lowest;
+  }
+
+  #validOf(member: string): RetentionLease[] {
     const sinceMs = this.#runtime.now() - LEASE_MS;
-    this.#leases = this.#leases.filter(({ atMs }) => atMs >= sinceMs);
-    return this.#leases[0]?.after;
+    return this.#leases.get(member)?.filter(({ atMs }) => atMs >= sinceMs) ?? [];
   }
 }

@@ -59,6 +59,7 @@ export class CatchUpServer {
   /** Answers a request, unless the member has too many pending ones. */
   async answer(requester: Requester, question: Question): Promise<void> {
     const { id: from, reply, queue } = requester;
+    if (question.kind === 'entriesAsk' && question.to < question.from) return await this.#release(from);
     const underWay = this.#underWay.get(from) ?? 0;
     if (underWay >= UNDER_WAY_MAX) return;
     this.#underWay.set(from, underWay + 1);
@@ -80,6 +81,12 @@ export class CatchUpServer {
     return this.#readers.close();
   }
 
+  /** Handles a request for no entries, with which a member reports that it has caught up. */
+  #release(member: string): Promise<void> {
+    this.#options.leases.release(member);
+    return this.#readers.release(member);
+  }
+
   /**
    * Reads an answer again when the link has room. If many groups catch up together, their answers would otherwise overflow its queue. A
    * request that is repeated in the meantime gets one answer.
@@ -99,7 +106,7 @@ export class CatchUpServer {
 
   async #send(from: string, question: Question, reply: Reply): Promise<void> {
     if (question.kind === 'chunkAsk') await this.#sendChunk(from, question, reply);
-    else if (question.kind === 'entriesAsk') await this.#sendEntries(question, reply);
+    else if (question.kind === 'entriesAsk') await this.#sendEntries(from, question, reply);
     else if (question.kind === 'rangeAsk') reply(await this.#range(question.id));
     else reply(await this.#manifest(from, question.id));
   }
@@ -134,21 +141,24 @@ export class CatchUpServer {
     }
   }
 
-  async #sendEntries({ id, from, to }: Question & { kind: 'entriesAsk' }, reply: Reply): Promise<void> {
+  async #sendEntries(
+    member: string,
+    { id, from, to }: Question & { kind: 'entriesAsk' },
+    reply: Reply,
+  ): Promise<void> {
     const entries = await this.#entries(from, to);
+    if (entries.length > 0) this.#options.leases.asked(member, (from - 1) as LogIndex);
     reply({ kind: 'entries', id, from, entries });
     this.#options.log.free?.(entries);
   }
 
   async #entries(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {
-    const { log, leases } = this.#options;
+    const { log } = this.#options;
     // Uncommitted entries may still change, so only the leader sends them.
     const end = Math.min(to, this.#last) as LogIndex;
     if (end < from) return [];
     try {
-      const entries = await log.read({ from, to: end, maxBytes: ANSWER_BYTES });
-      leases.asked((from - 1) as LogIndex);
-      return entries;
+      return await log.read({ from, to: end, maxBytes: ANSWER_BYTES });
     } catch (thrown) {
       if (!(thrown instanceof LogPrunedError)) throw thrown;
       return [];
@@ -161,7 +171,7 @@ export class CatchUpServer {
     if (reader === undefined || reader.meta.index === 0) return { kind: 'manifest', id, offer: undefined };
     const { meta, manifest } = reader;
     // Take the lease now, because all members take their next snapshot, and prune, at about the same time.
-    leases.asked(meta.index);
+    leases.asked(from, meta.index);
     return { kind: 'manifest', id, offer: { meta, term: replica.status.term, manifest } };
   }
 
@@ -175,7 +185,7 @@ export class CatchUpServer {
       reply({ kind: 'chunk', id, chunk: new Uint8Array(0) });
       return;
     }
-    this.#options.leases.asked(index);
+    this.#options.leases.asked(from, index);
     const chunk = await reader.read(position);
     this.servedChunks++;
     reply({ kind: 'chunk', id, chunk });

@@ -1,5 +1,5 @@
 import { createLog, DecodeError, toError } from '@mosaik/primitives';
-import type { MemberId } from '@mosaik/raft';
+import type { MemberId, Message } from '@mosaik/raft';
 import { StorageDamagedError, StorageFailedError } from '@mosaik/raft-log';
 import { decodeRecords } from '@mosaik/state-machine/applier';
 import type { Bond } from '../bonds/bond.ts';
@@ -88,11 +88,7 @@ export class Router {
     if (works === undefined || !this.#member.isOurs(from)) return;
     switch (message.kind) {
       case 'raft':
-        if (this.#parts.quiescence.ignores(message.message)) break;
-        if (message.message.type === 'readRequest') works.placement.requested(from);
-        if ('commit' in message.message) works.lag.announced(message.message.commit);
-        works.manager.responded(from);
-        works.replica.step(message.message);
+        this.#onRaft(works, from, message.message);
         break;
       case 'forward':
         this.#onForward(works, from, message.records);
@@ -136,6 +132,16 @@ export class Router {
         this.#serve(works, from, message);
         break;
     }
+  }
+
+  #onRaft(works: Components, from: MemberId, message: Message): void {
+    if (this.#parts.quiescence.ignores(message)) return;
+    if (message.type === 'readRequest') works.placement.requested(from);
+    works.manager.responded(from);
+    works.replica.step(message);
+    if (!('commit' in message)) return;
+    works.lag.announced(message.commit);
+    works.fetcher.announced(message.commit);
   }
 
   /** Sends command records to the leader. Returns false if there is no leader, or it cannot accept them now. */

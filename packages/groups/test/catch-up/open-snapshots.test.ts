@@ -66,3 +66,25 @@ it('while three are read, others get the newest of them', () =>
     expect(await given('d')).toBe(4);
     expect(await readers.at(1 as LogIndex, 'a')).toBeUndefined();
   }));
+
+it('a replaced snapshot is closed when its last reader has caught up', () =>
+  inShelf(async ({ readers, take, given }) => {
+    await take(1);
+    await Promise.all([given('a'), given('b')]);
+    await take(2);
+    await readers.release('a');
+    expect(await readers.at(1 as LogIndex, 'b')).toBeDefined();
+    await readers.release('b');
+    expect(await readers.at(1 as LogIndex, 'b')).toBeUndefined();
+  }));
+
+it('a replaced snapshot is closed 20 minutes after its last read', () =>
+  inShelf(async ({ world, readers, take, given }) => {
+    await take(1);
+    await given('slow');
+    await take(2);
+    for (const minutes of [19, 19, 21]) {
+      await world.sleep(minutes * 60_000);
+      expect((await readers.at(1 as LogIndex, 'slow')) !== undefined).toBe(minutes < 20);
+    }
+  }));

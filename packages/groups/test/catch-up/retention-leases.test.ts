@@ -9,7 +9,7 @@ it('entries are kept after the lowest index that was requested in the last minut
     const leases = new RetentionLeases(world.runtime);
     const seen: (number | undefined)[] = [];
     const ask = (after: number): void => {
-      leases.asked(after as LogIndex);
+      leases.asked('a', after as LogIndex);
       seen.push(leases.after);
     };
     ask(500);
@@ -39,10 +39,21 @@ it('is equal to remembering all requests, to within a second', async () => {
     for (let turn = 0; turn < 2_000; turn++) {
       await world.sleep(world.runtime.random() * 200);
       const after = Math.floor(300 + turn * 10 - 300 * world.runtime.random());
-      leases.asked(after as LogIndex);
+      leases.asked('a', after as LogIndex);
       asked.push({ after, atMs: world.now });
       expect(leases.after).toBeGreaterThanOrEqual(lowest(world.now - 60_000));
       expect(leases.after).toBeLessThanOrEqual(lowest(world.now - 59_000));
     }
   });
+});
+
+it('ends the leases of a member that has caught up, but not those of others', () => {
+  const leases = new RetentionLeases(createWorld({ seed: 3 }).runtime);
+  leases.asked('a', 100 as LogIndex);
+  leases.asked('b', 200 as LogIndex);
+  expect(leases.after).toBe(100);
+  leases.release('a');
+  expect(leases.after).toBe(200);
+  leases.release('b');
+  expect(leases.after).toBeUndefined();
 });

@@ -53,7 +53,7 @@ async function snapshotsOf({
   };
   const taken: unknown[] = [];
   const leases = new RetentionLeases(runtime);
-  if (retainFetchedEntries > 0) leases.asked(0 as LogIndex);
+  if (retainFetchedEntries > 0) leases.asked('b', 0 as LogIndex);
   const snapshots = new Snapshots({
     runtime,
     log,

@@ -1,8 +1,10 @@
+import type { LogIndex } from '@mosaik/raft';
+import { LogPrunedError, type LogStorage, type Storage } from '@mosaik/raft-log';
 import { keyValue } from '@mosaik/state-machine';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
-import { type Node, startCluster } from './cluster.ts';
+import { type Node, startCluster, startNode } from './cluster.ts';
 
 const VALUE = new Uint8Array(500_000);
 const GROUPS = 10;
@@ -27,4 +29,32 @@ it('the logs in memory of a process have a common limit, and a new member receiv
     expect(shrunk.length).toBeLessThan(7);
     const late = await join(second, groups.indexOf(shrunk[0] as (typeof groups)[number]));
     expect((await late.query({ get: 'file' }, 'strong')).result.entries[0]?.value.length).toBe(VALUE.length);
+  }));
+
+it('a member that has caught up no longer keeps the others from pruning their logs', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const consensus = { retainBytes: 100, snapshotEvery: 50, retainEntries: 10 };
+    const logs: LogStorage[] = [];
+    const inMemory = memory();
+    const storage: Storage = {
+      ...inMemory,
+      async open(options) {
+        logs.push(await inMemory.open(options));
+        return logs.at(-1) as LogStorage;
+      },
+    };
+    const first = await startNode(world, 'first', { consensus, storage });
+    const write = async (): Promise<void> => {
+      for (let value = 0; value < 200; value++) await first.group.execute({ put: 'x', value });
+    };
+    await write();
+    const late = await startNode(world, 'late', { bootstrap: [`sim://${first.host.name}`], consensus });
+    await late.group.when().caughtUp().wait();
+    expect(late.group.stats.snapshotsFetched).toBe(1);
+    await world.sleep(1_000);
+    await write();
+    await world.sleep(1_000);
+    const [log] = logs as [LogStorage];
+    const from = (first.group.stats.log.applied - 100) as LogIndex;
+    await expect(log.read({ from, to: from })).rejects.toBeInstanceOf(LogPrunedError);
   }));

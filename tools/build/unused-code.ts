@@ -128,6 +128,18 @@ const UNUSED: readonly UnusedCode[] = [
     reason: NO_DNSADDR,
   },
   {
+    module: 'libp2p/dist/src/connection-manager/index.js',
+    names: ['openConnection', 'openStream', 'isDialable'],
+    onlyInBrowsers: true,
+    reason: NO_DNSADDR,
+  },
+  {
+    module: 'libp2p/dist/src/transport-manager.js',
+    names: ['remove', 'removeAll'],
+    onlyInBrowsers: true,
+    reason: 'mosaik removes no transports',
+  },
+  {
     module: 'libp2p/dist/src/connection-manager/resolvers/dnsaddr.js',
     names: ['resolve', 'getDNS'],
     onlyInBrowsers: true,

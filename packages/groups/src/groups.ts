@@ -254,7 +254,7 @@ class GroupsNode implements Groups {
       refusalOf: admission(tickets, options.acceptIf),
       rules: this.#options.rules,
       watchCore: this.#options.watchCore,
-      bond: (group) => this.#manager.join(group),
+      bond: (group) => this.#manager.join(group, options.acceptIf !== undefined),
       ticking: () => ticking,
       leaves: this.#leaves,
       lastChunk: this.#lastChunk,

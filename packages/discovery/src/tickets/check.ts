@@ -1,18 +1,8 @@
-import {
-  abortable,
-  type PeerId,
-  type Scope,
-  setNewest,
-  shortId,
-  type Timer,
-  yieldNow,
-} from '@mosaik/primitives';
+import { abortable, PACED, type PeerId, type Scope, setNewest, shortId, yieldNow } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import type { TicketRules } from './rules.ts';
 
-/** Maximum time between two looks at the wall clock, in ms. It may jump while a timer runs. */
-const LOOK_EVERY_MS = 10_000;
 /** Maximum number of peers for which the end of their access is remembered. */
 const GRANTS_MAX = 16_384;
 
@@ -46,6 +36,8 @@ interface TicketCheckOptions {
   readonly scope: Scope;
   readonly wallNow: () => number;
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
+  /** Requests a call of {@link PeerTicketCheck.woken} at a time of the wall clock. */
+  readonly wakeAt: (atMs: number) => void;
   readonly onChange: () => void;
   readonly onDisposed: () => void;
 }
@@ -66,10 +58,10 @@ interface Grant {
 export class PeerTicketCheck implements TicketCheck {
   readonly #options: TicketCheckOptions;
   readonly #grants = new Map<PeerId, Grant>();
-  #timer: Timer | undefined;
   /** Earliest time at which a result changes, by the wall clock. */
   #changesAtMs = Number.POSITIVE_INFINITY;
   #isChanging = false;
+  #isRecheckDue = false;
   #isDisposed = false;
 
   constructor(options: TicketCheckOptions) {
@@ -112,35 +104,49 @@ export class PeerTicketCheck implements TicketCheck {
 
   /** Handles `recheck`. It also checks idle peers now, because they could otherwise use the time of their check at any later moment. */
   rechecked(): void {
-    const { scope } = this.#options;
+    this.#isRecheckDue = true;
     this.changed();
-    const peers = [...this.#grants.keys()].values();
-    if (scope.isClosing) return;
-    scope.spawn('recheck', async (signal) => {
-      await Promise.all(Array.from({ length: RECHECKS_AT_ONCE }, () => this.#review(peers, signal)));
-    });
+  }
+
+  /** Handles the timer that all checks of the node share. */
+  woken(nowMs: number): void {
+    if (this.#changesAtMs > nowMs) {
+      this.#options.wakeAt(this.#changesAtMs);
+      return;
+    }
+    this.#changesAtMs = Number.POSITIVE_INFINITY;
+    this.changed();
   }
 
   /** Schedules a call of `onChange`. Several changes in one turn of the event loop cause one call. */
   changed(): void {
     if (this.#isChanging || this.#isDisposed) return;
+    const { scope, onChange } = this.#options;
     this.#isChanging = true;
-    this.#options.scope.runtime.yieldTo(() => {
+    scope.runtime.yieldTo(() => {
       this.#isChanging = false;
-      if (!this.#isDisposed && !this.#options.scope.isClosing) this.#options.onChange();
-    });
+      if (this.#isDisposed || scope.isClosing) return;
+      if (this.#isRecheckDue) this.#recheck();
+      onChange();
+    }, PACED);
   }
 
   [Symbol.dispose](): void {
     if (this.#isDisposed) return;
     this.#isDisposed = true;
-    this.#timer?.cancel();
     this.#options.onDisposed();
+  }
+
+  #recheck(): void {
+    this.#isRecheckDue = false;
+    const peers = [...this.#grants.keys()].values();
+    for (let left = Math.min(RECHECKS_AT_ONCE, this.#grants.size); left > 0; left--)
+      this.#options.scope.spawn('recheck', (signal) => this.#review(peers, signal));
   }
 
   async #review(peers: Iterable<PeerId>, signal: AbortSignal): Promise<void> {
     for (const peer of peers) {
-      await yieldNow(this.#options.scope.runtime);
+      await yieldNow(this.#options.scope.runtime, PACED);
       if (this.#isDisposed || signal.aborted) return;
       this.#lookAt(peer);
       await abortable(this.settled(peer), 'checking a ticket', { signal });
@@ -185,17 +191,7 @@ export class PeerTicketCheck implements TicketCheck {
   #wakeAt(atMs: number): void {
     if (atMs >= this.#changesAtMs || this.#isDisposed) return;
     this.#changesAtMs = atMs;
-    this.#arm();
-  }
-
-  #arm(): void {
-    this.#timer?.cancel();
-    const restMs = this.#changesAtMs - this.#options.wallNow();
-    this.#timer = this.#options.scope.after(Math.min(Math.max(1, restMs), LOOK_EVERY_MS), () => {
-      if (this.#changesAtMs > this.#options.wallNow()) return this.#arm();
-      this.#changesAtMs = Number.POSITIVE_INFINITY;
-      this.changed();
-    });
+    this.#options.wakeAt(atMs);
   }
 }
 

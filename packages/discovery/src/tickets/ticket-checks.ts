@@ -1,4 +1,4 @@
-import { createLog, type PeerId, type Scope, safeListener } from '@mosaik/primitives';
+import { createLog, type PeerId, type Scope, safeListener, type Timer } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { TicketAnswers } from './answers.ts';
@@ -6,6 +6,9 @@ import { PeerTicketCheck, type TicketCheck } from './check.ts';
 import type { TicketRules } from './rules.ts';
 
 const log = createLog('discovery:tickets');
+
+/** Maximum time between two looks at the wall clock, in ms. It may jump while a timer runs. */
+const LOOK_EVERY_MS = 10_000;
 
 interface TicketChecksOptions {
   readonly scope: Scope;
@@ -15,12 +18,15 @@ interface TicketChecksOptions {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
 }
 
-/** Creates the ticket checks of a node. Checks with the same rules share their answers. */
+/** Creates the ticket checks of a node. Checks with the same rules share their answers, and all checks share one timer. */
 export class TicketChecks {
   readonly #options: TicketChecksOptions;
   readonly #answers = new WeakMap<TicketRules, TicketAnswers>();
   readonly #checks = new Set<PeerTicketCheck>();
   readonly #failed: { add(value: number): void };
+  #timer: Timer | undefined;
+  /** Earliest time at which the result of a check may change, by the wall clock. */
+  #wakesAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: TicketChecksOptions) {
     this.#options = options;
@@ -38,15 +44,39 @@ export class TicketChecks {
     const check: PeerTicketCheck = new PeerTicketCheck({
       ...this.#options,
       all,
+      wakeAt: (atMs) => this.#wakeAt(atMs),
       onChange: safeListener(onChange),
       onDisposed: () => {
         this.#checks.delete(check);
+        if (this.#checks.size === 0) this.#disarm();
         for (const unsubscribe of unsubscribes) unsubscribe?.();
       },
     });
     const unsubscribes = rules.map(({ rechecks }) => rechecks?.subscribe(() => check.rechecked()));
     if (check.isNeeded) this.#checks.add(check);
     return check;
+  }
+
+  #wakeAt(atMs: number): void {
+    if (atMs >= this.#wakesAtMs) return;
+    this.#wakesAtMs = atMs;
+    this.#arm();
+  }
+
+  #arm(): void {
+    const { scope, wallNow } = this.#options;
+    this.#timer?.cancel();
+    this.#timer = scope.after(Math.min(Math.max(1, this.#wakesAtMs - wallNow()), LOOK_EVERY_MS), () => {
+      const nowMs = wallNow();
+      if (this.#wakesAtMs > nowMs) return this.#arm();
+      this.#disarm();
+      for (const check of this.#checks) check.woken(nowMs);
+    });
+  }
+
+  #disarm(): void {
+    this.#timer?.cancel();
+    this.#wakesAtMs = Number.POSITIVE_INFINITY;
   }
 
   #answersOf(rules: TicketRules): TicketAnswers {

@@ -1,7 +1,7 @@
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
-import { expect, it } from 'vitest';
-import { type PeerInfo, ticketRules } from '../../src/index.ts';
+import { expect, it, vi } from 'vitest';
+import { type PeerInfo, peerInfo, ticketRules } from '../../src/index.ts';
 import { inWorld, startNode } from '../sim/cluster.ts';
 
 const Pass = uniqueId('test.pass');
@@ -41,4 +41,21 @@ it('after recheck, an active peer with a valid ticket keeps its access during th
       expect(refusal()).toBeUndefined();
       await world.sleep(500);
     }
+  }));
+
+it('many checks share one timer, and each reports the end of a ticket', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { discovery, transport } = await startNode(world.host('guard'));
+    discovery.addTicket({ class: Pass, data: Uint8Array.of(1), expiresAtMs: discovery.wallNow() + 600_500 });
+    await world.sleep(500);
+    const rules = ticketRules({ signature: 'pass/1', class: Pass, isValid: () => true });
+    const onChange = vi.fn();
+    for (let count = 0; count < 1_000; count++)
+      discovery.checkTickets([rules], onChange).refusalOf(peerInfo(discovery.me, undefined));
+    using setTimer = vi.spyOn(transport.runtime, 'setTimer');
+    await world.sleep(599_000);
+    expect(setTimer.mock.calls.length).toBeLessThan(5_000);
+    expect(onChange).not.toHaveBeenCalled();
+    await world.sleep(2_000);
+    expect(onChange).toHaveBeenCalledTimes(1_000);
   }));

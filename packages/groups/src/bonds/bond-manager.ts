@@ -113,7 +113,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
   }
 
   /** Joins a group: from now on, this node connects to the group's other members. */
-  join(group: BondedGroup): GroupBonds {
+  join(group: BondedGroup, isPolled: boolean = group.isSelective): GroupBonds {
     invariant(!this.#members.has(group.id), 'this node is already in the group');
     const channel = ++this.#lastChannel;
     const bonds = new Map<PeerId, Bond>();
@@ -126,7 +126,7 @@ export class BondManager implements ConnectionHost<BondConnection> {
         this.#dials.succeeded(peer);
       },
     });
-    const member: BondedMember = { group: seen, channel, bonds, refusals };
+    const member: BondedMember = { group: seen, isPolled, channel, bonds, refusals };
     this.#members.set(group.id, member);
     this.#review.schedule();
     return {

@@ -19,10 +19,10 @@ import type { SafeGroup } from './safe-callbacks.ts';
 
 /**
  * Shortest interval between periodic reviews of all peers, in ms. They retry refused joins, and end the access of peers within a second
- * after a ticket has expired. All other changes trigger a review themselves.
+ * if `acceptIf` checks their tickets. All other changes trigger a review themselves.
  */
 export const REVIEW_MS = 900;
-/** Interval between reviews while no join is due and no group checks its peers, in ms. They are a fallback in case a change was missed. */
+/** Interval between reviews while no join is due and no group is polled, in ms. They are a fallback in case a change was missed. */
 const RARE_REVIEW_MS = 15_000;
 /** Interval between reviews while a wanted peer has no connection, in ms. They repeat the dials that are due. */
 const DIAL_REVIEW_MS = 125;
@@ -43,6 +43,8 @@ export interface RefusedJoin {
 /** A group of this node with its bonds. */
 export interface BondedMember {
   readonly group: SafeGroup;
+  /** Whether the group can change its verdict on a peer without reporting it. */
+  readonly isPolled: boolean;
   readonly channel: number;
   readonly bonds: Map<PeerId, Bond>;
   readonly refusals: Map<PeerId, RefusedJoin>;
@@ -188,8 +190,8 @@ export class PeerReview {
 
   *#delayMs(nowMs: number): Sliced<number> {
     let delayMs = RARE_REVIEW_MS;
-    for (const { group, refusals } of this.#options.members.values()) {
-      if (group.isSelective) return REVIEW_MS;
+    for (const { isPolled, refusals } of this.#options.members.values()) {
+      if (isPolled) return REVIEW_MS;
       for (const { untilMs } of refusals.values())
         if (untilMs > nowMs) delayMs = Math.min(delayMs, untilMs - nowMs);
       if (this.#endsStep()) yield;

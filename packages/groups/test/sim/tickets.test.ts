@@ -1,7 +1,7 @@
 import type { Ticket, TicketRules } from '@mosaik/discovery';
 import { deriveId, idToBytes, type PeerId, uniqueId } from '@mosaik/primitives';
 import { NoOp } from '@mosaik/state-machine';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createGroups } from '../../src/groups.ts';
 import { type Base, inWorld, startBase } from '../support/world.ts';
 
@@ -29,6 +29,23 @@ async function inGroup(bases: readonly Base[], ticketRules: TicketRules | string
 }
 
 describe('ticket rules', () => {
+  it('are rarely consulted in an idle group, which still notices the end of a ticket within a second', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const bases = [await startBase(world.host('n0'), []), await startBase(world.host('n1'), ['sim://n0'])];
+      const [a, b] = bases as [Base, Base];
+      const expiresAtMs = b.discovery.wallNow() + 300_000;
+      give(a, a);
+      give(b, b, { expiresAtMs });
+      const [atA] = await inGroup(bases);
+      await world.sleep(60_000);
+      using lookUp = vi.spyOn(a.discovery, 'wallNow');
+      await world.sleep(expiresAtMs - b.discovery.wallNow() - 100);
+      expect(lookUp.mock.calls.length).toBeLessThan(240);
+      expect(atA?.stats.bonds).toBe(1);
+      await world.sleep(1_100);
+      expect(atA?.stats.bonds).toBe(0);
+    }));
+
   it('admit a member with a valid ticket, and no other one', () =>
     inWorld({ seed: 1 }, async (world) => {
       const bases: Base[] = [];

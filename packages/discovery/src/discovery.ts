@@ -1,4 +1,4 @@
-import type { EventStream, PeerId, WaitOptions, Watch } from '@mosaik/primitives';
+import type { EventStream, PeerId, UniqueId, WaitOptions, Watch } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 import type { Catalog } from './catalog/catalog.ts';
 import type { PeerClock } from './catalog/clocks.ts';
@@ -71,6 +71,13 @@ export interface Discovery extends AsyncDisposable {
   watchMe(): Watch<PeerEntry>;
   /** Watches the catalog: returns the newest snapshot after each change. */
   watch(): Watch<Catalog>;
+  /**
+   * Calls `listener` after a change of the entry or round trip of a peer, including its arrival and departure. Unlike {@link Discovery.watch}, it
+   * ignores most other peers, and includes this node. A listener that is added twice for an id is called once. Returns a function that ends the calls.
+   *
+   * @param id the id of the peer, or of a stream, group, store or function that the peer offers before or after the change.
+   */
+  watchPeers(id: UniqueId, listener: () => void): () => void;
   /** Reports peers that are discovered, updated or departed. A subscriber that is too slow gets the number of events it missed. */
   events(): EventStream<DiscoveryEvent>;
   /**

@@ -36,12 +36,23 @@ export function catalogOf(records: SortedRecords): Catalog {
   return new RecordCatalog(records);
 }
 
+/** Returns the old and the new information about each peer that differs between two results of {@link catalogOf}. */
+export function differencesOf(before: Catalog, after: Catalog): PeerInfo[] {
+  return RecordCatalog.differencesOf(before as RecordCatalog, after as RecordCatalog);
+}
+
 class RecordCatalog implements Catalog {
   readonly #records: SortedRecords;
   #offers: readonly OfferIndex[] | undefined;
 
   constructor(records: SortedRecords) {
     this.#records = records;
+  }
+
+  /** Only examines the pages that the catalogs do not share. */
+  static differencesOf(a: RecordCatalog, b: RecordCatalog): PeerInfo[] {
+    const records = unshared([...a.#records.pages, ...b.#records.pages]).flat();
+    return unshared(records).map(({ entry, rttMs }) => peerInfo(entry, rttMs));
   }
 
   get size(): number {
@@ -84,4 +95,11 @@ class RecordCatalog implements Catalog {
   *[Symbol.iterator](): Iterator<PeerInfo> {
     for (const record of this.#records.values()) yield peerInfo(record.entry, record.rttMs);
   }
+}
+
+/** Returns the items that occur only once in a list, in which no item occurs more than twice. */
+function unshared<T>(items: readonly T[]): T[] {
+  const single = new Set<T>();
+  for (const item of items) if (!single.delete(item)) single.add(item);
+  return [...single];
 }

@@ -2,7 +2,8 @@ import { compareIds, type FunctionId, type GroupId, type StoreId, type StreamId 
 import { type PeerInfo, peerInfo } from './peer-info.ts';
 import type { RecordPage } from './sorted-records.ts';
 
-type OfferId = StreamId | GroupId | StoreId | FunctionId;
+/** The id of something that a peer can offer. */
+export type OfferId = StreamId | GroupId | StoreId | FunctionId;
 
 /** Snapshots share their pages, so a change of one peer only needs a new index of one page. */
 const indexes = new WeakMap<RecordPage, OfferIndex>();
@@ -12,6 +13,12 @@ export function offerIndexOf(page: RecordPage): OfferIndex {
   const index = indexes.get(page) ?? new OfferIndex(page);
   indexes.set(page, index);
   return index;
+}
+
+/** Returns everything that a peer offers, or undefined if its entry has only prefixes of some ids. */
+export function listedOffersOf(peer: PeerInfo): readonly OfferId[] | undefined {
+  const { streams, groups, stores, functions, others, listsAllOffers } = peer;
+  return others.length === 0 && listsAllOffers ? [...streams, ...groups, ...stores, ...functions] : undefined;
 }
 
 /** The peers of one page of the catalog, by what they offer. */
@@ -24,9 +31,9 @@ export class OfferIndex {
   constructor(page: RecordPage) {
     for (const { entry, rttMs } of page) {
       const peer = peerInfo(entry, rttMs);
-      const { streams, groups, stores, functions, others } = entry;
-      if (others.length > 0 || !peer.listsAllOffers) this.#unlisted.push(peer);
-      else for (const ids of [streams, groups, stores, functions]) for (const id of ids) this.#add(id, peer);
+      const ids = listedOffersOf(peer);
+      if (ids === undefined) this.#unlisted.push(peer);
+      else for (const id of ids) this.#add(id, peer);
     }
   }
 

@@ -5,12 +5,14 @@ import {
   isUniqueId,
   type PeerId,
   safeListener,
+  type UniqueId,
   type WaitOptions,
   type Watch,
 } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 import type { Catalog } from '../catalog/catalog.ts';
 import { type PeerInfo, peerInfo } from '../catalog/peer-info.ts';
+import { PeerWatchers } from '../catalog/peer-watchers.ts';
 import type { Claim, ClaimOptions } from '../claims/claims.ts';
 import type { Discovery, DiscoveryStats, LivenessReport } from '../discovery.ts';
 import type { Offer } from '../entry/own-entry.ts';
@@ -32,12 +34,14 @@ const log = createLog('discovery');
 export class DiscoveryNode extends Closable implements Discovery {
   readonly #parts: DiscoveryWiring;
   readonly #ticketChecks: TicketChecks;
+  readonly #watchers: PeerWatchers;
   readonly #keptTickets = new Set<KeptTicket>();
 
   constructor(options: DiscoveryOptions) {
     super();
     this.#parts = new DiscoveryWiring(options);
-    const { scope, transport } = this.#parts;
+    const { scope, transport, state, me } = this.#parts;
+    this.#watchers = new PeerWatchers(scope.runtime, state.watch, me);
     this.#ticketChecks = new TicketChecks({
       scope,
       transport,
@@ -90,6 +94,10 @@ export class DiscoveryNode extends Closable implements Discovery {
 
   watch(): Watch<Catalog> {
     return this.#parts.state.watch;
+  }
+
+  watchPeers(id: UniqueId, listener: () => void): () => void {
+    return this.#watchers.watch(id, listener);
   }
 
   events(): EventStream<DiscoveryEvent> {

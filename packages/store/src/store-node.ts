@@ -131,7 +131,6 @@ export class StoreNode extends Closable implements Store {
         this.#context.alert(`copy ${stream}`, 'the log of "%s" on this node %s', this.#nameOf(stream), text),
       onRefused: (code) => metrics.refused(code),
     });
-    this.#scope.onClose(discovery.watch().subscribe(() => this.#server.admitted.reconsider()));
   }
 
   get stats(): StoreStats {

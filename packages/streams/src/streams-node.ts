@@ -16,6 +16,7 @@ import {
 } from '@mosaik/primitives';
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts';
 import { ConsumerNode } from './consumer/consumer-node.ts';
+import { Introductions } from './consumer/introductions.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import { requireStream, type StreamDefinition } from './definition.ts';
 import { streamMetrics } from './metrics.ts';
@@ -49,6 +50,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #links: LinkPool;
+  readonly #introductions: Introductions;
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #evaluations: TurnBudget;
@@ -62,6 +64,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
+    this.#introductions = new Introductions(discovery, (link) => this.#links.sharedLinkOf(link));
     this.#reads = new TimeSlices(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,
@@ -123,8 +126,7 @@ export class StreamsNode extends Closable implements Streams {
       budget: this.#reads,
       metrics: streamMetrics(transport.metrics, definition.name),
       open: (peer, wait) => this.#links.open(peer, wait),
-      isIntroduced: (link) =>
-        link.peer === transport.local.peerId || this.#links.sharedLinkOf(link) !== undefined,
+      introductions: this.#introductions,
       ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
       onClosing: () => this.#consumers.delete(consumer as ConsumerNode<unknown>),
     });

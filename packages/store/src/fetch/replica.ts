@@ -114,7 +114,6 @@ export class LogReplica {
 
   /** Asks again if the replica has refused this node. Call this when the entry of this node has changed. */
   retryRefused(): void {
-    this.#refusals.reset();
     if (this.#state === 'refused') this.refreshOffer();
   }
 

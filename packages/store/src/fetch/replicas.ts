@@ -60,7 +60,7 @@ export class Replicas {
     this.#createdAtMs = options.scope.runtime.now();
     this.#tickets = options.discovery.checkTickets(options.ticketRules, () => this.evaluate());
     options.scope.onClose(() => this.#tickets[Symbol.dispose]());
-    options.scope.onClose(options.discovery.watch().subscribe(() => this.evaluate()));
+    options.scope.onClose(options.discovery.watchPeers(options.store, () => this.evaluate()));
     // This node may have a new ticket, or a tag for which `acceptIf` looks.
     options.scope.onClose(
       options.discovery.watchMe().subscribe(() => {

@@ -29,6 +29,14 @@ interface Listing {
   readonly summary: number;
 }
 
+interface AdmittedLink {
+  /** The stream or view that is read. */
+  readonly guarded: Guarded;
+  /** The last known catalog entry of the reader. */
+  info: PeerInfo;
+  readonly unwatch: () => void;
+}
+
 interface AdmittedLinksOptions {
   readonly scope: Scope;
   readonly discovery: Discovery;
@@ -39,8 +47,7 @@ interface AdmittedLinksOptions {
 /** The links of admitted readers. Closes them when they may no longer read, and notifies them when their list of logs is outdated. */
 export class AdmittedLinks {
   readonly #options: AdmittedLinksOptions;
-  /** Stream or view that is read over each link, and the last known catalog entry of the reader. */
-  readonly #links = new Map<Link<Uint8Array>, { readonly guarded: Guarded; info: PeerInfo }>();
+  readonly #links = new Map<Link<Uint8Array>, AdmittedLink>();
   readonly #byGuarded = new WeakMap<Guarded, Set<Link<Uint8Array>>>();
   readonly #tickets = new WeakMap<Guarded, TicketCheck>();
   readonly #listings = new Map<Link<Uint8Array>, Listing>();
@@ -58,12 +65,16 @@ export class AdmittedLinks {
 
   add(link: Link<Uint8Array>, guarded: Guarded, info: PeerInfo): void {
     if (this.#links.get(link)?.guarded !== guarded) this.delete(link);
-    this.#links.set(link, { guarded, info });
+    const { discovery } = this.#options;
+    const unwatch =
+      this.#links.get(link)?.unwatch ?? discovery.watchPeers(link.peer, () => this.#reconsider(link));
+    this.#links.set(link, { guarded, info, unwatch });
     this.#byGuarded.set(guarded, (this.#byGuarded.get(guarded) ?? new Set()).add(link));
   }
 
   delete(link: Link<Uint8Array>): void {
-    const guarded = this.#links.get(link)?.guarded;
+    const { guarded, unwatch } = this.#links.get(link) ?? {};
+    unwatch?.();
     if (guarded !== undefined) this.#byGuarded.get(guarded)?.delete(link);
     this.#links.delete(link);
     this.#listings.delete(link);
@@ -73,24 +84,24 @@ export class AdmittedLinks {
   ticketsOf(guarded: Guarded): TicketCheck {
     const known = this.#tickets.get(guarded);
     if (known !== undefined) return known;
-    const check = this.#options.discovery.checkTickets(guarded.ticketRules, () => this.reconsider());
+    const check = this.#options.discovery.checkTickets(guarded.ticketRules, () => {
+      for (const link of this.#byGuarded.get(guarded) ?? []) this.#reconsider(link);
+    });
     this.#tickets.set(guarded, check);
     return check;
   }
 
-  /** Closes the links of peers that are no longer allowed. Call this when the catalog has changed. */
-  reconsider(): void {
-    const refused: [Link<Uint8Array>, string][] = [];
-    for (const [link, admitted] of this.#links) {
-      // A peer that is missing from the catalog may only be partitioned from other nodes. Its link stays open until its tickets expire.
-      const info = this.#options.lookUp(link.peer) ?? admitted.info;
-      admitted.info = info;
-      const reason = this.ticketsOf(admitted.guarded).refusalOf(info) ?? rejectionOf(admitted.guarded, info);
-      if (reason === undefined) continue;
-      this.delete(link);
-      refused.push([link, reason]);
-    }
-    void this.#budget.forEach(refused, ([link, reason]) => void link.close(StoreCode.NotAllowed, reason));
+  /** Closes a link if its peer is no longer allowed. */
+  #reconsider(link: Link<Uint8Array>): void {
+    const admitted = this.#links.get(link);
+    if (admitted === undefined) return;
+    // A peer that is missing from the catalog may only be partitioned from other nodes. Its link stays open until its tickets expire.
+    const info = this.#options.lookUp(link.peer) ?? admitted.info;
+    admitted.info = info;
+    const reason = this.ticketsOf(admitted.guarded).refusalOf(info) ?? rejectionOf(admitted.guarded, info);
+    if (reason === undefined) return;
+    this.delete(link);
+    void this.#budget.admit().then(() => void link.close(StoreCode.NotAllowed, reason));
   }
 
   /** Closes all links that read something that this node no longer retains. The readers continue with other replicas. */

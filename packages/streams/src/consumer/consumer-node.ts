@@ -29,6 +29,7 @@ import type { ChannelView } from '../stats.ts';
 import type { Why } from '../why.ts';
 import type { Consumer, ConsumerStats, Gap } from './consumer.ts';
 import { ConsumerInbox, type DatumOrigin, ProducerInbox } from './inbox.ts';
+import type { Introductions } from './introductions.ts';
 import { Position } from './position.ts';
 import { Selection } from './selection.ts';
 import type { ConsumerSettings } from './settings.ts';
@@ -45,8 +46,7 @@ interface ConsumerNodeOptions<Out> {
   readonly budget: TimeSlices;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  /** Whether a link shares a connection channel with those of other subscriptions to the same peer. */
-  readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
+  readonly introductions: Introductions;
   /** Catalog information about this node while it produces the stream itself. */
   readonly ownProducer: () => PeerInfo | undefined;
   readonly onClosing: () => void;
@@ -118,9 +118,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     const rules = [...definition.producersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(rules, () => this.evaluate());
     scope.onClose(() => this.#tickets[Symbol.dispose]());
-    scope.onClose(discovery.watch().subscribe(() => this.evaluate()));
-    // The catalog does not contain this node.
-    scope.onClose(discovery.watchMe().subscribe(() => options.ownProducer() && this.evaluate()));
+    scope.onClose(discovery.watchPeers(definition.id, () => this.evaluate()));
     scope.onClose(discovery.watchMe().subscribe(() => this.#retryRefused()));
     this.#isOnline = this.#when.online().isMet;
     this.evaluate();
@@ -239,7 +237,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   /** This node may have a new ticket, or a tag for which `acceptIf` looks. */
   #retryRefused(): void {
     for (const subscription of this.#subscriptions.values())
-      if (subscription.lastCode === StreamCode.NotAllowed) subscription.retry();
+      if (subscription.lastCode === StreamCode.NotAllowed) subscription.retryOnce();
   }
 
   /**
@@ -268,7 +266,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   #start(info: PeerInfo): void {
-    const { scope, discovery, metrics, open, isIntroduced } = this.#options;
+    const { scope, metrics, open, introductions } = this.#options;
     const { source, position } = this.#knownOf(info.peer);
     const subscription = new Subscription({
       scope: scope.child(shortId(info.peer)),
@@ -282,8 +280,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       position,
       metrics,
       open,
-      isIntroduced,
-      signedMe: () => discovery.signedMe,
+      introductions,
       onChange: (changed) => this.#onChange(changed),
     });
     this.#subscriptions.set(info.peer, subscription);

@@ -36,7 +36,7 @@ export class Refusals {
     this.#sinceMs ??= this.#runtime.now();
   }
 
-  /** Call this after any other outcome, and when the entry of this node has changed. */
+  /** Call this after any other outcome. */
   reset(): void {
     this.#sinceMs = undefined;
     this.#isSlowed = false;

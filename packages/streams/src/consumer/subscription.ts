@@ -31,6 +31,7 @@ import {
   type SubscriptionStart,
 } from '../wire/messages.ts';
 import type { OnProcessed, ProducerInbox } from './inbox.ts';
+import type { Introductions } from './introductions.ts';
 import type { Position } from './position.ts';
 import { isUnknownThere, Refusals } from './refusals.ts';
 
@@ -39,8 +40,6 @@ const ANSWER_MS = 10_000;
 
 /** A subscription that is interrupted sooner counts as a failed attempt, so that a consumer that is disconnected repeatedly comes back more slowly. */
 const STEADY_MS = 5_000;
-
-const NO_ENTRY = new Uint8Array();
 
 export interface SubscriptionOptions {
   readonly scope: Scope;
@@ -54,9 +53,7 @@ export interface SubscriptionOptions {
   readonly position: Position;
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
-  /** Whether the producer at a link should already have this node's catalog entry. */
-  readonly isIntroduced: (link: Link<Uint8Array>) => boolean;
-  readonly signedMe: () => Uint8Array;
+  readonly introductions: Introductions;
   /** Called when `state` has changed. */
   readonly onChange: (subscription: Subscription) => void;
 }
@@ -79,8 +76,10 @@ export class Subscription {
   #link: Link<Uint8Array> | undefined;
   /** Ends the delay before the next attempt. */
   #endPause: (() => void) | undefined;
-  /** The catalog entry in the last request that had one. Undefined if the producer has reported since that it lacks the entry. */
-  #sentEntry: Uint8Array | undefined;
+  /** The catalog entry in the last request. */
+  #sentEntry: Uint8Array = new Uint8Array();
+  /** Whether the entry of this node has changed since the last attempt began, after a refusal. */
+  #isRetryDue = false;
 
   constructor(options: SubscriptionOptions) {
     this.#options = options;
@@ -130,11 +129,9 @@ export class Subscription {
     return { peer: this.info, state: this.#state, stats };
   }
 
-  /** Tries again at once. Call this when the producer has restarted, or the entry of this node has changed. */
-  retry(): void {
-    this.#backoff.reset();
-    this.#refusals.reset();
-    this.#sentEntry = undefined;
+  /** Makes one attempt at once, and keeps the backoff. Call this when the entry of this node has changed after a refusal. */
+  retryOnce(): void {
+    this.#isRetryDue = true;
     this.#endPause?.();
   }
 
@@ -143,7 +140,10 @@ export class Subscription {
     const hasRestarted = info.process !== this.info.process;
     this.info = info;
     if (this.#refusals.update(info)) this.#endPause?.();
-    if (hasRestarted) this.retry();
+    if (!hasRestarted) return;
+    this.#backoff.reset();
+    this.#refusals.reset();
+    this.#endPause?.();
   }
 
   /** Ends the subscription permanently and sends the code to the producer. */
@@ -155,11 +155,12 @@ export class Subscription {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
+      this.#isRetryDue = false;
       this.#set('connecting');
       await this.#attempt(signal);
       if (signal.aborted) return;
       this.#set('waiting');
-      await this.#pause(signal);
+      if (!this.#isRetryDue) await this.#pause(signal);
     }
   }
 
@@ -203,37 +204,26 @@ export class Subscription {
     position.begin(accepted);
     this.#failures = 0;
     this.#lastCode = undefined;
+    this.#isRetryDue = false;
     this.#refusals.reset();
     this.#liveSinceMs = scope.runtime.now();
     this.#set('live');
   }
 
   async #ask(signal: AbortSignal): Promise<SubscriptionStart> {
-    const { info, stream, criteria, share, open } = this.#options;
+    const { info, stream, criteria, share, open, introductions } = this.#options;
     const link = await open(info.peer, { signal });
     if (signal.aborted) {
       void link.close();
       throwIfAborted(signal, 'subscribing');
     }
     this.#link = link;
-    const entry = this.#entryFor(link);
+    const entry = introductions.entryFor(link, this.#lastCode === StreamCode.NotAllowed);
+    this.#sentEntry = entry;
     await link.sendEncoded(encodeSubscribe({ stream, criteria, share, entry }), { signal });
     const answer = await link.receive({ signal });
     if (answer === undefined) throw new DecodeError('malformed', 'the producer ended without an answer');
     return decodeAccepted(answer);
-  }
-
-  /**
-   * The catalog entry that introduces this node. It is omitted within this node and on a shared link, unless the producer has refused this node. The
-   * producer received it with earlier subscriptions, and the entry of a node with thousands of streams has 64 KiB. An entry that the
-   * producer has refused is not sent again.
-   */
-  #entryFor(link: Link<Uint8Array>): Uint8Array {
-    const { isIntroduced, signedMe } = this.#options;
-    const isRefused = this.#lastCode === StreamCode.NotAllowed;
-    if (isRefused ? this.#sentEntry === signedMe() : isIntroduced(link)) return NO_ENTRY;
-    this.#sentEntry = signedMe();
-    return this.#sentEntry;
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
@@ -315,9 +305,11 @@ export class Subscription {
     const end = error instanceof LinkEndedError ? error.end : undefined;
     this.#lastCode = end !== undefined && 'code' in end ? end.code : undefined;
     this.#lastError = end === undefined ? error.message : describeEnd(end);
-    if (isUnknownThere(error)) this.#sentEntry = undefined;
+    const { introductions, slowsWhenRefused } = this.#options;
+    if (isUnknownThere(error) && this.#link !== undefined) introductions.unknown(this.#link);
     const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
-    if (isVerdict && this.#options.slowsWhenRefused) this.#refusals.add();
+    if (isVerdict) introductions.refused(this.info.peer, this.#sentEntry);
+    if (isVerdict && slowsWhenRefused) this.#refusals.add();
     else this.#refusals.reset();
   }
 

@@ -77,6 +77,7 @@ export class ProducerNode<In> {
   readonly #seals: SealScheduler;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
+  readonly #onPeerChange = (): void => this.#reviewConsumers();
   #fanout: Fanout;
   #shares: Shares;
   readonly #egress: RateLimiter | undefined;
@@ -108,7 +109,7 @@ export class ProducerNode<In> {
     this.#seals = options.seals;
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
-    this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers());
+    this.#tickets = discovery.checkTickets(this.ticketRules, this.#onPeerChange);
     this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime);
     const { maxEgressBytesPerSecond: egress } = settings;
@@ -119,7 +120,9 @@ export class ProducerNode<In> {
     this.#shares = this.#newShares();
     this.sendQueue = new SendQueue(definition, this.#target());
     this.when = createWhen(peerCondition(this.#subscribers(), 'consumer'), settings.onlineWhen);
-    this.#follow();
+    scope.onClose(this.when.online().subscribe(() => this.#updateOnline()));
+    scope.onClose(() => this.#tickets[Symbol.dispose]());
+    this.#updateOnline();
   }
 
   get epoch(): Epoch {
@@ -191,7 +194,8 @@ export class ProducerNode<In> {
       return refusal;
     }
     this.refused.delete(request.info.peer);
-    const { share } = request;
+    const { share, link, info } = request;
+    void link.ended.then(this.#discovery.watchPeers(info.peer, this.#onPeerChange));
     if (share === undefined) this.#open(request);
     else this.#shares.join({ ...request, share });
     return undefined;
@@ -308,13 +312,6 @@ export class ProducerNode<In> {
       closed: `the producer of ${this.definition.name} is closed`,
       scope: this.#scope,
     };
-  }
-
-  #follow(): void {
-    this.#scope.onClose(this.when.online().subscribe(() => this.#updateOnline()));
-    this.#scope.onClose(this.#discovery.watch().subscribe(() => this.#reviewConsumers()));
-    this.#scope.onClose(() => this.#tickets[Symbol.dispose]());
-    this.#updateOnline();
   }
 
   /** Updates `isOnline`. With a journal the producer is online without consumers, unless `onlineWhen` is set. */

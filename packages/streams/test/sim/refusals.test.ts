@@ -1,6 +1,6 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
-import type { ConsumerOptions } from '../../src/index.ts';
+import { type ConsumerOptions, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { Items } from '../support/traffic.ts';
 
@@ -48,6 +48,15 @@ describe('a consumer that stays refused', () => {
     },
   );
 
+  it('makes one attempt for a change of its own entry', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { consumerNode, producer } = await refused(world);
+      const before = producer.stats.refused;
+      consumerNode.discovery.addTags('changed');
+      await world.sleep(30_000);
+      expect(producer.stats.refused - before).toBe(1);
+    }));
+
   it.each([{ backoff: { baseMs: 100, maxMs: 5_000 } }, { maxProducers: 1 }])(
     'keeps its backoff with %j',
     async (options) => {
@@ -68,3 +77,36 @@ describe('a consumer that stays refused', () => {
       expect(feed).toHaveBeenCalledOnce();
     }));
 });
+
+it('many refused consumers send a new entry of their node a few times, and are all accepted at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const definitions = Array.from({ length: 200 }, (_, index) => stream<number>(`stream ${index}`));
+    const producers = definitions.map((definition) =>
+      producerNode.streams.producer(definition, { acceptIf: (peer) => peer.hasTag('paid') }),
+    );
+    for (const definition of definitions) consumerNode.streams.consumer(definition);
+    await world.sleep(300_000);
+    using feed = vi.spyOn(producerNode.discovery, 'feed');
+    consumerNode.discovery.addTags('paid');
+    await world.sleep(1_000);
+    expect(producers.filter(({ consumers }) => consumers.length === 1)).toHaveLength(200);
+    expect(feed.mock.calls.length).toBeLessThanOrEqual(5);
+  }));
+
+it('a change of a node without the stream does not make a consumer choose its producers again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second, other } = await startNodes(world, 'first', 'second', 'other');
+    const subscribeIf = vi.fn(() => true);
+    const producer = first.streams.producer(Items);
+    second.streams.consumer(Items, { subscribeIf });
+    await world.sleep(60_000);
+    expect(producer.consumers).toHaveLength(1);
+    subscribeIf.mockClear();
+    other.discovery.addTags('changed');
+    await world.sleep(1_000);
+    expect(subscribeIf).not.toHaveBeenCalled();
+    first.discovery.addTags('changed');
+    await world.sleep(1_000);
+    expect(subscribeIf).toHaveBeenCalled();
+  }));

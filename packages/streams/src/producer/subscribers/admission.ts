@@ -39,12 +39,18 @@ interface SubscriptionAdmissionOptions {
   readonly onRefused: (code: number) => void;
 }
 
+interface AdmissionContext extends SubscriptionAdmissionOptions {
+  /** The entries that are being verified, by their peer. */
+  readonly feeds: Map<PeerId, Promise<unknown>>;
+}
+
 /** Handles the links that peers open for subscriptions: reads the request, and accepts it or closes the link with a code. */
 export function createAdmission(
   options: SubscriptionAdmissionOptions,
 ): (link: Link<Uint8Array>) => Promise<void> {
+  const context: AdmissionContext = { ...options, feeds: new Map() };
   return async (link) => {
-    const refusal = await judge(link, options);
+    const refusal = await judge(link, context);
     if (refusal === undefined) return;
     options.onRefused(refusal.code);
     await link.close(refusal.code, refusal.reason);
@@ -54,7 +60,7 @@ export function createAdmission(
 /** Returns undefined if the subscription was accepted or ended by itself. */
 async function judge(
   link: Link<Uint8Array>,
-  options: SubscriptionAdmissionOptions,
+  options: AdmissionContext,
 ): Promise<SubscriptionRefusal | undefined> {
   try {
     const request = await readRequest(link, options.runtime);
@@ -103,16 +109,19 @@ async function skipRest(link: Link<Uint8Array>): Promise<void> {
  * Adds the subscriber's own catalog entry to the catalog. Its subscription, or a change of its tags, may arrive before the gossip about
  * it.
  */
-async function introduce(
-  peer: PeerId,
-  entry: Uint8Array,
-  options: SubscriptionAdmissionOptions,
-): Promise<void> {
-  const { discovery, lookUp } = options;
+async function introduce(peer: PeerId, entry: Uint8Array, options: AdmissionContext): Promise<void> {
+  const { discovery, lookUp, feeds } = options;
+  if (entry.length === 0) {
+    // The entry came with another subscription, and its signature may still be checked.
+    await feeds.get(peer);
+    if (lookUp(peer) === undefined) await untilKnown(peer, options);
+    return;
+  }
   // An entry that is not newer than the known one is rejected before its signature is checked.
-  if (entry.length > 0) await discovery.feed(entry, peer).catch(() => {});
-  // The entry came with an earlier subscription, and its signature may still be checked.
-  else if (lookUp(peer) === undefined) await untilKnown(peer, options);
+  const fed = Promise.allSettled([feeds.get(peer), discovery.feed(entry, peer)]).then(() => {});
+  feeds.set(peer, fed);
+  await fed;
+  if (feeds.get(peer) === fed) feeds.delete(peer);
 }
 
 async function untilKnown(

@@ -319,9 +319,11 @@ export class BondConnection {
   review(session: GroupSession): void {
     if (session.theirChannel === undefined) return;
     const admission = this.#host.admission(session.group, this);
-    if (admission === 'unknown') return;
-    if (typeof admission === 'object') {
-      this.refuse(session.group.id, GroupCode.NotAllowed, admission.refusal);
+    // Only a new member may wait. An accepted one could otherwise stay after its ticket has expired, by keeping a check pending.
+    if (admission === 'unknown' && !session.isOffered) return;
+    if (admission === 'unknown' || typeof admission === 'object') {
+      const reason = admission === 'unknown' ? 'its ticket is not known to be valid' : admission.refusal;
+      this.refuse(session.group.id, GroupCode.NotAllowed, reason);
       return;
     }
     session.admitted(admission === 'writer');

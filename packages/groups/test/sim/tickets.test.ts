@@ -1,4 +1,4 @@
-import type { Ticket, TicketRules } from '@mosaik/discovery';
+import type { Ticket, TicketCheck, TicketRules } from '@mosaik/discovery';
 import { deriveId, idToBytes, type PeerId, uniqueId } from '@mosaik/primitives';
 import { NoOp } from '@mosaik/state-machine';
 import { describe, expect, it, vi } from 'vitest';
@@ -36,13 +36,34 @@ describe('ticket rules', () => {
       const expiresAtMs = b.discovery.wallNow() + 300_000;
       give(a, a);
       give(b, b, { expiresAtMs });
+      using checks = vi.spyOn(a.discovery, 'checkTickets');
       const [atA] = await inGroup(bases);
       await world.sleep(60_000);
-      using lookUp = vi.spyOn(a.discovery, 'wallNow');
+      using lookUp = vi.spyOn(checks.mock.results[0]?.value as TicketCheck, 'refusalOf');
       await world.sleep(expiresAtMs - b.discovery.wallNow() - 100);
-      expect(lookUp.mock.calls.length).toBeLessThan(240);
+      expect(lookUp.mock.calls.length).toBeLessThan(100);
       expect(atA?.stats.bonds).toBe(1);
       await world.sleep(1_100);
+      expect(atA?.stats.bonds).toBe(0);
+    }));
+
+  it('end the bond of a member that keeps a check pending after its ticket has expired', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const bases = [await startBase(world.host('n0'), []), await startBase(world.host('n1'), ['sim://n0'])];
+      const [a, b] = bases as [Base, Base];
+      const expiresAtMs = b.discovery.wallNow() + 20_000;
+      give(a, a);
+      give(b, b, { expiresAtMs });
+      const slow = rules({ isValid: (...args) => world.sleep(1_500).then(() => rules().isValid(...args)) });
+      const [atA] = await inGroup(bases, slow);
+      await world.until(() => atA?.stats.bonds === 1, { withinMs: 10_000 });
+      for (let count = 0; b.discovery.wallNow() < expiresAtMs + 1_000; count++) {
+        b.discovery.replaceTicket(
+          { class: Seat, data: Uint8Array.of(count) },
+          ({ data }) => data.length === 1,
+        );
+        await world.sleep(500);
+      }
       expect(atA?.stats.bonds).toBe(0);
     }));
 

@@ -1,4 +1,4 @@
-import { abortable, PACED, type PeerId, type Scope, setNewest, shortId, yieldNow } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, setNewest, shortId, type TurnBudget } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
 import type { TicketRules } from './rules.ts';
@@ -38,6 +38,10 @@ interface TicketCheckOptions {
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
   /** Requests a call of {@link PeerTicketCheck.woken} at a time of the wall clock. */
   readonly wakeAt: (atMs: number) => void;
+  /** Runs work of this check in one of the next turns of the event loop. */
+  readonly soon: (work: () => void) => void;
+  /** Limits the idle peers that all checks review in one turn. */
+  readonly reviews: TurnBudget;
   readonly onChange: () => void;
   readonly onDisposed: () => void;
 }
@@ -121,14 +125,14 @@ export class PeerTicketCheck implements TicketCheck {
   /** Schedules a call of `onChange`. Several changes in one turn of the event loop cause one call. */
   changed(): void {
     if (this.#isChanging || this.#isDisposed) return;
-    const { scope, onChange } = this.#options;
+    const { scope, soon, onChange } = this.#options;
     this.#isChanging = true;
-    scope.runtime.yieldTo(() => {
+    soon(() => {
       this.#isChanging = false;
       if (this.#isDisposed || scope.isClosing) return;
       if (this.#isRecheckDue) this.#recheck();
       onChange();
-    }, PACED);
+    });
   }
 
   [Symbol.dispose](): void {
@@ -146,7 +150,7 @@ export class PeerTicketCheck implements TicketCheck {
 
   async #review(peers: Iterable<PeerId>, signal: AbortSignal): Promise<void> {
     for (const peer of peers) {
-      await yieldNow(this.#options.scope.runtime, PACED);
+      await this.#options.reviews.admit();
       if (this.#isDisposed || signal.aborted) return;
       this.#lookAt(peer);
       await abortable(this.settled(peer), 'checking a ticket', { signal });

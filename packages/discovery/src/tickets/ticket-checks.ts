@@ -1,4 +1,12 @@
-import { createLog, type PeerId, type Scope, safeListener, type Timer } from '@mosaik/primitives';
+import {
+  createLog,
+  ITEMS_PER_TURN,
+  type PeerId,
+  type Scope,
+  safeListener,
+  type Timer,
+  TurnBudget,
+} from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { TicketAnswers } from './answers.ts';
@@ -7,8 +15,8 @@ import type { TicketRules } from './rules.ts';
 
 const log = createLog('discovery:tickets');
 
-/** Maximum time between two looks at the wall clock, in ms. It may jump while a timer runs. */
-const LOOK_EVERY_MS = 10_000;
+/** Maximum time between two looks at the wall clock, in ms. It may jump while a timer runs, and access must end within a second. */
+const LOOK_EVERY_MS = 900;
 
 interface TicketChecksOptions {
   readonly scope: Scope;
@@ -24,12 +32,18 @@ export class TicketChecks {
   readonly #answers = new WeakMap<TicketRules, TicketAnswers>();
   readonly #checks = new Set<PeerTicketCheck>();
   readonly #failed: { add(value: number): void };
+  /** The checks have their own budget, so that busy groups do not delay the end of a peer's access. */
+  readonly #budget: TurnBudget;
+  readonly #reviews: TurnBudget;
+  readonly #due: (() => void)[] = [];
   #timer: Timer | undefined;
   /** Earliest time at which the result of a check may change, by the wall clock. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: TicketChecksOptions) {
     this.#options = options;
+    this.#budget = new TurnBudget(options.scope.runtime);
+    this.#reviews = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN);
     this.#failed = options.transport.metrics.counter('mosaik.tickets.failed', {
       description: 'Ticket checks that threw an error or took too long',
     });
@@ -44,6 +58,8 @@ export class TicketChecks {
     const check: PeerTicketCheck = new PeerTicketCheck({
       ...this.#options,
       all,
+      soon: (work) => this.#soon(work),
+      reviews: this.#reviews,
       wakeAt: (atMs) => this.#wakeAt(atMs),
       onChange: safeListener(onChange),
       onDisposed: () => {
@@ -55,6 +71,13 @@ export class TicketChecks {
     const unsubscribes = rules.map(({ rechecks }) => rechecks?.subscribe(() => check.rechecked()));
     if (check.isNeeded) this.#checks.add(check);
     return check;
+  }
+
+  #soon(work: () => void): void {
+    if (this.#due.push(work) > 1) return;
+    this.#options.scope.runtime.yieldTo(
+      () => void this.#budget.forEach(this.#due.splice(0), (each) => each()),
+    );
   }
 
   #wakeAt(atMs: number): void {

@@ -1,4 +1,4 @@
-import type { PeerInfo } from '@mosaik/discovery';
+import type { PeerInfo, Ticket } from '@mosaik/discovery';
 import {
   type Backoff,
   createBackoff,
@@ -42,6 +42,7 @@ export interface LogReplicaOptions {
   /** Monotonic time at which the reader was created. */
   readonly createdAtMs: number;
   readonly maxBusyMs: number;
+  readonly ownTickets: () => readonly Ticket[];
   readonly onChange: () => void;
 }
 
@@ -68,6 +69,8 @@ export class LogReplica {
   /** Number of the newest request. `#done` is the number of the last one that was answered or has failed. */
   #wanted = 0;
   #done = 0;
+  /** Whether the entry of this node has changed since the last attempt began, after a refusal. */
+  #isRetryDue = false;
 
   constructor(options: LogReplicaOptions) {
     this.#options = options;
@@ -114,7 +117,9 @@ export class LogReplica {
 
   /** Asks again if the replica has refused this node. Call this when the entry of this node has changed. */
   retryRefused(): void {
-    if (this.#state === 'refused') this.refreshOffer();
+    if (this.#state !== 'refused') return;
+    this.#isRetryDue = true;
+    this.refreshOffer();
   }
 
   /** Updates the catalog information of the replica. After a change, it may accept this node. */
@@ -129,6 +134,7 @@ export class LogReplica {
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       let isReached = false;
+      this.#isRetryDue = false;
       try {
         await withLink(this.#options.reach, { peer: this.peer, signal }, (link) => {
           isReached = true;
@@ -138,7 +144,7 @@ export class LogReplica {
         if (signal.aborted) return;
         this.#failed(toError(thrown), isReached);
       }
-      await this.#pause(this.#refusals.delayMs(this.#backoff.next()), signal);
+      if (!this.#isRetryDue) await this.#pause(this.#refusals.delayMs(this.#backoff.next()), signal);
     }
   }
 
@@ -184,7 +190,8 @@ export class LogReplica {
 
   /** Remembers whether the replica has checked the entry of this node, and refused it. */
   #noteVerdict(error: Error): void {
-    if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error)) this.#refusals.add();
+    if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error))
+      this.#refusals.add(this.#options.ownTickets());
     else {
       this.#refusals.reset();
       this.#sentEntry = undefined;

@@ -197,7 +197,7 @@ export class Replicas {
   }
 
   #begin(peer: PeerId): LogReplica {
-    const { scope, reach, stream, sinceMs, maxBusyMs } = this.#options;
+    const { scope, discovery, reach, stream, sinceMs, maxBusyMs } = this.#options;
     return new LogReplica({
       scope: scope.child(`replica ${shortId(peer)}`),
       reach,
@@ -206,6 +206,7 @@ export class Replicas {
       sinceMs,
       createdAtMs: this.#createdAtMs,
       maxBusyMs,
+      ownTickets: () => discovery.me.tickets,
       onChange: () => this.#changed(),
     });
   }

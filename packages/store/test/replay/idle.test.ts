@@ -123,3 +123,18 @@ it('a replay that begins to ask while the report of a change is unread gets its 
     await replay.replicas.refresh({});
     expect(replay.replicas.offers).toMatchObject([{ offer: { next: 1 } }]);
   }));
+
+it('a replay that stays refused asks again if the entry of its node changes during a request', () =>
+  inWorld({ seed: 1, network: { latencyMs: 100 } }, async (world) => {
+    const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
+    await producerNode.store.retain(Numbers, { storage: memory(), acceptIf: (peer) => peer.hasTag('paid') });
+    const replay = readerNode.store.replay(Numbers);
+    await world.sleep(300_000);
+    const { discovery } = readerNode;
+    using feed = vi.spyOn(producerNode.discovery, 'feed');
+    discovery.addTags('changed');
+    await world.until(() => feed.mock.calls.length > 0, { everyMs: 1 });
+    discovery.addTags('paid');
+    await world.sleep(2_000);
+    expect(replay.why().facts['answered']).toBe(1);
+  }));

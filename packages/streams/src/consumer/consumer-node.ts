@@ -266,7 +266,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   }
 
   #start(info: PeerInfo): void {
-    const { scope, metrics, open, introductions } = this.#options;
+    const { scope, discovery, metrics, open, introductions } = this.#options;
     const { source, position } = this.#knownOf(info.peer);
     const subscription = new Subscription({
       scope: scope.child(shortId(info.peer)),
@@ -281,6 +281,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       metrics,
       open,
       introductions,
+      ownTickets: () => discovery.me.tickets,
       onChange: (changed) => this.#onChange(changed),
     });
     this.#subscriptions.set(info.peer, subscription);

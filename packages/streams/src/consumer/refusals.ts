@@ -1,5 +1,5 @@
-import type { PeerInfo } from '@mosaik/discovery';
-import { jitter, type Runtime } from '@mosaik/primitives';
+import type { PeerInfo, Ticket } from '@mosaik/discovery';
+import { equalBytes, jitter, type Runtime } from '@mosaik/primitives';
 import { LinkEndedError } from '@mosaik/transport';
 import { isSame } from '../conditions/peer-condition.ts';
 
@@ -25,6 +25,8 @@ export class Refusals {
   /** Monotonic time of the first refusal since the last reset. */
   #sinceMs: number | undefined;
   #peer: PeerInfo | undefined;
+  /** The tickets of this node at the last refusal. */
+  #tickets: readonly Ticket[] = [];
   /** Whether the last delay since the last reset was longer than the backoff. */
   #isSlowed = false;
 
@@ -32,7 +34,12 @@ export class Refusals {
     this.#runtime = runtime;
   }
 
-  add(): void {
+  /** @param tickets those of this node. A new one may begin later, or its first check may fail, so the attempts become frequent again. */
+  add(tickets: readonly Ticket[]): void {
+    const isKnown = ({ data }: Ticket): boolean =>
+      this.#tickets.some((known) => equalBytes(known.data, data));
+    if (!tickets.every(isKnown)) this.reset();
+    this.#tickets = tickets;
     this.#sinceMs ??= this.#runtime.now();
   }
 

@@ -1,4 +1,4 @@
-import type { PeerInfo } from '@mosaik/discovery';
+import type { PeerInfo, Ticket } from '@mosaik/discovery';
 import {
   type Backoff,
   type BackoffOptions,
@@ -54,6 +54,7 @@ export interface SubscriptionOptions {
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
+  readonly ownTickets: () => readonly Ticket[];
   /** Called when `state` has changed. */
   readonly onChange: (subscription: Subscription) => void;
 }
@@ -305,11 +306,11 @@ export class Subscription {
     const end = error instanceof LinkEndedError ? error.end : undefined;
     this.#lastCode = end !== undefined && 'code' in end ? end.code : undefined;
     this.#lastError = end === undefined ? error.message : describeEnd(end);
-    const { introductions, slowsWhenRefused } = this.#options;
+    const { introductions, slowsWhenRefused, ownTickets } = this.#options;
     if (isUnknownThere(error) && this.#link !== undefined) introductions.unknown(this.#link);
     const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
     if (isVerdict) introductions.refused(this.info.peer, this.#sentEntry);
-    if (isVerdict && slowsWhenRefused) this.#refusals.add();
+    if (isVerdict && slowsWhenRefused) this.#refusals.add(ownTickets());
     else this.#refusals.reset();
   }
 

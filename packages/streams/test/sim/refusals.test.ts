@@ -1,3 +1,4 @@
+import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { type ConsumerOptions, stream } from '../../src/index.ts';
@@ -55,6 +56,14 @@ describe('a consumer that stays refused', () => {
       consumerNode.discovery.addTags('changed');
       await world.sleep(30_000);
       expect(producer.stats.refused - before).toBe(1);
+    }));
+
+  it('tries often again after its node has received a new ticket', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { consumerNode, isAcceptedWithin } = await refused(world);
+      consumerNode.discovery.addTicket({ class: uniqueId('test.pass'), data: Uint8Array.of(1) });
+      await world.sleep(1_000);
+      expect(await isAcceptedWithin(6_000)).toBe(true);
     }));
 
   it.each([{ backoff: { baseMs: 100, maxMs: 5_000 } }, { maxProducers: 1 }])(

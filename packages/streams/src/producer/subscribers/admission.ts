@@ -66,13 +66,18 @@ async function judge(
     const request = await readRequest(link, options.runtime);
     if (request === undefined) return undefined;
     if (request.share === undefined) void skipRest(link);
+    // Other subscriptions on a shared link rely on this entry, even if this one is refused.
+    feed(link.peer, request.entry, options);
     const admission = options.find(request.stream);
     if (admission === undefined) return notFound(request.stream);
     const { stream, criteria } = request;
     const selector =
       criteria === undefined ? undefined : admission.compile(link.peer, () => selectorOf(stream, criteria));
     if (selector !== undefined && 'code' in selector) return selector;
-    await introduce(link.peer, request.entry, options);
+    await options.feeds.get(link.peer);
+    // The entry may come with another subscription.
+    if (request.entry.length === 0 && options.lookUp(link.peer) === undefined)
+      await untilKnown(link.peer, options);
     await admission.ticketsChecked(link.peer);
     const info = options.lookUp(link.peer);
     if (info === undefined) return { code: StreamCode.NotAllowed, reason: NOT_IN_CATALOG };
@@ -109,19 +114,13 @@ async function skipRest(link: Link<Uint8Array>): Promise<void> {
  * Adds the subscriber's own catalog entry to the catalog. Its subscription, or a change of its tags, may arrive before the gossip about
  * it.
  */
-async function introduce(peer: PeerId, entry: Uint8Array, options: AdmissionContext): Promise<void> {
-  const { discovery, lookUp, feeds } = options;
-  if (entry.length === 0) {
-    // The entry came with another subscription, and its signature may still be checked.
-    await feeds.get(peer);
-    if (lookUp(peer) === undefined) await untilKnown(peer, options);
-    return;
-  }
+function feed(peer: PeerId, entry: Uint8Array, { discovery, feeds }: AdmissionContext): void {
+  if (entry.length === 0) return;
   // An entry that is not newer than the known one is rejected before its signature is checked.
-  const fed = Promise.allSettled([feeds.get(peer), discovery.feed(entry, peer)]).then(() => {});
+  const fed = Promise.allSettled([feeds.get(peer), discovery.feed(entry, peer)]).then(() => {
+    if (feeds.get(peer) === fed) feeds.delete(peer);
+  });
   feeds.set(peer, fed);
-  await fed;
-  if (feeds.get(peer) === fed) feeds.delete(peer);
 }
 
 async function untilKnown(

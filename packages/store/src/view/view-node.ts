@@ -288,7 +288,11 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#positions.skip(gap);
     this.#current = undefined;
     if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
-      this.#options.context.log.alert(gap.to === undefined ? MAY_LACK_END : LACKS_DATA, this.name);
+      this.#options.context.log.alert(
+        gap.to === undefined ? MAY_LACK_END : LACKS_DATA,
+        this.name,
+        this.#options.definition.name,
+      );
     this.events.emit({ type: 'missing', gap });
   }
 

@@ -94,7 +94,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       isBusy: () => this.session.length > 0 || this.reads.length > 0 || (this.#needsReview && !this.isLeader),
       review: () => {
         const { current, works } = this;
-        this.#needsReview ||= this.isLeader;
+        this.#needsReview ||= this.isLeader || this.leader === undefined;
         if (current !== undefined && works !== undefined) this.#guard(() => this.#maintain(current, works));
       },
     });

@@ -324,3 +324,38 @@ async function joinMany(world: World, groupCount: number) {
   }
   return () => joined.map(({ stats }) => stats);
 }
+
+it.each([
+  { count: 3, lost: 2 },
+  { count: 5, lost: 3 },
+])(
+  'members hardly tick after losing $lost of $count voters, and elect a leader when those return',
+  async ({ count, lost }) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      let ticks = 0;
+      const watchCore: NodeOptions['watchCore'] = (raft) => {
+        const tick = raft.tick.bind(raft);
+        raft.tick = () => {
+          ticks++;
+          tick();
+        };
+        return raft;
+      };
+      const { nodes, leader, followers } = await resting(world, count, { watchCore });
+      const cuts = [leader, ...followers].slice(0, lost).map(({ host }) => world.faults.isolate(host));
+      await world.sleep(60_000);
+      ticks = 0;
+      await world.sleep(60_000);
+      expect(ticks / count).toBeLessThan(120);
+      for (const { group } of nodes) expect(group.why().code).toBe('noQuorum');
+      for (const cut of cuts) cut.heal();
+      await untilTrue(
+        world,
+        nodes,
+        () => nodes.every(({ group }) => group.stats.bonds === count - 1),
+        60_000,
+      );
+      await untilTrue(world, nodes, () => nodes.every(({ group }) => group.when().online().isMet), 2_000);
+    });
+  },
+);

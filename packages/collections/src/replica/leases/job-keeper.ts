@@ -75,7 +75,7 @@ export class JobKeeper {
   }
 
   get #isLeader(): boolean {
-    return this.#replica.group.stats.role === 'leader';
+    return this.#replica.group.when().isLeader().isMet;
   }
 
   /** Sets the timer for the next check, unless an earlier one is set. */

@@ -20,6 +20,10 @@ const RESTS_MISSED = 3;
 const MEMBERS_PER_REST = 5;
 /** Maximum factor by which a large group rests longer. Idle sessions are only closed while it is awake. */
 const REST_FACTOR_MAX = 5;
+/** Time without a leader after which a member pauses if too few voters are connected for an election, in ms. */
+const LEADERLESS_MS = 10_000;
+/** Duration of such a pause, in ms. A new bond ends it. */
+const LEADERLESS_PAUSE_MS = 5_000;
 
 interface QuiescenceParts {
   readonly replacement: LogReplacement;
@@ -87,13 +91,14 @@ export class Quiescence {
     return fetcher.isActive || this.#parts.isBusy();
   }
 
-  /** Checks whether the group can rest. Must be called regularly, while no output is pending. Returns true if the group rests. */
+  /** Checks whether the group can rest. Must be called regularly, while no output is pending. Returns true if its ticks have stopped. */
   check(): boolean {
     const works = this.#works;
     if (this.isResting || works === undefined) {
       this.#idleChecks = 0;
       return this.isResting;
     }
+    if (this.#pausesWithoutQuorum(works)) return true;
     this.#wakeVotersIfDue(works);
     const isQuiet = this.#isUnchanged(works) && this.#isDone(works);
     this.#idleChecks = isQuiet ? this.#idleChecks + 1 : 0;
@@ -170,6 +175,26 @@ export class Quiescence {
     const wasLeading = this.#state === 'leading';
     this.wake();
     if (wasLeading) this.#idleChecks = QUIET_LOOKS - LOOKS_AFTER_PAUSE;
+  }
+
+  /** Stops the ticks while they could only repeat an election that must fail. Messages are still answered. */
+  #pausesWithoutQuorum(works: Components): boolean {
+    if (!this.#cannotElect(works)) return false;
+    this.#parts.review();
+    if (this.#works !== works || !this.#cannotElect(works)) return false;
+    this.#member.options.ticking()?.pause(LEADERLESS_PAUSE_MS);
+    return true;
+  }
+
+  #cannotElect({ replica, fetcher }: Components): boolean {
+    const { runtime, settings, peers, leader, leading, incarnation } = this.#member;
+    if (leader !== undefined || !settings.mayRest || runtime.now() - leading.sinceMs < LEADERLESS_MS)
+      return false;
+    if (fetcher.isActive || incarnation?.isEstablished !== true || incarnation.damaged !== undefined)
+      return false;
+    const { id: self, configuration } = replica.status;
+    const { voters } = configuration.configuration;
+    return 2 * voters.filter((id) => id === self || peers.of(id) !== undefined).length <= voters.length;
   }
 
   /** Starts the election timers of the voters if the leader has not answered. They would otherwise wait for discovery. */

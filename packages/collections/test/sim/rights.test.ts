@@ -77,3 +77,29 @@ describe('a collection whose writers need a ticket', () => {
       await world.until(() => first.get('news') === 'five');
     }));
 });
+
+it('a member whose ticket has expired loses its tied entries, even if it keeps a check pending', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const readersNeed: TicketRules = {
+      signature: 'member/1',
+      class: uniqueId('test.member'),
+      isValid: ({ data }) => world.sleep(1_500).then(() => data.length === 0),
+    };
+    const Online = map<string>('online', { readersNeed });
+    const nodes: Node[] = [];
+    for (const name of ['first', 'second', 'expiring']) nodes.push(await startNode(world, name));
+    const { discovery } = nodes[2] as Node;
+    const expiresAtMs = discovery.wallNow() + 60_000;
+    const ticket = { class: readersNeed.class, data: new Uint8Array() };
+    for (const node of nodes)
+      node.discovery.addTicket(node === nodes[2] ? { ...ticket, expiresAtMs } : ticket);
+    const handles = await Promise.all(nodes.map(({ collections }) => collections.open(Online)));
+    await handles[2]?.set('expiring', 'here', { whileAlive: true });
+    await world.sleep(expiresAtMs - discovery.wallNow());
+    expect(handles[0]?.has('expiring')).toBe(true);
+    for (let count = 0; count < 30; count++) {
+      discovery.replaceTicket({ class: readersNeed.class, data: Uint8Array.of(count) });
+      await world.sleep(500);
+    }
+    expect(handles[0]?.has('expiring')).toBe(false);
+  }));

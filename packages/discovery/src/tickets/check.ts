@@ -21,7 +21,10 @@ export interface TicketCheck extends Disposable {
    * any peer may have changed for another reason than a new entry. While an asynchronous check is pending, the reason is {@link TICKET_PENDING}.
    */
   refusalOf(peer: PeerInfo): string | undefined;
-  /** Waits until no check of the peer's tickets is pending. Then call {@link TicketCheck.refusalOf} with its current entry. */
+  /**
+   * Waits until no check of the peer's tickets is pending. Then call {@link TicketCheck.refusalOf} with its current entry, and treat
+   * {@link TICKET_PENDING} as a refusal: a peer that keeps changing its tickets is only awaited for a few seconds.
+   */
   settled(peer: PeerId): Promise<void>;
 }
 
@@ -94,12 +97,14 @@ export class PeerTicketCheck implements TicketCheck {
   }
 
   async settled(peer: PeerId): Promise<void> {
+    const { scope, all } = this.#options;
+    const untilMs = scope.runtime.now() + all.length * ANSWER_MS;
     let pending: Promise<void> | undefined;
     do {
       const info = this.#options.lookUp(peer);
       pending = info && this.#pending(info);
       await pending;
-    } while (pending !== undefined && !this.#isDisposed);
+    } while (pending !== undefined && !this.#isDisposed && scope.runtime.now() < untilMs);
   }
 
   uses(rules: TicketRules): boolean {

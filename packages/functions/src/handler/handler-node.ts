@@ -55,6 +55,8 @@ export class HandlerNode extends Closable implements Handler {
   readonly #queue: CallQueue;
   /** The running and waiting calls. */
   readonly #calls = new InFlightMap<IncomingCall, HandledCall>();
+  /** Number of calls of each caller that wait for the check of its tickets. */
+  readonly #unchecked = new Map<PeerId, number>();
   #running = 0;
   #ended = 0;
   #failed = 0;
@@ -95,12 +97,12 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   /** Runs a call, or lets it wait, or refuses it. */
-  accept(received: ReceivedCall): void {
+  accept(received: ReceivedCall, mayAwaitCheck = true): void {
     const { caller, stream } = received;
     const { definition } = this.#options;
     const refusal = this.#refusalOf(caller);
     if (this.isClosing) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
-    else if (refusal === TICKET_PENDING) void this.#acceptLater(received);
+    else if (refusal === TICKET_PENDING && mayAwaitCheck) void this.#acceptLater(received);
     else if (refusal !== undefined) this.#refuse(received, FunctionCode.NotAllowed, refusal);
     else if (stream !== definition.stream)
       this.#refuse(
@@ -179,9 +181,17 @@ export class HandlerNode extends Closable implements Handler {
 
   /** Waits for an asynchronous check of the caller's tickets. */
   async #acceptLater(received: ReceivedCall): Promise<void> {
-    const { tickets, lookUp } = this.#options;
-    await tickets.settled(received.peer);
-    if (!received.incoming.isOver) this.accept({ ...received, caller: lookUp(received.peer) });
+    const { tickets, lookUp, settings } = this.#options;
+    const { peer, incoming } = received;
+    const waiting = this.#unchecked.get(peer) ?? 0;
+    if (waiting >= settings.maxConcurrent + settings.maxQueued)
+      return this.#refuse(received, FunctionCode.Overloaded, QUEUE_FULL);
+    this.#unchecked.set(peer, waiting + 1);
+    await tickets.settled(peer);
+    const left = (this.#unchecked.get(peer) ?? 1) - 1;
+    if (left > 0) this.#unchecked.set(peer, left);
+    else this.#unchecked.delete(peer);
+    if (!incoming.isOver) this.accept({ ...received, caller: lookUp(peer) }, false);
   }
 
   #refuse({ incoming, peer }: Pick<ReceivedCall, 'incoming' | 'peer'>, code: number, message: string): void {

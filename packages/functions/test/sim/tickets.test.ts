@@ -72,3 +72,24 @@ it('a call that waits for a handler with a ticket starts when its own node gets 
     giveTicket(node, 'region', 60_000);
     expect(await result).toBe(1);
   }));
+
+it('a caller that keeps the check of its tickets pending is refused, and few of its calls wait', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { server, client } = await startNodes(world, 'server', 'client');
+    const Paid = uniqueId('paid');
+    const isValid = (): Promise<boolean> => world.sleep(1_500).then(() => false);
+    const callersNeed = ticketRules({ signature: 'paid', class: Paid, isValid });
+    const Guarded = fn<number, number>('guarded', { callersNeed });
+    const handler = server.functions.handler(Guarded, () => 1, { maxConcurrent: 1, maxQueued: 4 });
+    const call = client.functions.caller(Guarded);
+    const outcomes: Promise<unknown>[] = [];
+    for (let count = 0; count < 40; count++) {
+      client.discovery.replaceTicket({ class: Paid, data: Uint8Array.of(count) });
+      await world.sleep(500);
+      if (count === 2)
+        for (let index = 0; index < 20; index++) outcomes.push(call(index).catch(() => 'refused'));
+      if (count === 3) expect(handler.stats.refused).toBeGreaterThanOrEqual(15);
+    }
+    expect(await Promise.race([Promise.any(outcomes), world.sleep(1)])).toBe('refused');
+    expect(handler.stats.ended).toBe(0);
+  }));

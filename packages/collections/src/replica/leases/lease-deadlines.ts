@@ -6,6 +6,8 @@ import type { LockPosition } from './lock-lines.ts';
 
 /** Default time for which a peer may be missing from the catalog before entries tied to it are removed. */
 const GRACE_MS = 5_000;
+/** Additional time while the tickets of a peer are being checked. It is limited, because a peer can keep a check pending. */
+const PENDING_GRACE_MS = 5_000;
 
 /** Number of maps for the times of leases. A single one blocked the event loop for 100 ms when it grew to 200,000 leases. */
 const TIME_MAPS = 251;
@@ -35,6 +37,8 @@ interface Owner {
   /** Start time of this process. */
   readonly start: number;
   readonly isMember: boolean;
+  /** Whether it may be a member, because its tickets are being checked. */
+  readonly isPending: boolean;
 }
 
 interface LeaseDeadlinesOptions {
@@ -100,7 +104,7 @@ export class LeaseDeadlines {
     }
     // Each new member measures the absence again. With a long grace, frequent restarts would keep a failed holder.
     const graceMs = position === 'first' ? Math.min(forMs / 2, GRACE_MS) : forMs / 2;
-    const goneMs = this.#missingSince.first(lease, nowMs) + graceMs;
+    const goneMs = this.#missingAt(lease, owner, nowMs) + graceMs;
     return Math.min(unusedMs, Math.max(expiredMs, goneMs));
   }
 
@@ -112,7 +116,8 @@ export class LeaseDeadlines {
       hasChanged ||=
         owner.process !== before.process ||
         owner.start !== before.start ||
-        owner.isMember !== before.isMember;
+        owner.isMember !== before.isMember ||
+        owner.isPending !== before.isPending;
     }
     return hasChanged;
   }
@@ -129,9 +134,14 @@ export class LeaseDeadlines {
     const [start, id] = lease.process;
     // A process may increase its start time, and the catalog may still contain the entry of the previous process.
     if (owner.process !== undefined && owner.process !== id && owner.start > start) return nowMs;
-    if (!owner.isMember) return this.#missingSince.first(lease, nowMs) + (lease.graceMs ?? GRACE_MS);
+    if (!owner.isMember) return this.#missingAt(lease, owner, nowMs) + (lease.graceMs ?? GRACE_MS);
     this.#missingSince.delete(lease);
     return Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns the time from which the owner of a lease counts as missing. */
+  #missingAt(lease: Lease, { isPending }: Owner, nowMs: number): number {
+    return this.#missingSince.first(lease, nowMs) + (isPending ? PENDING_GRACE_MS : 0);
   }
 
   #readOwner(peer: string): Owner {
@@ -139,8 +149,13 @@ export class LeaseDeadlines {
     const other = catalog.get(peer as PeerId);
     const entry = me.peer === peer ? me : other;
     const refusal = other?.offers(this.#group) === true ? this.#tickets.refusalOf(other) : 'no member';
-    const isMember = entry === me || refusal === undefined || refusal === TICKET_PENDING;
-    const owner = { process: entry?.process, start: entry?.version.start ?? 0, isMember };
+    const isMember = entry === me || refusal === undefined;
+    const owner = {
+      process: entry?.process,
+      start: entry?.version.start ?? 0,
+      isMember,
+      isPending: refusal === TICKET_PENDING,
+    };
     this.#owners.set(peer, owner);
     return owner;
   }

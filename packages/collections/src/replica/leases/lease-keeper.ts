@@ -15,8 +15,6 @@ const log = createLog('collections');
 
 /** Shortest interval between two checks, in ms. Checking 100,000 leases takes a second. */
 const SLICE_MS = 10;
-/** Longest interval for a lease that could not be ended for a long time, as in a group without a quorum. */
-const OVERDUE_CHECK_MS = 5_000;
 
 /**
  * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
@@ -147,11 +145,13 @@ export class LeaseKeeper {
   async #end(ended: readonly LeaseRow[]): Promise<void> {
     const replica = this.#replica;
     if (ended.length === 0) return;
-    const isLeader = replica.group.when().isLeader().isMet;
-    const own = isLeader ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
-    if (own.length === 0) return;
+    const when = replica.group.when();
+    const own = when.isLeader().isMet ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
+    if (own.length === 0 && when.online().isMet) return;
     this.#isEnding = true;
-    await replica.executeEach(own.map(endingOf)).catch((error: MosaikError) => this.#report(error));
+    // Without a leader, the leases are postponed instead of being checked again and again.
+    const ending = own.length === 0 ? when.online().wait() : replica.executeEach(own.map(endingOf));
+    await ending.catch((error: MosaikError) => this.#report(error));
     this.#isEnding = false;
     this.#setTimer();
   }
@@ -177,7 +177,7 @@ export class LeaseKeeper {
       else if (this.#isEnding) this.#postponed.push(row);
       else {
         ended.push(row, ...this.#expiredBehind(row, now));
-        this.#schedule.add(row, now + Math.min(Math.max(CHECK_MS, (now - endMs) / 4), OVERDUE_CHECK_MS));
+        this.#schedule.add(row, now + CHECK_MS);
       }
     }
     return ended;

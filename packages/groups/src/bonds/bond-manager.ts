@@ -190,7 +190,8 @@ export class BondManager implements ConnectionHost<BondConnection> {
       refusal.by === 'peer' && refusal.code === GroupCode.NotAllowed && !member.refusals.has(peer);
     const retryMs = isUpToPeer ? NOT_ALLOWED_RETRY_MS : jitter(runtime, this.settings.retryMaxMs / 2, 0.5);
     member.refusals.set(peer, {
-      untilMs: runtime.now() + retryMs,
+      // This node joins again as soon as its own check has accepted the peer.
+      untilMs: runtime.now() + (refusal.by === 'self' && refusal.reason === TICKET_PENDING ? 0 : retryMs),
       versions: this.#review.versionsWith(peer),
     });
     member.group.onRefused(peer, refusal);

@@ -1,4 +1,4 @@
-import type { Liveness, PeerInfo } from '@mosaik/discovery';
+import { type Liveness, type PeerInfo, TICKET_PENDING } from '@mosaik/discovery';
 import { DecodeError, type GroupId, type PeerId, type Timer, TurnBudget, toError } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
@@ -322,7 +322,7 @@ export class BondConnection {
     // Only a new member may wait. An accepted one could otherwise stay after its ticket has expired, by keeping a check pending.
     if (admission === 'unknown' && !session.isOffered) return;
     if (admission === 'unknown' || typeof admission === 'object') {
-      const reason = admission === 'unknown' ? 'its ticket is not known to be valid' : admission.refusal;
+      const reason = admission === 'unknown' ? TICKET_PENDING : admission.refusal;
       this.refuse(session.group.id, GroupCode.NotAllowed, reason);
       return;
     }

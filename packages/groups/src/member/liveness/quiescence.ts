@@ -192,6 +192,9 @@ export class Quiescence {
       return false;
     if (fetcher.isActive || incarnation?.isEstablished !== true || incarnation.damaged !== undefined)
       return false;
+    // A member that reaches a majority can repair a partial partition, for which this one has to report it.
+    if (peers.all().some(({ status }) => !status.isCutOff && this.#member.isOurs(status.member)))
+      return false;
     const { id: self, configuration } = replica.status;
     const { voters } = configuration.configuration;
     return 2 * voters.filter((id) => id === self || peers.of(id) !== undefined).length <= voters.length;

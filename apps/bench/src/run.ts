@@ -42,7 +42,9 @@ export async function runSuites(
         results.push(...wanted.map((result) => ({ ...result, pauseMs })));
         // The table only follows at the end, and a session can take an hour.
         for (const { name, ours, peer, unit } of wanted)
-          context.progress(`${name}: ${Number(ours.toPrecision(3))} ${unit}, peer ${Number(peer.toPrecision(3))}`);
+          context.progress(
+            `${name}: ${Number(ours.toPrecision(3))} ${unit}, peer ${Number(peer.toPrecision(3))}`,
+          );
       });
     },
   };

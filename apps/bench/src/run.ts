@@ -41,10 +41,7 @@ export async function runSuites(
         const wanted = taken.filter((result) => wants(result.name) && isMeasured(result));
         results.push(...wanted.map((result) => ({ ...result, pauseMs })));
         // The table only follows at the end, and a session can take an hour.
-        for (const { name, ours, peer, unit } of wanted)
-          context.progress(
-            `${name}: ${Number(ours.toPrecision(3))} ${unit}, peer ${Number(peer.toPrecision(3))}`,
-          );
+        for (const result of wanted) context.progress(describe(result));
       });
     },
   };
@@ -58,4 +55,9 @@ export async function runSuites(
 /** Whether mosaik or the peer could be measured. Other results are not shown. */
 function isMeasured({ ours, peer }: Result): boolean {
   return !(Number.isNaN(ours) && Number.isNaN(peer));
+}
+
+function describe({ name, ours, peer, unit }: Result): string {
+  const own = `${name}: ${Number(ours.toPrecision(3))} ${unit}`;
+  return Number.isNaN(peer) ? own : `${own}, peer ${Number(peer.toPrecision(3))}`;
 }

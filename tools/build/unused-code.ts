@@ -129,7 +129,7 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/connection-manager/index.js',
-    names: ['openConnection', 'openStream', 'isDialable'],
+    names: ['openConnection', 'openStream', 'isDialable', 'getDialQueue', 'closeConnections'],
     onlyInBrowsers: true,
     reason: NO_DNSADDR,
   },

@@ -1,8 +1,10 @@
 import type { Discovery } from '@mosaik/discovery';
-import type { PeerId } from '@mosaik/primitives';
+import { type PeerId, setNewest } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 
 const NO_ENTRY = new Uint8Array();
+/** Maximum number of refusing peers that are remembered. A forgotten one receives the entry again. */
+const PEERS_MAX = 16_384;
 
 /**
  * Decides which requests for subscriptions contain the catalog entry of this node. A producer needs it if gossip is slower than the request,
@@ -14,7 +16,7 @@ export class Introductions {
   /** The entry that was last sent on each shared link. */
   readonly #sent = new WeakMap<object, Uint8Array>();
   /** The peers that have refused a request with an entry, and therefore have it. */
-  readonly #refusedBy = new WeakMap<Uint8Array, Set<PeerId>>();
+  readonly #refusedBy = new WeakMap<Uint8Array, Map<PeerId, true>>();
 
   constructor(discovery: Discovery, sharedLinkOf: (link: Link<Uint8Array>) => object | undefined) {
     this.#discovery = discovery;
@@ -39,7 +41,10 @@ export class Introductions {
 
   /** Records that a peer has refused a request that contained a result of {@link Introductions.entryFor}. */
   refused(peer: PeerId, entry: Uint8Array): void {
-    if (entry.length > 0) this.#refusedBy.set(entry, (this.#refusedBy.get(entry) ?? new Set()).add(peer));
+    if (entry.length === 0) return;
+    const peers = this.#refusedBy.get(entry) ?? new Map<PeerId, true>();
+    this.#refusedBy.set(entry, peers);
+    setNewest(peers, peer, true, PEERS_MAX);
   }
 
   /** Records that the peer of a link has reported that it lacks the entry. */

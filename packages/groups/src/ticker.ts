@@ -1,5 +1,4 @@
-import { type Scope, type Timer, TurnBudget } from '@mosaik/primitives';
-import { Alarm } from './alarm.ts';
+import { Alarm, type Scope, type Timer, TurnBudget } from '@mosaik/primitives';
 
 /** Pauses end at multiples of this time, so that many groups wake up together, in ms. */
 const PAUSES_MS = 1_000;

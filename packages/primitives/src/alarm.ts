@@ -1,7 +1,8 @@
-import type { Scope, Timer } from '@mosaik/primitives';
+import type { Timer } from './runtime/runtime.ts';
+import type { Scope } from './scope.ts';
 
 /** Handles an alarm. Returns the monotonic time of the next one, or infinity. */
-type OnAlarm = (nowMs: number) => number;
+export type OnAlarm = (nowMs: number) => number;
 
 /** Delay of the next alarm if the handler has thrown, in ms. */
 const AFTER_ERROR_MS = 100;

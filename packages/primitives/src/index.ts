@@ -6,6 +6,7 @@
  * randomness, the {@link Scope} tree that owns all running work, and reactive types such as {@link Watch} and {@link Queue}. It runs on any
  * platform and imports no platform modules.
  */
+export { Alarm, type OnAlarm } from './alarm.ts';
 export { DONE, interruptible, iteratorOf, mapGenerator, readableOf } from './async-iterator.ts';
 export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from './backoff.ts';
 export { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';

@@ -1,10 +1,10 @@
 import {
+  Alarm,
   createLog,
   ITEMS_PER_TURN,
   type PeerId,
   type Scope,
   safeListener,
-  type Timer,
   TurnBudget,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
@@ -36,12 +36,13 @@ export class TicketChecks {
   readonly #budget: TurnBudget;
   readonly #reviews: TurnBudget;
   readonly #due: (() => void)[] = [];
-  #timer: Timer | undefined;
+  readonly #alarm: Alarm;
   /** Earliest time at which the result of a check may change, by the wall clock. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: TicketChecksOptions) {
     this.#options = options;
+    this.#alarm = new Alarm(options.scope, (nowMs) => this.#onAlarm(nowMs));
     this.#budget = new TurnBudget(options.scope.runtime);
     this.#reviews = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN);
     this.#failed = options.transport.metrics.counter('mosaik.tickets.failed', {
@@ -64,7 +65,7 @@ export class TicketChecks {
       onChange: safeListener(onChange),
       onDisposed: () => {
         this.#checks.delete(check);
-        if (this.#checks.size === 0) this.#disarm();
+        if (this.#checks.size === 0) this.#wakesAtMs = Number.POSITIVE_INFINITY;
         for (const unsubscribe of unsubscribes) unsubscribe?.();
       },
     });
@@ -83,23 +84,22 @@ export class TicketChecks {
   #wakeAt(atMs: number): void {
     if (atMs >= this.#wakesAtMs) return;
     this.#wakesAtMs = atMs;
-    this.#arm();
+    this.#alarm.runBy(this.#nextLookMs(this.#options.scope.runtime.now()));
   }
 
-  #arm(): void {
-    const { scope, wallNow } = this.#options;
-    this.#timer?.cancel();
-    this.#timer = scope.after(Math.min(Math.max(1, this.#wakesAtMs - wallNow()), LOOK_EVERY_MS), () => {
-      const nowMs = wallNow();
-      if (this.#wakesAtMs > nowMs) return this.#arm();
-      this.#disarm();
-      for (const check of this.#checks) check.woken(nowMs);
-    });
+  #onAlarm(nowMs: number): number {
+    const wallMs = this.#options.wallNow();
+    if (this.#wakesAtMs <= wallMs) {
+      this.#wakesAtMs = Number.POSITIVE_INFINITY;
+      for (const check of this.#checks) check.woken(wallMs);
+    }
+    return this.#nextLookMs(nowMs);
   }
 
-  #disarm(): void {
-    this.#timer?.cancel();
-    this.#wakesAtMs = Number.POSITIVE_INFINITY;
+  /** Returns the monotonic time at which the wall clock has to be read again. */
+  #nextLookMs(nowMs: number): number {
+    const restMs = this.#wakesAtMs - this.#options.wallNow();
+    return restMs === Number.POSITIVE_INFINITY ? restMs : nowMs + Math.min(restMs, LOOK_EVERY_MS);
   }
 
   #answersOf(rules: TicketRules): TicketAnswers {

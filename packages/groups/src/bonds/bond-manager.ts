@@ -112,7 +112,11 @@ export class BondManager implements ConnectionHost<BondConnection> {
     });
   }
 
-  /** Joins a group: from now on, this node connects to the group's other members. */
+  /**
+   * Joins a group: from now on, this node connects to the group's other members.
+   *
+   * @param isPolled whether the group's peers are checked each second, because it can change its verdict without reporting it.
+   */
   join(group: BondedGroup, isPolled: boolean = group.isSelective): GroupBonds {
     invariant(!this.#members.has(group.id), 'this node is already in the group');
     const channel = ++this.#lastChannel;

@@ -7,6 +7,8 @@ interface UnusedCode {
   readonly names?: readonly string[];
   /** Whether the rest of the module is removed, too. */
   readonly isWholeModule?: boolean;
+  /** Whether the module becomes empty, because it is only imported with `*`. */
+  readonly isEmptied?: boolean;
   /** Whether processes call them. */
   readonly onlyInBrowsers?: boolean;
   /** Whether libp2p calls them. They then return an empty object, instead of throwing the reason. */
@@ -168,25 +170,11 @@ const UNUSED: readonly UnusedCode[] = [
     reason: NO_NUMBERS,
   },
   {
-    module: 'netmask/dist/netmask6.js',
-    names: [
-      'ip6bigint',
-      'parseIPv6Pure',
-      'bigint2ip6',
-      'constructor',
-      'contains',
-      'next',
-      'forEach',
-      'toString',
-    ],
+    module: '@libp2p/utils/dist/src/private-ip.js',
+    isWholeModule: true,
     onlyInBrowsers: true,
-    reason: 'libp2p uses netmasks only for its constant ranges of private IPv4 addresses',
-  },
-  {
-    module: 'netmask/dist/netmask4.js',
-    names: ['next', 'forEach', 'toString'],
-    onlyInBrowsers: true,
-    reason: 'libp2p only checks whether a netmask contains an address',
+    isCalled: true,
+    reason: 'only the dial queue and the address manager of libp2p distinguish private addresses',
   },
   {
     module: 'multiformats/dist/src/cid.js',
@@ -212,6 +200,16 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: 'libp2p only adds jobs to its queues',
   },
+  {
+    module: 'multiformats/dist/src/bases/base256emoji.js',
+    isEmptied: true,
+    reason: 'no id or address is written in emoji',
+  },
+  {
+    module: '@libp2p/noise/dist/src/logger.js',
+    isCalled: true,
+    reason: 'session keys are never logged',
+  },
   { module: 'libp2p/dist/src/peer-routing.js', names: ['findPeer', 'getClosestPeers'], reason: NO_ROUTERS },
   { module: 'libp2p/dist/src/random-walk.js', names: ['walk', 'startWalk'], reason: NO_ROUTERS },
 ];
@@ -230,6 +228,7 @@ export function removeUnused(code: string, id: string, platform: 'node' | 'brows
   if (unused === undefined) return undefined;
   const { names, reason, isWholeModule, isCalled, onlyInBrowsers } = unused;
   if (onlyInBrowsers && platform === 'node') return undefined;
+  if (unused.isEmptied) return 'export {};';
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {

@@ -49,8 +49,11 @@ const NO_VALUE = new Uint8Array(0);
 const RETRY_MS = 1_000;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
-/** Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. */
-const GRID_SHARE = 1 / 100;
+/**
+ * Renewals are due at multiples of this fraction of a lease, so that those of many locks share packets. They are never delayed for it. Four steps
+ * are a little shorter than the interval of renewals, so a timer that fires early does not move the next renewal by a whole step.
+ */
+const GRID_SHARE = 0.08;
 
 interface LockClaimOptions extends WaitOptions {
   readonly leaseMs: number;

@@ -1,25 +1,23 @@
 import { expect, it } from 'vitest';
-import { lock } from '../../src/index.ts';
+import { type HeldLock, lock } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
-it('locks that were acquired one after the other renew their leases together', () =>
+it('two nodes with 40 held locks receive fewer than 10 packets a second each', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { collections } = await startNode(world, 'a');
-    const options = { consensus: { founders: 1 } };
-    const locks = await Promise.all([...'abcdefgh'].map((name) => collections.open(lock(name), options)));
+    const nodes = [await startNode(world, 'a'), await startNode(world, 'b')];
+    const definitions = Array.from({ length: 40 }, (_, index) => lock(`lock ${index}`));
+    const options = { consensus: { founders: 2 } };
+    const [locks = []] = await Promise.all(
+      nodes.map(({ collections }) => Promise.all(definitions.map((one) => collections.open(one, options)))),
+    );
+    const held: HeldLock[] = [];
     for (const each of locks) {
-      await each.acquire();
-      await world.sleep(10);
+      held.push(await each.acquire());
+      await world.sleep(85);
     }
-    const applied = (): number => locks.reduce((sum, { stats }) => sum + stats.group.log.applied, 0);
-    const before = applied();
-    const steps = new Set<number>();
-    await world.sleep(3_000);
-    for (let ms = 3_000; ms < 3_400; ms += 5) {
-      await world.sleep(5);
-      steps.add(applied() - before);
-    }
-    expect([...steps].at(-1)).toBe(locks.length);
-    // Zero, and at most two moments with renewals.
-    expect(steps.size).toBeLessThanOrEqual(3);
+    await world.sleep(10_000);
+    const { packets } = world.stats;
+    await world.sleep(60_000);
+    expect((world.stats.packets - packets) / 60 / nodes.length).toBeLessThan(10);
+    expect(held.filter(({ signal }) => signal.aborted)).toEqual([]);
   }));

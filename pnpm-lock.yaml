@@ -266,6 +266,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    fossil-delta:
+      specifier: 2.0.0
+      version: 2.0.0
     hono:
       specifier: 5.0.3
       version: 5.0.3
@@ -622,6 +625,9 @@ importers:
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.4.0
+      fossil-delta:
+        specifier: 'catalog:'
+        version: 2.0.0
     devDependencies:
       '@mosaik/testing':
         specifier: workspace:*
@@ -2539,6 +2545,9 @@ packages:
     engines: {node: '>=18.14.0'}
     hasBin: true
 
+  fossil-delta@2.0.0:
+    resolution: {integrity: sha512-rcvnd0xjV7KNkEbXhTCsjHhONvdami+WWhTYGf4ORkPk9ixkQDmVeII96F6wBD/6qa9zBjH15bOzSARKsQ/rKg==}
+
   fsevents@2.3.3:
     resolution: {integrity: sha512-5xoDfX+fL7faATnagmWPpbFtwh/R77WmMMqqHGS65C3vvB0YHrgF+B1YmZ3441tMj5n63k0212XNoJwzlhffQw==}
     engines: {node: ^8.16.0 || ^10.6.0 || >=11.0.0}
@@ -4290,6 +4299,8 @@ snapshots:
     dependencies:
       fd-package-json: 2.0.0
       package-manager-detector: 1.9.0
+
+  fossil-delta@2.0.0: {}
 
   fsevents@2.3.3:
     optional: true

@@ -42,6 +42,7 @@ catalog:
   etcd3: 1.1.2
   fake-indexeddb: 6.2.9
   fast-check: 4.10.2
+  fossil-delta: 2.0.0
   hono: 5.0.3
   ioredis: 6.2.0
   it-length-prefixed: 11.0.1

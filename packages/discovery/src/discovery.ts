@@ -135,7 +135,8 @@ export interface Discovery extends AsyncDisposable {
   /** Protects the connection to a peer until disposed. Discovery does not close it to reduce its number of connections. */
   pin(peer: PeerId): Disposable;
   /**
-   * Adds a signed entry that was received by other means. The same checks and limits apply as for entries from a neighbour.
+   * Adds a signed entry that was received by other means. The same checks and limits apply as for entries from a neighbour. A new entry is
+   * passed on to the other nodes.
    *
    * @param from the peer that sent the entry and whose quota it uses. Default: this node.
    * @throws {EntryRefusedError} with the reason, when the entry is refused.

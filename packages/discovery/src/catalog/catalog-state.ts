@@ -88,8 +88,12 @@ export class CatalogState {
 
   /** Returns the signed entry of a peer or of this node. For a peer that has left, returns its last entry. */
   signed(peer: PeerId): Uint8Array | undefined {
-    if (peer === this.#own?.entry.peer) return this.#own.signed;
-    return this.#records.get(peer)?.signed ?? this.#tombstones.get(peer)?.departure;
+    return this.recordOf(peer)?.signed ?? this.#tombstones.get(peer)?.departure;
+  }
+
+  /** Returns the record of a peer or of this node. */
+  recordOf(peer: PeerId): PeerRecord | undefined {
+    return peer === this.#own?.entry.peer ? this.#own : this.#records.get(peer);
   }
 
   /** Sets this node's own entry. It is sent to other nodes, but the catalog does not show it. */

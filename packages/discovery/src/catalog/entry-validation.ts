@@ -56,6 +56,8 @@ interface ValidationOptions {
   readonly onSelf: (signed: SignedEntry) => void;
 }
 
+type OnNew = (signed: SignedEntry) => void;
+
 /** The running check of one signature. */
 interface Verification {
   readonly bytes: Uint8Array;
@@ -76,16 +78,20 @@ export class EntryValidation {
     this.#verifications = new TokenBuckets(options.runtime, { perSecond, burst: perSecond * BURST_SECONDS });
   }
 
-  /** Validates an entry from a neighbour, or from this node's own user. The same limits apply to both. */
-  async take(bytes: Uint8Array, introducer: PeerId): Promise<EntryOutcome> {
-    const outcome = await this.#take(bytes, introducer);
+  /**
+   * Validates an entry from a neighbour, or from this node's own user. The same limits apply to both.
+   *
+   * @param onNew Called with a valid entry just before it changes the catalog.
+   */
+  async take(bytes: Uint8Array, introducer: PeerId, onNew?: OnNew): Promise<EntryOutcome> {
+    const outcome = await this.#take(bytes, introducer, onNew);
     if (!isChange(outcome) && outcome !== 'self') {
       this.#options.metrics.counter('mosaik.discovery.refused').add(1, { reason: outcome });
     }
     return outcome;
   }
 
-  async #take(bytes: Uint8Array, from: PeerId): Promise<EntryOutcome> {
+  async #take(bytes: Uint8Array, from: PeerId, onNew: OnNew | undefined): Promise<EntryOutcome> {
     const tokens = verificationsOf(bytes);
     // Decoding a large entry takes longer than checking its signature.
     if (!this.#verifications.has(from, tokens)) return 'throttled';
@@ -96,9 +102,9 @@ export class EntryValidation {
     if (!this.#hasRoom(read, result, from)) return 'full';
     if (!this.#verifications.take(from, tokens)) return 'throttled';
     if (!(await this.#verify(read))) return 'forged';
-    if (result === 'self' || result === 'depart') return this.#settle(read, from);
+    if (result === 'self' || result === 'depart') return this.#settle(read, from, onNew);
     if (!(await this.#isMember(read))) return 'notMember';
-    return this.#settle(this.#certified(read), from);
+    return this.#settle(this.#certified(read), from, onNew);
   }
 
   async #isMember({ entry }: UnverifiedEntry): Promise<boolean> {
@@ -112,12 +118,16 @@ export class EntryValidation {
   }
 
   /** Repeats the checks, because the catalog may have changed while the signature was verified. */
-  #settle(read: UnverifiedEntry, from: PeerId): EntryOutcome {
+  #settle(read: UnverifiedEntry, from: PeerId, onNew: OnNew | undefined): EntryOutcome {
     const result = this.#judge(read);
     if (!isAcceptable(result)) return result;
     if (!this.#hasRoom(read, result, from)) return 'full';
-    if (result === 'self') this.#options.onSelf(read);
-    else this.#options.onAccepted(read, result, from);
+    if (result === 'self') {
+      this.#options.onSelf(read);
+    } else {
+      onNew?.(read);
+      this.#options.onAccepted(read, result, from);
+    }
     return result;
   }
 

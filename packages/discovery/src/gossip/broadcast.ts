@@ -53,11 +53,18 @@ export function createBroadcast(nonce: Uint8Array, content: Uint8Array): Uint8Ar
   return message;
 }
 
+/** The neighbour from which a message has arrived. */
+export interface Sender {
+  readonly peer: PeerId;
+  /** Sends a message to this neighbour only. */
+  reply(content: Uint8Array): void;
+}
+
 interface BroadcastOptions {
   readonly scope: Scope;
   readonly transport: Transport;
   /** Handles the content of a message that arrived for the first time. Returns whether to forward it. */
-  readonly onMessage: (content: Uint8Array, from: PeerId) => boolean | Promise<boolean>;
+  readonly onMessage: (content: Uint8Array, from: Sender) => boolean | Promise<boolean>;
   /** Called when this node has opened a link to a neighbour. Messages before that may have been lost. */
   readonly onLink: (peer: PeerId) => void;
 }
@@ -102,9 +109,13 @@ export class Broadcast {
 
   /** Sends a message to all nodes, as far as they can be reached now. */
   publish(content: Uint8Array): void {
+    this.#forward(this.#create(content));
+  }
+
+  #create(content: Uint8Array): Uint8Array {
     const message = createBroadcast(this.#options.scope.runtime.randomBytes(NONCE_BYTES), content);
     this.#isNew(message);
-    this.#forward(message);
+    return message;
   }
 
   /** Opens the first link at once. Further changes of the connections are handled together. */
@@ -176,7 +187,11 @@ export class Broadcast {
       await sleep(runtime, THROTTLED_MS, { signal }).catch(() => {});
     if (message.length < NONCE_BYTES || !this.#isNew(message)) return;
     const startedMs = runtime.now();
-    if (await this.#options.onMessage(message.subarray(NONCE_BYTES), link.peer)) this.#forward(message, link);
+    const reply = (content: Uint8Array): void => {
+      if (link.end === undefined) link.trySendEncoded(this.#create(content));
+    };
+    if (await this.#options.onMessage(message.subarray(NONCE_BYTES), { peer: link.peer, reply }))
+      this.#forward(message, link);
     await this.#budget.spendMs(runtime.now() - startedMs);
   }
 

@@ -1,9 +1,12 @@
 import { DecodeError, type PeerId, type Scope, TokenBuckets } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import { type EntryOutcome, isChange } from '../catalog/entry-validation.ts';
+import type { PeerRecord } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
-import { Broadcast } from './broadcast.ts';
-import { decodeGossip, encodeGossip, type GossipMessage } from './messages.ts';
+import { compareVersions, type SignedEntry } from '../entry/peer-entry.ts';
+import { Broadcast, type Sender } from './broadcast.ts';
+import { deltaOf, restore } from './deltas.ts';
+import { type DeltaMessage, decodeGossip, encodeGossip, type GossipMessage } from './messages.ts';
 
 /**
  * Number of equal rumours that a node passes on. Two from other nodes confirm a suspicion. Without a limit, a failed member of a group of
@@ -16,6 +19,8 @@ interface GossipOptions {
   readonly transport: Transport;
   /** Called when this node has opened a link to a neighbour. Messages before that may have been lost. */
   readonly onLink: (peer: PeerId) => void;
+  /** Returns the record of a peer, or of this node. */
+  readonly recordOf: (peer: PeerId) => PeerRecord | undefined;
   readonly onEntry: (bytes: Uint8Array, from: PeerId) => Promise<EntryOutcome>;
   readonly onRumour: (rumour: Rumour) => RumourOutcome;
   /** Called with a revocation that has not been checked yet. Returns whether it is new. */
@@ -31,7 +36,7 @@ export class Gossip {
   constructor(options: GossipOptions) {
     this.#options = options;
     this.#rumours = new TokenBuckets(options.scope.runtime, EQUAL_RUMOURS);
-    const onMessage = (content: Uint8Array, from: PeerId) => this.#receive(content, from);
+    const onMessage = (content: Uint8Array, from: Sender) => this.#receive(content, from);
     this.#broadcast = new Broadcast({ ...options, onMessage });
   }
 
@@ -45,23 +50,45 @@ export class Gossip {
       this.#broadcast.publish(encodeGossip(message));
   }
 
+  /** Publishes an entry that is about to replace the peer's record. Of a large one, only the difference is sent. */
+  announce({ entry: { peer, version }, bytes }: SignedEntry): void {
+    const delta = deltaOf(this.#options.recordOf(peer)?.signed, bytes);
+    this.publish(delta === undefined ? { kind: 'entry', bytes } : { kind: 'delta', peer, version, delta });
+  }
+
   #isNeeded({ kind, peer, version }: Rumour): boolean {
     return this.#rumours.take(`${kind} ${peer} ${version.start} ${version.update}`);
   }
 
-  async #receive(content: Uint8Array, from: PeerId): Promise<boolean> {
+  async #receive(content: Uint8Array, from: Sender): Promise<boolean> {
     const message = this.#read(content);
     switch (message?.kind) {
       case undefined:
         this.#options.transport.metrics.counter('mosaik.discovery.refused').add(1, { reason: 'malformed' });
         return false;
       case 'entry':
-        return isChange(await this.#options.onEntry(message.bytes, from));
+        return isChange(await this.#options.onEntry(message.bytes, from.peer));
+      case 'delta':
+        return this.#receiveDelta(message, from);
+      case 'request': {
+        const bytes = this.#options.recordOf(message.peer)?.signed;
+        if (bytes !== undefined) from.reply(encodeGossip({ kind: 'entry', bytes }));
+        return false;
+      }
       case 'rumour':
         return this.#options.onRumour(message.rumour) !== 'stale' && this.#isNeeded(message.rumour);
       case 'revocation':
         return this.#options.onRevocation(message.bytes);
     }
+  }
+
+  async #receiveDelta({ peer, version, delta }: DeltaMessage, from: Sender): Promise<boolean> {
+    const held = this.#options.recordOf(peer);
+    if (held !== undefined && compareVersions(held.entry.version, version) >= 0) return false;
+    const bytes = restore(held?.signed, delta);
+    if (bytes !== undefined) return isChange(await this.#options.onEntry(bytes, from.peer));
+    from.reply(encodeGossip({ kind: 'request', peer }));
+    return false;
   }
 
   #read(content: Uint8Array): GossipMessage | undefined {

@@ -8,11 +8,24 @@ import {
   readInteger,
 } from '@mosaik/primitives';
 import type { Rumour } from '../detector/contract.ts';
+import type { EntryVersion } from '../entry/peer-entry.ts';
 import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
 
-/** Messages that are sent to all nodes. */
+/** A new entry of a peer, as the difference from its previous one. */
+export interface DeltaMessage {
+  readonly kind: 'delta';
+  readonly peer: PeerId;
+  /** Version of the new entry. */
+  readonly version: EntryVersion;
+  readonly delta: Uint8Array;
+}
+
+/** Messages that are sent to all nodes, except for `request`. */
 export type GossipMessage =
   | { readonly kind: 'entry'; readonly bytes: Uint8Array }
+  | DeltaMessage
+  /** Asks the neighbour that has sent a delta for the whole entry. */
+  | { readonly kind: 'request'; readonly peer: PeerId }
   /** A claim that a peer does not answer. */
   | { readonly kind: 'rumour'; readonly rumour: Rumour }
   /** A signed statement that a membership pass is no longer valid. */
@@ -22,6 +35,8 @@ const ENTRY = 1;
 const SUSPECT = 2;
 const DEAD = 3;
 const REVOCATION = 4;
+const DELTA = 5;
+const REQUEST = 6;
 
 const DECODE_OPTIONS = {
   maxBytes: MAX_ENTRY_BYTES + 64,
@@ -36,6 +51,12 @@ export function encodeGossip(message: GossipMessage): Uint8Array {
   switch (message.kind) {
     case 'entry':
       return encodeCbor([ENTRY, message.bytes]);
+    case 'delta': {
+      const { peer, version, delta } = message;
+      return encodeCbor([DELTA, idToBytes(peer), version.start, version.update, delta]);
+    }
+    case 'request':
+      return encodeCbor([REQUEST, idToBytes(message.peer)]);
     case 'rumour': {
       const { kind, peer, version, by } = message.rumour;
       const code = kind === 'dead' ? DEAD : SUSPECT;
@@ -59,25 +80,32 @@ export function decodeGossip(data: Uint8Array): GossipMessage {
     case ENTRY:
       if (first instanceof Uint8Array) return { kind: 'entry', bytes: first };
       break;
+    case DELTA:
+      if (fourth instanceof Uint8Array)
+        return { kind: 'delta', peer: readPeer(first), version: readVersion(second, third), delta: fourth };
+      break;
+    case REQUEST:
+      return { kind: 'request', peer: readPeer(first) };
     case SUSPECT:
     case DEAD: {
-      const version = { start: readInteger(second, 'a time'), update: readInteger(third, 'a time') };
-      if (version.start > version.update)
-        throw new DecodeError('schema', 'an entry is made after its process started');
       const kind = code === DEAD ? 'dead' : 'suspect';
-      return {
-        kind: 'rumour',
-        rumour: {
-          kind,
-          peer: readId<PeerId>(first, 'a peer'),
-          version,
-          by: readId<PeerId>(fourth, 'a peer'),
-        },
-      };
+      const version = readVersion(second, third);
+      return { kind: 'rumour', rumour: { kind, peer: readPeer(first), version, by: readPeer(fourth) } };
     }
     case REVOCATION:
       if (first instanceof Uint8Array) return { kind: 'revocation', bytes: first };
       break;
   }
   throw new DecodeError('schema', `no gossip message of kind ${String(code)}`);
+}
+
+function readPeer(value: unknown): PeerId {
+  return readId<PeerId>(value, 'a peer');
+}
+
+function readVersion(start: unknown, update: unknown): EntryVersion {
+  const version = { start: readInteger(start, 'a time'), update: readInteger(update, 'a time') };
+  if (version.start > version.update)
+    throw new DecodeError('schema', 'an entry is made after its process started');
+  return version;
 }

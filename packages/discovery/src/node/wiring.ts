@@ -263,6 +263,7 @@ export class DiscoveryWiring {
       scope: this.scope,
       transport: this.transport,
       onLink: (peer) => this.syncer.linked(peer),
+      recordOf: (peer) => this.state.recordOf(peer),
       onEntry: (bytes, from) => this.validation.take(bytes, from),
       onRumour: (rumour) => this.detector.receive(rumour),
       onRevocation: (revocation) => this.revocations.receive(revocation),
@@ -349,9 +350,9 @@ export class DiscoveryWiring {
   }
 
   async #publish(signed: SignedEntry): Promise<void> {
+    this.gossip.announce(signed);
     this.state.setOwn(signed);
     this.claims.announced(signed.entry);
     this.me.set(signed.entry);
-    this.gossip.publish({ kind: 'entry', bytes: signed.bytes });
   }
 }

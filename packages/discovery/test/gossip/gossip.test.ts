@@ -19,6 +19,7 @@ it('each node receives a few of the rumours that all nodes start about one peer,
         }),
         transport,
         onLink: () => {},
+        recordOf: () => expect.unreachable(),
         onEntry: () => expect.unreachable(),
         onRevocation: () => expect.unreachable(),
         onRumour: (rumour) => {

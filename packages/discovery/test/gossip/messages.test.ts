@@ -8,17 +8,26 @@ import { peerId } from '../support/entries.ts';
 const peers = fc.nat({ max: 100 }).map(peerId);
 const times = fc.oneof(fc.nat(), fc.maxSafeInteger().map(Math.abs));
 
+const versions = fc.tuple(times, times).map(([a, b]) => ({ start: Math.min(a, b), update: Math.max(a, b) }));
+
 const messages: fc.Arbitrary<GossipMessage> = fc.oneof(
   fc.record({
     kind: fc.constant('entry' as const),
     bytes: fc.uint8Array({ maxLength: 300 }),
   }),
   fc.record({
+    kind: fc.constant('delta' as const),
+    peer: peers,
+    version: versions,
+    delta: fc.uint8Array({ maxLength: 300 }),
+  }),
+  fc.record({ kind: fc.constant('request' as const), peer: peers }),
+  fc.record({
     kind: fc.constant('rumour' as const),
     rumour: fc.record({
       kind: fc.constantFrom('suspect' as const, 'dead' as const),
       peer: peers,
-      version: fc.tuple(times, times).map(([a, b]) => ({ start: Math.min(a, b), update: Math.max(a, b) })),
+      version: versions,
       by: peers,
     }),
   }),
@@ -66,6 +75,8 @@ describe('a DecodeError is thrown for', () => {
     ['a rumour with an update that is no number', [3, id, 1, Number.NaN, id]],
     ['a rumour with a fraction of a millisecond', [3, id, 1, 2.5, id]],
     ['a rumour for ever', [3, id, 1, Number.POSITIVE_INFINITY, id]],
+    ['a delta that is not bytes', [5, id, 1, 2, 'delta']],
+    ['a request without a peer', [6]],
     ['a revocation that is not bytes', [4, 'revocation']],
   ];
 

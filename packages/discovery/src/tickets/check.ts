@@ -186,8 +186,12 @@ export class PeerTicketCheck implements TicketCheck {
   #whilePending(peer: PeerId, nowMs: number): string | undefined {
     const grant = this.#grants.get(peer);
     if (grant === undefined) return TICKET_PENDING;
-    if (nowMs >= grant.untilMs && grant.pendingUntilMs === undefined) return TICKET_PENDING;
-    grant.pendingUntilMs ??= Math.min(grant.untilMs, nowMs + ANSWER_MS);
+    if (grant.pendingUntilMs === undefined) {
+      if (nowMs >= grant.untilMs) return TICKET_PENDING;
+      grant.pendingUntilMs = Math.min(grant.untilMs, nowMs + ANSWER_MS);
+      // A peer that is idle by then is not checked again, and the deadline would still apply to its next renewal.
+      void this.settled(peer).then(() => this.#isDisposed || this.#lookAt(peer));
+    }
     if (nowMs >= grant.pendingUntilMs) return 'the ticket has not been checked in time';
     this.#wakeAt(grant.pendingUntilMs);
     return undefined;

@@ -58,6 +58,11 @@ export interface Discovery extends AsyncDisposable {
   readonly me: PeerEntry;
   /** The current entry of this node, signed. Pass it to another node's {@link Discovery.feed} to introduce this node by other means. */
   readonly signedMe: Uint8Array;
+  /**
+   * Resolves when {@link Discovery.me} and {@link Discovery.signedMe} contain all changes that were made so far, such as a new ticket. Undefined if they
+   * do already. It never resolves if the node closes before.
+   */
+  readonly pendingAnnouncement: Promise<void> | undefined;
   /** An immutable snapshot of the peers known now. Taking it costs O(1). */
   readonly catalog: Catalog;
   /** Current state: numbers of peers, suspects, clock differences and problems. */

@@ -171,6 +171,7 @@ export class FunctionsNode extends Closable implements Functions {
       changes: this.#changes,
       pending: this.#pending,
       aborts: this.#aborts,
+      pendingAnnouncement: () => this.#options.discovery.pendingAnnouncement,
       budgets: this.#budgets,
     });
     const call = isStreamed(definition, 'response') ? node.stream.bind(node) : node.call.bind(node);

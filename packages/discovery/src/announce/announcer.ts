@@ -40,7 +40,10 @@ export class Announcer {
   #startedAtMs: number;
   #lastUpdate: number;
   #current: SignedEntry | undefined;
-  #isDirty = false;
+  /** Resolves when the changes since the last announcement are signed. Undefined without such changes. */
+  #changes: PromiseWithResolvers<void> | undefined;
+  /** The same for the changes that are being signed. */
+  #signing: Promise<void> | undefined;
   #isDeparting = false;
   #running: Promise<void> | undefined;
   #announcedAtMs = Number.NEGATIVE_INFINITY;
@@ -64,6 +67,11 @@ export class Announcer {
   get current(): SignedEntry {
     invariant(this.#current !== undefined, 'the own entry is signed before it is asked for');
     return this.#current;
+  }
+
+  /** Resolves when {@link Announcer.current} contains all changes so far. Undefined if it does already. */
+  get pending(): Promise<void> | undefined {
+    return this.#changes?.promise ?? this.#signing;
   }
 
   /** The version time of an entry that would be made now. It never decreases. */
@@ -93,12 +101,12 @@ export class Announcer {
   /** Announces this node for the first time. */
   async begin(): Promise<void> {
     await this.#announce(false);
-    if (this.#isDirty) this.announce();
+    if (this.#changes !== undefined) this.announce();
   }
 
   /** Schedules the announcement of a new version. It includes all other changes of this turn of the event loop. */
   announce(): void {
-    this.#isDirty = true;
+    this.#changes ??= Promise.withResolvers();
     // Changes during the first announcement go into the second one: two simultaneous ones could arrive in either order.
     if (this.#current === undefined || this.#running !== undefined) return;
     if (this.#isDeparting || this.#options.scope.isClosing) return;
@@ -129,14 +137,17 @@ export class Announcer {
   async #announceWhileDirty(): Promise<void> {
     try {
       await Promise.resolve();
-      while (this.#isDirty && !this.#isDeparting && this.#restMs() <= 0) {
-        this.#isDirty = false;
-        await this.#announce(false);
+      while (this.#changes !== undefined && !this.#isDeparting && this.#restMs() <= 0) {
+        const { promise, resolve } = this.#changes;
+        this.#changes = undefined;
+        this.#signing = promise;
+        await this.#announce(false).finally(resolve);
       }
     } finally {
+      this.#signing = undefined;
       this.#running = undefined;
     }
-    if (this.#isDirty) this.announce();
+    if (this.#changes !== undefined) this.announce();
   }
 
   /** Time until another entry may be announced, which depends on the recent rate and on the size of the last one. */

@@ -60,6 +60,7 @@ interface CallerNodeOptions {
   readonly pending: InFlightSet<PendingCall>;
   /** Shared by all callers of this node, see `CallRoute`. */
   readonly aborts: TurnBudget;
+  readonly pendingAnnouncement: CallRoute['pendingAnnouncement'];
 }
 
 interface CallStart {
@@ -285,6 +286,7 @@ export class CallerNode {
         ? (handler) => tickets.refusalOf(this.known.find(({ peer }) => peer === handler.peer) ?? handler)
         : undefined,
       subscribe: (listener) => changes.subscribe(listener),
+      pendingAnnouncement: this.#options.pendingAnnouncement,
       aborts,
       countFailure: (code) => metrics.failed(code),
       restore: (failure) => this.#restore(failure),

@@ -49,6 +49,8 @@ export interface CallRoute {
   readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
   /** Calls `listener` when the known handlers may have changed. */
   readonly subscribe: (listener: () => void) => () => void;
+  /** Returns a promise if this node's entry does not contain its latest changes yet. */
+  readonly pendingAnnouncement: () => Promise<void> | undefined;
   /** Limits the aborted calls of this node that are reported in one turn of the event loop. */
   readonly aborts: TurnBudget;
   /** Counts a call without a result. */
@@ -99,6 +101,8 @@ export class PendingCall implements ResponseListener {
   #refusedBy: ReadonlyMap<PeerId, number> = NONE;
   /** Reason of the last refusal. */
   #refusal = '';
+  /** Resolves when this node's entry contains the changes that were made before the call, such as a new ticket. */
+  #announced: Promise<void> | undefined;
   #handler: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
@@ -147,6 +151,7 @@ export class PendingCall implements ResponseListener {
   start(): void {
     const { signal, timeoutMs, route, pending } = this.#options;
     pending.add(this);
+    this.#announced = route.pendingAnnouncement();
     if (signal !== undefined) this.#ignoreSignal = onAbort(signal, () => this.#onAborted());
     if (timeoutMs < Number.POSITIVE_INFINITY)
       this.#timer = route.runtime.setTimer(timeoutMs, () => this.#onTimeout());
@@ -298,12 +303,15 @@ export class PendingCall implements ResponseListener {
     });
   }
 
-  /** Tries all handlers again after a while, unless none of them accepts this node. */
+  /** Tries all handlers again after a while, unless none of them accepts the current entry of this node. */
   #onAllRefused(): void {
     const { runtime } = this.#options.route;
     const codes = [...this.#refusedBy.values()];
     if (codes.every((code) => code === FunctionCode.NotAllowed)) {
-      this.#fail('ERR_CALL_REFUSED', `was refused: ${describeRefusal(codes.length, this.#refusal)}`);
+      if (this.#announced === undefined)
+        this.#fail('ERR_CALL_REFUSED', `was refused: ${describeRefusal(codes.length, this.#refusal)}`);
+      else void this.#announced.then(() => this.#isOver || this.#tryAgain());
+      this.#announced = undefined;
       return;
     }
     this.#backoff ??= createBackoff(runtime, RETRY);

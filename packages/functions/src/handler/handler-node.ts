@@ -55,8 +55,8 @@ export class HandlerNode extends Closable implements Handler {
   readonly #queue: CallQueue;
   /** The running and waiting calls. */
   readonly #calls = new InFlightMap<IncomingCall, HandledCall>();
-  /** Number of calls of each caller that wait for the check of its tickets. */
-  readonly #unchecked = new Map<PeerId, number>();
+  /** The calls of each caller that wait for the check of its tickets. */
+  readonly #unchecked = new Map<PeerId, Set<ReceivedCall>>();
   #running = 0;
   #ended = 0;
   #failed = 0;
@@ -153,6 +153,8 @@ export class HandlerNode extends Closable implements Handler {
   protected override async onClose(): Promise<void> {
     const { withdraw, scope, settings } = this.#options;
     withdraw();
+    for (const waiting of this.#unchecked.values())
+      for (const received of waiting) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
     for (let call = this.#queue.take(() => true); call !== undefined; call = this.#queue.take(() => true))
       this.#drop(call, FunctionCode.Closing, 'the handler is closing');
     if (this.#running > 0) {
@@ -183,15 +185,14 @@ export class HandlerNode extends Closable implements Handler {
   async #acceptLater(received: ReceivedCall): Promise<void> {
     const { tickets, lookUp, settings } = this.#options;
     const { peer, incoming } = received;
-    const waiting = this.#unchecked.get(peer) ?? 0;
-    if (waiting >= settings.maxConcurrent + settings.maxQueued)
+    const waiting = this.#unchecked.get(peer) ?? new Set();
+    if (waiting.size >= settings.maxConcurrent + settings.maxQueued)
       return this.#refuse(received, FunctionCode.Overloaded, QUEUE_FULL);
-    this.#unchecked.set(peer, waiting + 1);
+    this.#unchecked.set(peer, waiting.add(received));
     await tickets.settled(peer);
-    const left = (this.#unchecked.get(peer) ?? 1) - 1;
-    if (left > 0) this.#unchecked.set(peer, left);
-    else this.#unchecked.delete(peer);
-    if (!incoming.isOver) this.accept({ ...received, caller: lookUp(peer) }, false);
+    waiting.delete(received);
+    if (waiting.size === 0) this.#unchecked.delete(peer);
+    if (!incoming.isOver && !this.isClosing) this.accept({ ...received, caller: lookUp(peer) }, false);
   }
 
   #refuse({ incoming, peer }: Pick<ReceivedCall, 'incoming' | 'peer'>, code: number, message: string): void {

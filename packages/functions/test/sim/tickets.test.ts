@@ -3,7 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type TicketRules, ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
-import { expect, it, vi } from 'vitest';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
 import { fn } from '../../src/index.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
@@ -92,4 +93,57 @@ it('a caller that keeps the check of its tickets pending is refused, and few of 
     }
     expect(await Promise.race([Promise.any(outcomes), world.sleep(1)])).toBe('refused');
     expect(handler.stats.ended).toBe(0);
+  }));
+
+describe('with an asynchronous check of the caller', () => {
+  const Paid = uniqueId('paid');
+
+  function guarded(world: World, checkMs: number) {
+    const isValid = (): Promise<boolean> => world.sleep(checkMs).then(() => true);
+    return fn<number, number>('guarded', { callersNeed: ticketRules({ signature: 'paid', class: Paid, isValid }) });
+  }
+
+  it.each([0, 100])('a caller that calls %i ms after each renewal, and is otherwise idle, is always served', (afterMs) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { server, client } = await startNodes(world, 'server', 'client');
+      const Guarded = guarded(world, 300);
+      server.functions.handler(Guarded, (value) => value);
+      const call = client.functions.caller(Guarded);
+      for (let round = 0; round < 6; round++) {
+        const expiresAtMs = Math.round(client.host.runtime.wallNow()) + (afterMs === 0 ? 30_000 : 90_000);
+        client.discovery.replaceTicket({ class: Paid, data: Uint8Array.of(round), expiresAtMs });
+        if (afterMs > 0) await world.sleep(afterMs);
+        expect(await call(round)).toBe(round);
+        await world.sleep(60_000);
+      }
+    }),
+  );
+
+  it('a call that waits for the check goes to another handler when the first one closes', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { first, second, client } = await startNodes(world, 'first', 'second', 'client');
+      const Guarded = guarded(world, 2_000);
+      first.functions.handler(Guarded, () => 1);
+      giveTicket(client, 'paid', 60_000);
+      await world.sleep(2_000);
+      const result = client.functions.caller(Guarded)(0);
+      await world.sleep(100);
+      second.functions.handler(Guarded, () => 2);
+      await first.functions.close();
+      await first.transport.close();
+      expect(await result).toBe(2);
+    }));
+});
+
+it('a call is judged by a tag that was added just before it, also while announcements are delayed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { server, client } = await startNodes(world, 'server', 'client');
+    server.functions.handler(Read, () => 1, { requireIf: (caller) => caller.hasTag('reader') });
+    const read = client.functions.caller(Read);
+    client.discovery.addTags(...Array.from({ length: 300 }, (_, index) => `tag ${index}`));
+    await expect(read(0)).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
+    client.discovery.addTags('other');
+    await client.discovery.pendingAnnouncement;
+    client.discovery.addTags('reader');
+    expect(await read(0)).toBe(1);
   }));

@@ -107,6 +107,17 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     this.#taken.clear();
   }
 
+  /**
+   * Reports the last datum at once, unless an earlier one is still being processed. The read that has skipped it waits for more data, and the
+   * producer of a share sends none before the report.
+   */
+  skipped(): void {
+    const onProcessed = this.#onProcessed;
+    if (onProcessed === undefined || this.#taken.get(onProcessed) !== 1) return;
+    this.#taken.delete(onProcessed);
+    onProcessed(1);
+  }
+
   get place(): DatumOrigin {
     const sequence = this.#sequence;
     invariant(sequence !== undefined, 'a datum was taken');

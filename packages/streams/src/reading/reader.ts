@@ -39,6 +39,8 @@ interface ReadableQueue<Place, Gap, Mark> {
   readonly gapHere: Gap;
   /** Called before the next datum is read: the data taken so far was processed. */
   acknowledge?(): void;
+  /** Called when the datum that was taken last is invalid, and no read returns a gap for it. */
+  skipped?(): void;
   /** Set by the reader. Called when something may have arrived or the queue is closed. */
   onArrival: () => void;
 }
@@ -159,7 +161,7 @@ export abstract class Reader<
   /** Returns the next datum if it is available. */
   protected tryNext(): Out | undefined {
     this.#options.queue.acknowledge?.();
-    const datum = this.#take();
+    const datum = this.#take(false);
     return datum === NONE ? undefined : datum;
   }
 
@@ -188,17 +190,18 @@ export abstract class Reader<
 
   #read<T>(take: Take<T>, options: WaitOptions): Promise<IteratorResult<T, void>> {
     this.#options.queue.acknowledge?.();
-    if (this.#waiting.size > 0 || this.#isPaused()) {
-      const waiting = this.#waiting.add(take, options);
-      this.#answerSoon();
-      return waiting;
+    if (this.#waiting.size === 0 && !this.#isPaused()) {
+      try {
+        const result = this.#waiting.resultOf(take);
+        if (result !== undefined) return Promise.resolve(result);
+        if (this.#pause === undefined) return this.#waiting.add(take, options);
+      } catch (thrown) {
+        return Promise.reject(toError(thrown));
+      }
     }
-    try {
-      const result = this.#waiting.resultOf(take);
-      return result === undefined ? this.#waiting.add(take, options) : Promise.resolve(result);
-    } catch (thrown) {
-      return Promise.reject(toError(thrown));
-    }
+    const waiting = this.#waiting.add(take, options);
+    this.#answerSoon();
+    return waiting;
   }
 
   #answerSoon(): void {
@@ -209,7 +212,7 @@ export abstract class Reader<
   async #answerWaiting(): Promise<void> {
     // Without a pause this waits for a microtask, in which the previous caller processes its result.
     do await (this.#isPaused() ? this.#pause : undefined);
-    while (this.#waiting.answerFirst() && this.#waiting.size > 0);
+    while ((this.#waiting.answerFirst() || this.#pause !== undefined) && this.#waiting.size > 0);
     this.#answering = undefined;
   }
 
@@ -229,8 +232,8 @@ export abstract class Reader<
     return this.#pause !== undefined;
   }
 
-  /** Returns the next available datum, and reports the gaps before it. */
-  readonly #take = (): Out | typeof NONE => {
+  /** Returns the next available datum, and reports the gaps before it. Stops early if a pause begins after invalid data. */
+  readonly #take = (mayPause = true): Out | typeof NONE => {
     const { queue } = this.#options;
     for (let taken = queue.take(); taken !== undefined; taken = queue.take()) {
       if (taken.type === 'gap') this.#skip(taken);
@@ -238,6 +241,8 @@ export abstract class Reader<
       const datum = this.#decode(taken);
       if (datum !== NONE) return datum;
       this.#skip(queue.gapHere);
+      queue.skipped?.();
+      if (mayPause && this.#isPaused()) break;
     }
     return NONE;
   };

@@ -1,0 +1,86 @@
+import { workPerTurn } from '@mosaik/testing';
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { type Consumer, stream } from '../../src/index.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+import { range } from '../support/traffic.ts';
+
+const Unchecked = stream<number>('numbers');
+
+function checkedBy(isValid: (datum: number) => boolean) {
+  return stream('numbers', { schema: v.pipe(v.number(), v.check(isValid)) });
+}
+
+const readers: Record<string, (consumer: Consumer<number>, into: number[]) => Promise<void>> = {
+  async 'a loop'(consumer, into) {
+    for await (const datum of consumer) into.push(datum);
+  },
+  async batches(consumer, into) {
+    for await (const batch of consumer.batches()) into.push(...batch);
+  },
+  async 'a Web Stream'(consumer, into) {
+    for await (const datum of consumer.readable) into.push(datum);
+  },
+};
+
+describe.each(Object.entries(readers))('a consumer that reads with %s', (_, read) => {
+  it('receives the valid data of a share that also has invalid data', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { sender, worker } = await startNodes(world, 'sender', 'worker');
+      const isValid = (datum: number): boolean => datum % 5 > 1;
+      const consumer = worker.streams.consumer(checkedBy(isValid), { share: 'workers' });
+      using _invalid = consumer.invalid.subscribe();
+      const received: number[] = [];
+      void read(consumer, received);
+      const producer = sender.streams.producer(Unchecked);
+      await producer.when().subscribed();
+      for (const datum of range(0, 22)) {
+        await producer.send(datum);
+        await world.sleep(datum < 10 ? 50 : 0);
+      }
+      await producer.close();
+      expect(received).toEqual(range(0, 22).filter(isValid));
+      expect(consumer.stats.invalid).toBe(10);
+    }));
+
+  it('lets other events run while it skips a run of invalid data', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { sender, reader } = await startNodes(world, 'sender', 'reader');
+      const work = workPerTurn(reader.host.runtime, 1);
+      const consumer = reader.streams.consumer(
+        checkedBy((datum) => {
+          work.count();
+          return datum % 500 === 499;
+        }),
+      );
+      using _invalid = consumer.invalid.subscribe();
+      const producer = sender.streams.producer(Unchecked);
+      await producer.when().subscribed();
+      await producer.sendMany(range(0, 1_000));
+      await world.sleep(100);
+      const received: number[] = [];
+      void read(consumer, received);
+      await world.until(() => received.length === 2, { withinMs: 10_000 });
+      expect(received).toEqual([499, 999]);
+      expect(work.max).toBeLessThan(30);
+    }));
+});
+
+it('an invalid datum of a share does not acknowledge the batch that is being processed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { sender, first, second } = await startNodes(world, 'sender', 'first', 'second');
+    const Checked = checkedBy((datum) => datum !== 102);
+    const consumer = first.streams.consumer(Checked, { share: 'workers' });
+    const producer = sender.streams.producer(Unchecked);
+    await producer.when().subscribed();
+    await producer.sendMany(range(0, 100));
+    for await (const batch of consumer.batches()) {
+      if (batch.includes(99)) await producer.sendMany(range(100, 103));
+      if (batch.includes(101)) break;
+    }
+    await world.sleep(100);
+    const other = second.streams.consumer(Unchecked, { share: 'workers' });
+    await other.when().subscribed();
+    first.host.crash();
+    expect([await other.receive(), await other.receive()]).toEqual([100, 101]);
+  }));

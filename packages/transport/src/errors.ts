@@ -45,17 +45,21 @@ export class PeerUnreachableError extends MosaikError {
   readonly addresses: readonly string[];
   /** The certain cause, if there is one. Otherwise the peer may be alive behind a network partition. */
   readonly reason: UnreachableReason | undefined;
+  /** Whether the address was not dialled, because its source has named too many at which no member answers. */
+  readonly isLimited: boolean;
 
   constructor(
     who: string,
     addresses: readonly string[],
-    options?: ErrorOptions & { readonly reason?: UnreachableReason | undefined },
+    options?: ErrorOptions & {
+      readonly reason?: UnreachableReason | undefined;
+      readonly isLimited?: boolean;
+    },
   ) {
-    super(
-      'ERR_PEER_UNREACHABLE',
-      `cannot reach ${who}${triedAt(who, addresses)}${causeOf(options)}`,
-      options,
-    );
+    const isLimited = options?.isLimited === true;
+    const why = isLimited ? ': too many unknown addresses were dialled recently' : triedAt(who, addresses);
+    super('ERR_PEER_UNREACHABLE', `cannot reach ${who}${why}${causeOf(options)}`, options);
+    this.isLimited = isLimited;
     this.addresses = addresses;
     this.reason = options?.reason;
   }

@@ -1,5 +1,5 @@
-import { uniqueId } from '@mosaik/primitives';
-import type { Address } from '@mosaik/transport';
+import { TokenBuckets, uniqueId } from '@mosaik/primitives';
+import { type Address, PeerUnreachableError } from '@mosaik/transport';
 import { expect, it } from 'vitest';
 import { createDiscovery, type Finder } from '../../src/index.ts';
 import { inWorld, knowEachOther, startNode } from '../sim/cluster.ts';
@@ -106,5 +106,29 @@ it('joins through the one host of a service that can be looked up, among failing
     claim.seek(true, true);
     await world.sleep(60_000);
     expect(claim.state).toEqual({ kind: 'unreachable', address: 'test' });
+  });
+});
+
+it.each([
+  ['the limit of a search', 250, 1_000],
+  ['the limit of the transport', 40, 32],
+])('joins through an address behind more outdated ones than %s permits', async (_, outdated, burst) => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const member = await startNode(world.host('member'));
+    const transport = world.host('new').transport();
+    const dials = new TokenBuckets<'all'>(transport.runtime, { perSecond: 0.1, burst });
+    const { connect } = transport;
+    transport.connect = async (address, options) => {
+      if (!dials.take('all')) throw new PeerUnreachableError(address, [], { isLimited: true });
+      if (address !== 'sim://member')
+        throw new PeerUnreachableError(address, [address], { reason: 'refused' });
+      return connect.call(transport, address, options);
+    };
+    const find = finderOf(async function* () {
+      for (let index = 0; index < outdated; index++) yield `sim://absent${index}`;
+      yield 'sim://member';
+    });
+    const discovery = await createDiscovery({ transport, find: [find] });
+    await world.until(() => discovery.catalog.has(member.discovery.me.peer), { withinMs: 200_000 });
   });
 });

@@ -108,7 +108,7 @@ export class Dialler {
         ? isAllowedFromStranger(address) && this.addresses.dialable([address]).length > 0
         : this.addresses.mayDial(claimedBy, address);
     if (!isAllowed) throw new PeerUnreachableError(address, [], { reason: 'local' });
-    if (!this.mayDial(claimedBy, address)) throw new PeerUnreachableError(address, []);
+    if (!this.mayDial(claimedBy, address)) throw new PeerUnreachableError(address, [], { isLimited: true });
   }
 
   /** Whether the limits permit a connection now to an address that another host has chosen. Counts as an attempt. */

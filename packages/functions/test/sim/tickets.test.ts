@@ -100,23 +100,27 @@ describe('with an asynchronous check of the caller', () => {
 
   function guarded(world: World, checkMs: number) {
     const isValid = (): Promise<boolean> => world.sleep(checkMs).then(() => true);
-    return fn<number, number>('guarded', { callersNeed: ticketRules({ signature: 'paid', class: Paid, isValid }) });
+    return fn<number, number>('guarded', {
+      callersNeed: ticketRules({ signature: 'paid', class: Paid, isValid }),
+    });
   }
 
-  it.each([0, 100])('a caller that calls %i ms after each renewal, and is otherwise idle, is always served', (afterMs) =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { server, client } = await startNodes(world, 'server', 'client');
-      const Guarded = guarded(world, 300);
-      server.functions.handler(Guarded, (value) => value);
-      const call = client.functions.caller(Guarded);
-      for (let round = 0; round < 6; round++) {
-        const expiresAtMs = Math.round(client.host.runtime.wallNow()) + (afterMs === 0 ? 30_000 : 90_000);
-        client.discovery.replaceTicket({ class: Paid, data: Uint8Array.of(round), expiresAtMs });
-        if (afterMs > 0) await world.sleep(afterMs);
-        expect(await call(round)).toBe(round);
-        await world.sleep(60_000);
-      }
-    }),
+  it.each([0, 100])(
+    'a caller that calls %i ms after each renewal, and is otherwise idle, is always served',
+    (afterMs) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { server, client } = await startNodes(world, 'server', 'client');
+        const Guarded = guarded(world, 300);
+        server.functions.handler(Guarded, (value) => value);
+        const call = client.functions.caller(Guarded);
+        for (let round = 0; round < 6; round++) {
+          const expiresAtMs = Math.round(client.host.runtime.wallNow()) + (afterMs === 0 ? 30_000 : 90_000);
+          client.discovery.replaceTicket({ class: Paid, data: Uint8Array.of(round), expiresAtMs });
+          if (afterMs > 0) await world.sleep(afterMs);
+          expect(await call(round)).toBe(round);
+          await world.sleep(60_000);
+        }
+      }),
   );
 
   it('a call that waits for the check goes to another handler when the first one closes', () =>

@@ -65,11 +65,19 @@ export async function servePrometheus(
   const { host, port } = parseListen(listen);
   const processMetrics = new ProcessMetrics();
   const labels = { network: node.name, peer: shortId(node.local.peerId) };
+  let metrics: MetricsPage | undefined;
   const pages: Readonly<Record<string, () => MetricsPage>> = {
-    '/metrics': () => ({
-      status: 200,
-      text: prometheusText(node.metrics.list(), labels) + prometheusText(processMetrics.read(), {}),
-    }),
+    '/metrics': () => {
+      // Requests of one turn of the event loop share a page, because their times would add up to a pause.
+      if (metrics === undefined) {
+        const text = prometheusText(node.metrics.list(), labels) + prometheusText(processMetrics.read(), {});
+        metrics = { status: 200, text };
+        setImmediate(() => {
+          metrics = undefined;
+        });
+      }
+      return metrics;
+    },
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
       const problems = [...problemsOf(node), ...problemsOfProgram(readyIf)];

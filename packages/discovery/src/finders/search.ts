@@ -10,8 +10,9 @@ import {
   type UniqueId,
   withTimeout,
 } from '@mosaik/primitives';
-import { type Address, PeerUnreachableError, type Transport } from '@mosaik/transport';
+import type { Address, Transport } from '@mosaik/transport';
 import type { CatalogState } from '../catalog/catalog-state.ts';
+import { FailedAddresses } from './failed-addresses.ts';
 import type { Finder } from './finder.ts';
 
 /** Delays between searches while no peer is connected. The last one is repeated. */
@@ -25,8 +26,6 @@ const MAX_SEARCH_MS = 60_000;
 /** Maximum number of addresses that are dialled in one search, and at the same time. */
 const MAX_ADDRESSES = 100;
 const MAX_DIALS = 8;
-/** Maximum number of failed addresses that later searches skip. */
-const MAX_FAILED = 1_000;
 const DIAL_TIMEOUT_MS = 3_000;
 /** Number of peers after which a search ends. Their catalogs contain the others. */
 const ENOUGH_PEERS = 3;
@@ -53,8 +52,7 @@ export class Search {
   /** Number of searches since the first or the last peer was connected. */
   #rounds = 0;
   #isAlone = true;
-  /** Addresses that are skipped until the others have had their turn. Otherwise the same ones would use up the limits in each search. */
-  readonly #failed = new Set<Address>();
+  readonly #failed = new FailedAddresses();
   #next: Timer | undefined;
   #announcement: Disposable | undefined;
   #problem: string | undefined;
@@ -125,7 +123,7 @@ export class Search {
         this.#problem = await withTimeout(scope.runtime, limit, (signal) => this.#dialFound(signal));
       } catch (thrown) {
         this.#problem = toError(thrown).message;
-        this.#failed.clear();
+        this.#failed.endSearch(false);
       }
       if (this.#problem !== undefined) log('%s: %s', finder.name, this.#problem);
       if (scope.isClosing) return;
@@ -139,20 +137,18 @@ export class Search {
     const { transport, finder, rendezvous, state } = this.#options;
     const { runtime, local } = transport;
     const known = state.peers().flatMap((peer) => state.get(peer)?.entry.addresses ?? []);
-    const skipped = new Set([...local.addresses.value, ...known, ...this.#failed]);
+    const skipped = new Set([...local.addresses.value, ...known, ...this.#failed.skipped]);
     const dialled = new Set<Address>();
     const dials = new Set<Promise<void>>();
     const reached = new Set<PeerId>();
     let failure: string | undefined;
-    let isLimited = false;
     for await (const address of finder.find(rendezvous, { runtime, signal })) {
       if (dialled.has(address) || skipped.has(address)) continue;
       dialled.add(address);
       const dial = this.#dial(address, signal).then(
         (peer) => void reached.add(peer),
         (error: Error) => {
-          if (error instanceof PeerUnreachableError && error.isLimited) isLimited = true;
-          else this.#failed.add(address);
+          this.#failed.add(address, error);
           // The address can come from any host.
           failure = safeText(`${address}: ${error.message}`);
         },
@@ -163,8 +159,7 @@ export class Search {
       if (reached.size >= ENOUGH_PEERS || dialled.size >= MAX_ADDRESSES) break;
     }
     await Promise.all(dials);
-    const hasMore = isLimited || dialled.size >= MAX_ADDRESSES;
-    if (!hasMore || this.#failed.size >= MAX_FAILED) this.#failed.clear();
+    this.#failed.endSearch(dialled.size >= MAX_ADDRESSES);
     return reached.size > 0 || !this.#isAlone ? undefined : (failure ?? 'no node was found');
   }
 

@@ -1,7 +1,8 @@
 import { TokenBuckets, uniqueId } from '@mosaik/primitives';
+import type { World } from '@mosaik/testing';
 import { type Address, PeerUnreachableError } from '@mosaik/transport';
 import { expect, it } from 'vitest';
-import { createDiscovery, type Finder } from '../../src/index.ts';
+import { createDiscovery, type Discovery, type Finder } from '../../src/index.ts';
 import { inWorld, knowEachOther, startNode } from '../sim/cluster.ts';
 
 function finderOf(find: () => AsyncGenerator<Address>): Finder {
@@ -109,26 +110,41 @@ it('joins through the one host of a service that can be looked up, among failing
   });
 });
 
+/** Starts a node that finds the member among outdated addresses, and whose transport limits dials like that of libp2p. */
+async function startLimited(world: World, addresses: readonly Address[], burst: number): Promise<Discovery> {
+  const transport = world.host('new').transport();
+  const dials = new TokenBuckets<'all'>(transport.runtime, { perSecond: 0.1, burst });
+  const { connect } = transport;
+  transport.connect = async (address, options) => {
+    if (!dials.take('all')) throw new PeerUnreachableError(address, [], { isLimited: true });
+    if (address !== 'sim://member') throw new PeerUnreachableError(address, [address], { reason: 'refused' });
+    return connect.call(transport, address, options);
+  };
+  const find = finderOf(async function* () {
+    yield* addresses;
+  });
+  return createDiscovery({ transport, find: [find] });
+}
+
+const outdated = (length: number): Address[] => Array.from({ length }, (_, index) => `sim://absent${index}`);
+
 it.each([
   ['the limit of a search', 250, 1_000],
   ['the limit of the transport', 40, 32],
-])('joins through an address behind more outdated ones than %s permits', async (_, outdated, burst) => {
+])('joins through an address behind more outdated ones than %s permits', async (_, count, burst) => {
   await inWorld({ seed: 1 }, async (world) => {
-    const member = await startNode(world.host('member'));
-    const transport = world.host('new').transport();
-    const dials = new TokenBuckets<'all'>(transport.runtime, { perSecond: 0.1, burst });
-    const { connect } = transport;
-    transport.connect = async (address, options) => {
-      if (!dials.take('all')) throw new PeerUnreachableError(address, [], { isLimited: true });
-      if (address !== 'sim://member')
-        throw new PeerUnreachableError(address, [address], { reason: 'refused' });
-      return connect.call(transport, address, options);
-    };
-    const find = finderOf(async function* () {
-      for (let index = 0; index < outdated; index++) yield `sim://absent${index}`;
-      yield 'sim://member';
-    });
-    const discovery = await createDiscovery({ transport, find: [find] });
-    await world.until(() => discovery.catalog.has(member.discovery.me.peer), { withinMs: 200_000 });
+    await startNode(world.host('member'));
+    const discovery = await startLimited(world, [...outdated(count), 'sim://member'], burst);
+    await world.until(() => discovery.catalog.size === 1, { withinMs: 300_000 });
+  });
+});
+
+it('joins soon through a node that starts late, if its address precedes many outdated ones', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('member');
+    const discovery = await startLimited(world, ['sim://member', ...outdated(300)], 32);
+    await world.sleep(5_000);
+    await startNode(host);
+    await world.until(() => discovery.catalog.size === 1, { withinMs: 60_000 });
   });
 });

@@ -69,9 +69,9 @@ export class Announcer {
     return this.#current;
   }
 
-  /** Resolves when {@link Announcer.current} contains all changes so far. Undefined if it does already. */
+  /** Resolves when {@link Announcer.current} contains all changes so far. Undefined if it does already, or never will. */
   get pending(): Promise<void> | undefined {
-    return this.#changes?.promise ?? this.#signing;
+    return this.#isDeparting ? undefined : (this.#changes?.promise ?? this.#signing);
   }
 
   /** The version time of an entry that would be made now. It never decreases. */
@@ -130,6 +130,7 @@ export class Announcer {
   /** Announces that this node leaves. Nothing is announced after that. */
   async depart(): Promise<void> {
     this.#isDeparting = true;
+    this.#changes?.resolve();
     await this.#running?.catch(() => {});
     await this.#announce(true);
   }

@@ -29,7 +29,8 @@ import { chooseHandler } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';
 import { HedgedCall } from './hedged-call.ts';
 import type { CallLinks } from './links.ts';
-import { type CallOutput, type CallRoute, PendingCall, type RequestSender } from './pending-call.ts';
+import { type CallOutput, PendingCall, type RequestSender } from './pending-call.ts';
+import type { CallRoute } from './route.ts';
 import { SingleResponse } from './single-response.ts';
 import type { HandlerTickets } from './ticket-checks.ts';
 

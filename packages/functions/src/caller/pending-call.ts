@@ -7,57 +7,20 @@ import {
   type InFlightSet,
   onAbort,
   type PeerId,
-  type Runtime,
   type Timer,
-  type TurnBudget,
   toError,
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
 import type { CallFailure } from '../link/frame.ts';
-import type { Multiplexer } from '../link/multiplexer.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import { REQUEST_BYTES_MAX } from '../link/window.ts';
+import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
-
-/** The services that a call uses from its caller. */
-export interface CallRoute {
-  readonly runtime: Runtime;
-  /** Name of the function. */
-  readonly name: string;
-  readonly functionId: Uint8Array;
-  readonly isIdempotent: boolean;
-  /** Whether the function returns a stream of responses. */
-  readonly expectsStream: boolean;
-  /** Number of handlers that `requireIf` accepts. */
-  readonly known: () => number;
-  /** Whether `requireIf` or the ticket rules reject a handler. */
-  readonly hasUnwanted: () => boolean;
-  /** Returns the handler for the next attempt, or undefined if there is none. */
-  readonly choose: (
-    refusedBy: ReadonlyMap<PeerId, number>,
-    except: PeerId | undefined,
-  ) => PeerInfo | undefined;
-  readonly linkTo: (peer: PeerId) => Multiplexer;
-  /** Reports how an attempt has ended, see `HandlerRecord`. */
-  readonly report: (peer: PeerId, code: number | undefined, reason?: string) => void;
-  /** Returns why the tickets of a handler are not valid now. Undefined if handlers need none. */
-  readonly refusalOf: ((handler: PeerInfo) => string | undefined) | undefined;
-  /** Calls `listener` when the known handlers may have changed. */
-  readonly subscribe: (listener: () => void) => () => void;
-  /** Returns a promise if this node's entry does not contain its latest changes yet. */
-  readonly pendingAnnouncement: () => Promise<void> | undefined;
-  /** Limits the aborted calls of this node that are reported in one turn of the event loop. */
-  readonly aborts: TurnBudget;
-  /** Counts a call without a result. */
-  readonly countFailure: (code: CallErrorCode) => void;
-  /** Restores an error that the function declares. */
-  readonly restore: (failure: CallFailure) => Promise<Error>;
-}
 
 /** Receives the result of a call. */
 export interface CallOutput {
@@ -103,6 +66,8 @@ export class PendingCall implements ResponseListener {
   #refusal = '';
   /** Resolves when this node's entry contains the changes that were made before the call, such as a new ticket. */
   #announced: Promise<void> | undefined;
+  /** The error message while the call waits for that entry, because all handlers have refused the previous one. */
+  #refused: string | undefined;
   #handler: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
@@ -308,10 +273,11 @@ export class PendingCall implements ResponseListener {
     const { runtime } = this.#options.route;
     const codes = [...this.#refusedBy.values()];
     if (codes.every((code) => code === FunctionCode.NotAllowed)) {
-      if (this.#announced === undefined)
-        this.#fail('ERR_CALL_REFUSED', `was refused: ${describeRefusal(codes.length, this.#refusal)}`);
-      else void this.#announced.then(() => this.#isOver || this.#tryAgain());
+      const announced = this.#announced;
       this.#announced = undefined;
+      this.#refused = `was refused: ${describeRefusal(codes.length, this.#refusal)}`;
+      if (announced === undefined) this.#fail('ERR_CALL_REFUSED', this.#refused);
+      else void announced.then(() => this.#isOver || this.#tryAgain());
       return;
     }
     this.#backoff ??= createBackoff(runtime, RETRY);
@@ -323,6 +289,7 @@ export class PendingCall implements ResponseListener {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
     this.#refusedBy = NONE;
+    this.#refused = undefined;
     this.#next();
   }
 
@@ -338,6 +305,7 @@ export class PendingCall implements ResponseListener {
 
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
+    if (this.#refused !== undefined) this.#fail('ERR_CALL_REFUSED', this.#refused);
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
     const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';
     this.#fail('ERR_CALL_TIMEOUT', `has not ended within ${Math.round(timeoutMs)} ms${reason}`);
@@ -379,22 +347,4 @@ export class PendingCall implements ResponseListener {
     this.#ignoreSignal?.();
     pending.delete(this);
   }
-}
-
-/** Describes handlers that all refuse this node. `reason` is that of one of them. */
-export function describeRefusal(count: number, reason: string): string {
-  return count === 1
-    ? `the only known handler does not accept this node: ${reason}`
-    : `none of the ${count} known handlers accepts this node: ${reason}`;
-}
-
-function describeHandlers(route: Pick<CallRoute, 'known' | 'hasUnwanted'>): string {
-  const known = route.known();
-  if (known === 0)
-    return route.hasUnwanted()
-      ? 'No known handler is accepted by requireIf and the ticket rules of this caller'
-      : 'No handler is known';
-  return known === 1
-    ? 'The only known handler had no capacity or could not be reached'
-    : `None of the ${known} known handlers had capacity and could be reached`;
 }

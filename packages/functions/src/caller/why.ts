@@ -1,7 +1,7 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import type { Why } from '@mosaik/streams';
 import type { HandlerRecord } from './handler-record.ts';
-import { describeRefusal } from './pending-call.ts';
+import { describeRefusal } from './route.ts';
 
 /** State of a caller that the explanation is based on. */
 interface CallerState {

@@ -149,5 +149,6 @@ it('a call is judged by a tag that was added just before it, also while announce
     client.discovery.addTags('other');
     await client.discovery.pendingAnnouncement;
     client.discovery.addTags('reader');
+    await expect(read(0, { timeoutMs: 50 })).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
     expect(await read(0)).toBe(1);
   }));

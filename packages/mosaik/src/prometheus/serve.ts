@@ -5,6 +5,7 @@ import {
   InvalidArgumentError,
   requireKnownOptions,
   shortId,
+  systemRuntime,
   toError,
 } from '@mosaik/primitives';
 import { ListenError } from '@mosaik/transport';
@@ -72,7 +73,7 @@ export async function servePrometheus(
       if (metrics === undefined) {
         const text = prometheusText(node.metrics.list(), labels) + prometheusText(processMetrics.read(), {});
         metrics = { status: 200, text };
-        setImmediate(() => {
+        systemRuntime.yieldTo(() => {
           metrics = undefined;
         });
       }

@@ -60,7 +60,7 @@ export interface Discovery extends AsyncDisposable {
   readonly signedMe: Uint8Array;
   /**
    * Resolves when {@link Discovery.me} and {@link Discovery.signedMe} contain all changes that were made so far, such as a new ticket. Undefined if they
-   * do already. It never resolves if the node closes before.
+   * do already. It also resolves when the node closes.
    */
   readonly pendingAnnouncement: Promise<void> | undefined;
   /** An immutable snapshot of the peers known now. Taking it costs O(1). */
@@ -140,8 +140,7 @@ export interface Discovery extends AsyncDisposable {
   /** Protects the connection to a peer until disposed. Discovery does not close it to reduce its number of connections. */
   pin(peer: PeerId): Disposable;
   /**
-   * Adds a signed entry that was received by other means. The same checks and limits apply as for entries from a neighbour. A new entry is
-   * passed on to the other nodes.
+   * Adds a signed entry that was received by other means. The same checks and limits apply as for entries from a neighbour.
    *
    * @param from the peer that sent the entry and whose quota it uses. Default: this node.
    * @throws {EntryRefusedError} with the reason, when the entry is refused.

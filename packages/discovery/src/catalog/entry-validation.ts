@@ -31,8 +31,13 @@ export function isChange(outcome: EntryOutcome): boolean {
 }
 
 /** Returns how many times an entry counts against the quota of the neighbour that sends it. */
-export function verificationsOf(bytes: Uint8Array): number {
-  return Math.ceil(bytes.length / BYTES_PER_TOKEN);
+export function verificationsOf({ length }: Pick<Uint8Array, 'length'>): number {
+  return Math.ceil(length / BYTES_PER_TOKEN);
+}
+
+/** Creates a quota of verifications for each neighbour. */
+export function quotaOf(runtime: Runtime, perSecond: number): TokenBuckets<PeerId> {
+  return new TokenBuckets(runtime, { perSecond, burst: perSecond * BURST_SECONDS });
 }
 
 interface ValidationOptions {
@@ -56,8 +61,6 @@ interface ValidationOptions {
   readonly onSelf: (signed: SignedEntry) => void;
 }
 
-type OnNew = (signed: SignedEntry) => void;
-
 /** The running check of one signature. */
 interface Verification {
   readonly bytes: Uint8Array;
@@ -74,24 +77,19 @@ export class EntryValidation {
 
   constructor(options: ValidationOptions) {
     this.#options = options;
-    const { verificationsPerSecond: perSecond } = options.settings;
-    this.#verifications = new TokenBuckets(options.runtime, { perSecond, burst: perSecond * BURST_SECONDS });
+    this.#verifications = quotaOf(options.runtime, options.settings.verificationsPerSecond);
   }
 
-  /**
-   * Validates an entry from a neighbour, or from this node's own user. The same limits apply to both.
-   *
-   * @param onNew Called with a valid entry just before it changes the catalog.
-   */
-  async take(bytes: Uint8Array, introducer: PeerId, onNew?: OnNew): Promise<EntryOutcome> {
-    const outcome = await this.#take(bytes, introducer, onNew);
+  /** Validates an entry from a neighbour, or from this node's own user. The same limits apply to both. */
+  async take(bytes: Uint8Array, introducer: PeerId): Promise<EntryOutcome> {
+    const outcome = await this.#take(bytes, introducer);
     if (!isChange(outcome) && outcome !== 'self') {
       this.#options.metrics.counter('mosaik.discovery.refused').add(1, { reason: outcome });
     }
     return outcome;
   }
 
-  async #take(bytes: Uint8Array, from: PeerId, onNew: OnNew | undefined): Promise<EntryOutcome> {
+  async #take(bytes: Uint8Array, from: PeerId): Promise<EntryOutcome> {
     const tokens = verificationsOf(bytes);
     // Decoding a large entry takes longer than checking its signature.
     if (!this.#verifications.has(from, tokens)) return 'throttled';
@@ -102,9 +100,9 @@ export class EntryValidation {
     if (!this.#hasRoom(read, result, from)) return 'full';
     if (!this.#verifications.take(from, tokens)) return 'throttled';
     if (!(await this.#verify(read))) return 'forged';
-    if (result === 'self' || result === 'depart') return this.#settle(read, from, onNew);
+    if (result === 'self' || result === 'depart') return this.#settle(read, from);
     if (!(await this.#isMember(read))) return 'notMember';
-    return this.#settle(this.#certified(read), from, onNew);
+    return this.#settle(this.#certified(read), from);
   }
 
   async #isMember({ entry }: UnverifiedEntry): Promise<boolean> {
@@ -118,16 +116,12 @@ export class EntryValidation {
   }
 
   /** Repeats the checks, because the catalog may have changed while the signature was verified. */
-  #settle(read: UnverifiedEntry, from: PeerId, onNew: OnNew | undefined): EntryOutcome {
+  #settle(read: UnverifiedEntry, from: PeerId): EntryOutcome {
     const result = this.#judge(read);
     if (!isAcceptable(result)) return result;
     if (!this.#hasRoom(read, result, from)) return 'full';
-    if (result === 'self') {
-      this.#options.onSelf(read);
-    } else {
-      onNew?.(read);
-      this.#options.onAccepted(read, result, from);
-    }
+    if (result === 'self') this.#options.onSelf(read);
+    else this.#options.onAccepted(read, result, from);
     return result;
   }
 

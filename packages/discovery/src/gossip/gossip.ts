@@ -1,11 +1,12 @@
-import { DecodeError, type PeerId, type Scope, TokenBuckets } from '@mosaik/primitives';
+import { DecodeError, type PeerId, type Scope, setNewest, TokenBuckets } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
-import { type EntryOutcome, isChange } from '../catalog/entry-validation.ts';
+import { bytesToHex } from '@noble/hashes/utils.js';
+import { type EntryOutcome, isChange, quotaOf, verificationsOf } from '../catalog/entry-validation.ts';
 import type { PeerRecord } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
 import { compareVersions, type SignedEntry } from '../entry/peer-entry.ts';
 import { Broadcast, type Sender } from './broadcast.ts';
-import { deltaOf, restore } from './deltas.ts';
+import { deltaOf, restore, restoredBytes } from './deltas.ts';
 import { type DeltaMessage, decodeGossip, encodeGossip, type GossipMessage } from './messages.ts';
 
 /**
@@ -14,7 +15,11 @@ import { type DeltaMessage, decodeGossip, encodeGossip, type GossipMessage } fro
  */
 const EQUAL_RUMOURS = { perSecond: 1, burst: 4 };
 
+/** Number of entries from other sources for which the announcement is still forwarded. */
+const EXPECTED_MAX = 1_024;
+
 interface GossipOptions {
+  readonly verificationsPerSecond: number;
   readonly scope: Scope;
   readonly transport: Transport;
   /** Called when this node has opened a link to a neighbour. Messages before that may have been lost. */
@@ -32,10 +37,14 @@ export class Gossip {
   readonly #options: GossipOptions;
   readonly #broadcast: Broadcast;
   readonly #rumours: TokenBuckets<string>;
+  /** Limits the entries that are restored or sent for each neighbour, because a small message causes each. */
+  readonly #work: TokenBuckets<PeerId>;
+  readonly #expected = new Map<string, true>();
 
   constructor(options: GossipOptions) {
     this.#options = options;
     this.#rumours = new TokenBuckets(options.scope.runtime, EQUAL_RUMOURS);
+    this.#work = quotaOf(options.scope.runtime, options.verificationsPerSecond);
     const onMessage = (content: Uint8Array, from: Sender) => this.#receive(content, from);
     this.#broadcast = new Broadcast({ ...options, onMessage });
   }
@@ -50,10 +59,15 @@ export class Gossip {
       this.#broadcast.publish(encodeGossip(message));
   }
 
-  /** Publishes an entry that is about to replace the peer's record. Of a large one, only the difference is sent. */
+  /** Publishes a new entry of this node, before it replaces the record. Of a large one, only the difference is sent. */
   announce({ entry: { peer, version }, bytes }: SignedEntry): void {
     const delta = deltaOf(this.#options.recordOf(peer)?.signed, bytes);
     this.publish(delta === undefined ? { kind: 'entry', bytes } : { kind: 'delta', peer, version, delta });
+  }
+
+  /** Records an entry that has arrived by other means. Its announcement is no longer new to this node, but may be to its neighbours. */
+  expect(bytes: Uint8Array): void {
+    setNewest(this.#expected, keyOf(bytes), true, EXPECTED_MAX);
   }
 
   #isNeeded({ kind, peer, version }: Rumour): boolean {
@@ -67,12 +81,13 @@ export class Gossip {
         this.#options.transport.metrics.counter('mosaik.discovery.refused').add(1, { reason: 'malformed' });
         return false;
       case 'entry':
-        return isChange(await this.#options.onEntry(message.bytes, from.peer));
+        return this.#receiveEntry(message.bytes, from);
       case 'delta':
         return this.#receiveDelta(message, from);
       case 'request': {
         const bytes = this.#options.recordOf(message.peer)?.signed;
-        if (bytes !== undefined) from.reply(encodeGossip({ kind: 'entry', bytes }));
+        if (bytes !== undefined && this.#work.take(from.peer, verificationsOf(bytes)))
+          from.reply(encodeGossip({ kind: 'entry', bytes }));
         return false;
       }
       case 'rumour':
@@ -82,11 +97,21 @@ export class Gossip {
     }
   }
 
+  async #receiveEntry(bytes: Uint8Array, from: Sender): Promise<boolean> {
+    const outcome = await this.#options.onEntry(bytes, from.peer);
+    const wasExpected = this.#expected.size > 0 && this.#expected.delete(keyOf(bytes));
+    return isChange(outcome) || (outcome === 'equal' && wasExpected);
+  }
+
   async #receiveDelta({ peer, version, delta }: DeltaMessage, from: Sender): Promise<boolean> {
     const held = this.#options.recordOf(peer);
-    if (held !== undefined && compareVersions(held.entry.version, version) >= 0) return false;
-    const bytes = restore(held?.signed, delta);
-    if (bytes !== undefined) return isChange(await this.#options.onEntry(bytes, from.peer));
+    if (held !== undefined) {
+      const order = compareVersions(held.entry.version, version);
+      if (order >= 0) return order === 0 && this.#expected.delete(keyOf(held.signed));
+      if (!this.#work.take(from.peer, verificationsOf({ length: restoredBytes(delta) }))) return false;
+      const bytes = restore(held.signed, delta);
+      if (bytes !== undefined) return this.#receiveEntry(bytes, from);
+    }
     from.reply(encodeGossip({ kind: 'request', peer }));
     return false;
   }
@@ -99,4 +124,9 @@ export class Gossip {
       return undefined;
     }
   }
+}
+
+/** Identifies a signed entry by the end of its signature. */
+function keyOf(signed: Uint8Array): string {
+  return bytesToHex(signed.subarray(-8));
 }

@@ -207,9 +207,8 @@ export class DiscoveryNode extends Closable implements Discovery {
   async feed(signed: Uint8Array, from: PeerId = this.#parts.transport.local.peerId): Promise<PeerInfo> {
     // The caller may overwrite its bytes while the signature is checked.
     const bytes = new Uint8Array(signed);
-    const { validation, gossip } = this.#parts;
-    // Gossip forwards only new entries, so the announcement that arrives later would end at this node.
-    const outcome = await validation.take(bytes, from, (entry) => gossip.announce(entry));
+    this.#parts.gossip.expect(bytes);
+    const outcome = await this.#parts.validation.take(bytes, from);
     if (outcome !== 'insert' && outcome !== 'update')
       throw new EntryRefusedError(outcome === 'depart' ? 'departed' : outcome);
     this.#parts.overlay.wake();

@@ -262,6 +262,7 @@ export class DiscoveryWiring {
     return new Gossip({
       scope: this.scope,
       transport: this.transport,
+      verificationsPerSecond: this.settings.verificationsPerSecond,
       onLink: (peer) => this.syncer.linked(peer),
       recordOf: (peer) => this.state.recordOf(peer),
       onEntry: (bytes, from) => this.validation.take(bytes, from),

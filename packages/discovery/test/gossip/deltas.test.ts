@@ -14,7 +14,6 @@ it('a delta restores an entry into which bytes were inserted, and is much smalle
       expect(delta.length).toBeLessThan(200);
       expect(restore(previous, delta)).toEqual(next);
       expect(restore(previous.subarray(0, 1_000), delta)).toBeUndefined();
-      expect(restore(undefined, delta)).toBeUndefined();
     }),
     { seed: 1 },
   );

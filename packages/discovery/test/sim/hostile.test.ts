@@ -1,8 +1,10 @@
 import { encodeCbor, idToBytes } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { EntryValidation, verificationsOf } from '../../src/catalog/entry-validation.ts';
 import { OwnEntry } from '../../src/entry/own-entry.ts';
 import { signEntry } from '../../src/entry/signed-entry.ts';
 import { createBroadcast, gossipProtocol } from '../../src/gossip/broadcast.ts';
+import { deltaOf } from '../../src/gossip/deltas.ts';
 import { encodeGossip } from '../../src/gossip/messages.ts';
 import type { DiscoveryEvent } from '../../src/index.ts';
 import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
@@ -138,4 +140,33 @@ describe('a member that invents peers', () => {
       await world.until(() => honest.every(isKnown), { withinMs: 5_000 });
     });
   }, 60_000);
+});
+
+describe('a member that sends small messages about a large entry', () => {
+  it.each(['request', 'delta'] as const)('causes no more work with a %s than with entries', (kind) =>
+    inWorld({ seed: 25 }, async (world) => {
+      const nodes = await startCluster(world, 2, { verificationsPerSecond: 20 });
+      const [victim, liar] = nodes as [Node, Node];
+      liar.discovery.addTags(...Array.from({ length: 400 }, (_, index) => `tag ${index}`));
+      await world.sleep(10_000);
+      const link = await liar.transport.open(victim.discovery.me.peer, gossipProtocol);
+      const { signedMe, me } = liar.discovery;
+      const version = { ...me.version, update: me.version.update + 1 };
+      const delta = deltaOf(signedMe, signedMe) ?? expect.unreachable();
+      using restored = vi.spyOn(EntryValidation.prototype, 'take');
+      let replies = 0;
+      void (async () => {
+        while ((await link.receive().catch(() => undefined)) !== undefined) replies++;
+      })();
+      for (let count = 0; count < 500; count++) {
+        const content = encodeGossip({ kind, peer: me.peer, version, delta });
+        await link.send(createBroadcast(world.runtime.randomBytes(8), content));
+        await world.sleep(2);
+      }
+      const entries = kind === 'request' ? replies : restored.mock.calls.length;
+      expect(entries).toBeGreaterThan(10);
+      // The quota of 50 s and that of one second.
+      expect(entries * verificationsOf(signedMe)).toBeLessThan(52 * 20);
+    }).then(() => {}),
+  );
 });

@@ -32,7 +32,7 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
   }
 
   send(datum: In, options?: WaitOptions): Promise<void> {
-    if (this.isClosing) return Promise.reject(new ProducerClosedError(this.name, datum));
+    if (this.isClosing) return this.#node.sendQueue.reject(new ProducerClosedError(this.name, datum));
     return this.#node.sendQueue.send(datum, options);
   }
 
@@ -41,13 +41,10 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
       throw new InvalidArgumentError('datums', 'must be an array', `a value of type ${typeof datums}`);
     requireWaitOptions(options);
     if (datums.length === 0) return;
-    if (this.isClosing)
-      throw new SendManyError(
-        datums,
-        { sent: 0, accepted: 0 },
-        new ProducerClosedError(this.name, datums[0]),
-      );
-    await this.#node.sendQueue.sendMany(datums, options);
+    const { sendQueue } = this.#node;
+    if (!this.isClosing) return await sendQueue.sendMany(datums, options);
+    const cause = new ProducerClosedError(this.name, datums[0]);
+    await sendQueue.reject(new SendManyError(datums, { sent: 0, accepted: 0 }, cause));
   }
 
   trySend(datum: In): void {

@@ -269,6 +269,7 @@ export class ProducerNode<In> {
       isOver,
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
+      spend: (datums) => this.#sends.spendDatums(datums, 0),
       nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.

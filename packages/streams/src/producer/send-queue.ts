@@ -25,7 +25,7 @@ const WAITING_MAX = 16_384;
 /** Number of datums after which `sendMany` lets the other producers of the node take their share of the turn. */
 const SLICE_DATUMS = 128;
 
-/** Number of datums that can be accepted in the time that the error for a waiting call takes. */
+/** Number of datums that can be accepted in the time that the error for a call takes. */
 const REJECTION_DATUMS = 16;
 
 /** Receives the data that the queue lets through. */
@@ -50,6 +50,8 @@ export interface SendTarget<In> {
   readonly taken: (datum: In, bytes: number) => Promise<void> | undefined;
   /** Adds up to `count` further datums of a batch to the current block, if none of them needs individual work. */
   readonly fill: (batch: Batch<In>, count: number) => void;
+  /** Counts other work like this number of datums. Returns a promise if the turn of the event loop is used up. */
+  readonly spend: (datums: number) => Promise<void> | undefined;
   readonly setWanted: (isWanted: boolean) => void;
 }
 
@@ -84,8 +86,14 @@ export class SendQueue<In> {
       }
       return this.#persisted(this.#take(datum), options);
     } catch (error) {
-      return Promise.reject(error as Error);
+      return this.reject(error as Error);
     }
+  }
+
+  /** Rejects a call, if necessary in a later turn. A loop that ignores errors would otherwise never let other events run. */
+  reject(error: Error): Promise<never> {
+    const pause = this.#target.spend(REJECTION_DATUMS);
+    return pause === undefined ? Promise.reject(error) : pause.then(() => Promise.reject(error));
   }
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
@@ -93,6 +101,9 @@ export class SendQueue<In> {
     await this.#takeAll(batch).catch((thrown) => {
       batch.failure ??= toError(thrown);
     });
+    // `close` rejects the waiting calls in slices itself.
+    if (batch.failure !== undefined && this.#closing === undefined)
+      await this.#target.spend(REJECTION_DATUMS);
     await batch.end();
     // The last datum may have used up the turn.
     const nextTurn = this.#target.nextTurn();
@@ -205,8 +216,8 @@ export class SendQueue<In> {
 
   #wait(encoded: Uint8Array, datum: In, { signal }: WaitOptions = {}): Promise<void> {
     const { isOver, obstacle, setWanted, put } = this.#target;
-    if (isOver()) return Promise.reject(obstacle(datum) as Error);
-    if (this.#waiting.size >= WAITING_MAX) return Promise.reject(tooManyWaiting(datum));
+    if (isOver()) throw obstacle(datum);
+    if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(datum);
     const trace = activeTrace();
     const accepted = waitFor<AdmittedDatum>('sending to a stream', signal, (resolve, reject) => {
       const wake = (): void => {

@@ -84,3 +84,23 @@ it('an invalid datum of a share does not acknowledge the batch that is being pro
     first.host.crash();
     expect([await other.receive(), await other.receive()]).toEqual([100, 101]);
   }));
+
+describe.each(['send', 'sendMany'] as const)(
+  'a loop that ignores the errors of %s lets other events run',
+  (method) => {
+    it.each(['invalid data', 'a closed producer'])('with %s', (cause) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { sender } = await startNodes(world, 'sender');
+        const work = workPerTurn(sender.host.runtime, 0.03);
+        const producer = sender.streams.producer(checkedBy(() => cause !== 'invalid data'));
+        await sender.streams.consumer(Unchecked).when().subscribed();
+        if (cause === 'a closed producer') await producer.close();
+        for (const datum of range(0, 2_000)) {
+          const sent = method === 'send' ? producer.send(datum) : producer.sendMany([datum]);
+          await sent.then(() => expect.unreachable(), work.count);
+        }
+        expect(work.max).toBeLessThan(600);
+      }).then(() => {}),
+    );
+  },
+);

@@ -11,9 +11,6 @@ import type { WorkerLease } from './lease.ts';
 const ERROR_LENGTH_MAX = 4_096;
 /** Delay before an outcome that could not be recorded is sent again. */
 const REPEAT_MS = 500;
-/** Delay before a job whose data a worker cannot read is offered again. It doubles each time, up to the maximum. */
-const REFUSED_MS = 1_000;
-const REFUSED_MAX_MS = 60_000;
 
 /** How an attempt ended, as the metrics show it. */
 export type AttemptLabel = 'completed' | 'failed' | 'retrying' | 'stopped';
@@ -31,8 +28,8 @@ export interface AttemptOptions<Data, Result> {
   readonly backoff: (failures: number, error: Error) => number;
   /** Is called when the handler has ended. */
   readonly onEnded: (outcome: AttemptLabel, seconds: number) => void;
-  /** Is called when the worker cannot read the data of a job. */
-  readonly onRefused: (id: string, error: Error) => void;
+  /** Is called when the worker cannot read the data of a job. Returns the delay before the job is offered again, in ms. */
+  readonly onRefused: (job: Job, error: Error) => number;
   /** Is called when the progress of a job cannot be sent, because it is too large. */
   readonly onProgressRefused: (id: string, error: Error) => void;
   /** Maximum duration of the handler in ms. */
@@ -151,8 +148,7 @@ export class Attempt<Data, Result> {
 
   /** Gives the job back, because other workers may be able to read it, for example during an upgrade. */
   #refusal(error: Error): JobOperation {
-    this.#options.onRefused(this.#job.id, error);
-    const retryMs = Math.min(REFUSED_MAX_MS, REFUSED_MS * 2 ** (this.#job.starts - 1));
+    const retryMs = this.#options.onRefused(this.#job, error);
     return this.#failed(`a worker cannot read the data: ${error.message}`, retryMs, 0);
   }
 

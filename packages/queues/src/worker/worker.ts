@@ -19,6 +19,7 @@ import { Assignments } from './assignments.ts';
 import { Attempt, type AttemptLabel, type AttemptOptions } from './attempt.ts';
 import type { JobHandler } from './handler.ts';
 import { WorkerLease } from './lease.ts';
+import { UnreadableJobs } from './unreadable-jobs.ts';
 
 /** A worker of this node. Dispose it to stop it. */
 export interface QueueWorker extends AsyncDisposable {
@@ -104,13 +105,14 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   /** The jobs that wait for their start. Some may have started or ended since. */
   readonly #received: Job[] = [];
   #isStarting = false;
-  #hasRefused = false;
+  readonly #unreadable: UnreadableJobs;
   #hasRefusedProgress = false;
 
   constructor(options: WorkerOptions<Data, Result>) {
     super();
     const { writer } = options;
     this.#options = options;
+    this.#unreadable = new UnreadableJobs(writer);
     this.#lease = this.#newLease();
     // One listener for all attempts: the more listeners a signal has, the longer it takes to add one.
     this.closed.addEventListener('abort', () => {
@@ -196,7 +198,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       const options: AttemptOptions<Data, Result> = {
         ...this.#options,
         lease,
-        onRefused: (id, error) => this.#reportRefused(id, error),
+        onRefused: (job, error) => this.#unreadable.giveBack(job, error),
         onProgressRefused: (id, error) => this.#reportProgressRefused(id, error),
         onEnded: (outcome, seconds) => this.#durationsOf(outcome).record(seconds),
       };
@@ -235,16 +237,6 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const known = this.#durations.get(outcome) ?? durations.with({ queue: name, outcome });
     this.#durations.set(outcome, known);
     return known;
-  }
-
-  #reportRefused(id: string, { message }: Error): void {
-    const write = this.#hasRefused ? log.error : log.alert;
-    this.#hasRefused = true;
-    write(
-      'a worker cannot read the data of job "%s" and gives it back: %s. Update the schema of this program, or delete the job',
-      id,
-      message,
-    );
   }
 
   #reportProgressRefused(id: string, { message }: Error): void {

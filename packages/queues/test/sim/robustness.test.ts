@@ -212,6 +212,35 @@ describe('a job', () => {
       await job.result();
     }));
 
+  it.each([undefined, 'one key'])('reaches the only worker that can read it without a delay (%s)', (key) =>
+    onNode(async ({ queues }, world) => {
+      collectAlerts();
+      const before = await queues.open(queue('tasks', { schema: z.string() }));
+      const after = await queues.open(queue('tasks', { schema: z.number() }));
+      for (let count = 0; count < 5; count++) before.work(() => {}, { concurrency: 10 });
+      after.work(() => {}, { concurrency: 10 });
+      await world.until(() => after.workers.length === 6);
+      const startedMs = world.now;
+      for (let data = 0; data < 30; data++) await (await after.add(data, { key })).result();
+      expect(world.now - startedMs).toBeLessThan(1_000);
+    }),
+  );
+
+  it('that no worker can read is offered less and less often, also among a thousand of its kind', () =>
+    onNode(async ({ queues }, world) => {
+      collectAlerts();
+      const before = await queues.open(queue('tasks', { schema: z.string() }));
+      const after = await queues.open(queue('tasks', { schema: z.number() }));
+      for (let count = 0; count < 2; count++) before.work(() => {}, { concurrency: 10 });
+      const { id } = await after.add(0);
+      await world.sleep(60_000);
+      expect(after.get(id)).toMatchObject({ state: 'delayed', attempt: 6 * 16, failures: 0 });
+      const jobs = await after.addAll(Array.from({ length: 1_000 }, (_, data) => ({ data })));
+      await world.sleep(60_000);
+      const attempts = jobs.reduce((sum, job) => sum + (after.get(job.id)?.attempt ?? 0), 0);
+      expect(attempts / jobs.length).toBeLessThan(20);
+    }));
+
   it('is not given to the idle workers of a node that has lost another job', () =>
     inWorld({ seed: 4 }, async (world) => {
       const nodes: Node[] = [];

@@ -1,0 +1,44 @@
+import type { Job, JobStore, Writer } from '@mosaik/collections/extension';
+import { createLog, TokenBuckets } from '@mosaik/primitives';
+
+/** Limits of the delay before a job is offered again, in ms. The delay doubles each time. */
+const DELAY_MIN_MS = 1_000;
+const DELAY_MAX_MS = 60_000;
+/** Number of workers that a job visits without a delay. Free workers get jobs in turn, so it reaches a different one each time. */
+const VISITS = 16;
+/** Jobs that a worker passes on without a delay. Thousands that no worker can read would otherwise keep the group busy. */
+const PASSED_ON = { perSecond: 100, burst: 200 };
+
+const log = createLog('queues');
+
+/** Handles the jobs whose data one worker cannot read. Other workers may have a newer schema, for example during an upgrade. */
+export class UnreadableJobs {
+  readonly #writer: Writer;
+  readonly #passedOn: TokenBuckets<'jobs'>;
+  #hasReported = false;
+
+  constructor(writer: Writer) {
+    this.#writer = writer;
+    this.#passedOn = new TokenBuckets(writer.runtime, PASSED_ON);
+  }
+
+  /** Reports a job that the worker gives back. Returns the delay before it is offered again, in ms. */
+  giveBack(job: Job, { message }: Error): number {
+    const write = this.#hasReported ? log.error : log.alert;
+    this.#hasReported = true;
+    write(
+      'a worker cannot read the data of job "%s" and gives it back: %s. Update the schema of this program, or delete the job',
+      job.id,
+      message,
+    );
+    if (job.starts % VISITS !== 0 && this.#isAnotherFree(job) && this.#passedOn.take('jobs')) return 0;
+    // The starts also count the visits without a delay, so the age of the job limits the doubling.
+    const ageMs = Math.max(0, Math.round(job.sinceMs - job.addedAtMs));
+    return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (job.starts - 1), DELAY_MIN_MS + ageMs);
+  }
+
+  #isAnotherFree({ worker }: Job): boolean {
+    const workers = Iterator.from((this.#writer.store as JobStore).table.workers());
+    return workers.some(({ id, active, capacity, isLost }) => id !== worker && active < capacity && !isLost);
+  }
+}

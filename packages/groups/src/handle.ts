@@ -85,6 +85,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     this.durability = options.durability;
     this.#span = { kind: 'INTERNAL', attributes: { 'mosaik.group': shortId(member.id) } };
     this.#commands = new Commands({
+      runtime: member.runtime,
       session: member.session,
       codec: member.machine.codecs.command,
       maxPending: member.settings.maxPendingCommands,

@@ -1,5 +1,5 @@
 import { GroupClosedError } from '@mosaik/groups/definitions';
-import { ClosedError, type Condition, type Runtime, sleep } from '@mosaik/primitives';
+import { ClosedError, type Condition, type Runtime, rejectPaced, sleep } from '@mosaik/primitives';
 
 /*
  * Calls of a closed collection end a little later. Otherwise, a loop that ignores errors would run in microtasks alone: no timer of the process
@@ -21,6 +21,19 @@ export async function rejectLater<Result>(runtime: Runtime, run: () => Promise<R
     if (thrown instanceof ClosedError || thrown instanceof GroupClosedError) await endLater(runtime);
     throw thrown;
   }
+}
+
+/** Returns the writes of a handle, whose errors let other events run. */
+export function withPacedErrors<Writes extends object>(runtime: Runtime, writes: Writes): Writes {
+  const reject = (thrown: unknown): Promise<never> => rejectPaced(runtime, thrown);
+  for (const [name, { value: write }] of Object.entries(Object.getOwnPropertyDescriptors(writes))) {
+    if (typeof write !== 'function') continue;
+    Reflect.set(writes, name, (...values: unknown[]): unknown => {
+      const result: unknown = write(...values);
+      return result instanceof Promise ? result.catch(reject) : result;
+    });
+  }
+  return writes;
 }
 
 /** Returns the condition, whose `wait` rejects later if the collection or its node is closed. */

@@ -16,7 +16,7 @@ import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './changes/change-subscription.ts';
-import { conditionEndingLater, endLater, rejectLater } from './end-later.ts';
+import { conditionEndingLater, endLater, rejectLater, withPacedErrors } from './end-later.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
 import type { TransactionGuard } from './transaction-guard.ts';
@@ -48,7 +48,7 @@ export function createHandle<Reads extends object, Writes extends object, Change
   options: CollectionHandleOptions,
 ): Collection<Reads, Change> & Reads & Writes {
   const source = new LiveSource(options, kind);
-  const writes = options.isWriter ? kind.writes(source) : {};
+  const writes = options.isWriter ? withPacedErrors(source.runtime, kind.writes(source)) : {};
   if (options.isWriter) kind.start?.(source);
   const reads = kind.reads(new OpenSource(options, kind));
   return compose(common({ name, kind, source, options }), reads, writes as Writes);

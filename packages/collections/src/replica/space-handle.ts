@@ -1,6 +1,6 @@
 import { requireWaitOptions } from '@mosaik/primitives';
 import type { SpaceMembers, SpaceParts } from '../space.ts';
-import { rejectLater } from './end-later.ts';
+import { rejectLater, withPacedErrors } from './end-later.ts';
 import { type CollectionHandleOptions, createHandle } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
 import { Transactions } from './transaction.ts';
@@ -16,6 +16,7 @@ export function createSpace(given: SpaceParts, options: Omit<CollectionHandleOpt
       return await rejectLater(replica.runtime, () => transactions.run(change as never, waiting));
     },
   };
+  withPacedErrors(replica.runtime, writes);
   const members: Omit<SpaceMembers<SpaceParts>, 'transact'> = {
     id: replica.group.id,
     durability: replica.group.durability,

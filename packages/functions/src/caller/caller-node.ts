@@ -7,6 +7,7 @@ import {
   idToBytes,
   interruptible,
   type PeerId,
+  rejectPaced,
   requireKnownOptions,
   requirePositive,
   type Scope,
@@ -168,9 +169,13 @@ export class CallerNode {
       const isStream = isStreamed(this.definition, 'request');
       const defaultMs = isStream ? Number.POSITIVE_INFINITY : TIMEOUT_MS;
       const call = { options, output, trace, defaultMs };
-      const payload = this.#prepare(request);
-      if (payload instanceof Promise) payload.then((ready) => this.#begin(ready, call)).catch(reject);
-      else this.#begin(payload, call);
+      try {
+        const payload = this.#prepare(request);
+        if (payload instanceof Promise) payload.then((ready) => this.#begin(ready, call)).catch(reject);
+        else this.#begin(payload, call);
+      } catch (thrown) {
+        resolve(rejectPaced(this.#options.scope.runtime, thrown));
+      }
     });
   }
 

@@ -3,6 +3,8 @@ import {
   copyingCodec,
   InFlightSet,
   onAbort,
+  type Runtime,
+  rejectPaced,
   requireWaitOptions,
   toError,
   type WaitOptions,
@@ -19,6 +21,7 @@ import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
 
 interface CommandsOptions {
+  readonly runtime: Runtime;
   readonly session: CommandSession;
   readonly codec: Codec<unknown>;
   readonly maxPending: number;
@@ -40,6 +43,18 @@ export class Commands {
 
   /** Runs several commands. Either all are accepted or none. */
   async run(commands: readonly unknown[], options: WaitOptions = {}): Promise<readonly Settled[]> {
+    let encoded: Uint8Array[];
+    try {
+      encoded = this.#encodeAll(commands, options);
+    } catch (thrown) {
+      return await rejectPaced(this.#options.runtime, thrown);
+    }
+    if (commands.length === 0) return [];
+    return await this.#start(new ManyCall(commands, encoded), options.signal);
+  }
+
+  /** Throws unless all commands can be sent. */
+  #encodeAll(commands: readonly unknown[], options: WaitOptions): Uint8Array[] {
     requireWaitOptions(options);
     const { signal } = options;
     if (signal?.aborted === true)
@@ -48,8 +63,7 @@ export class Commands {
     this.#requireRoom(commands);
     const encoded: Uint8Array[] = [];
     for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
-    if (commands.length === 0) return [];
-    return await this.#start(new ManyCall(commands, encoded), signal);
+    return encoded;
   }
 
   /** Same as {@link Commands.run} for a single command. Most calls use it, so it takes only one promise and one object. */
@@ -62,7 +76,7 @@ export class Commands {
       this.#requireRoom(commands);
       one = new SingleCall(command, this.#encode(commands, 0));
     } catch (thrown) {
-      return Promise.reject(thrown);
+      return rejectPaced(this.#options.runtime, thrown);
     }
     this.#options.session.submit(one);
     return one.settled;

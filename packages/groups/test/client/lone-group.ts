@@ -78,6 +78,7 @@ export class LoneGroup {
       probeAfterMs: 1_000,
     });
     this.commands = new Commands({
+      runtime: systemRuntime,
       session: this.session,
       codec: Summing.codecs.command,
       maxPending,

@@ -1,4 +1,5 @@
 export { onAbort } from './on-abort.ts';
+export { rejectPaced } from './reject-paced.ts';
 export type { Runtime, Timer, TimerOptions, YieldOptions } from './runtime.ts';
 export { systemRuntime } from './system.ts';
 export { TimeSlices } from './time-slices.ts';

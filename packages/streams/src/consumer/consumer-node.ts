@@ -4,6 +4,7 @@ import {
   createLog,
   createWatch,
   type PeerId,
+  rejectPaced,
   requireSynchronous,
   requireWaitOptions,
   type Scope,
@@ -148,7 +149,11 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     requireWaitOptions(options);
     throwIfAborted(options.signal, 'waiting for a datum');
     const { done, value } = await this.next(options);
-    if (done === true) throw new ClosedError(`the consumer of ${this.name} is closed`);
+    if (done === true)
+      return rejectPaced(
+        this.#options.scope.runtime,
+        new ClosedError(`the consumer of ${this.name} is closed`),
+      );
     return value;
   }
 

@@ -27,6 +27,8 @@ export interface Values<Value> {
   decode(bytes: Uint8Array): Value;
   /** Decodes a copy of an entry's value. Throws like `decode`. */
   read(entry: EncodedEntry): Value;
+  /** Returns values that keep the current version of the stored data, for bytes that are decoded later. Only with a migration. */
+  fixed?(): Values<Value>;
 }
 
 /** Checks the keys of a collection. */

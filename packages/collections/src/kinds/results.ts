@@ -110,11 +110,12 @@ export function entryWritten<Value>(
   const before = results[0] === undefined ? found : results[0].before;
   // An object with a getter takes as long to create as the rest of a write in a transaction.
   if (before === undefined) return { version, done, before };
+  const stored = values.fixed?.() ?? values;
   return printable({
     version,
     done,
     get before() {
-      return values.decode(before);
+      return stored.decode(before);
     },
   });
 }

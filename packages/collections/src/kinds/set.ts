@@ -165,8 +165,18 @@ function setKind<Value>(
 /** The set as a definition of this version stores it. While the nodes have different versions, the first read after a change converts all values. */
 function converted(source: Source, convert: Convert, version: number): Pick<Source, 'store'> {
   let known:
-    | { readonly original: EntryStore; readonly at: number | undefined; readonly store: EntryStore }
+    | { readonly original: EntryStore; readonly at: number | undefined; readonly store: EntryStore | Error }
     | undefined;
+  const convertAll = (original: EntryStore, dataVersion: number): EntryStore | Error => {
+    try {
+      let store = original;
+      for (let from = dataVersion; from < version; from++)
+        store = runAtOnce(convertedStore({ kind: 'set', store }, convert, from)).store;
+      return store;
+    } catch (thrown) {
+      return toError(thrown);
+    }
+  };
   return {
     get store() {
       const { store: original, dataVersion } = source;
@@ -175,12 +185,10 @@ function converted(source: Source, convert: Convert, version: number): Pick<Sour
         return original;
       }
       const at = source.lastWrite?.at;
-      if (known?.original === original && known.at === at) return known.store;
-      let store = original;
-      for (let from = dataVersion; from < version; from++)
-        store = runAtOnce(convertedStore({ kind: 'set', store }, convert, from)).store;
-      known = { original, at, store };
-      return store;
+      if (known?.original !== original || known.at !== at)
+        known = { original, at, store: convertAll(original, dataVersion) };
+      if (known.store instanceof Error) throw known.store;
+      return known.store;
     },
   };
 }

@@ -114,12 +114,21 @@ export class Upgrades {
     if (this.#isReviewDue) this.review();
   }
 
-  /** A failure on another member counts as well, because its cause may have entered the state after the trial of this one. */
+  /** Whether a trial runs, or only waits for its time. The group must not rest then, because no further command may follow. */
+  get isBusy(): boolean {
+    return this.#options.applier.version !== this.#newest && (this.#isTrying || this.#needsRetry);
+  }
+
   get #needsTrial(): boolean {
-    const { replica, runtime, peers, isCaughtUp } = this.#options;
-    if (!this.#hasTried) return isCaughtUp();
-    if (this.#failure === undefined && !peers.all().some(({ status }) => status.cannotMigrate)) return false;
-    return replica.applied > this.#retry.afterIndex && runtime.now() >= this.#retry.atMs;
+    const { runtime, isCaughtUp } = this.#options;
+    return this.#hasTried ? this.#needsRetry && runtime.now() >= this.#retry.atMs : isCaughtUp();
+  }
+
+  /** A failure on another member counts as well, because its cause may have entered the state after the trial of this one. */
+  get #needsRetry(): boolean {
+    const { replica, peers } = this.#options;
+    if (!this.#hasTried || replica.applied <= this.#retry.afterIndex) return false;
+    return this.#failure !== undefined || peers.all().some(({ status }) => status.cannotMigrate);
   }
 
   #hold(isHolding: boolean): void {

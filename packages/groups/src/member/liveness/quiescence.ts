@@ -87,8 +87,8 @@ export class Quiescence {
     return state === 'running' && !this.#parts.replacement.isRunning ? works : undefined;
   }
 
-  #isBusy({ fetcher }: Components): boolean {
-    return fetcher.isActive || this.#parts.isBusy();
+  #isBusy({ fetcher, upgrades }: Components): boolean {
+    return fetcher.isActive || upgrades.isBusy || this.#parts.isBusy();
   }
 
   /** Checks whether the group can rest. Must be called regularly, while no output is pending. Returns true if its ticks have stopped. */

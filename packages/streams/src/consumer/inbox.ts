@@ -9,11 +9,16 @@ import type { Gap } from './consumer.ts';
 interface Received {
   readonly block: Block;
   readonly epoch: Epoch;
-  readonly onProcessed?: OnProcessed | undefined;
+  readonly report?: BlockReport | undefined;
 }
 
-/** Reports to the producer of a share that a number of datums were processed. */
-export type OnProcessed = (count: number) => void;
+/** Collects the report about a block for the producer of a share. */
+export interface BlockReport {
+  /** Records that a number of further datums were processed. */
+  processed(count: number): void;
+  /** Records that a datum cannot be read. `place` counts from the first datum that is not processed. */
+  invalid(place: number): void;
+}
 
 /** Gaps between two subscriptions. They are queued together or not at all. */
 interface Missed {
@@ -77,9 +82,9 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   #sequence: Sequence | undefined;
   #producer: PeerId | undefined;
   #epoch: Epoch | undefined;
-  #onProcessed: OnProcessed | undefined;
+  #report: BlockReport | undefined;
   /** Number of datums of shares that were taken since the last acknowledgement. */
-  readonly #taken = new Map<OnProcessed, number>();
+  readonly #taken = new Map<BlockReport, number>();
 
   take(): BlockCursor | Gap | undefined {
     if (this.isClosed) return undefined;
@@ -95,16 +100,20 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     }
     this.#cursor.advance();
     this.#sequence = this.#cursor.sequence;
-    if (this.#onProcessed !== undefined)
-      this.#taken.set(this.#onProcessed, (this.#taken.get(this.#onProcessed) ?? 0) + 1);
+    if (this.#report !== undefined) this.#taken.set(this.#report, (this.#taken.get(this.#report) ?? 0) + 1);
     return this.#cursor;
   }
 
   /** Reports that the data taken so far was processed. */
   acknowledge(): void {
     if (this.#taken.size === 0) return;
-    for (const [onProcessed, count] of this.#taken) onProcessed(count);
+    for (const [report, count] of this.#taken) report.processed(count);
     this.#taken.clear();
+  }
+
+  /** Records that the last datum cannot be read, so that another consumer of its share receives it. */
+  rejected(): void {
+    this.#report?.invalid((this.#taken.get(this.#report) as number) - 1);
   }
 
   /**
@@ -112,10 +121,10 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
    * producer of a share sends none before the report.
    */
   skipped(): void {
-    const onProcessed = this.#onProcessed;
-    if (onProcessed === undefined || this.#taken.get(onProcessed) !== 1) return;
-    this.#taken.delete(onProcessed);
-    onProcessed(1);
+    const report = this.#report;
+    if (report === undefined || this.#taken.get(report) !== 1) return;
+    this.#taken.delete(report);
+    report.processed(1);
   }
 
   get place(): DatumOrigin {
@@ -133,7 +142,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     this.#gaps = 'gaps' in item ? item.gaps : [];
     this.#gapsTaken = 0;
     this.#cursor = 'block' in item ? new BlockCursor(item.block) : undefined;
-    this.#onProcessed = 'block' in item ? item.onProcessed : undefined;
+    this.#report = 'block' in item ? item.report : undefined;
     if ('block' in item) this.#epoch = item.epoch;
   }
 }

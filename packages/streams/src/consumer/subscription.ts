@@ -30,7 +30,7 @@ import {
   kindOf,
   type SubscriptionStart,
 } from '../wire/messages.ts';
-import type { OnProcessed, ProducerInbox } from './inbox.ts';
+import type { BlockReport, ProducerInbox } from './inbox.ts';
 import type { Introductions } from './introductions.ts';
 import type { Position } from './position.ts';
 import { isUnknownThere, Refusals } from './refusals.ts';
@@ -73,7 +73,7 @@ export class Subscription {
   #datums = 0;
   #bytes = 0;
   /** Number of datums of the last block, and of those that were processed, if the data is shared. */
-  #shared = { count: 0, processed: 0 };
+  #shared = sharedBlock(0);
   #link: Link<Uint8Array> | undefined;
   /** Ends the delay before the next attempt. */
   #endPause: (() => void) | undefined;
@@ -179,7 +179,7 @@ export class Subscription {
   }
 
   async #attempt(signal: AbortSignal): Promise<void> {
-    this.#shared = { count: 0, processed: 0 };
+    this.#shared = sharedBlock(0);
     try {
       await this.#begin(signal);
       await this.#follow(signal);
@@ -244,7 +244,7 @@ export class Subscription {
     if (kind === Kind.Block) return this.#takeBlock(scanBlock(message), signal);
     if (kind === Kind.Lost && share !== undefined)
       return source.put({ gaps: [position.lostByShare(decodeLost(message))] }, { signal });
-    if (kind === Kind.Check && share !== undefined) this.#report(0);
+    if (kind === Kind.Check && share !== undefined) this.#report(sharedBlock(0));
     // Unknown messages of newer producers are ignored.
     if (kind === Kind.Finished) {
       const finished = decodeFinished(message);
@@ -257,35 +257,38 @@ export class Subscription {
   #takeBlock(block: Block, signal: AbortSignal): Promise<void> | undefined {
     const { position, source, share } = this.#options;
     if (share === undefined) position.check(block);
-    else this.#shared = { count: block.count, processed: 0 };
-    const onProcessed = share === undefined ? undefined : this.#processorOf(this.#shared);
+    else this.#shared = sharedBlock(block.count);
+    const report = share === undefined ? undefined : this.#reportOf(this.#shared);
     // The position advances only when the block is in the inbox, because a wait for room may be aborted.
     const waiting =
       block.count === 0
         ? undefined
-        : source.put({ block, epoch: position.epoch as Epoch, onProcessed }, { signal });
+        : source.put({ block, epoch: position.epoch as Epoch, report }, { signal });
     if (waiting !== undefined) return waiting.then(() => this.#taken(block));
     this.#taken(block);
     return undefined;
   }
 
-  /** Returns a function that reports the block to its producer when all of its data was processed. */
-  #processorOf(block: { readonly count: number; processed: number }): OnProcessed {
-    return (count) => {
-      block.processed += count;
-      if (block === this.#shared && block.processed === block.count) this.#sendProcessed();
+  /** Reports the block to its producer when all of its data was processed. */
+  #reportOf(block: SharedBlock): BlockReport {
+    return {
+      processed: (count) => {
+        block.processed += count;
+        if (block === this.#shared && block.processed === block.count) this.#sendProcessed();
+      },
+      invalid: (place) => block.invalid.push(block.processed + place),
     };
   }
 
   #sendProcessed(): void {
-    const { processed } = this.#shared;
-    this.#shared = { count: 0, processed: 0 };
-    if (processed > 0) this.#report(processed);
+    const block = this.#shared;
+    this.#shared = sharedBlock(0);
+    if (block.processed > 0) this.#report(block);
   }
 
-  #report(processed: number): void {
+  #report({ processed: count, invalid }: SharedBlock): void {
     // If the link has ended, the producer gives the data to another consumer.
-    this.#link?.sendEncoded(encodeProcessed(processed)).catch(() => {});
+    this.#link?.sendEncoded(encodeProcessed({ count, invalid })).catch(() => {});
   }
 
   #taken({ next, count, dataBytes }: Block): void {
@@ -318,4 +321,15 @@ export class Subscription {
     this.#state = state;
     this.#options.onChange(this);
   }
+}
+
+/** The progress of a consumer of a share with a block. */
+interface SharedBlock {
+  readonly count: number;
+  processed: number;
+  readonly invalid: number[];
+}
+
+function sharedBlock(count: number): SharedBlock {
+  return { count, processed: 0, invalid: [] };
 }

@@ -39,7 +39,9 @@ interface ReadableQueue<Place, Gap, Mark> {
   readonly gapHere: Gap;
   /** Called before the next datum is read: the data taken so far was processed. */
   acknowledge?(): void;
-  /** Called when the datum that was taken last is invalid, and no read returns a gap for it. */
+  /** Called when the datum that was taken last is invalid. */
+  rejected?(): void;
+  /** Called after `rejected` if no read returns a gap for the datum. */
   skipped?(): void;
   /** Set by the reader. Called when something may have arrived or the queue is closed. */
   onArrival: () => void;
@@ -255,6 +257,7 @@ export abstract class Reader<
       return datum;
     } catch (thrown) {
       this.counts.invalid++;
+      this.#options.queue.rejected?.();
       this.#options.metrics?.invalid();
       this.invalid.emit({ type: 'invalid', ...this.#options.queue.place, error: toError(thrown) });
       return NONE;

@@ -78,9 +78,17 @@ export function encodeAccepted({ epoch, next, lostFrom }: SubscriptionStart): Ui
   return withKind(Kind.Accepted, lostFrom === undefined ? [epoch, next] : [epoch, next, lostFrom]);
 }
 
-/** Encodes that a consumer has processed a number of datums of the last block. */
-export function encodeProcessed(count: number): Uint8Array {
-  return withKind(Kind.Processed, [count]);
+/** The report of a consumer of a share about its last block. */
+export interface Processed {
+  /** Number of datums that it has processed. */
+  readonly count: number;
+  /** The places in the block of those that it could not read. */
+  readonly invalid: readonly number[];
+}
+
+export function encodeProcessed({ count, invalid }: Processed): Uint8Array {
+  const flags = invalid.reduce((sum, place) => sum | (1n << BigInt(place)), 0n);
+  return withKind(Kind.Processed, flags === 0n ? [count] : [count, flags.toString(16)]);
 }
 
 /** Encodes that no consumer of a share will process a datum. */
@@ -125,8 +133,12 @@ export function decodeFinished(message: Uint8Array): Finished {
 }
 
 /** @throws {DecodeError} when the message is malformed. */
-export function decodeProcessed(message: Uint8Array): number {
-  return readInteger(bodyOf(message, Kind.Processed, SMALL_LIMITS)[0]);
+export function decodeProcessed(message: Uint8Array): Processed {
+  const [count, digits = '0'] = bodyOf(message, Kind.Processed, SMALL_LIMITS);
+  if (typeof digits !== 'string' || !/^[\da-f]+$/.test(digits))
+    throw new DecodeError('malformed', 'not flags');
+  const flags = [...BigInt(`0x${digits}`).toString(2)].reverse();
+  return { count: readInteger(count), invalid: flags.flatMap((flag, place) => (flag === '1' ? place : [])) };
 }
 
 /** @throws {DecodeError} when the message is malformed. */

@@ -1,4 +1,4 @@
-import { workPerTurn } from '@mosaik/testing';
+import { type World, workPerTurn } from '@mosaik/testing';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { type Consumer, stream } from '../../src/index.ts';
@@ -104,3 +104,51 @@ describe.each(['send', 'sendMany'] as const)(
     );
   },
 );
+
+describe('a share with consumers that cannot read all data', () => {
+  async function start(world: World, ...checks: readonly ((datum: number) => boolean)[]) {
+    const { sender, worker } = await startNodes(world, 'sender', 'worker');
+    const consumers = checks.map((check) => worker.streams.consumer(checkedBy(check), { share: 'workers' }));
+    for (const consumer of consumers) consumer.invalid.subscribe();
+    const producer = sender.streams.producer(Unchecked);
+    await producer.when().subscribed().minimumOf(checks.length);
+    return { producer, consumers };
+  }
+
+  it.each([0, 2, 120_000])(
+    'gives each datum once to a consumer that can, and that takes %i ms for it',
+    (ms) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const count = ms > 1_000 ? 20 : 3_000;
+        const checks = [() => false, (datum: number) => datum % 3 === 0, (datum: number) => datum !== 7];
+        const { producer, consumers } = await start(world, ...checks);
+        const received: number[] = [];
+        for (const consumer of consumers) {
+          void (async () => {
+            for await (const datum of consumer) {
+              if (ms > 0) await world.sleep(ms);
+              received.push(datum);
+            }
+          })();
+        }
+        await producer.sendMany(range(0, count));
+        await world.until(() => received.length >= count - 1, { everyMs: 1_000, withinMs: 3_600_000 });
+        await producer.close();
+        expect(received.sort((a, b) => a - b)).toEqual(range(0, count).filter((datum) => datum !== 7));
+        expect(consumers[2]?.stats.invalid).toBe(1);
+      }).then(() => {}),
+  );
+
+  it('continues with valid data while invalid data waits for a consumer that hangs', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const isValid = (datum: number): boolean => datum % 10 !== 5;
+      const { producer, consumers } = await start(world, isValid, isValid);
+      const received: number[] = [];
+      void readers['a loop']?.(consumers[0] as Consumer<number>, received);
+      await producer.sendMany(range(0, 1_000));
+      await world.until(() => received.length >= 899, { withinMs: 5_000 });
+      await consumers[1]?.close();
+      await producer.close();
+      expect(received).toHaveLength(900);
+    }));
+});

@@ -16,6 +16,8 @@ export interface ShareEntry extends CopiedDatum {
   readonly sequence: Sequence;
   /** Whether a consumer was lost while it had the datum, which may be the cause. */
   readonly isSuspect: boolean;
+  /** The members that could not read the datum. */
+  readonly rejectedBy?: readonly ShareMember[];
 }
 
 /** One of the consumers that share the data of a producer. It gets a block, and the next one when it has processed that. */

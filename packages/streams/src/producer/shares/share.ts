@@ -14,6 +14,7 @@ import {
   kindOf,
   type Sequence,
 } from '../../wire/messages.ts';
+import { RejectedData } from './rejected-data.ts';
 import type { ShareEntry, ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
@@ -61,6 +62,7 @@ export class Share {
   readonly #checked = new Set<ShareMember>();
   /** Data that no member has, in ascending order. */
   #waiting: ShareEntry[] = [];
+  readonly #rejected = new RejectedData(this.members);
   /** Sequence number after the last datum that the share has received. */
   #next: Sequence;
   /** Data that no further member gets. The members have not received a gap for it yet. */
@@ -141,31 +143,43 @@ export class Share {
     this.#next = block.next;
     this.#distribute();
     // Further data waits in the queue of the producer, where it is counted.
-    await this.#until(() => this.#waiting.length === 0);
+    await this.#until(() => this.#waiting.length === 0 && !this.#rejected.isFull);
   }
 
   /** Gives the waiting data to idle members, in equal parts if there is little. */
   #distribute(): void {
     for (const member of this.#idle) {
-      if (this.#waiting.length === 0 || this.#isOver) break;
-      const count = Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size));
-      this.#idle.delete(member);
-      if (this.#waiting[0]?.isSuspect && !this.#checked.has(member)) {
-        // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
-        this.#checked.add(member);
-        member.link.sendEncoded(encodeCheck()).catch(() => {});
-        continue;
-      }
-      const block = this.#write(count);
-      this.#sentAtMs = this.#options.scope.runtime.now();
-      member.send(this.#waiting.splice(0, block.count), block);
+      if ((this.#waiting.length === 0 && this.#rejected.first === undefined) || this.#isOver) break;
+      const rejected = this.#rejected.for(member);
+      if (rejected.length > 0) this.#rejected.remove(this.#give(member, rejected, member.batch));
+      else if (this.#waiting.length > 0)
+        this.#give(
+          member,
+          this.#waiting,
+          Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size)),
+        );
     }
     this.#wake?.();
   }
 
+  /** Moves up to `count` datums from the start of a list to an idle member, and returns them. */
+  #give(member: ShareMember, entries: ShareEntry[], count: number): readonly ShareEntry[] {
+    this.#idle.delete(member);
+    if (entries[0]?.isSuspect && !this.#checked.has(member)) {
+      // The loss of a member that has already failed would count against the datum. The answer makes the member idle again.
+      this.#checked.add(member);
+      member.link.sendEncoded(encodeCheck()).catch(() => {});
+      return [];
+    }
+    const block = this.#write(entries, count);
+    this.#sentAtMs = this.#options.scope.runtime.now();
+    member.send(entries.splice(0, block.count), block);
+    return member.unread;
+  }
+
   /** Writes up to `count` datums. A suspect one is sent in a separate block, so that its next consumer shows whether it is the cause. */
-  #write(count: number): Block {
-    for (const entry of this.#waiting) {
+  #write(entries: readonly ShareEntry[], count: number): Block {
+    for (const entry of entries) {
       const { isSuspect } = entry;
       if ((isSuspect && this.#writer.count > 0) || !this.#writer.canCopy(entry)) break;
       this.#writer.copy(entry.sequence, entry);
@@ -187,8 +201,12 @@ export class Share {
   }
 
   #onProcessed(member: ShareMember, message: Uint8Array): void {
-    const count = decodeProcessed(message);
+    const { count, invalid } = decodeProcessed(message);
     if (count > member.unread.length) throw new DecodeError('malformed', 'more data processed than sent');
+    if (invalid.length > 0) {
+      const rejected = member.unread.filter((_, place) => place < count && invalid.includes(place));
+      this.#rejected.add(rejected, member);
+    }
     member.processed(count);
     if (member.unread.length > 0 || !this.members.has(member)) return;
     this.#idle.add(member);
@@ -200,6 +218,7 @@ export class Share {
     this.leftAtMs = this.#options.scope.runtime.now();
     this.#idle.delete(member);
     this.#checked.clear();
+    this.#rejected.dropUnreadable();
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());
@@ -224,7 +243,7 @@ export class Share {
 
   get #firstUnread(): Sequence | undefined {
     const sequences = [...this.members].flatMap(({ unread }) => unread[0]?.sequence ?? []);
-    if (this.#waiting[0] !== undefined) sequences.push(this.#waiting[0].sequence);
+    for (const first of [this.#waiting[0], this.#rejected.first]) if (first) sequences.push(first.sequence);
     sequences.push(...this.#abandoned);
     return sequences.length === 0 ? undefined : Math.min(...sequences);
   }

@@ -39,7 +39,7 @@ export class ViewPositions {
     return this.#offset;
   }
 
-  /** Number of datums before the positions that were no longer retained. */
+  /** Number of datums before the positions that were no longer retained, or invalid. */
   get missing(): number {
     return this.#missing;
   }
@@ -60,7 +60,7 @@ export class ViewPositions {
     return [...dropped, ...ended, ...sortPositions(all.filter(({ isOver }) => !isOver))];
   }
 
-  /** @param missing Number of datums since the previous position that were no longer retained. */
+  /** @param missing Number of datums since the previous position that were no longer retained, or invalid. */
   set(position: ViewPosition, missing = 0): void {
     const key = keyOf(position);
     const before = this.#positions.get(key);
@@ -96,9 +96,9 @@ export class ViewPositions {
   }
 
   /** Continues after a gap. */
-  skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
+  skip({ producer, log, from, to }: ReplayGap): this {
     const next = to ?? from;
-    this.set({ producer, log, next, isOver: to === undefined }, isInvalid ? 0 : next - from);
+    this.set({ producer, log, next, isOver: to === undefined }, next - from);
     return this;
   }
 

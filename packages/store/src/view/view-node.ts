@@ -40,7 +40,7 @@ import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewPeers } from './view-peers.ts';
-import { LACKS_DATA, MAY_LACK_END, STOPPED, whyView } from './why.ts';
+import { LACKS_DATA, MAY_LACK_END, RESTORED_LACKING, STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
@@ -257,7 +257,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const decoded = await runInSlices(this.#options.scope.runtime, decoding, { signal });
     while (this.#making !== undefined) await this.#making.catch(() => {});
     this.#state = decoded;
+    const { missing } = this.#positions;
     this.#positions = new ViewPositions(positions);
+    if (from !== 'storage' && this.#positions.missing > missing)
+      this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.missing);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);

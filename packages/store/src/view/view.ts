@@ -79,7 +79,7 @@ export interface ViewStats {
   readonly snapshots: number;
   /** Number of gaps since this view was opened. Gaps before a restored snapshot do not count. */
   readonly gaps: number;
-  /** Number of datums that the state lacks because they were no longer retained, also before a restored snapshot. */
+  /** Number of datums that the state lacks because they were no longer retained or invalid, also before a restored snapshot. */
   readonly missing: number;
   readonly invalid: number;
   readonly divergences: number;

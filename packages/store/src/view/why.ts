@@ -6,6 +6,8 @@ const HANDLE_GAPS = 'Subscribe to its events to handle it; stats.gaps counts it'
 /** Alerts of a view whose events have no subscriber. They contain its name, and that of its stream. */
 export const LACKS_DATA: string = `the view "%s" lacks data of "%s" that is no longer retained, or is invalid. ${HANDLE_GAPS}`;
 export const MAY_LACK_END: string = `the view "%s" may lack the last data of a log of "%s" that its producer has lost. ${HANDLE_GAPS}`;
+export const RESTORED_LACKING =
+  'the view "%s" has restored a snapshot of another node that lacks %d datums. They were no longer retained, or invalid on that node. If its schema is outdated, increase the version of the view';
 export const STOPPED =
   'the view "%s" has stopped: %s. After removing the cause, open the view again. If its state is wrong, increase its version';
 

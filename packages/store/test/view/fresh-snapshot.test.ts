@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
@@ -22,6 +23,39 @@ async function startRunningView(world: World) {
 }
 
 describe('a new view', () => {
+  it('prefers a complete snapshot to that of a node with an outdated schema, and otherwise reports the lack', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, outdated, early, late } = await startNodes(
+        world,
+        'producer',
+        'outdated',
+        'early',
+        'late',
+      );
+      const lines: string[] = [];
+      using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
+      await producer.store.retain(Numbers, { storage: memory() });
+      const complete = producer.store.view(Numbers, sum);
+      const validate = (value: unknown) => (value === 1 ? { value } : { issues: [{ message: 'not 1' }] });
+      const Small = stream<number>('numbers', {
+        schema: { '~standard': { version: 1, vendor: 'test', validate } },
+      });
+      const lacking = outdated.store.view(Small, sum);
+      await Promise.all([complete, lacking].map((view) => view.when().caughtUp()));
+      await producer.streams.producer(Numbers).sendMany([1, 10, 100]);
+      await Promise.all([complete, lacking].map((view) => view.when().reaches(3)));
+      await world.sleep(60_000);
+      const first = early.store.view(Numbers, sum);
+      await first.when().caughtUp();
+      expect([first.state, first.stats.missing]).toEqual([111, 0]);
+      await Promise.all([first.close(), complete.close()]);
+      await world.sleep(1_000);
+      const second = late.store.view(Numbers, sum);
+      await second.when().caughtUp();
+      expect([second.state, second.stats.missing]).toEqual([1, 2]);
+      expect(lines.at(-1)).toContain('has restored a snapshot of another node that lacks 2 datums');
+    }));
+
   it.each(['runs', 'has crashed'])(
     'has data that is no longer retained, if its producer %s',
     async (state) => {

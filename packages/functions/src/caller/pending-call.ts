@@ -19,6 +19,12 @@ import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
+/** Refusals that another attempt at the same handler would meet again, with their errors. Other handlers may have another definition. */
+const FINAL_REFUSALS: ReadonlyMap<number, CallErrorCode> = new Map([
+  [FunctionCode.NotAllowed, 'ERR_CALL_REFUSED'],
+  [FunctionCode.Invalid, 'ERR_CALL_INVALID'],
+  [FunctionCode.Mismatch, 'ERR_CALL_MISMATCH'],
+]);
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
 
@@ -66,8 +72,6 @@ export class PendingCall implements ResponseListener {
   #refusal = '';
   /** Resolves when this node's entry contains the changes that were made before the call, such as a new ticket. */
   #announced: Promise<void> | undefined;
-  /** The error message while the call waits for that entry, because all handlers have refused the previous one. */
-  #refused: string | undefined;
   #handler: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
@@ -193,9 +197,7 @@ export class PendingCall implements ResponseListener {
   }
 
   #onRefused(code: number, message: string): void {
-    if (code === FunctionCode.Invalid) this.#fail('ERR_CALL_INVALID', `was refused: ${message}`);
-    else if (code === FunctionCode.Mismatch) this.#fail('ERR_CALL_MISMATCH', `was refused: ${message}`);
-    else if (code === FunctionCode.Timeout) this.#onTimeout();
+    if (code === FunctionCode.Timeout) this.#onTimeout();
     else this.#tryAnother(code, message);
   }
 
@@ -268,15 +270,13 @@ export class PendingCall implements ResponseListener {
     });
   }
 
-  /** Tries all handlers again after a while, unless none of them accepts the current entry of this node. */
+  /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
     const { runtime } = this.#options.route;
-    const codes = [...this.#refusedBy.values()];
-    if (codes.every((code) => code === FunctionCode.NotAllowed)) {
+    if (this.#isRefused) {
       const announced = this.#announced;
       this.#announced = undefined;
-      this.#refused = `was refused: ${describeRefusal(codes.length, this.#refusal)}`;
-      if (announced === undefined) this.#fail('ERR_CALL_REFUSED', this.#refused);
+      if (announced === undefined) this.#failAsRefused();
       else void announced.then(() => this.#isOver || this.#tryAgain());
       return;
     }
@@ -285,11 +285,25 @@ export class PendingCall implements ResponseListener {
     this.#stopWaiting = () => timer.cancel();
   }
 
+  get #isRefused(): boolean {
+    return this.#refusedBy.values().every((code) => FINAL_REFUSALS.has(code));
+  }
+
+  /** Ends the call with the last refusal. */
+  #failAsRefused(): void {
+    const codes = [...this.#refusedBy.values()];
+    const code = FINAL_REFUSALS.get(codes.at(-1) as number) as CallErrorCode;
+    const isUnwanted = codes.every((one) => one === FunctionCode.NotAllowed);
+    this.#fail(
+      code,
+      `was refused: ${isUnwanted ? describeRefusal(codes.length, this.#refusal) : this.#refusal}`,
+    );
+  }
+
   #tryAgain(): void {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
     this.#refusedBy = NONE;
-    this.#refused = undefined;
     this.#next();
   }
 
@@ -305,7 +319,7 @@ export class PendingCall implements ResponseListener {
 
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
-    if (this.#refused !== undefined) this.#fail('ERR_CALL_REFUSED', this.#refused);
+    if (this.#attempt === undefined && this.#refusedBy.size > 0 && this.#isRefused) this.#failAsRefused();
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
     const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';
     this.#fail('ERR_CALL_TIMEOUT', `has not ended within ${Math.round(timeoutMs)} ms${reason}`);

@@ -61,3 +61,21 @@ describe('an error that the handler declares', () => {
     });
   });
 });
+
+it.each([
+  ['request schema', fn('length', { request: z.number() })],
+  ['`stream`', fn('length', { stream: 'response' })],
+])('calls avoid a handler with another %s, and succeed at the others', (_, Outdated) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, current, outdated } = await startNodes(world, 'caller', 'current', 'outdated');
+    const Length = fn<string, number>('length');
+    current.functions.handler(Length, (text) => world.sleep(5).then(() => text.length));
+    const refusing = outdated.functions.handler(Outdated as never, () => expect.unreachable());
+    await world.sleep(2_000);
+    const length = caller.functions.caller(Length);
+    for (let round = 0; round < 20; round++)
+      expect(await Promise.all(['a', 'bb', 'ccc'].map((text) => length(text)))).toEqual([1, 2, 3]);
+    expect(refusing.stats.refused).toBeGreaterThan(0);
+    expect(refusing.stats.refused).toBeLessThan(4);
+  }),
+);

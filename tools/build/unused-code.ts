@@ -7,8 +7,8 @@ interface UnusedCode {
   readonly names?: readonly string[];
   /** Whether the rest of the module is removed, too. */
   readonly isWholeModule?: boolean;
-  /** Whether the module becomes empty, because it is only imported with `*`. */
-  readonly isEmptied?: boolean;
+  /** The code that replaces the whole module. The build fails if libp2p imports anything else from it. */
+  readonly replacement?: string;
   /** Whether processes call them. */
   readonly onlyInBrowsers?: boolean;
   /** Whether libp2p calls them. They then return an empty object, instead of throwing the reason. */
@@ -114,8 +114,7 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/connection-manager/reconnect-queue.js',
-    names: ['maybeReconnect', 'afterStart'],
-    isCalled: true,
+    replacement: 'export class ReconnectQueue {}',
     reason: 'mosaik connects again by itself',
   },
   {
@@ -125,7 +124,7 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/connection-manager/dial-queue.js',
-    names: ['dial', 'dialPeer', 'calculateMultiaddrs', 'isDialable'],
+    replacement: 'export class DialQueue {}',
     onlyInBrowsers: true,
     reason: NO_DNSADDR,
   },
@@ -195,14 +194,8 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'libp2p only counts inbound connections with its rate limiter',
   },
   {
-    module: '@libp2p/utils/dist/src/queue/index.js',
-    names: ['onEmpty', 'onSizeLessThan', 'onIdle', 'toGenerator'],
-    onlyInBrowsers: true,
-    reason: 'libp2p only adds jobs to its queues',
-  },
-  {
     module: 'multiformats/dist/src/bases/base256emoji.js',
-    isEmptied: true,
+    replacement: 'export {};',
     reason: 'no id or address is written in emoji',
   },
   {
@@ -228,7 +221,7 @@ export function removeUnused(code: string, id: string, platform: 'node' | 'brows
   if (unused === undefined) return undefined;
   const { names, reason, isWholeModule, isCalled, onlyInBrowsers } = unused;
   if (onlyInBrowsers && platform === 'node') return undefined;
-  if (unused.isEmptied) return 'export {};';
+  if (unused.replacement !== undefined) return unused.replacement;
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {

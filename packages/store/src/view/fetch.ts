@@ -20,7 +20,7 @@ import {
   encodeAskSnapshot,
   type SnapshotHead,
 } from '../wire/snapshots.ts';
-import { coveredBy, hashOf, missingIn } from './snapshot.ts';
+import { coveredBy, hashOf, lackedIn } from './snapshot.ts';
 
 /** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
 const CHUNK_MS = 30_000;
@@ -64,7 +64,7 @@ export async function askHeads(
           ),
         );
         // A slow node is only worth a long wait while no other one has what was asked for.
-        if (head !== undefined && missingIn(head.positions) === 0 && (fresh === 0 || index < fresh))
+        if (head !== undefined && lackedIn(head.positions) === 0 && (fresh === 0 || index < fresh))
           timer ??= reach.runtime.setTimer(ANSWER_MS, () => patience.abort());
         return head && { peer, head };
       } catch (thrown) {
@@ -94,7 +94,7 @@ export function newestOf(
 }
 
 function datumsIn({ positions }: SnapshotHead): number {
-  return coveredBy(positions) - missingIn(positions);
+  return coveredBy(positions) - lackedIn(positions);
 }
 
 /** The chunks of a snapshot that have arrived so far. */

@@ -3,8 +3,8 @@ import type { Epoch } from '@mosaik/streams';
 import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
-import type { ViewPosition } from '../wire/snapshots.ts';
-import { coveredBy, keyOf, missingIn, sortPositions } from './snapshot.ts';
+import { type ViewPosition, withLack } from '../wire/snapshots.ts';
+import { coveredBy, invalidIn, keyOf, missingIn, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
 const DROPPED = { producer: '00'.repeat(32) as PeerId, log: '00'.repeat(8) as Epoch, isOver: true };
@@ -24,6 +24,7 @@ export class ViewPositions {
   #dropped: number;
   #offset: number;
   #missing: number;
+  #invalid: number;
 
   /** @param saved the result of {@link ViewPositions.forSnapshot}. */
   constructor(saved: readonly ViewPosition[] = []) {
@@ -32,6 +33,7 @@ export class ViewPositions {
     this.#positions.delete(keyOf(DROPPED));
     this.#offset = coveredBy(saved);
     this.#missing = missingIn(saved);
+    this.#invalid = invalidIn(saved);
   }
 
   /** Sum of the next offsets of all logs, including dropped ones. */
@@ -39,9 +41,14 @@ export class ViewPositions {
     return this.#offset;
   }
 
-  /** Number of datums before the positions that were no longer retained, or invalid. */
+  /** Number of datums before the positions that were no longer retained. */
   get missing(): number {
     return this.#missing;
+  }
+
+  /** Number of datums before the positions that the state lacks, including invalid ones. */
+  get lacked(): number {
+    return this.#missing + this.#invalid;
   }
 
   forCursor(): CursorPosition[] {
@@ -55,19 +62,25 @@ export class ViewPositions {
     const all = [...this.#positions.values()];
     const ended = all.filter(({ isOver }) => isOver);
     const missing = this.#missing - missingIn(all);
-    const dropped = this.#dropped > 0 ? [withMissing({ ...DROPPED, next: this.#dropped }, missing)] : [];
+    const invalid = this.#invalid - invalidIn(all);
+    const dropped =
+      this.#dropped > 0 ? [withLack({ ...DROPPED, next: this.#dropped }, missing, invalid)] : [];
     if (ended.length <= RECENT_LOGS) return [...dropped, ...sortPositions(all)];
     return [...dropped, ...ended, ...sortPositions(all.filter(({ isOver }) => !isOver))];
   }
 
-  /** @param missing Number of datums since the previous position that were no longer retained, or invalid. */
-  set(position: ViewPosition, missing = 0): void {
+  /** `missing` and `invalid` count the datums since the previous position that were no longer retained, or could not be read. */
+  set(position: ViewPosition, missing = 0, invalid = 0): void {
     const key = keyOf(position);
     const before = this.#positions.get(key);
     this.#offset += position.next - (before?.next ?? 0);
     this.#missing += missing;
+    this.#invalid += invalid;
     if (position.isOver) this.#positions.delete(key);
-    this.#positions.set(key, withMissing(position, (before?.missing ?? 0) + missing));
+    this.#positions.set(
+      key,
+      withLack(position, (before?.missing ?? 0) + missing, (before?.invalid ?? 0) + invalid),
+    );
   }
 
   /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. */
@@ -91,14 +104,16 @@ export class ViewPositions {
     const uncoveredOf = (position: CursorPosition): number =>
       Math.max(0, position.next - (other.#positions.get(keyOf(position))?.next ?? 0));
     const uncovered = other.covers(own) ? 0 : own.reduce((sum, position) => sum + uncoveredOf(position), 0);
-    const hasMore = other.offset - other.missing > this.offset - this.missing;
+    const hasMore = other.offset - other.lacked > this.offset - this.lacked;
+    // Invalid data does not count here, because this view would usually skip it, too.
     return hasMore && other.missing + uncovered <= this.missing;
   }
 
   /** Continues after a gap. */
-  skip({ producer, log, from, to }: ReplayGap): this {
+  skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
     const next = to ?? from;
-    this.set({ producer, log, next, isOver: to === undefined }, next - from);
+    const [missing, invalid] = isInvalid ? [0, next - from] : [next - from, 0];
+    this.set({ producer, log, next, isOver: to === undefined }, missing, invalid);
     return this;
   }
 
@@ -111,8 +126,4 @@ export class ViewPositions {
       return (next === undefined && isOld) || (next ?? 0) >= position.next;
     });
   }
-}
-
-function withMissing(position: ViewPosition, missing: number): ViewPosition {
-  return missing === 0 ? position : { ...position, missing };
 }

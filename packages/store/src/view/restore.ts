@@ -9,7 +9,7 @@ import {
   newestOf,
 } from './fetch.ts';
 import type { ViewPositions } from './positions.ts';
-import { missingIn } from './snapshot.ts';
+import { lackedIn } from './snapshot.ts';
 
 /** Number of attempts after which a view replays the log instead. Those that advance an interrupted download do not count. */
 const FAILURES_MAX = 3;
@@ -70,7 +70,7 @@ async function askForBest(options: Restore): Promise<HeldViewSnapshot[]> {
   const peers = options.peers();
   const isFirst = options.wantsFresh && options.download === undefined;
   const held = await askHeads(options, peers, isFirst ? FRESH_PEERS : 0);
-  const lacksData = held.some(({ head }) => missingIn(head.positions) > 0);
+  const lacksData = held.some(({ head }) => lackedIn(head.positions) > 0);
   return isFirst && lacksData && peers.length > FRESH_PEERS
     ? await askHeads(options, peers, peers.length)
     : held;

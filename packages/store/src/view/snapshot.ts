@@ -133,7 +133,17 @@ export function coveredBy(positions: readonly { readonly next: number }[]): numb
   return positions.reduce((sum, { next }) => sum + next, 0);
 }
 
-/** Number of datums before the positions that a state lacks. */
+/** Number of datums before the positions that the node of a state could not read. */
+export function invalidIn(positions: readonly ViewPosition[]): number {
+  return positions.reduce((sum, { invalid = 0 }) => sum + invalid, 0);
+}
+
+/** Number of datums before the positions that a state lacks for any reason. */
+export function lackedIn(positions: readonly ViewPosition[]): number {
+  return missingIn(positions) + invalidIn(positions);
+}
+
+/** Number of datums before the positions that were no longer retained. */
 export function missingIn(positions: readonly ViewPosition[]): number {
   return positions.reduce((sum, { missing = 0 }) => sum + missing, 0);
 }
@@ -145,7 +155,10 @@ export function isSamePlace(a: readonly ViewPosition[], b: readonly ViewPosition
     a.every((position, index) => {
       const other = b[index] as ViewPosition;
       const isSameLog = position.producer === other.producer && position.log === other.log;
-      const hasSameData = position.next === other.next && position.missing === other.missing;
+      const hasSameData =
+        position.next === other.next &&
+        position.missing === other.missing &&
+        position.invalid === other.invalid;
       return isSameLog && hasSameData && position.isOver === other.isOver;
     })
   );

@@ -141,7 +141,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   get stats(): ViewStats {
     const { invalid = 0, lag = 0 } = this.#replay?.stats ?? {};
-    return { ...this.#stats, invalid, lag, missing: this.#positions.missing };
+    return { ...this.#stats, invalid, lag, missing: this.#positions.lacked };
   }
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
@@ -257,10 +257,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const decoded = await runInSlices(this.#options.scope.runtime, decoding, { signal });
     while (this.#making !== undefined) await this.#making.catch(() => {});
     this.#state = decoded;
-    const { missing } = this.#positions;
+    const { lacked } = this.#positions;
     this.#positions = new ViewPositions(positions);
-    if (from !== 'storage' && this.#positions.missing > missing)
-      this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.missing);
+    if (from !== 'storage' && this.#positions.lacked > lacked && this.events.subscribers === 0)
+      this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.lacked);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);

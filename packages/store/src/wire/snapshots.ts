@@ -12,6 +12,8 @@ export interface ViewPosition {
   readonly isOver: boolean;
   /** Number of datums before `next` that no node had when they were needed. Omitted if it is 0. Earlier versions ignore it. */
   readonly missing?: number;
+  /** Number of datums before `next` that this node could not read. Omitted if it is 0. Earlier versions ignore it. */
+  readonly invalid?: number;
 }
 
 /** Description of a snapshot. */
@@ -82,8 +84,9 @@ export function decodeAskSnapshot(message: Uint8Array): AskSnapshot {
 
 /** Converts positions to plain lists, for messages and stored snapshots. */
 export function writePositions(positions: readonly ViewPosition[]): unknown[] {
-  return positions.map(({ producer, log, next, isOver, missing }) => {
+  return positions.map(({ producer, log, next, isOver, missing, invalid }) => {
     const fields = [idToBytes(producer), log, next, isOver];
+    if (invalid !== undefined) return [...fields, missing ?? 0, invalid];
     return missing === undefined ? fields : [...fields, missing];
   });
 }
@@ -93,15 +96,21 @@ export function readPositions(value: unknown): ViewPosition[] {
   const list = readArray(value, 0);
   if (list.length > POSITIONS_MAX) throw malformed('too many positions');
   return list.map((item) => {
-    const [producer, log, next, isOver, missing] = readArray(item, 4);
-    return {
+    const [producer, log, next, isOver, missing = 0, invalid = 0] = readArray(item, 4);
+    const position = {
       producer: readId<PeerId>(producer),
       log: readLog(log),
       next: readInteger(next),
       isOver: isOver === true,
-      ...(missing === undefined ? {} : { missing: readInteger(missing) }),
     };
+    return withLack(position, readInteger(missing), readInteger(invalid));
   });
+}
+
+/** Adds the numbers of datums that a state lacks to a position, unless they are 0. */
+export function withLack(position: ViewPosition, missing: number, invalid: number): ViewPosition {
+  if (missing + invalid === 0) return position;
+  return { ...position, ...(missing > 0 && { missing }), ...(invalid > 0 && { invalid }) };
 }
 
 /** Encodes the answer to a request. Undefined means that no snapshot exists yet. */

@@ -70,6 +70,32 @@ describe('a new view', () => {
     },
   );
 
+  it('avoids a gap with a snapshot whose node has skipped later data that is invalid for all', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, steady, returning } = await startNodes(world, 'producer', 'steady', 'returning');
+      using _ = { [Symbol.dispose]: setLogSink(() => {}) };
+      const validate = (value: unknown) =>
+        (value as number) > 0 ? { value: value as number } : { issues: [{ message: 'negative' }] };
+      const Positive = stream<number>('numbers', {
+        schema: { '~standard': { version: 1, vendor: 'test', validate } },
+      });
+      await producer.store.retain(Numbers, { storage: memory(), retention });
+      const numbers = producer.streams.producer(Numbers);
+      const stored = { ...sum, storage: memory() };
+      const running = steady.store.view(Positive, sum);
+      const before = returning.store.view(Positive, stored);
+      await numbers.send(2);
+      await Promise.all([running, before].map((view) => view.when().reaches(1)));
+      await before.close();
+      await numbers.sendMany([100, 100]);
+      await world.sleep(180_000);
+      await numbers.sendMany([-1, -1, -1]);
+      await running.when().reaches(6);
+      const after = returning.store.view(Positive, stored);
+      await after.when().caughtUp();
+      expect([after.state, after.stats.missing]).toEqual([202, 3]);
+    }));
+
   it('shares a recent snapshot with other new views', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { running, numbers, late, later } = await startRunningView(world);

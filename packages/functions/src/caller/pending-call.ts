@@ -16,15 +16,10 @@ import type { CallFailure } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import { REQUEST_BYTES_MAX } from '../link/window.ts';
 import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
+import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
-/** Refusals that another attempt at the same handler would meet again, with their errors. Other handlers may have another definition. */
-const FINAL_REFUSALS: ReadonlyMap<number, CallErrorCode> = new Map([
-  [FunctionCode.NotAllowed, 'ERR_CALL_REFUSED'],
-  [FunctionCode.Invalid, 'ERR_CALL_INVALID'],
-  [FunctionCode.Mismatch, 'ERR_CALL_MISMATCH'],
-]);
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
 
@@ -72,6 +67,7 @@ export class PendingCall implements ResponseListener {
   #refusal = '';
   /** Resolves when this node's entry contains the changes that were made before the call, such as a new ticket. */
   #announced: Promise<void> | undefined;
+  #unfit: UnfitHandlers | undefined;
   #handler: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
@@ -168,6 +164,9 @@ export class PendingCall implements ResponseListener {
   onResponse(payload: Uint8Array | undefined, isLast: boolean): void {
     if (this.#isOver) return;
     if (!this.#hasResponse) this.#report(undefined);
+    // Only a response shows that the request is valid. An invalid one must not make all handlers avoided.
+    if (this.#unfit !== undefined && !this.#hasResponse)
+      for (const [peer, code] of this.#unfit.codes) this.#options.route.report(peer, code);
     this.#hasResponse = true;
     if (isLast) this.#end();
     this.#options.output.onResponse(payload, isLast);
@@ -229,11 +228,17 @@ export class PendingCall implements ResponseListener {
   }
 
   #tryAnother(code: number, reason = ''): void {
-    this.#report(code, reason);
+    const { peer } = this.#handler as PeerInfo;
+    if (isUnfit(code)) {
+      this.#unfit ??= new UnfitHandlers(code, reason);
+      this.#unfit.codes.set(peer, code);
+    } else {
+      this.#report(code, reason);
+    }
     this.#refusal = reason;
-    if (this.#handler !== undefined)
-      this.#refusedBy = new Map([...this.#refusedBy, [this.#handler.peer, code]]);
-    this.#next();
+    this.#refusedBy = new Map([...this.#refusedBy, [peer, code]]);
+    if (this.#unfit?.areTooMany) this.#failAsRefused();
+    else this.#next();
   }
 
   /** Sends the call to a handler that has not refused it yet, or waits. */
@@ -285,25 +290,20 @@ export class PendingCall implements ResponseListener {
     this.#stopWaiting = () => timer.cancel();
   }
 
+  /** Whether all handlers that were asked would refuse the call again. */
   get #isRefused(): boolean {
-    return this.#refusedBy.values().every((code) => FINAL_REFUSALS.has(code));
+    return this.#refusedBy.values().every((code) => code === FunctionCode.NotAllowed || isUnfit(code));
   }
 
-  /** Ends the call with the last refusal. */
   #failAsRefused(): void {
-    const codes = [...this.#refusedBy.values()];
-    const code = FINAL_REFUSALS.get(codes.at(-1) as number) as CallErrorCode;
-    const isUnwanted = codes.every((one) => one === FunctionCode.NotAllowed);
-    this.#fail(
-      code,
-      `was refused: ${isUnwanted ? describeRefusal(codes.length, this.#refusal) : this.#refusal}`,
-    );
+    const { errorCode = 'ERR_CALL_REFUSED', reason } = this.#unfit ?? {};
+    this.#fail(errorCode, `was refused: ${reason ?? describeRefusal(this.#refusedBy.size, this.#refusal)}`);
   }
 
   #tryAgain(): void {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
-    this.#refusedBy = NONE;
+    this.#refusedBy = new Map(this.#unfit?.codes);
     this.#next();
   }
 
@@ -319,7 +319,8 @@ export class PendingCall implements ResponseListener {
 
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
-    if (this.#attempt === undefined && this.#refusedBy.size > 0 && this.#isRefused) this.#failAsRefused();
+    const isRefused = this.#unfit !== undefined || (this.#refusedBy.size > 0 && this.#isRefused);
+    if (this.#attempt === undefined && isRefused) this.#failAsRefused();
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
     const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';
     this.#fail('ERR_CALL_TIMEOUT', `has not ended within ${Math.round(timeoutMs)} ms${reason}`);

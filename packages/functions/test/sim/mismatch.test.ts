@@ -79,3 +79,31 @@ it.each([
     expect(refusing.stats.refused).toBeLessThan(4);
   }),
 );
+
+it('a request that is invalid for all handlers reaches four of them, and does not change the choice of later calls', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, ...nodes } = await startNodes(world, 'caller', 'a', 'b', 'c', 'd', 'e', 'f');
+    const Checked = fn('length', { request: z.string(), response: z.number() });
+    const handlers = Object.values(nodes).map(({ functions }) =>
+      functions.handler(Checked, (text) => world.sleep(5).then(() => text.length)),
+    );
+    await world.sleep(2_000);
+    const length = caller.functions.caller(fn<unknown, number>('length'));
+    await expect(length(1)).rejects.toMatchObject({ code: 'ERR_CALL_INVALID', outcome: 'notStarted' });
+    expect(handlers.filter(({ stats }) => stats.refused > 0)).toHaveLength(4);
+    await length('first');
+    await Promise.all(Array.from({ length: 120 }, () => length('next')));
+    expect(Math.min(...handlers.map(({ stats }) => stats.ended))).toBeGreaterThan(10);
+  }));
+
+it('an invalid request fails as such, also if another handler refuses its caller', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, open, closed } = await startNodes(world, 'caller', 'open', 'closed');
+    const Checked = fn('length', { request: z.string(), response: z.number() });
+    open.functions.handler(Checked, () => 0);
+    closed.functions.handler(Checked, () => 0, { requireIf: () => false });
+    await world.sleep(2_000);
+    const length = caller.functions.caller(fn<unknown, number>('length'));
+    for (let count = 0; count < 5; count++)
+      await expect(length(1)).rejects.toMatchObject({ code: 'ERR_CALL_INVALID' });
+  }));

@@ -31,14 +31,19 @@ export class UnreadableJobs {
       job.id,
       message,
     );
-    if (job.starts % VISITS !== 0 && this.#isAnotherFree(job) && this.#passedOn.take('jobs')) return 0;
+    const mayPassOn = this.#mayPassOn(job) && this.#passedOn.take('jobs');
+    if (mayPassOn && job.starts % VISITS !== 0) return 0;
+    const rounds = mayPassOn ? job.starts / VISITS : job.starts;
     // The starts also count the visits without a delay, so the age of the job limits the doubling.
     const ageMs = Math.max(0, Math.round(job.sinceMs - job.addedAtMs));
-    return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (job.starts - 1), DELAY_MIN_MS + ageMs);
+    return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (rounds - 1), DELAY_MIN_MS + ageMs);
   }
 
-  #isAnotherFree({ worker }: Job): boolean {
-    const workers = Iterator.from((this.#writer.store as JobStore).table.workers());
+  /** Whether another worker is free. Each visit would also count against the limit of starts of the job's key. */
+  #mayPassOn({ worker, key }: Job): boolean {
+    const { table } = this.#writer.store as JobStore;
+    if (key !== null && table.usage(key).endsAtMs > 0) return false;
+    const workers = Iterator.from(table.workers());
     return workers.some(({ id, active, capacity, isLost }) => id !== worker && active < capacity && !isLost);
   }
 }

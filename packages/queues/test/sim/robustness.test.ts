@@ -226,6 +226,31 @@ describe('a job', () => {
     }),
   );
 
+  it('that is old is offered again a second after the free workers have refused it', () =>
+    onNode(async ({ queues }, world) => {
+      collectAlerts();
+      const before = await queues.open(queue('tasks', { schema: z.string() }));
+      const after = await queues.open(queue('tasks', { schema: z.number() }));
+      for (let count = 0; count < 2; count++) before.work(() => {});
+      const job = await after.add(0, { delayMs: 120_000 });
+      await world.sleep(120_500);
+      after.work(() => {});
+      await world.until(() => after.get(job.id)?.state === 'completed', { withinMs: 1_000 });
+    }));
+
+  it('that workers cannot read does not use up the starts of its key', () =>
+    onNode(async ({ queues }, world) => {
+      collectAlerts();
+      const perKey = { concurrency: 4, starts: 10, periodMs: 60_000 };
+      const before = await queues.open(queue('tasks', { schema: z.string(), perKey }));
+      const after = await queues.open(queue<unknown>('tasks', { perKey }));
+      for (let count = 0; count < 2; count++) before.work(() => {});
+      await after.add(0, { key: 'one' });
+      await world.sleep(500);
+      const { id } = await after.add('readable', { key: 'one' });
+      await world.until(() => after.get(id)?.state === 'completed', { withinMs: 1_000 });
+    }));
+
   it('that no worker can read is offered less and less often, also among a thousand of its kind', () =>
     onNode(async ({ queues }, world) => {
       collectAlerts();

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { type World, workPerTurn } from '@mosaik/testing';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
@@ -138,6 +139,22 @@ describe('a share with consumers that cannot read all data', () => {
         expect(consumers[2]?.stats.invalid).toBe(1);
       }).then(() => {}),
   );
+
+  it('drops invalid data with an alert if too much of it waits for a consumer that hangs', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const alerts: string[] = [];
+      using _ = { [Symbol.dispose]: setLogSink(({ message }) => void alerts.push(message)) };
+      const isValid = (datum: number): boolean => datum % 2 === 0;
+      const { producer, consumers } = await start(world, isValid, isValid);
+      const received: number[] = [];
+      void readers['a loop']?.(consumers[0] as Consumer<number>, received);
+      for (const part of range(0, 10)) {
+        await producer.sendMany(range(1_000 * part, 1_000 * (part + 1)));
+        await world.sleep(100);
+      }
+      await world.until(() => received.length >= 4_999, { withinMs: 40_000 });
+      expect(alerts).toEqual([expect.stringContaining('drops data that its free consumers cannot read')]);
+    }));
 
   it('continues with valid data while invalid data waits for a consumer that hangs', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -11,46 +11,55 @@ const BYTES_MAX = 1024 * 1024;
 export class RejectedData {
   /** In ascending order. */
   #entries: readonly ShareEntry[] = [];
-  readonly #members: ReadonlySet<ShareMember>;
-
-  constructor(members: ReadonlySet<ShareMember>) {
-    this.#members = members;
-  }
+  /** Number of the entries that each member has rejected. */
+  readonly #counts = new WeakMap<ShareMember, number>();
+  #bytes = 0;
 
   get first(): ShareEntry | undefined {
     return this.#entries[0];
   }
 
   get isFull(): boolean {
-    const bytes = this.#entries.reduce((sum, { encoded }) => sum + encoded.length, 0);
-    return this.#entries.length >= DATUMS_MAX || bytes >= BYTES_MAX;
+    return this.#entries.length >= DATUMS_MAX || this.#bytes >= BYTES_MAX;
   }
 
-  add(entries: readonly ShareEntry[], by: ShareMember): void {
-    const added = entries.map((entry) => ({
-      ...entry,
-      // A copy, because a view would keep its whole block in memory.
-      encoded: new Uint8Array(entry.encoded),
-      rejectedBy: [...(entry.rejectedBy ?? []).filter((member) => this.#members.has(member)), by],
-    }));
+  /** Adds the data that a member has rejected, unless all `members` have. */
+  add(entries: readonly ShareEntry[], by: ShareMember, members: readonly ShareMember[]): void {
+    const added = entries
+      // A view would keep its whole block in memory.
+      .map((entry) => (entry.rejectedBy ? entry : { ...entry, encoded: new Uint8Array(entry.encoded) }))
+      .map((entry) => ({ ...entry, rejectedBy: (entry.rejectedBy ?? new Set()).add(by) }))
+      .filter((entry) => isWanted(entry, members));
+    for (const entry of added) this.#count(entry, 1);
     this.#entries = [...this.#entries, ...added].sort((a, b) => a.sequence - b.sequence);
-    this.dropUnreadable();
   }
 
   /** Returns the data that a member has not rejected. */
   for(member: ShareMember): ShareEntry[] {
-    return this.#entries.filter(({ rejectedBy }) => !rejectedBy?.includes(member));
+    if ((this.#counts.get(member) ?? 0) === this.#entries.length) return [];
+    return this.#entries.filter(({ rejectedBy }) => !rejectedBy?.has(member));
   }
 
   remove(entries: readonly ShareEntry[]): void {
-    this.#entries = this.#entries.filter((entry) => !entries.includes(entry));
+    const removed = new Set(entries);
+    for (const entry of removed) this.#count(entry, -1);
+    this.#entries = this.#entries.filter((entry) => !removed.has(entry));
   }
 
-  /** Drops the data that all members have rejected. Each of them has reported a gap for it. */
-  dropUnreadable(): void {
-    if (this.#members.size === 0) return;
-    const isWanted = ({ rejectedBy }: ShareEntry): boolean =>
-      this.#members.values().some((member) => !rejectedBy?.includes(member));
-    this.#entries = this.#entries.filter(isWanted);
+  /** Drops the data that all these members have rejected, and have reported as a gap. Returns whether there was any. */
+  dropRejectedBy(members: readonly ShareMember[]): boolean {
+    const dropped = this.#entries.filter((entry) => !isWanted(entry, members));
+    this.remove(dropped);
+    return dropped.length > 0;
   }
+
+  #count({ encoded, rejectedBy }: ShareEntry, sign: 1 | -1): void {
+    this.#bytes += sign * encoded.length;
+    for (const member of rejectedBy ?? []) this.#counts.set(member, (this.#counts.get(member) ?? 0) + sign);
+  }
+}
+
+/** Without any member, the data waits for the next one. */
+function isWanted({ rejectedBy }: ShareEntry, members: readonly ShareMember[]): boolean {
+  return members.length === 0 || members.some((member) => !rejectedBy?.has(member));
 }

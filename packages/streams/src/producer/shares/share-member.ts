@@ -17,7 +17,7 @@ export interface ShareEntry extends CopiedDatum {
   /** Whether a consumer was lost while it had the datum, which may be the cause. */
   readonly isSuspect: boolean;
   /** The members that could not read the datum. */
-  readonly rejectedBy?: readonly ShareMember[];
+  readonly rejectedBy?: Set<ShareMember>;
 }
 
 /** One of the consumers that share the data of a producer. It gets a block, and the next one when it has processed that. */
@@ -48,6 +48,11 @@ export class ShareMember {
 
   get unread(): readonly ShareEntry[] {
     return this.#unread;
+  }
+
+  /** Time in ms for which the consumer has had its current block. 0 if it is idle. */
+  get busyMs(): number {
+    return this.#unread.length === 0 ? 0 : this.#runtime.now() - this.#sentAtMs;
   }
 
   send(entries: readonly ShareEntry[], { bytes, dataBytes }: Block): void {

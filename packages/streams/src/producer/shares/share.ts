@@ -22,6 +22,9 @@ const KEEP_MS = 10_000;
 /** Time that the members have for processing the last data of an epoch. */
 const FINISH_MS = 5_000;
 
+/** Time after which a member with one block counts as hung. The producer waits twice as long for a share that takes no data. */
+const HUNG_MS = 30_000;
+
 /** The state in which a share has ended. */
 export interface ShareEnd {
   /** Data from this sequence number on may not have been processed. */
@@ -41,6 +44,8 @@ interface ShareOptions {
   readonly source: Link<Uint8Array>;
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
+  /** Called when data is dropped that only hung members have not rejected. */
+  readonly onDropped: () => void;
   readonly onEnd: (end: ShareEnd) => void;
 }
 
@@ -62,7 +67,7 @@ export class Share {
   readonly #checked = new Set<ShareMember>();
   /** Data that no member has, in ascending order. */
   #waiting: ShareEntry[] = [];
-  readonly #rejected = new RejectedData(this.members);
+  readonly #rejected = new RejectedData();
   /** Sequence number after the last datum that the share has received. */
   #next: Sequence;
   /** Data that no further member gets. The members have not received a gap for it yet. */
@@ -143,7 +148,22 @@ export class Share {
     this.#next = block.next;
     this.#distribute();
     // Further data waits in the queue of the producer, where it is counted.
-    await this.#until(() => this.#waiting.length === 0 && !this.#rejected.isFull);
+    await this.#until(() => this.#waiting.length === 0);
+    while (this.#rejected.isFull && !this.#isOver) await this.#makeRoom();
+  }
+
+  /** Waits until members take rejected data. One that hangs must not stop the valid data for ever. */
+  async #makeRoom(): Promise<void> {
+    const { scope, onDropped } = this.#options;
+    if (this.#rejected.dropRejectedBy([...this.members].filter(({ busyMs }) => busyMs < HUNG_MS)))
+      onDropped();
+    let isDue = false;
+    const timer = scope.after(HUNG_MS / 10, () => {
+      isDue = true;
+      this.#wake?.();
+    });
+    await this.#until(() => isDue || !this.#rejected.isFull);
+    timer.cancel();
   }
 
   /** Gives the waiting data to idle members, in equal parts if there is little. */
@@ -205,7 +225,7 @@ export class Share {
     if (count > member.unread.length) throw new DecodeError('malformed', 'more data processed than sent');
     if (invalid.length > 0) {
       const rejected = member.unread.filter((_, place) => place < count && invalid.includes(place));
-      this.#rejected.add(rejected, member);
+      this.#rejected.add(rejected, member, [...this.members]);
     }
     member.processed(count);
     if (member.unread.length > 0 || !this.members.has(member)) return;
@@ -218,7 +238,7 @@ export class Share {
     this.leftAtMs = this.#options.scope.runtime.now();
     this.#idle.delete(member);
     this.#checked.clear();
-    this.#rejected.dropUnreadable();
+    this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());

@@ -46,6 +46,7 @@ export class Shares {
   /** The ends of shares that no consumer has joined since. The next one receives a gap. */
   readonly #ends = new Map<string, ShareEnd>();
   #hasAlerted = false;
+  #hasDropped = false;
 
   constructor(options: SharesOptions) {
     this.#options = options;
@@ -87,6 +88,15 @@ export class Shares {
     );
   }
 
+  #reportDropped(): void {
+    if (this.#hasDropped) return;
+    this.#hasDropped = true;
+    log.alert(
+      'a share of "%s" drops data that its free consumers cannot read, because the others hang',
+      this.#options.name,
+    );
+  }
+
   #create(key: string, candidate: ShareCandidate): Share {
     const { scope, epoch, subscribe, onChange } = this.#options;
     const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
@@ -97,6 +107,7 @@ export class Shares {
       epoch,
       lostFrom: this.#ends.get(key)?.lostFrom,
       onChange,
+      onDropped: () => this.#reportDropped(),
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
         this.#remember(key, end);

@@ -1,4 +1,4 @@
-import { type PeerId, withTimeout } from '@mosaik/primitives';
+import { type PeerId, type Timer, withTimeout } from '@mosaik/primitives';
 import { type Configuration, type LogIndex, type MemberId, membersOf } from '@mosaik/raft';
 import type { LogStorage } from '@mosaik/raft-log';
 import { withoutPeerId } from '@mosaik/transport';
@@ -7,6 +7,8 @@ import type { MemberContext } from './context.ts';
 /** Maximum number of addresses that are stored for each member. */
 const ADDRESSES_PER_MEMBER = 4;
 const DIAL_TIMEOUT_MS = 3_000;
+/** Time after which a resting member stores its commit index, in ms. It is longer than the default interval between renewals of a lease. */
+const RESTED_MS = 5_000;
 
 /**
  * Stores the last known addresses of the other members in the log. A restarted member dials them while it knows no leader, so that the members
@@ -15,8 +17,11 @@ const DIAL_TIMEOUT_MS = 3_000;
 export class MemberAddresses {
   readonly #member: MemberContext;
   readonly #known = new Map<MemberId, readonly string[]>();
-  /** The log to which the addresses were written last, with these addresses as text, and the commit index. */
-  #stored: { readonly log: LogStorage; readonly text: string; readonly commit: LogIndex } | undefined;
+  /** The log to which the addresses were written last, with these addresses and the commit index. */
+  #stored:
+    | { readonly log: LogStorage; readonly addresses: readonly string[]; readonly commit: LogIndex }
+    | undefined;
+  #timer: Timer | undefined;
   /** The commit index at the last review. */
   #commit: LogIndex | undefined;
   #isDialling = false;
@@ -44,17 +49,36 @@ export class MemberAddresses {
     else if (leader === undefined) this.#dial(log.recovered.addresses ?? []);
   }
 
+  /** Called when the group begins to rest. No review follows that could store the commit index. */
+  rested(): void {
+    const { incarnation, works, options } = this.#member;
+    const log = incarnation?.opened.log;
+    const commit = works?.replica.commit;
+    this.#timer?.cancel();
+    if (log === undefined || commit === undefined || log.durability === 'memory' || options.scope.isClosing)
+      return;
+    if (log === this.#stored?.log && commit === this.#stored.commit) return;
+    this.#timer = options.scope.after(RESTED_MS, () => {
+      const addresses = log === this.#stored?.log ? this.#stored.addresses : (log.recovered.addresses ?? []);
+      if (works?.replica.isOver === false && works.replica.commit === commit)
+        this.#write(log, addresses, commit);
+    });
+  }
+
   #store(log: LogStorage): void {
     const addresses = [...new Set([...this.#known.values()].flat())].sort();
-    const text = addresses.join();
     const { commit } = this.#member.works?.replica ?? {};
     // Entries are written before they are committed. When no more follow, the log would not show that the last ones are.
     const isIdle = commit === this.#commit;
     this.#commit = commit;
-    const isStored = text === this.#stored?.text && log === this.#stored.log;
-    if (text === '' || commit === undefined || (isStored && (!isIdle || commit === this.#stored?.commit)))
-      return;
-    this.#stored = { log, text, commit };
+    const isStored = log === this.#stored?.log && addresses.join() === this.#stored.addresses.join();
+    if (commit === undefined || (isStored && (!isIdle || commit === this.#stored?.commit))) return;
+    this.#write(log, addresses, commit);
+  }
+
+  #write(log: LogStorage, addresses: readonly string[], commit: LogIndex): void {
+    if (addresses.length === 0) return;
+    this.#stored = { log, addresses, commit };
     // A failed disk fails the next write of the replica as well, which reports it.
     log.append({ addresses, commit }).catch(() => {});
   }

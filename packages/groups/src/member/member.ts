@@ -92,6 +92,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.quiescence = new Quiescence(this, {
       replacement: this.replacement,
       isBusy: () => this.session.length > 0 || this.reads.length > 0 || (this.#needsReview && !this.isLeader),
+      onRest: () => this.startup.addresses.rested(),
       review: () => {
         const { current, works } = this;
         this.#needsReview ||= this.isLeader || this.leader === undefined;

@@ -136,9 +136,7 @@ export class Snapshots {
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
     this.#memory?.applied({ index, appliedBytes: replica.appliedBytes }, this.#bytes);
-    const every = this.#every;
-    const isDue = this.bytesLeft <= 0 || Math.floor(index / every) > Math.floor(this.#lastIndex / every);
-    if (!isDue && !this.#isOverdue) return;
+    if (!this.#isDue(index)) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
     if (meta === undefined) return;
@@ -151,6 +149,12 @@ export class Snapshots {
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
     const { chunks } = applier.snapshot();
     this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
+  }
+
+  #isDue(index: LogIndex): boolean {
+    const every = this.#every;
+    const isAtMultiple = Math.floor(index / every) > Math.floor(this.#lastIndex / every);
+    return this.bytesLeft <= 0 || isAtMultiple || this.#isOverdue;
   }
 
   /** Large entries are only kept since the newest snapshot that is followed by {@link LOG_BYTES}. Returns its index. */
@@ -270,7 +274,7 @@ export class Snapshots {
   takeMissed(): void {
     const { applier, replica, fail } = this.#options;
     try {
-      if (!this.#isOverdue) this.#freeMemory();
+      if (!this.#isDue(applier.applied.index)) this.#freeMemory();
       else if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
     } catch (thrown) {
       fail(toError(thrown));

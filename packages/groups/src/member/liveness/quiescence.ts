@@ -31,6 +31,7 @@ interface QuiescenceParts {
   readonly isBusy: () => boolean;
   /** Does the periodic work of a member, for which an early rest leaves no time. */
   readonly review: () => void;
+  readonly onRest: () => void;
 }
 
 type QuiescenceState = 'awake' | 'leading' | 'following';
@@ -230,6 +231,7 @@ export class Quiescence {
       'a group can only rest if all its members are connected',
     );
     this.#state = state;
+    this.#parts.onRest();
     this.#others = others;
     this.#restingSinceMs = runtime.now();
     this.#unansweredSinceMs = undefined;

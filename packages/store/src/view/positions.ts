@@ -105,8 +105,9 @@ export class ViewPositions {
       Math.max(0, position.next - (other.#positions.get(keyOf(position))?.next ?? 0));
     const uncovered = other.covers(own) ? 0 : own.reduce((sum, position) => sum + uncoveredOf(position), 0);
     const hasMore = other.offset - other.lacked > this.offset - this.lacked;
-    // Invalid data does not count here, because this view would usually skip it, too.
-    return hasMore && other.missing + uncovered <= this.missing;
+    // The other node may have an outdated schema. But this view would usually skip the same data, which must not prevent the repair of a gap.
+    const isAsValid = other.#invalid <= this.#invalid || this.missing > 0;
+    return hasMore && isAsValid && other.missing + uncovered <= this.missing;
   }
 
   /** Continues after a gap. */

@@ -25,7 +25,6 @@ export class SnapshotSlot {
   /** Hash of the stored snapshot, if it is known. */
   #hash: Uint8Array | undefined;
   #saving: Promise<void> | undefined;
-  /** Whether the last snapshot could not be saved. */
   #isFailing = false;
   #dueAtMs = Number.NEGATIVE_INFINITY;
 
@@ -36,6 +35,11 @@ export class SnapshotSlot {
   /** Settles when the last snapshot is stored. */
   get saving(): Promise<void> {
     return this.#saving ?? Promise.resolve();
+  }
+
+  /** Whether the last snapshot could not be saved. */
+  get isFailing(): boolean {
+    return this.#isFailing;
   }
 
   /** Whether a changed state should be saved now. After a crash, the data since the stored snapshot must still be retained. */

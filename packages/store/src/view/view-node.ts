@@ -232,7 +232,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #snapshotIfDue(): void {
     if (!this.#maySnapshot) return;
     const isOverdue = this.#schedule.takeOverdue();
-    if (isOverdue || (this.#current === undefined && this.#slot.isDue))
+    const isUnsaved = this.#current === undefined || this.#slot.isFailing;
+    if (isOverdue || (isUnsaved && this.#slot.isDue))
       this.#makeSnapshot(isOverdue).catch((error) => this.#slot.reportUnsaved(error));
   }
 

@@ -1,12 +1,22 @@
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
+/** The same stream with an outdated schema. */
+const OnlyOnes = stream<number>('numbers', {
+  schema: {
+    '~standard': {
+      version: 1,
+      vendor: 'test',
+      validate: (value) => (value === 1 ? { value } : { issues: [{ message: 'not 1' }] }),
+    },
+  },
+});
 const retention = { maxAgeMs: 60_000 };
 
 /** A view that has applied a datum since its last snapshot. */
@@ -36,11 +46,7 @@ describe('a new view', () => {
       using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
       await producer.store.retain(Numbers, { storage: memory() });
       const complete = producer.store.view(Numbers, sum);
-      const validate = (value: unknown) => (value === 1 ? { value } : { issues: [{ message: 'not 1' }] });
-      const Small = stream<number>('numbers', {
-        schema: { '~standard': { version: 1, vendor: 'test', validate } },
-      });
-      const lacking = outdated.store.view(Small, sum);
+      const lacking = outdated.store.view(OnlyOnes, sum);
       await Promise.all([complete, lacking].map((view) => view.when().caughtUp()));
       await producer.streams.producer(Numbers).sendMany([1, 10, 100]);
       await Promise.all([complete, lacking].map((view) => view.when().reaches(3)));
@@ -94,6 +100,47 @@ describe('a new view', () => {
       const after = returning.store.view(Positive, stored);
       await after.when().caughtUp();
       expect([after.state, after.stats.missing]).toEqual([202, 3]);
+    }));
+
+  it('keeps its stored state if a node that is ahead has skipped a part of it as invalid', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, outdated, returning } = await startNodes(world, 'producer', 'outdated', 'returning');
+      using _ = { [Symbol.dispose]: setLogSink(() => {}) };
+      await producer.store.retain(Numbers, { storage: memory() });
+      const numbers = producer.streams.producer(Numbers);
+      const stored = { ...sum, storage: memory() };
+      const [lacking, before] = [outdated.store.view(OnlyOnes, sum), returning.store.view(Numbers, stored)];
+      await Promise.all([lacking, before].map((view) => view.when().caughtUp()));
+      await numbers.sendMany([1, 1_000]);
+      await before.when().reaches(2);
+      await before.close();
+      await numbers.sendMany([1, 1, 1]);
+      await lacking.when().reaches(5);
+      await lacking.snapshot();
+      const after = returning.store.view(Numbers, stored);
+      await after.when().caughtUp();
+      expect(after.state).toBe(1_004);
+    }));
+
+  it('finds the last state in its storage, although the first attempt to save it had failed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, viewer } = await startNodes(world, 'producer', 'viewer');
+      using _ = { [Symbol.dispose]: setLogSink(() => {}) };
+      await producer.store.retain(Numbers, { storage: memory(), retention });
+      const storage = memory();
+      await viewer.store
+        .view(Numbers, { ...sum, storage })
+        .when()
+        .caughtUp();
+      await world.sleep(1_000);
+      vi.spyOn(storage, 'saveSnapshot').mockRejectedValueOnce(new Error('the disk is full'));
+      await producer.streams.producer(Numbers).send(7);
+      await world.sleep(180_000);
+      viewer.host.crash();
+      await world.sleep(30_000);
+      const view = producer.store.view(Numbers, { ...sum, storage });
+      await view.when().caughtUp();
+      expect(view.state).toBe(7);
     }));
 
   it('shares a recent snapshot with other new views', () =>

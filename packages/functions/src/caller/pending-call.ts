@@ -237,7 +237,8 @@ export class PendingCall implements ResponseListener {
     }
     this.#refusal = reason;
     this.#refusedBy = new Map([...this.#refusedBy, [peer, code]]);
-    if (this.#unfit?.areTooMany) this.#failAsRefused();
+    const { request } = this.#options;
+    if (this.#unfit?.areTooMany(typeof request === 'function' ? 0 : request.length)) this.#failAsRefused();
     else this.#next();
   }
 

@@ -2,8 +2,9 @@ import type { PeerId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import type { CallErrorCode } from '../errors.ts';
 
-/** Number of such handlers after which the request is probably the cause. Each further one would receive the whole request. */
+/** A call ends when this many handlers have refused it, and have together received this many bytes for nothing. */
 const HANDLERS_MAX = 4;
+const BYTES_MAX = 1024 * 1024;
 
 /** The handlers whose definition does not fit a call. Other handlers may have a newer one, for example during an upgrade. */
 export class UnfitHandlers {
@@ -19,8 +20,8 @@ export class UnfitHandlers {
     this.reason = reason;
   }
 
-  get areTooMany(): boolean {
-    return this.codes.size >= HANDLERS_MAX;
+  areTooMany(requestBytes: number): boolean {
+    return this.codes.size >= HANDLERS_MAX && this.codes.size * requestBytes > BYTES_MAX;
   }
 }
 

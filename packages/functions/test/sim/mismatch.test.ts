@@ -80,7 +80,7 @@ it.each([
   }),
 );
 
-it('a request that is invalid for all handlers reaches four of them, and does not change the choice of later calls', () =>
+it('a large request that is invalid for all handlers reaches four of them, and does not change the choice of later calls', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { caller, ...nodes } = await startNodes(world, 'caller', 'a', 'b', 'c', 'd', 'e', 'f');
     const Checked = fn('length', { request: z.string(), response: z.number() });
@@ -89,7 +89,10 @@ it('a request that is invalid for all handlers reaches four of them, and does no
     );
     await world.sleep(2_000);
     const length = caller.functions.caller(fn<unknown, number>('length'));
-    await expect(length(1)).rejects.toMatchObject({ code: 'ERR_CALL_INVALID', outcome: 'notStarted' });
+    await expect(length(new Uint8Array(500_000))).rejects.toMatchObject({
+      code: 'ERR_CALL_INVALID',
+      outcome: 'notStarted',
+    });
     expect(handlers.filter(({ stats }) => stats.refused > 0)).toHaveLength(4);
     await length('first');
     await Promise.all(Array.from({ length: 120 }, () => length('next')));
@@ -106,4 +109,26 @@ it('an invalid request fails as such, also if another handler refuses its caller
     const length = caller.functions.caller(fn<unknown, number>('length'));
     for (let count = 0; count < 5; count++)
       await expect(length(1)).rejects.toMatchObject({ code: 'ERR_CALL_INVALID' });
+  }));
+
+it('calls reach the only handler whose definition fits, although it is busy and six others are idle', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, current, ...outdated } = await startNodes(
+      world,
+      'caller',
+      'current',
+      'a',
+      'b',
+      'c',
+      'd',
+      'e',
+      'f',
+    );
+    const Length = fn<string, number>('length');
+    current.functions.handler(Length, (text) => world.sleep(1_000).then(() => text.length));
+    for (const { functions } of Object.values(outdated))
+      functions.handler(fn('length', { request: z.number() }), () => expect.unreachable());
+    await world.sleep(2_000);
+    const length = caller.functions.caller(Length);
+    expect(await Promise.all(['a', 'bb', 'ccc'].map((text) => length(text)))).toEqual([1, 2, 3]);
   }));

@@ -113,6 +113,7 @@ export function queue<Data = unknown, Result = unknown>(
     attempts: requireInteger('attempts', 1, attempts),
     timeoutMs: timeoutMs === undefined ? undefined : requireInteger('timeoutMs', 1, timeoutMs),
     backoff: backoffOf(backoff),
+    keyStarts: perKey?.starts ?? 0,
   };
   return define(name, queueKind(policy), { ...limits, jobs: rulesOf({ retention, perKey, maxStalls }) });
 }

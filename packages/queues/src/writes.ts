@@ -119,6 +119,8 @@ export interface JobPolicy<Data, Result> {
   readonly name: string;
   readonly values: JobValues<Data, Result>;
   readonly attempts: number;
+  /** See `JobRules`. */
+  readonly keyStarts: number;
   readonly timeoutMs: number | undefined;
   readonly backoff: (writer: Writer) => (failures: number, error: Error) => number;
 }
@@ -264,7 +266,7 @@ function newJob<Data>(
 
 function workerWrites<Data, Result>(
   { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
-  { name, values, attempts, backoff, timeoutMs }: JobPolicy<Data, Result>,
+  { name, values, attempts, keyStarts, backoff, timeoutMs }: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'work' | 'complete'> {
   let shared: SharedByWorkers | undefined;
   return {
@@ -293,6 +295,7 @@ function workerWrites<Data, Result>(
         timeoutMs,
         backoff: backoff(writer),
         attempts,
+        keyStarts,
         durations: writer.live.metrics.histogram('mosaik.queues.attempts', {
           unit: 's',
           description: 'Duration of the attempts of jobs, by outcome',

@@ -15,9 +15,12 @@ const log = createLog('queues');
 export class UnreadableJobs {
   readonly #writer: Writer;
   readonly #passedOn: TokenBuckets<'jobs'>;
+  readonly #keyStarts: number;
   #hasReported = false;
 
-  constructor(writer: Writer) {
+  /** @param keyStarts Number of jobs with the same key that may start in a period. 0 if there is no limit. */
+  constructor(writer: Writer, keyStarts: number) {
+    this.#keyStarts = keyStarts;
     this.#writer = writer;
     this.#passedOn = new TokenBuckets(writer.runtime, PASSED_ON);
   }
@@ -39,10 +42,10 @@ export class UnreadableJobs {
     return Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (rounds - 1), DELAY_MIN_MS + ageMs);
   }
 
-  /** Whether another worker is free. Each visit would also count against the limit of starts of the job's key. */
+  /** Whether another worker is free. Each visit counts as a start of the job's key, and half of these are left for other jobs. */
   #mayPassOn({ worker, key }: Job): boolean {
     const { table } = this.#writer.store as JobStore;
-    if (key !== null && table.usage(key).endsAtMs > 0) return false;
+    if (key !== null && table.usage(key).starts > this.#keyStarts / 2) return false;
     const workers = Iterator.from(table.workers());
     return workers.some(({ id, active, capacity, isLost }) => id !== worker && active < capacity && !isLost);
   }

@@ -78,6 +78,8 @@ interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   readonly timeoutMs: number | undefined;
   /** Number of failed attempts after which a job fails, unless the job has a number of its own. */
   readonly attempts: number;
+  /** See `JobRules`. */
+  readonly keyStarts: number;
   /** Counts attempts by their outcome, with their duration in seconds. */
   readonly durations: Histogram;
 }
@@ -112,7 +114,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     super();
     const { writer } = options;
     this.#options = options;
-    this.#unreadable = new UnreadableJobs(writer);
+    this.#unreadable = new UnreadableJobs(writer, options.keyStarts);
     this.#lease = this.#newLease();
     // One listener for all attempts: the more listeners a signal has, the longer it takes to add one.
     this.closed.addEventListener('abort', () => {

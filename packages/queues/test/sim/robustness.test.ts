@@ -215,8 +215,9 @@ describe('a job', () => {
   it.each([undefined, 'one key'])('reaches the only worker that can read it without a delay (%s)', (key) =>
     onNode(async ({ queues }, world) => {
       collectAlerts();
-      const before = await queues.open(queue('tasks', { schema: z.string() }));
-      const after = await queues.open(queue('tasks', { schema: z.number() }));
+      const perKey = { starts: 10_000, periodMs: 1_000 };
+      const before = await queues.open(queue('tasks', { schema: z.string(), perKey }));
+      const after = await queues.open(queue('tasks', { schema: z.number(), perKey }));
       for (let count = 0; count < 5; count++) before.work(() => {}, { concurrency: 10 });
       after.work(() => {}, { concurrency: 10 });
       await world.until(() => after.workers.length === 6);

@@ -10,6 +10,8 @@ interface Received {
   readonly block: Block;
   readonly epoch: Epoch;
   readonly report?: BlockReport | undefined;
+  /** Set if the turn of the producer has ended within the block. */
+  readonly cursor?: BlockCursor;
 }
 
 /** Collects the report about a block for the producer of a share. */
@@ -35,10 +37,14 @@ export interface DatumOrigin {
 }
 
 const GAP_BYTES = 64;
+/** Number of datums of one producer after which the next one has its turn. A block can have thousands, or a single one. */
+const DATUMS_PER_TURN = 32;
 
 /** The unread blocks and gaps of one producer. */
 export class ProducerInbox extends SourceQueue<InboxItem> {
   readonly producer: PeerId;
+  /** The block that was partly read in the last turn of this producer. */
+  begun: Received | undefined;
   #datums = 0;
 
   constructor(producer: PeerId, bufferBytes: number, onReady: ConsumerInbox['onReady']) {
@@ -63,7 +69,14 @@ export class ProducerInbox extends SourceQueue<InboxItem> {
     this.#datums += countOf(item);
   }
 
+  override get isEmpty(): boolean {
+    return this.begun === undefined && super.isEmpty;
+  }
+
   override take(): InboxItem | undefined {
+    const { begun } = this;
+    this.begun = undefined;
+    if (begun !== undefined) return begun;
     const item = super.take();
     if (item !== undefined) this.#datums -= countOf(item);
     return item;
@@ -79,8 +92,11 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   #gaps: readonly Gap[] = [];
   #gapsTaken = 0;
   #cursor: BlockCursor | undefined;
+  #block: Block | undefined;
   #sequence: Sequence | undefined;
-  #producer: PeerId | undefined;
+  #source: ProducerInbox | undefined;
+  /** Number of datums that remain in the turn of that producer. */
+  #left = 0;
   #epoch: Epoch | undefined;
   #report: BlockReport | undefined;
   /** Number of datums of shares that were taken since the last acknowledgement. */
@@ -88,16 +104,17 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
 
   take(): BlockCursor | Gap | undefined {
     if (this.isClosed) return undefined;
+    if (this.#left === 0) this.#endTurn();
     while (this.#cursor === undefined || this.#cursor.isDone) {
       // An idle consumer must not keep its last block in memory.
-      this.#cursor = undefined;
+      this.#cursor = this.#block = undefined;
       const gap = this.#gaps[this.#gapsTaken++];
       if (gap !== undefined) return gap;
-      const next = this.next();
-      if (next === undefined) return undefined;
-      this.#producer = next.source.producer;
-      this.#enter(next.item);
+      const item = (this.#left > 0 ? this.#source?.take() : undefined) ?? this.#beginTurn();
+      if (item === undefined) return undefined;
+      this.#enter(item);
     }
+    this.#left--;
     this.#cursor.advance();
     this.#sequence = this.#cursor.sequence;
     if (this.#report !== undefined) this.#taken.set(this.#report, (this.#taken.get(this.#report) ?? 0) + 1);
@@ -130,7 +147,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   get place(): DatumOrigin {
     const sequence = this.#sequence;
     invariant(sequence !== undefined, 'a datum was taken');
-    return { producer: this.#producer as PeerId, epoch: this.#epoch as Epoch, sequence };
+    return { producer: (this.#source as ProducerInbox).producer, epoch: this.#epoch as Epoch, sequence };
   }
 
   get gapHere(): Gap {
@@ -138,10 +155,37 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     return { type: 'gap', producer, epoch, from: sequence, to: sequence + 1 };
   }
 
+  #beginTurn(): InboxItem | undefined {
+    const next = this.next();
+    if (next === undefined) return undefined;
+    this.#source = next.source;
+    this.#left = DATUMS_PER_TURN;
+    return next.item;
+  }
+
+  /** Puts the rest of the block back if another producer has data. A burst would otherwise starve a producer that sends single datums. */
+  #endTurn(): void {
+    const source = this.#source;
+    const cursor = this.#cursor;
+    if (source === undefined || !this.isAnotherReady(source)) {
+      this.#left = DATUMS_PER_TURN;
+    } else if (cursor?.isDone === false) {
+      source.begun = {
+        block: this.#block as Block,
+        epoch: this.#epoch as Epoch,
+        report: this.#report,
+        cursor,
+      };
+      this.#cursor = undefined;
+      this.enqueue(source);
+    }
+  }
+
   #enter(item: InboxItem): void {
     this.#gaps = 'gaps' in item ? item.gaps : [];
     this.#gapsTaken = 0;
-    this.#cursor = 'block' in item ? new BlockCursor(item.block) : undefined;
+    this.#block = 'block' in item ? item.block : undefined;
+    this.#cursor = 'block' in item ? (item.cursor ?? new BlockCursor(item.block)) : undefined;
     this.#report = 'block' in item ? item.report : undefined;
     if ('block' in item) this.#epoch = item.epoch;
   }

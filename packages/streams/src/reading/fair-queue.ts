@@ -73,6 +73,10 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
     return undefined;
   }
 
+  protected isAnotherReady(source: Source): boolean {
+    return this.#ready.length > (source.hasTurn ? 1 : 0);
+  }
+
   protected enqueue(source: Source): void {
     if (!source.hasTurn) this.#ready.push(source);
     source.hasTurn = true;

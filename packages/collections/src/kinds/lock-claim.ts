@@ -5,6 +5,7 @@ import {
   sleep,
   TimeoutError,
   type Timer,
+  type TurnBudget,
   throwIfAborted,
   toError,
   untraced,
@@ -57,6 +58,17 @@ const GRID_SHARE = 0.08;
 
 interface LockClaimOptions extends WaitOptions {
   readonly leaseMs: number;
+  readonly shared: SharedByClaims;
+}
+
+/** The parts that all claims of a handle have in common. */
+export interface SharedByClaims {
+  /** Only the earliest claim that still waits examines each change of the queue. */
+  readonly turns: Conflicts;
+  /** Limits the waiting claims that end in one turn of the event loop. One signal may abort thousands. */
+  readonly endings: TurnBudget;
+  /** The reason with which the claims of a closed handle end. Creating an error takes longer than the rest. */
+  closedError?: ClosedError;
 }
 
 /**
@@ -69,6 +81,7 @@ interface LockClaimOptions extends WaitOptions {
 export class LockClaim implements HeldLock {
   readonly token: number;
   readonly #writer: Writer;
+  readonly #shared: SharedByClaims;
   readonly #key: string;
   readonly #leaseMs: number;
   readonly #lost = new AbortController();
@@ -83,6 +96,7 @@ export class LockClaim implements HeldLock {
   private constructor(
     writer: Writer,
     options: {
+      readonly shared: SharedByClaims;
       readonly key: string;
       readonly leaseMs: number;
       readonly token: number;
@@ -91,19 +105,23 @@ export class LockClaim implements HeldLock {
     },
   ) {
     this.#writer = writer;
+    this.#shared = options.shared;
     this.#key = options.key;
     this.#leaseMs = options.leaseMs;
     this.token = options.token;
     this.#sentAtMs = options.sentAtMs;
     this.#epoch = options.epoch;
     const closing = writer.live?.closing;
-    const end = (): void => this.#lose(new ClosedError(CLOSED));
+    const end = (): void => {
+      this.#shared.closedError ??= new ClosedError(CLOSED);
+      this.#lose(this.#shared.closedError);
+    };
     onAbort(this.signal, onAbort(closing, end));
     if (closing?.aborted === true) end();
   }
 
   /** Joins the end of the queue. If the call is aborted, the position is removed again. */
-  static async create(writer: Writer, { leaseMs, signal }: LockClaimOptions): Promise<LockClaim> {
+  static async create(writer: Writer, { leaseMs, signal, shared }: LockClaimOptions): Promise<LockClaim> {
     const { live, runtime } = writer;
     // This process can no longer leave the queue, so its position would block other processes until the lease ends.
     if (live?.closing.aborted === true) {
@@ -124,13 +142,13 @@ export class LockClaim implements HeldLock {
       if (effect === 'unknown') void leave(writer, { key, leaseMs });
       const isInterrupted =
         code === 'ERR_SESSION_EXPIRED' || (code === 'ERR_GROUP_CLOSED' && (await mayRetry(writer)));
-      if (isInterrupted) return await LockClaim.create(writer, { leaseMs, signal });
+      if (isInterrupted) return await LockClaim.create(writer, { leaseMs, signal, shared });
       if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, WAITING);
       throw thrown;
     }
     // Without an entry, the position is already lost, and the token is not used.
     const token = (writer.store as QueueStore).get(key)?.since ?? 0;
-    return new LockClaim(writer, { key, leaseMs, token, sentAtMs, epoch });
+    return new LockClaim(writer, { shared, key, leaseMs, token, sentAtMs, epoch });
   }
 
   get signal(): AbortSignal {
@@ -142,16 +160,14 @@ export class LockClaim implements HeldLock {
     return this.#isInLine && this.#store.entries().next().value?.key !== this.#key;
   }
 
-  /**
-   * Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position.
-   *
-   * @param turns Shared by the claims of a handle. Only the earliest one that still waits examines each change of the queue.
-   */
-  async isServed(turns: Conflicts, { signal }: WaitOptions): Promise<boolean> {
+  /** Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position. */
+  async isServed({ signal }: WaitOptions): Promise<boolean> {
+    const { turns, endings } = this.#shared;
     try {
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
       using turn = turns.begin([ended]);
       if (this.isBehind) await turn.take({ in: 'lock' });
+      if (ended.aborted) await endings.admit();
       throwIfAborted(ended, WAITING);
       await this.#writer.until('the lock is free', () => !this.isBehind, { signal: ended });
       await this.#hold(ended);

@@ -1,8 +1,11 @@
 import {
+  ITEMS_PER_TURN,
+  PACED,
   type PeerId,
   requireInteger,
   requireKnownOptions,
   shortId,
+  TurnBudget,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { CollectionReason } from '../collection.ts';
@@ -113,19 +116,22 @@ export function lockReads(source: Source): LockReads {
 }
 
 export function lockWrites(writer: Writer): LockWrites {
+  const shared = {
+    turns: new Conflicts('lock'),
+    endings: new TurnBudget(writer.runtime, ITEMS_PER_TURN, PACED),
+  };
   const claim = async (options: AcquireOptions): Promise<LockClaim> => {
     const { leaseMs = LEASE_MS, signal } = options;
     requireKnownOptions(options, { leaseMs, signal });
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
-    return await LockClaim.create(writer, { leaseMs, signal });
+    return await LockClaim.create(writer, { leaseMs, signal, shared });
   };
-  const turns = new Conflicts('lock');
   return {
     async acquire(options = {}) {
       while (true) {
         const own = await claim(options);
         // A process that was unreachable may have lost its position, and joins the end of the queue again.
-        if (await own.isServed(turns, options)) return own;
+        if (await own.isServed(options)) return own;
       }
     },
     async tryAcquire(options = {}) {
@@ -136,7 +142,7 @@ export function lockWrites(writer: Writer): LockWrites {
           return undefined;
         }
         // The lease may have expired while the group had no quorum. This does not show that another process holds the lock.
-        if (await own.isServed(turns, options)) return own;
+        if (await own.isServed(options)) return own;
       }
     },
   };

@@ -1,3 +1,4 @@
+import { workPerTurn } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { type HeldLock, lock } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
@@ -21,3 +22,22 @@ it('two nodes with 40 held locks receive fewer than 10 packets a second each', (
     expect((world.stats.packets - packets) / 60 / nodes.length).toBeLessThan(10);
     expect(held.filter(({ signal }) => signal.aborted)).toEqual([]);
   }));
+
+it.each(['a signal', 'closing'])('a thousand waiters that %s ends are rejected over several turns', (cause) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, host } = await startNode(world, 'a');
+    const guard = await collections.open(lock('guard'), { consensus: { founders: 1 } });
+    await guard.acquire();
+    const work = workPerTurn(host.runtime, 0);
+    const waiting = new AbortController();
+    const ended = Array.from({ length: 1_000 }, () =>
+      guard.acquire({ signal: waiting.signal }).then(() => expect.unreachable(), work.count),
+    );
+    await world.until(() => guard.waiting === 1_000);
+    if (cause === 'closing') await guard.close();
+    else waiting.abort();
+    await Promise.all(ended);
+    expect(work.max).toBeLessThan(100);
+    if (cause !== 'closing') await world.until(() => guard.waiting === 0, { withinMs: 1_000 });
+  }),
+);

@@ -2,6 +2,7 @@ import type { Condition, GroupId, PeerId, WaitOptions, Watch } from '@mosaik/pri
 import type { Configuration, LogIndex, MemberId, Term } from '@mosaik/raft';
 import type { Durability } from '@mosaik/raft-log';
 import type { Direction } from '@mosaik/transport';
+import type { ExecuteOptions } from './client/execute-options.ts';
 import type { Reverted } from './member/integrity/discarded-lineage.ts';
 
 export type { Reverted, RevertedCommand } from './member/integrity/discarded-lineage.ts';
@@ -213,7 +214,7 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    * @throws {SessionExpiredError} when the group no longer has this member's session. Unknown.
    * @throws {ResultForgottenError} when the group no longer has the result. Applied.
    */
-  execute(command: Command, options?: WaitOptions): Promise<Executed<Result>>;
+  execute(command: Command, options?: ExecuteOptions): Promise<Executed<Result>>;
   /**
    * Runs several commands in order, in as few messages as possible. Resolves when all are applied here.
    *
@@ -223,7 +224,7 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    * order.
    * @throws {CommandsError} in the same cases as {@link Group.execute}. `outcomes` lists all commands in call order.
    */
-  executeMany(commands: readonly Command[], options?: WaitOptions): Promise<readonly Executed<Result>[]>;
+  executeMany(commands: readonly Command[], options?: ExecuteOptions): Promise<readonly Executed<Result>[]>;
   /** Like {@link Group.execute}, but resolves with the command's log index instead of its result. */
   feed(command: Command, options?: WaitOptions): Promise<LogIndex>;
   /**

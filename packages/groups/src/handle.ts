@@ -17,6 +17,7 @@ import type { Configuration, LogIndex, Term } from '@mosaik/raft';
 import type { Durability } from '@mosaik/raft-log';
 import { versionOf } from '@mosaik/state-machine/applier';
 import { Commands } from './client/commands.ts';
+import type { ExecuteOptions } from './client/execute-options.ts';
 import {
   GroupClosedError,
   GroupFailedError,
@@ -113,12 +114,12 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     return { voters: [...voters], learners: [...learners] };
   }
 
-  execute(command: Command, options?: WaitOptions): Promise<Executed<Result>> {
+  execute(command: Command, options?: ExecuteOptions): Promise<Executed<Result>> {
     const run = () => this.#commands.runOne(command, options) as Promise<Executed<Result>>;
     return traced('commit', this.#span, run);
   }
 
-  executeMany(commands: readonly Command[], options?: WaitOptions): Promise<readonly Executed<Result>[]> {
+  executeMany(commands: readonly Command[], options?: ExecuteOptions): Promise<readonly Executed<Result>[]> {
     const run = () => this.#commands.run(commands, options) as Promise<readonly Executed<Result>[]>;
     return traced('commit', this.#span, run);
   }

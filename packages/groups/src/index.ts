@@ -18,6 +18,7 @@ export * from '@mosaik/raft-log';
 export * from '@mosaik/state-machine';
 export { GroupKey, groupKey, ReadKey, WriteKey, writeKey } from './bonds/key.ts';
 export type { BondOptions } from './bonds/options.ts';
+export type { ExecuteOptions } from './client/execute-options.ts';
 export { GroupCode } from './codes.ts';
 export {
   CommandAbortedError,

@@ -23,6 +23,7 @@ import { ChangeFeed } from './changes/change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
 import { HandleLeases } from './leases/handle-leases.ts';
+import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
 import { lostWritesOf, rootOf } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
@@ -236,7 +237,10 @@ export class CollectionsReplica {
     let result: CommandResult | undefined;
     try {
       const command = { by: this.by, ...lineage, ...request };
-      ({ result } = await this.group.execute(command, { signal: options.signal }));
+      ({ result } = await this.group.execute(command, {
+        signal: options.signal,
+        isUrgent: isRenewal(request),
+      }));
       if (this.#shown !== this.#newest) await this.#untilNewest({});
       if (owner !== undefined) owner.unconfirmed--;
       return result;

@@ -1,6 +1,6 @@
 import { workPerTurn } from '@mosaik/testing';
 import { expect, it } from 'vitest';
-import { type HeldLock, lock } from '../../src/index.ts';
+import { type HeldLock, lock, map, space } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
 it('two nodes with 40 held locks receive fewer than 10 packets a second each', () =>
@@ -40,4 +40,22 @@ it.each(['a signal', 'closing'])('a thousand waiters that %s ends are rejected o
     expect(work.max).toBeLessThan(100);
     if (cause !== 'closing') await world.until(() => guard.waiting === 0, { withinMs: 1_000 });
   }),
+);
+
+it(
+  'a node keeps its lock while its own writes to the same space wait for longer than the lease',
+  () =>
+    inWorld({ seed: 1, network: { latencyMs: 100 } }, async (world) => {
+      const nodes = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const Shop = space('shop', { guard: lock('guard'), files: map<Uint8Array, number>('files') });
+      const options = { consensus: { founders: 2 } };
+      const [shop] = await Promise.all(nodes.map(({ collections }) => collections.open(Shop, options)));
+      const { guard, files } = shop ?? expect.unreachable();
+      const held = await guard.acquire({ leaseMs: 4_000 });
+      const startedMs = world.now;
+      await Promise.all(Array.from({ length: 99_000 }, () => files.set(0, new Uint8Array(1))));
+      expect(world.now - startedMs).toBeGreaterThan(4_000);
+      expect(held.signal.aborted).toBe(false);
+    }),
+  60_000,
 );

@@ -58,6 +58,7 @@ export class SingleCall implements PendingCommand {
 export class ManyCall {
   readonly settled: Promise<readonly Settled[]>;
   readonly pending: readonly PendingCommand[];
+  readonly isUrgent: boolean;
   readonly #commands: readonly unknown[];
   readonly #results: (Settled | undefined)[];
   /** Errors of the failed commands, by position. */
@@ -69,7 +70,8 @@ export class ManyCall {
   #resolve!: (settled: readonly Settled[]) => void;
   #reject!: (error: Error) => void;
 
-  constructor(commands: readonly unknown[], encoded: readonly Uint8Array[]) {
+  constructor(commands: readonly unknown[], encoded: readonly Uint8Array[], isUrgent = false) {
+    this.isUrgent = isUrgent;
     this.#commands = commands;
     this.#results = new Array(commands.length).fill(undefined);
     this.#left = commands.length;
@@ -138,6 +140,10 @@ class CommandOfMany implements PendingCommand {
     this.bytes = bytes;
     this.#place = place;
     this.#call = call;
+  }
+
+  get isUrgent(): boolean {
+    return this.#call.isUrgent;
   }
 
   settle(outcome: SessionOutcome): void {

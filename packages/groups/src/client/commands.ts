@@ -5,9 +5,8 @@ import {
   onAbort,
   type Runtime,
   rejectPaced,
-  requireWaitOptions,
+  requireKnownOptions,
   toError,
-  type WaitOptions,
 } from '@mosaik/primitives';
 import {
   CommandAbortedError,
@@ -17,8 +16,11 @@ import {
   outcomesOfUnsent,
 } from '../errors.ts';
 import { type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
+import type { ExecuteOptions } from './execute-options.ts';
 import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
+
+const EXECUTE_OPTIONS = { signal: true, isUrgent: true };
 
 interface CommandsOptions {
   readonly runtime: Runtime;
@@ -42,7 +44,7 @@ export class Commands {
   }
 
   /** Runs several commands. Either all are accepted or none. */
-  async run(commands: readonly unknown[], options: WaitOptions = {}): Promise<readonly Settled[]> {
+  async run(commands: readonly unknown[], options: ExecuteOptions = {}): Promise<readonly Settled[]> {
     let encoded: Uint8Array[];
     try {
       encoded = this.#encodeAll(commands, options);
@@ -50,24 +52,24 @@ export class Commands {
       return await rejectPaced(this.#options.runtime, thrown);
     }
     if (commands.length === 0) return [];
-    return await this.#start(new ManyCall(commands, encoded), options.signal);
+    return await this.#start(new ManyCall(commands, encoded, options.isUrgent), options.signal);
   }
 
   /** Throws unless all commands can be sent. */
-  #encodeAll(commands: readonly unknown[], options: WaitOptions): Uint8Array[] {
-    requireWaitOptions(options);
-    const { signal } = options;
+  #encodeAll(commands: readonly unknown[], options: ExecuteOptions): Uint8Array[] {
+    requireKnownOptions(options, EXECUTE_OPTIONS);
+    const { signal, isUrgent } = options;
     if (signal?.aborted === true)
       throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
     this.#options.requireOpen(commands);
-    this.#requireRoom(commands);
+    this.#requireRoom(commands, isUrgent);
     const encoded: Uint8Array[] = [];
     for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
     return encoded;
   }
 
   /** Same as {@link Commands.run} for a single command. Most calls use it, so it takes only one promise and one object. */
-  runOne(command: unknown, options?: WaitOptions): Promise<Settled> {
+  runOne(command: unknown, options?: ExecuteOptions): Promise<Settled> {
     const commands = [command];
     if (options !== undefined) return this.run(commands, options).then(onlyOf, throwOnly);
     let one: SingleCall;
@@ -89,8 +91,10 @@ export class Commands {
     for (const command of left) if (command instanceof SingleCall) command.end(ending);
   }
 
-  #requireRoom(commands: readonly unknown[]): void {
-    requireRoom(this.#options.session, commands, this.#options.maxPending);
+  /** Urgent commands have room of their own. */
+  #requireRoom(commands: readonly unknown[], isUrgent = false): void {
+    const { session, maxPending } = this.#options;
+    requireRoom(isUrgent ? session.urgent : session, commands, maxPending);
   }
 
   #encode(commands: readonly unknown[], place: number): Uint8Array {

@@ -9,6 +9,7 @@ import {
 } from '@mosaik/state-machine/applier';
 import { Resends } from './resends.ts';
 import type { SessionOptions } from './session-options.ts';
+import { WaitingCommands } from './waiting-commands.ts';
 
 /** A command that is being sent. It is encoded once and settled once. */
 export interface PendingCommand {
@@ -19,6 +20,8 @@ export interface PendingCommand {
   isCancelled: boolean;
   /** The command was sent, or may have been. Its outcome may therefore be unknown. */
   isSent: boolean;
+  /** The command overtakes those that were not sent yet. */
+  readonly isUrgent?: boolean;
 }
 
 /** The outcome of a command, as its caller sees it. */
@@ -55,8 +58,7 @@ const SESSIONS_MAX = 1_024;
  */
 export class CommandSession {
   readonly #options: SessionOptions;
-  /** Commands without a number, in call order. */
-  readonly #waiting = new IndexedQueue<PendingCommand>();
+  readonly #waiting = new WaitingCommands<PendingCommand>();
   /** Numbered commands, from `#first` on. The group applies them in this order, and they are settled in it. */
   readonly #inFlight = new IndexedQueue<PendingCommand>();
   readonly #resends = new Resends();
@@ -74,10 +76,6 @@ export class CommandSession {
   /** How many commands in flight were sent at least once, to any leader. */
   #sentOnce = 0;
   #inFlightBytes = 0;
-  /** Bytes of the waiting commands, without withdrawn ones. */
-  #waitingBytes = 0;
-  /** Number of withdrawn commands among the waiting ones. */
-  #withdrawn = 0;
   /** Time of the last progress that a tick noticed, or of the last restart. */
   #progressAtMs: number;
   #hasProgressed = false;
@@ -93,12 +91,17 @@ export class CommandSession {
 
   /** Number of commands that are neither settled nor withdrawn. */
   get length(): number {
-    return this.#waiting.length - this.#withdrawn + this.#inFlight.length;
+    return this.#waiting.length + this.#inFlight.length;
   }
 
   /** Bytes of commands that were not sent yet. */
   get waitingBytes(): number {
-    return this.#waitingBytes;
+    return this.#waiting.bytes;
+  }
+
+  /** Number and bytes of the urgent commands that were not sent yet. */
+  get urgent(): { readonly length: number; readonly waitingBytes: number } {
+    return this.#waiting.urgent;
   }
 
   get number(): number | undefined {
@@ -123,7 +126,6 @@ export class CommandSession {
       this.#timedSinceMs = this.#options.runtime.now();
     }
     this.#waiting.push(command);
-    this.#waitingBytes += command.bytes.length;
     this.flushSoon();
   }
 
@@ -133,23 +135,8 @@ export class CommandSession {
       if (command.isCancelled) continue;
       command.isCancelled = true;
       if (command.isSent) continue;
-      this.#withdrawn++;
-      this.#waitingBytes -= command.bytes.length;
+      this.#waiting.withdrawn(command);
       command.settle({ kind: 'unsent' });
-    }
-    // Without a leader, withdrawn commands are not removed by sending. Amortised constant time: at least half of the
-    // list is removed.
-    if (this.#withdrawn * 2 > this.#waiting.length) this.#wait(this.#waiting.drain());
-  }
-
-  /** Replaces the waiting commands by these, without withdrawn ones. */
-  #wait(commands: readonly PendingCommand[]): void {
-    this.#withdrawn = 0;
-    this.#waitingBytes = 0;
-    for (const command of commands) {
-      if (command.isCancelled) continue;
-      this.#waiting.push(command);
-      this.#waitingBytes += command.bytes.length;
     }
   }
 
@@ -276,7 +263,7 @@ export class CommandSession {
       command.isSent = false;
       if (command.isCancelled) command.settle({ kind: 'unsent' });
     }
-    this.#wait([...inFlight, ...waiting]);
+    for (const command of [...inFlight, ...waiting]) this.#waiting.push(command);
   }
 
   /** Closes the session. Returns the commands that are not settled, in call order. */
@@ -285,7 +272,6 @@ export class CommandSession {
       this.#options.offer(encodeRecord({ kind: 'close', session: this.#session }));
     const left = [...this.#inFlight.drain(), ...this.#waiting.drain()];
     this.#forgetSession();
-    this.#wait([]);
     return left;
   }
 
@@ -320,20 +306,17 @@ export class CommandSession {
 
   /** Numbers waiting commands, up to the limits of commands in flight. */
   #number(version: number): void {
-    while (this.#waiting.length > 0 && this.#inFlight.length < IN_FLIGHT_MAX) {
-      const next = this.#waiting.at(0) as PendingCommand;
-      if (next.isCancelled) {
-        this.#waiting.shift();
-        this.#withdrawn--;
-        continue;
-      }
+    while (this.#inFlight.length < IN_FLIGHT_MAX) {
+      const next = this.#waiting.peek();
+      if (next === undefined) return;
       const { length } = next.bytes;
       if (this.#inFlightBytes > 0 && this.#inFlightBytes + length > IN_FLIGHT_BYTES_MAX) return;
       this.#waiting.shift();
-      this.#waitingBytes -= length;
       const encoded = this.#encode(next, version);
       if (!(encoded instanceof Uint8Array)) {
         if (next === this.#timed) this.#timed = undefined;
+        // Its call may still be aborted, which must not count it as waiting.
+        next.isCancelled = true;
         next.settle({ kind: 'failed', index: 0 as LogIndex, error: encoded });
         continue;
       }

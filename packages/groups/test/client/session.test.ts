@@ -22,6 +22,26 @@ describe('a session', () => {
     expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
   });
 
+  it('lets urgent commands overtake those that were not sent, also if these have used up the room', async () => {
+    const group = new LoneGroup({ maxPending: 2 });
+    const withdrawn = new AbortController();
+    const calls = [1, 2].map((command) => group.commands.runOne(command));
+    const aborted = group.commands.runOne(1_000, { isUrgent: true, signal: withdrawn.signal });
+    calls.push(group.commands.runOne(10, { isUrgent: true }));
+    await expect(group.commands.runOne(20, { isUrgent: true })).rejects.toMatchObject({
+      code: 'ERR_GROUP_OVERLOADED',
+    });
+    withdrawn.abort();
+    await expect(aborted).rejects.toMatchObject({ code: 'ERR_COMMAND_ABORTED' });
+    await group.deliver();
+    expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([11, 13, 10]);
+    expect([group.session.length, group.session.waitingBytes, group.session.urgent]).toEqual([
+      0,
+      0,
+      { length: 0, waitingBytes: 0 },
+    ]);
+  });
+
   it('that was opened twice keeps one, and closes the other', async () => {
     const group = new LoneGroup();
     const call = group.commands.runOne(1);

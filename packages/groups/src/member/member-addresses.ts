@@ -21,7 +21,8 @@ export class MemberAddresses {
   #stored:
     | { readonly log: LogStorage; readonly addresses: readonly string[]; readonly commit: LogIndex }
     | undefined;
-  #timer: Timer | undefined;
+  /** The commit index that a timer stores. */
+  #due: { readonly log: LogStorage; readonly commit: LogIndex; readonly timer: Timer } | undefined;
   /** The commit index at the last review. */
   #commit: LogIndex | undefined;
   #isDialling = false;
@@ -54,15 +55,19 @@ export class MemberAddresses {
     const { incarnation, works, options } = this.#member;
     const log = incarnation?.opened.log;
     const commit = works?.replica.commit;
-    this.#timer?.cancel();
+    // Strong reads wake the group without changing the index.
+    if (log === this.#due?.log && commit === this.#due?.commit) return;
+    this.#due?.timer.cancel();
+    this.#due = undefined;
     if (log === undefined || commit === undefined || log.durability === 'memory' || options.scope.isClosing)
       return;
     if (log === this.#stored?.log && commit === this.#stored.commit) return;
-    this.#timer = options.scope.after(RESTED_MS, () => {
+    const timer = options.scope.after(RESTED_MS, () => {
       const addresses = log === this.#stored?.log ? this.#stored.addresses : (log.recovered.addresses ?? []);
       if (works?.replica.isOver === false && works.replica.commit === commit)
         this.#write(log, addresses, commit);
     });
+    this.#due = { log, commit, timer };
   }
 
   #store(log: LogStorage): void {

@@ -48,13 +48,16 @@ describe('a member that restarts alone shows the last command', () => {
     }),
   );
 
-  it('of a group whose third member has been down since the others started', () =>
+  it('of a group whose third member has been down since the others started, and that answers strong reads', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, restart } = await startResting(world);
       for (const { host } of nodes) host.crash({ mode: 'kill' });
       const running = [await restart(0), await restart(1)] as const;
       await running[0].group.execute({ put: 'x', value: 2 });
-      await world.sleep(30_000);
+      for (let count = 0; count < 15; count++) {
+        await world.sleep(2_000);
+        await running[0].group.query({ get: 'x' }, 'strong');
+      }
       for (const { host } of running) host.crash({ mode: 'kill' });
       expect(await readAlone(await restart(1))).toBe(2);
     }));

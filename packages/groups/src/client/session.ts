@@ -9,7 +9,7 @@ import {
 } from '@mosaik/state-machine/applier';
 import { Resends } from './resends.ts';
 import type { SessionOptions } from './session-options.ts';
-import { WaitingCommands } from './waiting-commands.ts';
+import { kindOf, WaitingCommands } from './waiting-commands.ts';
 
 /** A command that is being sent. It is encoded once and settled once. */
 export interface PendingCommand {
@@ -75,7 +75,8 @@ export class CommandSession {
   #sent = 0;
   /** How many commands in flight were sent at least once, to any leader. */
   #sentOnce = 0;
-  #inFlightBytes = 0;
+  /** Urgent commands count separately. A command that must be sent alone would otherwise wait for ever while they overlap. */
+  #inFlightBytes = { urgent: 0, others: 0 };
   /** Time of the last progress that a tick noticed, or of the last restart. */
   #progressAtMs: number;
   #hasProgressed = false;
@@ -310,8 +311,9 @@ export class CommandSession {
       const next = this.#waiting.peek();
       if (next === undefined) return;
       const { length } = next.bytes;
-      if (this.#inFlightBytes > 0 && this.#inFlightBytes + length > IN_FLIGHT_BYTES_MAX) return;
-      this.#waiting.shift();
+      const sentBytes = this.#inFlightBytes[kindOf(next)];
+      if (sentBytes > 0 && sentBytes + length > IN_FLIGHT_BYTES_MAX) return;
+      this.#waiting.remove(next);
       const encoded = this.#encode(next, version);
       if (!(encoded instanceof Uint8Array)) {
         if (next === this.#timed) this.#timed = undefined;
@@ -322,7 +324,7 @@ export class CommandSession {
       }
       next.isSent = true;
       this.#inFlight.push(next);
-      this.#inFlightBytes += length;
+      this.#inFlightBytes[kindOf(next)] += length;
     }
   }
 
@@ -352,7 +354,7 @@ export class CommandSession {
   #settle(outcome: Exclude<Outcome<unknown>, { kind: 'gap' | 'expired' }>): void {
     const command = this.#inFlight.shift();
     if (command === undefined) return;
-    this.#inFlightBytes -= command.bytes.length;
+    this.#inFlightBytes[kindOf(command)] -= command.bytes.length;
     const sequence = this.#first++;
     if (this.#sent > 0) this.#sent--;
     if (this.#sentOnce > 0) this.#sentOnce--;
@@ -392,7 +394,7 @@ export class CommandSession {
     this.#first = 1;
     this.#sent = 0;
     this.#sentOnce = 0;
-    this.#inFlightBytes = 0;
+    this.#inFlightBytes = { urgent: 0, others: 0 };
     this.#timed = undefined;
     this.#resends.clear();
     this.#progressAtMs = this.#options.runtime.now();

@@ -8,72 +8,72 @@ interface Waiting {
   readonly isUrgent?: boolean;
 }
 
+export function kindOf({ isUrgent }: Waiting): 'urgent' | 'others' {
+  return isUrgent ? 'urgent' : 'others';
+}
+
+/** Commands in call order. The numbers do not count withdrawn ones, which stay in the queue for a while. */
+class Line<Command> {
+  readonly queue = new IndexedQueue<Command>();
+  length = 0;
+  waitingBytes = 0;
+}
+
 /** The commands of a session that have no number yet: the urgent ones first, and otherwise in call order. */
 export class WaitingCommands<Command extends Waiting> {
-  readonly #urgent = new IndexedQueue<Command>();
-  readonly #others = new IndexedQueue<Command>();
-  /** Number of withdrawn commands that are still in the queues. */
-  #withdrawn = 0;
-  #bytes = 0;
-  #urgentBytes = 0;
+  #urgent = new Line<Command>();
+  #others = new Line<Command>();
 
   /** Number of commands that are not withdrawn. */
   get length(): number {
-    return this.#urgent.length + this.#others.length - this.#withdrawn;
+    return this.#urgent.length + this.#others.length;
   }
 
   /** Their size. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#urgent.waitingBytes + this.#others.waitingBytes;
   }
 
-  /** Number and size of the urgent commands. Withdrawn ones count until they are removed. */
   get urgent(): { readonly length: number; readonly waitingBytes: number } {
-    return { length: this.#urgent.length, waitingBytes: this.#urgentBytes };
+    return this.#urgent;
   }
 
   push(command: Command): void {
-    if (command.isCancelled) return;
-    (command.isUrgent ? this.#urgent : this.#others).push(command);
-    this.#bytes += command.bytes.length;
-    if (command.isUrgent) this.#urgentBytes += command.bytes.length;
+    if (!command.isCancelled) this.#count(command, 1).queue.push(command);
   }
 
   /** Returns the next command without removing it. */
   peek(): Command | undefined {
-    for (; this.#next.at(0)?.isCancelled; this.#withdrawn--) this.#take();
-    return this.#next.at(0);
+    const { queue } = this.#urgent.length > 0 ? this.#urgent : this.#others;
+    while (queue.at(0)?.isCancelled) queue.shift();
+    return queue.at(0);
   }
 
   /** Removes the command that {@link WaitingCommands.peek} has returned. */
-  shift(): void {
-    this.#bytes -= this.#take();
+  remove(next: Command): void {
+    this.#count(next, -1).queue.shift();
   }
 
   /** Records that a waiting command was cancelled. */
-  withdrawn({ bytes }: Command): void {
-    this.#withdrawn++;
-    this.#bytes -= bytes.length;
-    // Without a leader, withdrawn commands are not removed by sending. Amortised constant time: at least half of the commands are removed.
-    if (this.#withdrawn > this.length) for (const command of this.drain()) this.push(command);
+  withdrawn(command: Command): void {
+    const { queue, length } = this.#count(command, -1);
+    // Without a leader, withdrawn commands are not removed by sending. Amortised constant time: at least half of the queue is removed.
+    if (queue.length <= 2 * length) return;
+    for (const waiting of queue.drain()) if (!waiting.isCancelled) queue.push(waiting);
   }
 
   /** Removes and returns all commands, including withdrawn ones. */
   drain(): Command[] {
-    this.#withdrawn = 0;
-    this.#bytes = 0;
-    this.#urgentBytes = 0;
-    return [...this.#urgent.drain(), ...this.#others.drain()];
+    const commands = [...this.#urgent.queue.drain(), ...this.#others.queue.drain()];
+    this.#urgent = new Line();
+    this.#others = new Line();
+    return commands;
   }
 
-  /** Removes the first command, and returns its size. */
-  #take(): number {
-    const { bytes, isUrgent } = this.#next.shift() as Command;
-    if (isUrgent) this.#urgentBytes -= bytes.length;
-    return bytes.length;
-  }
-
-  get #next(): IndexedQueue<Command> {
-    return this.#urgent.length > 0 ? this.#urgent : this.#others;
+  #count({ isUrgent, bytes }: Command, sign: 1 | -1): Line<Command> {
+    const line = isUrgent ? this.#urgent : this.#others;
+    line.length += sign;
+    line.waitingBytes += sign * bytes.length;
+    return line;
   }
 }

@@ -35,10 +35,31 @@ describe('a session', () => {
     await expect(aborted).rejects.toMatchObject({ code: 'ERR_COMMAND_ABORTED' });
     await group.deliver();
     expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([11, 13, 10]);
-    expect([group.session.length, group.session.waitingBytes, group.session.urgent]).toEqual([
-      0,
-      0,
-      { length: 0, waitingBytes: 0 },
+    expect([group.session.length, group.session.waitingBytes, group.session.urgent.length]).toEqual([
+      0, 0, 0,
+    ]);
+  });
+
+  it('sends a command that exceeds the limit of bytes while an urgent one is under way', async () => {
+    const group = new LoneGroup();
+    await Promise.all([group.commands.runOne(1), group.deliver()]);
+    const submit = (bytes: number, isUrgent: boolean) => {
+      const command = {
+        bytes: new Uint8Array(bytes),
+        isUrgent,
+        isCancelled: false,
+        isSent: false,
+        settle: () => {},
+      };
+      group.session.submit(command);
+      group.session.flush();
+      return command.isSent;
+    };
+    expect([submit(100, true), submit(9_000_000, false), submit(100, true), submit(100, false)]).toEqual([
+      true,
+      true,
+      true,
+      false,
     ]);
   });
 

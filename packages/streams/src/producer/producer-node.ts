@@ -118,7 +118,7 @@ export class ProducerNode<In> {
     this.#undelivered = onUndelivered && new UndeliveredQueue({ definition, scope, metrics, onUndelivered });
     this.#fanout = this.#newFanout(undefined);
     this.#shares = this.#newShares();
-    this.sendQueue = new SendQueue(definition, this.#target());
+    this.sendQueue = new SendQueue(options.scope.runtime, definition, this.#target());
     this.when = createWhen(peerCondition(this.#subscribers(), 'consumer'), settings.onlineWhen);
     scope.onClose(this.when.online().subscribe(() => this.#updateOnline()));
     scope.onClose(() => this.#tickets[Symbol.dispose]());
@@ -269,7 +269,6 @@ export class ProducerNode<In> {
       isOver,
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
-      spend: (datums) => this.#sends.spendDatums(datums, 0),
       nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.

@@ -3,6 +3,8 @@ import {
   activeTrace,
   EncodeError,
   type MosaikError,
+  type Runtime,
+  rejectPaced,
   requireWaitOptions,
   type TurnBudget,
   throwIfAborted,
@@ -25,7 +27,7 @@ const WAITING_MAX = 16_384;
 /** Number of datums after which `sendMany` lets the other producers of the node take their share of the turn. */
 const SLICE_DATUMS = 128;
 
-/** Number of datums that can be accepted in the time that the error for a call takes. */
+/** Number of datums that can be accepted in the time that the error for a waiting call takes. */
 const REJECTION_DATUMS = 16;
 
 /** Receives the data that the queue lets through. */
@@ -50,8 +52,6 @@ export interface SendTarget<In> {
   readonly taken: (datum: In, bytes: number) => Promise<void> | undefined;
   /** Adds up to `count` further datums of a batch to the current block, if none of them needs individual work. */
   readonly fill: (batch: Batch<In>, count: number) => void;
-  /** Counts other work like this number of datums. Returns a promise if the turn of the event loop is used up. */
-  readonly spend: (datums: number) => Promise<void> | undefined;
   readonly setWanted: (isWanted: boolean) => void;
 }
 
@@ -62,6 +62,7 @@ interface AdmittedDatum {
 
 /** Validates and encodes data. Sends that find no room wait in the order of the calls. */
 export class SendQueue<In> {
+  readonly #runtime: Runtime;
   readonly #definition: StreamDefinition<In, unknown>;
   readonly #target: SendTarget<In>;
   /** Functions that resume the waiting calls, with their batches. Each removes itself when later calls may continue. */
@@ -73,7 +74,8 @@ export class SendQueue<In> {
   /** Size of the last datum that had to wait. Successive data often has about the same size. */
   #lastBytes = 0;
 
-  constructor(definition: StreamDefinition<In, unknown>, target: SendTarget<In>) {
+  constructor(runtime: Runtime, definition: StreamDefinition<In, unknown>, target: SendTarget<In>) {
+    this.#runtime = runtime;
     this.#definition = definition;
     this.#target = target;
   }
@@ -86,14 +88,13 @@ export class SendQueue<In> {
       }
       return this.#persisted(this.#take(datum), options);
     } catch (error) {
-      return this.reject(error as Error);
+      return rejectPaced(this.#runtime, error);
     }
   }
 
-  /** Rejects a call, if necessary in a later turn. A loop that ignores errors would otherwise never let other events run. */
+  /** Rejects a call that the queue has not received. */
   reject(error: Error): Promise<never> {
-    const pause = this.#target.spend(REJECTION_DATUMS);
-    return pause === undefined ? Promise.reject(error) : pause.then(() => Promise.reject(error));
+    return rejectPaced(this.#runtime, error);
   }
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
@@ -101,10 +102,13 @@ export class SendQueue<In> {
     await this.#takeAll(batch).catch((thrown) => {
       batch.failure ??= toError(thrown);
     });
-    // `close` rejects the waiting calls in slices itself.
-    if (batch.failure !== undefined && this.#closing === undefined)
-      await this.#target.spend(REJECTION_DATUMS);
-    await batch.end();
+    try {
+      await batch.end();
+    } catch (error) {
+      // `close` rejects the waiting calls in slices itself.
+      if (this.#closing !== undefined) throw error;
+      await rejectPaced(this.#runtime, error);
+    }
     // The last datum may have used up the turn.
     const nextTurn = this.#target.nextTurn();
     if (nextTurn !== undefined) await nextTurn;

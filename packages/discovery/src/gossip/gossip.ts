@@ -16,7 +16,7 @@ import { type DeltaMessage, decodeGossip, encodeGossip, type GossipMessage } fro
 const EQUAL_RUMOURS = { perSecond: 1, burst: 4 };
 
 /** Number of entries from other sources for which the announcement is still forwarded. */
-const EXPECTED_MAX = 1_024;
+const UNFORWARDED_MAX = 1_024;
 
 interface GossipOptions {
   readonly verificationsPerSecond: number;
@@ -38,13 +38,13 @@ export class Gossip {
   readonly #broadcast: Broadcast;
   readonly #rumours: TokenBuckets<string>;
   /** Limits the entries that are restored or sent for each neighbour, because a small message causes each. */
-  readonly #work: TokenBuckets<PeerId>;
-  readonly #expected = new Map<string, true>();
+  readonly #quota: TokenBuckets<PeerId>;
+  readonly #unforwarded = new Map<string, true>();
 
   constructor(options: GossipOptions) {
     this.#options = options;
     this.#rumours = new TokenBuckets(options.scope.runtime, EQUAL_RUMOURS);
-    this.#work = quotaOf(options.scope.runtime, options.verificationsPerSecond);
+    this.#quota = quotaOf(options.scope.runtime, options.verificationsPerSecond);
     const onMessage = (content: Uint8Array, from: Sender) => this.#receive(content, from);
     this.#broadcast = new Broadcast({ ...options, onMessage });
   }
@@ -66,8 +66,8 @@ export class Gossip {
   }
 
   /** Records an entry that has arrived by other means. Its announcement is no longer new to this node, but may be to its neighbours. */
-  expect(bytes: Uint8Array): void {
-    setNewest(this.#expected, keyOf(bytes), true, EXPECTED_MAX);
+  receivedElsewhere(bytes: Uint8Array): void {
+    setNewest(this.#unforwarded, keyOf(bytes), true, UNFORWARDED_MAX);
   }
 
   #isNeeded({ kind, peer, version }: Rumour): boolean {
@@ -86,7 +86,7 @@ export class Gossip {
         return this.#receiveDelta(message, from);
       case 'request': {
         const bytes = this.#options.recordOf(message.peer)?.signed;
-        if (bytes !== undefined && this.#work.take(from.peer, verificationsOf(bytes)))
+        if (bytes !== undefined && this.#quota.take(from.peer, verificationsOf(bytes)))
           from.reply(encodeGossip({ kind: 'entry', bytes }));
         return false;
       }
@@ -99,16 +99,16 @@ export class Gossip {
 
   async #receiveEntry(bytes: Uint8Array, from: Sender): Promise<boolean> {
     const outcome = await this.#options.onEntry(bytes, from.peer);
-    const wasExpected = this.#expected.size > 0 && this.#expected.delete(keyOf(bytes));
-    return isChange(outcome) || (outcome === 'equal' && wasExpected);
+    const wasUnforwarded = this.#unforwarded.size > 0 && this.#unforwarded.delete(keyOf(bytes));
+    return isChange(outcome) || (outcome === 'equal' && wasUnforwarded);
   }
 
   async #receiveDelta({ peer, version, delta }: DeltaMessage, from: Sender): Promise<boolean> {
     const held = this.#options.recordOf(peer);
     if (held !== undefined) {
       const order = compareVersions(held.entry.version, version);
-      if (order >= 0) return order === 0 && this.#expected.delete(keyOf(held.signed));
-      if (!this.#work.take(from.peer, verificationsOf({ length: restoredBytes(delta) }))) return false;
+      if (order >= 0) return order === 0 && this.#unforwarded.delete(keyOf(held.signed));
+      if (!this.#quota.take(from.peer, verificationsOf({ length: restoredBytes(delta) }))) return false;
       const bytes = restore(held.signed, delta);
       if (bytes !== undefined) return this.#receiveEntry(bytes, from);
     }

@@ -207,7 +207,7 @@ export class DiscoveryNode extends Closable implements Discovery {
   async feed(signed: Uint8Array, from: PeerId = this.#parts.transport.local.peerId): Promise<PeerInfo> {
     // The caller may overwrite its bytes while the signature is checked.
     const bytes = new Uint8Array(signed);
-    this.#parts.gossip.expect(bytes);
+    this.#parts.gossip.receivedElsewhere(bytes);
     const outcome = await this.#parts.validation.take(bytes, from);
     if (outcome !== 'insert' && outcome !== 'update')
       throw new EntryRefusedError(outcome === 'depart' ? 'departed' : outcome);

@@ -9,7 +9,7 @@ import {
 } from '@mosaik/state-machine/applier';
 import { Resends } from './resends.ts';
 import type { SessionOptions } from './session-options.ts';
-import { kindOf, WaitingCommands } from './waiting-commands.ts';
+import { urgencyOf, WaitingCommands } from './waiting-commands.ts';
 
 /** A command that is being sent. It is encoded once and settled once. */
 export interface PendingCommand {
@@ -311,7 +311,7 @@ export class CommandSession {
       const next = this.#waiting.peek();
       if (next === undefined) return;
       const { length } = next.bytes;
-      const sentBytes = this.#inFlightBytes[kindOf(next)];
+      const sentBytes = this.#inFlightBytes[urgencyOf(next)];
       if (sentBytes > 0 && sentBytes + length > IN_FLIGHT_BYTES_MAX) return;
       this.#waiting.remove(next);
       const encoded = this.#encode(next, version);
@@ -324,7 +324,7 @@ export class CommandSession {
       }
       next.isSent = true;
       this.#inFlight.push(next);
-      this.#inFlightBytes[kindOf(next)] += length;
+      this.#inFlightBytes[urgencyOf(next)] += length;
     }
   }
 
@@ -354,7 +354,7 @@ export class CommandSession {
   #settle(outcome: Exclude<Outcome<unknown>, { kind: 'gap' | 'expired' }>): void {
     const command = this.#inFlight.shift();
     if (command === undefined) return;
-    this.#inFlightBytes[kindOf(command)] -= command.bytes.length;
+    this.#inFlightBytes[urgencyOf(command)] -= command.bytes.length;
     const sequence = this.#first++;
     if (this.#sent > 0) this.#sent--;
     if (this.#sentOnce > 0) this.#sentOnce--;

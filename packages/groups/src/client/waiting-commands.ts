@@ -8,7 +8,7 @@ interface Waiting {
   readonly isUrgent?: boolean;
 }
 
-export function kindOf({ isUrgent }: Waiting): 'urgent' | 'others' {
+export function urgencyOf({ isUrgent }: Waiting): 'urgent' | 'others' {
   return isUrgent ? 'urgent' : 'others';
 }
 

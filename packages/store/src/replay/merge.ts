@@ -4,8 +4,16 @@ import type { Sink } from '../fetch/sink.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import type { CaughtUp, ReplayGap } from './replay.ts';
 
+interface BlockItem {
+  readonly type: 'block';
+  readonly block: RetainedBlock;
+  readonly from: Sequence;
+  /** Set if the turn of the log has ended within the block. */
+  readonly cursor?: BlockCursor;
+}
+
 type MergeItem =
-  | { readonly type: 'block'; readonly block: RetainedBlock; readonly from: Sequence }
+  | BlockItem
   | { readonly type: 'gap'; readonly from: Sequence; readonly to: Sequence | undefined }
   | { readonly type: 'caughtUp' };
 
@@ -82,8 +90,7 @@ interface MergeOptions {
 export class Merge extends FairQueue<MergeItem, LogQueue> {
   readonly #options: MergeOptions;
   #cursor: BlockCursor | undefined;
-  #source: LogQueue | undefined;
-  #from: Sequence = 0;
+  #item: BlockItem | undefined;
   #error: Error | undefined;
 
   constructor(options: MergeOptions) {
@@ -96,10 +103,10 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     while (!this.isClosed) {
       if (this.#error !== undefined) throw this.#error;
       if (this.#advance()) return this.#cursor;
-      if (this.#source !== undefined) this.#options.onRead(this.#source.identity);
-      const next = this.next();
-      const record = next === undefined ? this.#mark() : this.#enter(next.source, next.item);
-      if (record !== undefined || next === undefined) return record;
+      if (this.source !== undefined) this.#options.onRead(this.source.identity);
+      const item = this.next();
+      const record = item === undefined ? this.#mark() : this.#enter(this.source as LogQueue, item);
+      if (record !== undefined || item === undefined) return record;
     }
     return undefined;
   }
@@ -110,7 +117,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   }
 
   get place(): ReplayPlace {
-    const { identity, next, lastMs } = this.#source as LogQueue;
+    const { identity, next, lastMs } = this.source as LogQueue;
     const { producer, log } = identity;
     return { producer, log, offset: next - 1, timeMs: lastMs as number };
   }
@@ -137,20 +144,24 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     this.onArrival();
   }
 
-  /** Moves to the next datum of the current block. Returns false if there is none. */
+  /** Moves to the next datum of the current block. Returns false if there is none, or if the turn of its log is over. */
   #advance(): boolean {
     const cursor = this.#cursor;
-    while (cursor !== undefined && !cursor.isDone) {
+    const item = this.#item as BlockItem;
+    const isOver = this.endsTurn();
+    if (isOver && cursor?.isDone === false) this.putBack({ ...item, cursor });
+    while (!isOver && cursor?.isDone === false) {
       cursor.advance();
       const offset = cursor.sequence;
-      if (offset < this.#from) continue;
-      const source = this.#source as LogQueue;
+      if (offset < item.from) continue;
+      const source = this.source as LogQueue;
       invariant(offset === source.next, 'a datum is read out of order');
+      this.left--;
       source.next = offset + 1;
       return true;
     }
     // An idle replay must not keep its last block in memory.
-    this.#cursor = undefined;
+    this.#cursor = this.#item = undefined;
     return false;
   }
 
@@ -159,16 +170,15 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   }
 
   #enter(source: LogQueue, item: MergeItem): ReplayGap | CaughtUp | undefined {
-    this.#source = source;
     if (item.type === 'gap') return skip(source, item.from, item.to);
     if (item.type === 'caughtUp') {
       source.isCaughtUp = true;
       return this.#mark();
     }
     source.isOver = false;
-    this.#cursor = new BlockCursor(item.block);
+    this.#cursor = item.cursor ?? new BlockCursor(item.block);
     source.lastMs = item.block.timeMs;
-    this.#from = item.from;
+    this.#item = item;
     return undefined;
   }
 }

@@ -32,6 +32,30 @@ it('a replay that fails while a batch is read returns the batch before the error
   await expect(batches.next()).rejects.toThrow('the log was replaced');
 });
 
+it('a replay reads the single datums of one log between those of a large block of another', async () => {
+  const merge = new Merge({ takeMark: () => false, onRead: () => {} });
+  const { signal } = new AbortController();
+  const [burst, trickle] = [1, 2].map(
+    (log) => new LogQueue(merge, { identity: { ...MIRRORED, log }, start: 5, bufferBytes: 100_000, signal }),
+  ) as [LogQueue, LogQueue];
+  const deliver = (log: LogQueue, offsets: readonly number[], timeMs: number): void => {
+    const block = new BlockWriter();
+    for (const offset of offsets) block.append(offset, encodeCbor(offset));
+    void log.deliver({ ...block.seal(), timeMs }, Math.max(5, offsets[0] ?? 0));
+  };
+  deliver(burst, range(0, 1_005), 7);
+  for (const offset of range(5, 105)) deliver(trickle, [offset], offset);
+  const read = [];
+  for await (const record of new MergeReader(merge).records()) {
+    if (record.type !== 'datum') expect.unreachable();
+    if (read.push(record) === 1_100) break;
+  }
+  expect(read.findLastIndex(({ log }) => log === 2)).toBeLessThan(250);
+  const byLog = Map.groupBy(read, ({ log }) => log);
+  expect(byLog.get(1)).toMatchObject(range(5, 1_005).map((n) => ({ datum: n, offset: n, timeMs: 7 })));
+  expect(byLog.get(2)).toMatchObject(range(5, 105).map((n) => ({ datum: n, offset: n, timeMs: n })));
+});
+
 describe('a reader whose data is always available', () => {
   const COUNT = 1_000;
 

@@ -37,25 +37,18 @@ export interface DatumOrigin {
 }
 
 const GAP_BYTES = 64;
-/** Number of datums of one producer after which the next one has its turn. A block can have thousands, or a single one. */
-const DATUMS_PER_TURN = 32;
 
 /** The unread blocks and gaps of one producer. */
 export class ProducerInbox extends SourceQueue<InboxItem> {
   readonly producer: PeerId;
-  /** The block that was partly read in the last turn of this producer. */
-  begun: Received | undefined;
-  #datums = 0;
+  /** Number of unread datums. */
+  queuedDatums = 0;
 
   constructor(producer: PeerId, bufferBytes: number, onReady: ConsumerInbox['onReady']) {
     const sizeOf = (item: InboxItem): number =>
       'gaps' in item ? GAP_BYTES * item.gaps.length : item.block.bytes.length;
     super({ maxBytes: bufferBytes, sizeOf, onReady });
     this.producer = producer;
-  }
-
-  get queuedDatums(): number {
-    return this.#datums;
   }
 
   override put(item: InboxItem, options: WaitOptions): Promise<void> | undefined {
@@ -66,25 +59,8 @@ export class ProducerInbox extends SourceQueue<InboxItem> {
   }
 
   #count(item: InboxItem): void {
-    this.#datums += countOf(item);
+    if ('block' in item) this.queuedDatums += item.block.count;
   }
-
-  override get isEmpty(): boolean {
-    return this.begun === undefined && super.isEmpty;
-  }
-
-  override take(): InboxItem | undefined {
-    const { begun } = this;
-    this.begun = undefined;
-    if (begun !== undefined) return begun;
-    const item = super.take();
-    if (item !== undefined) this.#datums -= countOf(item);
-    return item;
-  }
-}
-
-function countOf(item: InboxItem): number {
-  return 'block' in item ? item.block.count : 0;
 }
 
 /** The received data of all producers. */
@@ -94,9 +70,6 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   #cursor: BlockCursor | undefined;
   #block: Block | undefined;
   #sequence: Sequence | undefined;
-  #source: ProducerInbox | undefined;
-  /** Number of datums that remain in the turn of that producer. */
-  #left = 0;
   #epoch: Epoch | undefined;
   #report: BlockReport | undefined;
   /** Number of datums of shares that were taken since the last acknowledgement. */
@@ -104,17 +77,18 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
 
   take(): BlockCursor | Gap | undefined {
     if (this.isClosed) return undefined;
-    if (this.#left === 0) this.#endTurn();
+    if (this.endsTurn()) this.#endTurn();
     while (this.#cursor === undefined || this.#cursor.isDone) {
       // An idle consumer must not keep its last block in memory.
       this.#cursor = this.#block = undefined;
       const gap = this.#gaps[this.#gapsTaken++];
       if (gap !== undefined) return gap;
-      const item = (this.#left > 0 ? this.#source?.take() : undefined) ?? this.#beginTurn();
+      const item = this.next();
       if (item === undefined) return undefined;
       this.#enter(item);
     }
-    this.#left--;
+    this.left--;
+    (this.source as ProducerInbox).queuedDatums--;
     this.#cursor.advance();
     this.#sequence = this.#cursor.sequence;
     if (this.#report !== undefined) this.#taken.set(this.#report, (this.#taken.get(this.#report) ?? 0) + 1);
@@ -147,7 +121,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   get place(): DatumOrigin {
     const sequence = this.#sequence;
     invariant(sequence !== undefined, 'a datum was taken');
-    return { producer: (this.#source as ProducerInbox).producer, epoch: this.#epoch as Epoch, sequence };
+    return { producer: (this.source as ProducerInbox).producer, epoch: this.#epoch as Epoch, sequence };
   }
 
   get gapHere(): Gap {
@@ -155,30 +129,11 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     return { type: 'gap', producer, epoch, from: sequence, to: sequence + 1 };
   }
 
-  #beginTurn(): InboxItem | undefined {
-    const next = this.next();
-    if (next === undefined) return undefined;
-    this.#source = next.source;
-    this.#left = DATUMS_PER_TURN;
-    return next.item;
-  }
-
-  /** Puts the rest of the block back if another producer has data. A burst would otherwise starve a producer that sends single datums. */
   #endTurn(): void {
-    const source = this.#source;
     const cursor = this.#cursor;
-    if (source === undefined || !this.isAnotherReady(source)) {
-      this.#left = DATUMS_PER_TURN;
-    } else if (cursor?.isDone === false) {
-      source.begun = {
-        block: this.#block as Block,
-        epoch: this.#epoch as Epoch,
-        report: this.#report,
-        cursor,
-      };
-      this.#cursor = undefined;
-      this.enqueue(source);
-    }
+    if (cursor?.isDone !== false) return;
+    this.putBack({ block: this.#block as Block, epoch: this.#epoch as Epoch, report: this.#report, cursor });
+    this.#cursor = undefined;
   }
 
   #enter(item: InboxItem): void {

@@ -5,10 +5,15 @@ interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
   readonly onReady: (source: SourceQueue<Item>) => void;
 }
 
+/** Number of datums of one source after which the next one has its turn. A block can have thousands, or a single one. */
+const DATUMS_PER_TURN = 32;
+
 /** The unread items of one source, such as the blocks of a producer. */
 export class SourceQueue<Item extends {}> {
   /** Whether the source waits for its turn in the {@link FairQueue}. */
   hasTurn = false;
+  /** The item that was partly read in the last turn of this source. */
+  begun: Item | undefined;
   readonly #queue: Queue<Item>;
   readonly #onReady: (source: SourceQueue<Item>) => void;
 
@@ -22,7 +27,7 @@ export class SourceQueue<Item extends {}> {
   }
 
   get isEmpty(): boolean {
-    return this.#queue.length === 0;
+    return this.begun === undefined && this.#queue.length === 0;
   }
 
   /**
@@ -36,16 +41,22 @@ export class SourceQueue<Item extends {}> {
   }
 
   take(): Item | undefined {
-    return this.#queue.tryTake();
+    const item = this.begun ?? this.#queue.tryTake();
+    this.begun = undefined;
+    return item;
   }
 }
 
-/** Merges the items of several sources. It takes one item of each in turn, so that no source is preferred. */
+/** Merges the items of several sources. The sources take turns by datums, so that a burst does not starve a source with single datums. */
 export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item>> {
   /** The sources with unread items, in the order of their turns. A `Set` would allocate a new table for almost each item. */
   readonly #ready = new IndexedQueue<Source>();
   /** Called when something may have arrived or the queue is closed. */
   onArrival: () => void = () => {};
+  /** The source of the last item. */
+  protected source: Source | undefined;
+  /** Number of datums that remain in the turn of that source. The subclass subtracts those that it takes. */
+  protected left = 0;
   #isClosed = false;
 
   get isClosed(): boolean {
@@ -63,18 +74,35 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
     this.#ready.drain();
   }
 
-  protected next(): { readonly source: Source; readonly item: Item } | undefined {
-    for (let source = this.#ready.shift(); source !== undefined; source = this.#ready.shift()) {
+  /** Returns the next item of the source whose turn it is. */
+  protected next(): Item | undefined {
+    let item = this.left > 0 ? this.source?.take() : undefined;
+    while (item === undefined) {
+      const source = this.#ready.shift();
+      if (source === undefined) return undefined;
       source.hasTurn = false;
-      const item = source.take();
+      item = source.take();
       if (!source.isEmpty) this.enqueue(source);
-      if (item !== undefined) return { source, item };
+      if (item === undefined) continue;
+      this.source = source;
+      this.left = DATUMS_PER_TURN;
     }
-    return undefined;
+    return item;
   }
 
-  protected isAnotherReady(source: Source): boolean {
-    return this.#ready.length > (source.hasTurn ? 1 : 0);
+  /** Whether the source has used its turn and another one waits. Without another one, the source begins its next turn. */
+  protected endsTurn(): boolean {
+    if (this.left > 0) return false;
+    if (this.#ready.length > (this.source?.hasTurn === true ? 1 : 0)) return true;
+    this.left = DATUMS_PER_TURN;
+    return false;
+  }
+
+  /** Keeps the rest of the last item for the next turn of its source. */
+  protected putBack(rest: Item): void {
+    const source = this.source as Source;
+    source.begun = rest;
+    this.enqueue(source);
   }
 
   protected enqueue(source: Source): void {

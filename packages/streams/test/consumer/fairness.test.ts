@@ -37,3 +37,15 @@ it('a slow consumer reads the single datums of one producer between those of the
     expect(received).toEqual({ burst: range(0, 5_000), trickle: range(0, 200) });
     expect(longestMs).toBeLessThan(1_000);
   }));
+
+it('the lag of a consumer includes the rest of a block that it has begun to read', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startNodes(world, 'burst', 'reader');
+    const consumer = nodes.reader.streams.consumer(Readings);
+    const producer = nodes.burst.streams.producer(Readings);
+    await consumer.when().subscribed();
+    await producer.sendMany(range(0, 100).map((n) => ({ from: 'burst', n, atMs: 0 })));
+    await world.sleep(1_000);
+    await consumer.batches({ maxDatums: 40 }).next();
+    expect(consumer.producers[0]?.stats.lagDatums).toBe(60);
+  }));

@@ -1,5 +1,5 @@
 import { AbortedError, encodeCbor, systemRuntime, TimeSlices } from '@mosaik/primitives';
-import { BlockWriter, Reader, type StreamDefinition, stream } from '@mosaik/streams';
+import { BlockWriter, type Epoch, Reader, type StreamDefinition, stream } from '@mosaik/streams';
 import { describe, expect, it, vi } from 'vitest';
 import type { CaughtUp, ReplayGap } from '../../src/index.ts';
 import { LogQueue, Merge, type ReplayPlace } from '../../src/replay/merge.ts';
@@ -35,7 +35,7 @@ it('a replay that fails while a batch is read returns the batch before the error
 it('a replay reads the single datums of one log between those of a large block of another', async () => {
   const merge = new Merge({ takeMark: () => false, onRead: () => {} });
   const { signal } = new AbortController();
-  const [burst, trickle] = [1, 2].map(
+  const [burst, trickle] = (['burst', 'trickle'] as Epoch[]).map(
     (log) => new LogQueue(merge, { identity: { ...MIRRORED, log }, start: 5, bufferBytes: 100_000, signal }),
   ) as [LogQueue, LogQueue];
   const deliver = (log: LogQueue, offsets: readonly number[], timeMs: number): void => {
@@ -45,15 +45,19 @@ it('a replay reads the single datums of one log between those of a large block o
   };
   deliver(burst, range(0, 1_005), 7);
   for (const offset of range(5, 105)) deliver(trickle, [offset], offset);
-  const read = [];
+  const read: (ReplayPlace & { readonly datum: number })[] = [];
   for await (const record of new MergeReader(merge).records()) {
     if (record.type !== 'datum') expect.unreachable();
     if (read.push(record) === 1_100) break;
   }
-  expect(read.findLastIndex(({ log }) => log === 2)).toBeLessThan(250);
+  expect(read.findLastIndex(({ log }) => log === trickle.identity.log)).toBeLessThan(250);
   const byLog = Map.groupBy(read, ({ log }) => log);
-  expect(byLog.get(1)).toMatchObject(range(5, 1_005).map((n) => ({ datum: n, offset: n, timeMs: 7 })));
-  expect(byLog.get(2)).toMatchObject(range(5, 105).map((n) => ({ datum: n, offset: n, timeMs: n })));
+  expect(byLog.get(burst.identity.log)).toMatchObject(
+    range(5, 1_005).map((n) => ({ datum: n, offset: n, timeMs: 7 })),
+  );
+  expect(byLog.get(trickle.identity.log)).toMatchObject(
+    range(5, 105).map((n) => ({ datum: n, offset: n, timeMs: n })),
+  );
 });
 
 describe('a reader whose data is always available', () => {

@@ -19,10 +19,12 @@ import {
 import { createLoopback } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type CallBudgets, createBudgets } from './budgets.ts';
+import { CallLines } from './caller/call-lines.ts';
 import type { CallerOptions } from './caller/caller.ts';
 import { CallerNode, callerSettings } from './caller/caller-node.ts';
 import { CallLinks } from './caller/links.ts';
 import type { PendingCall } from './caller/pending-call.ts';
+import type { CallRoute } from './caller/route.ts';
 import { CallerChecks } from './caller/ticket-checks.ts';
 import { whyCaller } from './caller/why.ts';
 import { FunctionCode } from './codes.ts';
@@ -59,6 +61,7 @@ export class FunctionsNode extends Closable implements Functions {
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
   readonly #callerChecks: CallerChecks;
+  readonly #lines: CallRoute['lines'];
   #refusesCalls = false;
 
   constructor(options: FunctionsOptions) {
@@ -66,6 +69,7 @@ export class FunctionsNode extends Closable implements Functions {
     const { transport, discovery } = options;
     this.#options = options;
     this.#aborts = new TurnBudget(transport.runtime, FAILURES_PER_TURN);
+    this.#lines = { capacity: new CallLines(transport.runtime), room: new CallLines(transport.runtime) };
     this.#budgets = createBudgets(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,
@@ -171,6 +175,7 @@ export class FunctionsNode extends Closable implements Functions {
       changes: this.#changes,
       pending: this.#pending,
       aborts: this.#aborts,
+      lines: this.#lines,
       pendingAnnouncement: () => this.#options.discovery.pendingAnnouncement,
       budgets: this.#budgets,
     });

@@ -62,6 +62,7 @@ interface CallerNodeOptions {
   readonly pending: InFlightSet<PendingCall>;
   /** Shared by all callers of this node, see `CallRoute`. */
   readonly aborts: TurnBudget;
+  readonly lines: CallRoute['lines'];
   readonly pendingAnnouncement: CallRoute['pendingAnnouncement'];
 }
 
@@ -264,7 +265,7 @@ export class CallerNode {
   }
 
   #createRoute(): CallRoute {
-    const { definition, scope, links, inFlight, changes, metrics, tickets, aborts } = this.#options;
+    const { definition, scope, links, inFlight, changes, metrics, tickets, aborts, settings } = this.#options;
     const { runtime } = scope;
     const load = {
       inFlight,
@@ -273,7 +274,10 @@ export class CallerNode {
     return {
       runtime,
       name: definition.name,
-      functionId: idToBytes(definition.id),
+      functionId: definition.id,
+      idBytes: idToBytes(definition.id),
+      lines: this.#options.lines,
+      lineKey: settings.requireIf === undefined && settings.ticketRules === undefined ? definition.id : this,
       isIdempotent: definition.isIdempotent,
       expectsStream: isStreamed(definition, 'response'),
       known: () => this.candidates.length,

@@ -12,14 +12,16 @@ import {
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
-import type { CallFailure } from '../link/frame.ts';
+import { type CallFailure, PART_BYTES_MAX } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
-import { REQUEST_BYTES_MAX } from '../link/window.ts';
+import type { WaitingCall } from './call-lines.ts';
 import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
 import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
+/** Part of its timeout during which a waiting call goes before newer ones. */
+const IN_LINE_SHARE = 0.25;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
 
@@ -57,7 +59,7 @@ interface PendingCallOptions {
  * One call, from the choice of a handler to its result. A handler that refuses the call or cannot be reached is replaced by another one. After
  * the complete request was sent, the call is repeated only if its function is idempotent.
  */
-export class PendingCall implements ResponseListener {
+export class PendingCall implements ResponseListener, WaitingCall {
   readonly #options: PendingCallOptions;
   readonly startedAtMs: number;
   readonly #deadlineMs: number;
@@ -72,6 +74,8 @@ export class PendingCall implements ResponseListener {
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
   #mayHaveRun = false;
+  /** Whether a link had no room for the request since the call last waited. */
+  #lacksRoom = false;
   #hasResponse = false;
   #hasReadRequests = false;
   #isOver = false;
@@ -91,6 +95,10 @@ export class PendingCall implements ResponseListener {
 
   get remainingMs(): number {
     return Math.max(0, this.#deadlineMs - this.#options.route.runtime.now());
+  }
+
+  get isLate(): boolean {
+    return this.remainingMs < (1 - IN_LINE_SHARE) * this.#options.timeoutMs;
   }
 
   /** Name of the function. */
@@ -122,7 +130,15 @@ export class PendingCall implements ResponseListener {
       this.#timer = route.runtime.setTimer(timeoutMs, () => this.#onTimeout());
     if (route.refusalOf !== undefined) this.#endReview = route.subscribe(() => this.#review());
     if (signal?.aborted) this.#onAborted();
-    else this.#next();
+    else if (!this.#waitsBehindOthers()) this.#next();
+  }
+
+  tryAgain(): void {
+    this.#stopWaiting?.();
+    this.#stopWaiting = undefined;
+    this.#lacksRoom = false;
+    this.#refusedBy = new Map(this.#unfit?.codes);
+    this.#next();
   }
 
   /** Ends the call without reporting anything, because its result is not needed any more. */
@@ -168,7 +184,12 @@ export class PendingCall implements ResponseListener {
     if (this.#unfit !== undefined && !this.#hasResponse)
       for (const [peer, code] of this.#unfit.codes) this.#options.route.report(peer, code);
     this.#hasResponse = true;
-    if (isLast) this.#end();
+    if (isLast) {
+      const { lines, lineKey } = this.#options.route;
+      this.#end();
+      lines.capacity.onFreed(lineKey);
+      lines.room.onFreed(lineKey);
+    }
     this.#options.output.onResponse(payload, isLast);
   }
 
@@ -237,8 +258,7 @@ export class PendingCall implements ResponseListener {
     }
     this.#refusal = reason;
     this.#refusedBy = new Map([...this.#refusedBy, [peer, code]]);
-    const { request } = this.#options;
-    if (this.#unfit?.areTooMany(typeof request === 'function' ? 0 : request.length)) this.#failAsRefused();
+    if (this.#unfit?.areTooMany(this.#requestBytes)) this.#failAsRefused();
     else this.#next();
   }
 
@@ -254,14 +274,15 @@ export class PendingCall implements ResponseListener {
     const { route, request, trace } = this.#options;
     this.#handler = handler;
     const multiplexer = route.linkTo(handler.peer);
-    // The handler would refuse the request, but only after it has received much of it.
-    if (typeof request !== 'function' && multiplexer.requestBytes + request.length > REQUEST_BYTES_MAX) {
+    if (!multiplexer.sent.hasRoom(route.functionId, this.#requestBytes)) {
+      this.#lacksRoom = true;
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many large requests');
       return;
     }
     this.#attempt = new OutgoingCall({
       multiplexer,
       functionId: route.functionId,
+      idBytes: route.idBytes,
       request: typeof request === 'function' ? undefined : request,
       expectsStream: route.expectsStream,
       trace,
@@ -269,26 +290,43 @@ export class PendingCall implements ResponseListener {
     });
   }
 
+  /** Size of the request, or 0 for a stream. */
+  get #requestBytes(): number {
+    const { request } = this.#options;
+    return typeof request === 'function' ? 0 : request.length;
+  }
+
+  /** Puts a new call in a line if older ones wait there. A small request does not wait for large ones. */
+  #waitsBehindOthers(): boolean {
+    const { lines, lineKey } = this.#options.route;
+    if (this.#options.except !== undefined) return false;
+    this.#stopWaiting = lines.capacity.addBehind(lineKey, this);
+    if (this.#requestBytes > PART_BYTES_MAX) this.#stopWaiting ??= lines.room.addBehind(lineKey, this);
+    return this.#stopWaiting !== undefined;
+  }
+
   #waitForHandler(): void {
     const { route } = this.#options;
     this.#stopWaiting = route.subscribe(() => {
-      if (route.known() > 0) this.#tryAgain();
+      if (route.known() > 0) this.tryAgain();
     });
   }
 
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
-    const { runtime } = this.#options.route;
+    const { runtime, lines, lineKey } = this.#options.route;
     if (this.#isRefused) {
       const announced = this.#announced;
       this.#announced = undefined;
       if (announced === undefined) this.#failAsRefused();
-      else void announced.then(() => this.#isOver || this.#tryAgain());
+      else void announced.then(() => this.#isOver || this.tryAgain());
       return;
     }
     this.#backoff ??= createBackoff(runtime, RETRY);
-    const timer = runtime.setTimer(this.#backoff.next(), () => this.#tryAgain());
-    this.#stopWaiting = () => timer.cancel();
+    // A call that cannot use all handlers gets a line of its own, because it would block the others.
+    const isAlone = this.isLate || this.#unfit !== undefined || this.#options.except !== undefined;
+    const line = this.#lacksRoom ? lines.room : lines.capacity;
+    this.#stopWaiting = line.add(isAlone ? this : lineKey, this, this.#backoff.next());
   }
 
   /** Whether all handlers that were asked would refuse the call again. */
@@ -299,13 +337,6 @@ export class PendingCall implements ResponseListener {
   #failAsRefused(): void {
     const { errorCode = 'ERR_CALL_REFUSED', reason } = this.#unfit ?? {};
     this.#fail(errorCode, `was refused: ${reason ?? describeRefusal(this.#refusedBy.size, this.#refusal)}`);
-  }
-
-  #tryAgain(): void {
-    this.#stopWaiting?.();
-    this.#stopWaiting = undefined;
-    this.#refusedBy = new Map(this.#unfit?.codes);
-    this.#next();
   }
 
   /** One signal may abort thousands of calls. They all end at once, but their errors, which take most of the time, are created in turns. */

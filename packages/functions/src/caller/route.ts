@@ -1,15 +1,21 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import type { PeerId, Runtime, TurnBudget } from '@mosaik/primitives';
+import type { FunctionId, PeerId, Runtime, TurnBudget } from '@mosaik/primitives';
 import type { CallErrorCode } from '../errors.ts';
 import type { CallFailure } from '../link/frame.ts';
 import type { Multiplexer } from '../link/multiplexer.ts';
+import type { CallLines } from './call-lines.ts';
 
 /** The services that a call uses from its caller. */
 export interface CallRoute {
   readonly runtime: Runtime;
   /** Name of the function. */
   readonly name: string;
-  readonly functionId: Uint8Array;
+  readonly functionId: FunctionId;
+  readonly idBytes: Uint8Array;
+  /** The calls of this node that wait for a handler with capacity, and those that wait for room for their requests. */
+  readonly lines: { readonly capacity: CallLines; readonly room: CallLines };
+  /** The key of this caller's calls in the lines. */
+  readonly lineKey: unknown;
   readonly isIdempotent: boolean;
   /** Whether the function returns a stream of responses. */
   readonly expectsStream: boolean;

@@ -90,7 +90,7 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   const stream = streamSide(partFlags === Flag.Empty, (flags & Flag.Responses) !== 0);
   const deadlineMs = multiplexer.receivedAtMs + remainingMs;
   const listener = new TargetListener(target, { stream, deadlineMs, trace, peer: link.peer }, options);
-  const incoming = new IncomingCall({ id, multiplexer, listener });
+  const incoming = new IncomingCall({ id, functionId, multiplexer, listener });
   if ((flags & Flag.Continued) !== 0) target.refuseIfFull({ incoming, peer: link.peer });
   incoming.begin(part, partFlags);
   return undefined;

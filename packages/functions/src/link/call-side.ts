@@ -1,4 +1,4 @@
-import { DecodeError, invariant } from '@mosaik/primitives';
+import { DecodeError, type FunctionId, invariant } from '@mosaik/primitives';
 import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
@@ -8,6 +8,7 @@ type AnyIterator = AsyncIterator<unknown> | Iterator<unknown>;
 
 interface CallSideOptions {
   readonly id: number;
+  readonly functionId: FunctionId;
   readonly multiplexer: Multiplexer;
   /** Size of the streamed messages that the other side accepts at first. */
   readonly credit: number;
@@ -19,6 +20,7 @@ interface CallSideOptions {
  */
 export abstract class CallSide implements LinkCall {
   readonly id: number;
+  readonly functionId: FunctionId;
   protected readonly multiplexer: Multiplexer;
   /** Parts of received messages. Only messages that arrive in several parts need them. */
   #parts: IncomingParts | undefined;
@@ -42,8 +44,9 @@ export abstract class CallSide implements LinkCall {
   /** Source of the messages of this side. */
   #source: AnyIterator | undefined;
 
-  constructor({ id, multiplexer, credit }: CallSideOptions) {
+  constructor({ id, functionId, multiplexer, credit }: CallSideOptions) {
     this.id = id;
+    this.functionId = functionId;
     this.multiplexer = multiplexer;
     this.#credit = credit;
     multiplexer.add(this);

@@ -1,4 +1,4 @@
-import { ClosedError, DecodeError } from '@mosaik/primitives';
+import { ClosedError, DecodeError, type FunctionId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
 import { type CallFailure, encodeFailure, encodeFrame, Flag, type Frame, Kind } from './frame.ts';
@@ -16,6 +16,7 @@ export interface RequestListener {
 
 interface IncomingCallOptions {
   readonly id: number;
+  readonly functionId: FunctionId;
   readonly multiplexer: Multiplexer;
   readonly listener: RequestListener;
 }
@@ -29,8 +30,8 @@ export class IncomingCall extends CallSide {
   /** The received requests of a stream. */
   #stream: ReceivedMessages | undefined;
 
-  constructor({ id, multiplexer, listener }: IncomingCallOptions) {
-    super({ id, multiplexer, credit: WINDOW_BYTES });
+  constructor({ id, functionId, multiplexer, listener }: IncomingCallOptions) {
+    super({ id, functionId, multiplexer, credit: WINDOW_BYTES });
     this.#listener = listener;
   }
 

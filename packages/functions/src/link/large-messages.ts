@@ -1,20 +1,22 @@
+import { FunctionTurns, type OfFunction } from './function-turns.ts';
+
 /** Size up to which a message does not wait for much larger ones. */
 const MEDIUM_BYTES_MAX = 256 * 1024;
 /** Maximum number of messages of one class that are sent at once. More than one, so that a very large message does not delay all others. */
 const SENDING_MAX = 4;
 
-interface SizeClass<Call> {
+interface SizeClass<Call extends OfFunction> {
   readonly sending: Set<Call>;
-  readonly waiting: Set<Call>;
+  readonly waiting: FunctionTurns<Call>;
 }
 
 /**
- * Decides which calls on a link may send a message with several parts, in the order of their attempts. If all took turns, all messages would
+ * Decides which calls on a link may send a message with several parts, in the order of the attempts of each function. If all took turns, all messages would
  * be complete at about the same time: on an overloaded link, after every call has timed out.
  */
-export class LargeMessages<Call> {
-  readonly #medium: SizeClass<Call> = { sending: new Set(), waiting: new Set() };
-  readonly #large: SizeClass<Call> = { sending: new Set(), waiting: new Set() };
+export class LargeMessages<Call extends OfFunction> {
+  readonly #medium: SizeClass<Call> = { sending: new Set(), waiting: new FunctionTurns() };
+  readonly #large: SizeClass<Call> = { sending: new Set(), waiting: new FunctionTurns() };
 
   /** Returns whether a call may send its message now. Otherwise {@link LargeMessages.end} returns it later. */
   begin(call: Call, bytes: number): boolean {
@@ -29,12 +31,13 @@ export class LargeMessages<Call> {
   }
 }
 
-function replace<Call>({ sending, waiting }: SizeClass<Call>, call: Call): Call | undefined {
+function replace<Call extends OfFunction>(
+  { sending, waiting }: SizeClass<Call>,
+  call: Call,
+): Call | undefined {
   waiting.delete(call);
   if (!sending.delete(call)) return undefined;
-  const [next] = waiting;
-  if (next === undefined) return undefined;
-  waiting.delete(next);
-  sending.add(next);
+  const next = waiting.take();
+  if (next !== undefined) sending.add(next);
   return next;
 }

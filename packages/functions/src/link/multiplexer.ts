@@ -11,7 +11,9 @@ import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/t
 import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { decodeFrame, type Frame } from './frame.ts';
+import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
+import { SentRequests } from './sent-requests.ts';
 
 /** Numbers of received frames in a run. */
 const RUN_MIN = 4;
@@ -24,7 +26,7 @@ const MICROTASKS = 8;
 export const FAILURES_PER_TURN = 512;
 
 /** One side of a call on a link. */
-export interface LinkCall {
+export interface LinkCall extends OfFunction {
   /** Number of the call on this link, chosen by the caller. */
   readonly id: number;
   /** Returns the next frame to send, or undefined if there is none for now. */
@@ -39,12 +41,13 @@ export interface LinkCall {
 export type UnknownFrameHandler = (frame: Frame) => Promise<void> | undefined;
 
 /**
- * Carries any number of calls over one link. Small messages are sent at once. If the link is full, the calls take turns with one part of a
+ * Carries any number of calls over one link. Small messages are sent at once. If the link is full, the functions and their calls take turns with one part of a
  * message each, so that a large message delays the others only a little.
  */
 export class Multiplexer {
-  /** Total size of the requests, complete or not, whose calls have not ended. */
+  /** Total size of the received requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
+  readonly sent: SentRequests = new SentRequests();
   /** Monotonic time by which the current frame had arrived. */
   receivedAtMs = 0;
   readonly budgets: CallBudgets;
@@ -54,7 +57,7 @@ export class Multiplexer {
   /** Frames that must be sent before those of the calls. */
   readonly #first: Uint8Array[] = [];
   /** Calls that may have something to send. */
-  readonly #ready = new Set<LinkCall>();
+  readonly #ready = new FunctionTurns<LinkCall>();
   readonly #large = new LargeMessages<LinkCall>();
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
@@ -207,9 +210,9 @@ export class Multiplexer {
       this.#first.shift();
       this.#write(frame);
     }
-    for (const call of this.#ready) {
-      if (!this.#canSend) return;
-      this.#ready.delete(call);
+    while (this.#canSend) {
+      const call = this.#ready.take();
+      if (call === undefined) return;
       const frame = call.next();
       if (frame === undefined) continue;
       // Moves the call to the end of the queue, as it may have more to send.

@@ -1,3 +1,4 @@
+import type { FunctionId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
 import {
@@ -28,7 +29,8 @@ export interface ResponseListener {
 
 interface OutgoingCallOptions {
   readonly multiplexer: Multiplexer;
-  readonly functionId: Uint8Array;
+  readonly functionId: FunctionId;
+  readonly idBytes: Uint8Array;
   /** Trace context of the call. */
   readonly trace: Uint8Array | undefined;
   /** The only request, or undefined if a stream of requests follows when the handler accepts it. */
@@ -46,10 +48,10 @@ export class OutgoingCall extends CallSide {
   #isCancelPending = false;
 
   constructor(options: OutgoingCallOptions) {
-    const { multiplexer, request } = options;
-    super({ id: multiplexer.nextId(), multiplexer, credit: 0 });
+    const { multiplexer, functionId, request } = options;
+    super({ id: multiplexer.nextId(), functionId, multiplexer, credit: 0 });
     this.#options = options;
-    multiplexer.requestBytes += request?.length ?? 0;
+    multiplexer.sent.count(functionId, request?.length ?? 0);
     if (request === undefined) multiplexer.enqueue(this);
     else this.send(request, true);
   }
@@ -84,8 +86,8 @@ export class OutgoingCall extends CallSide {
   protected override encodePart(flags: number, part: Uint8Array): Uint8Array {
     if (this.#hasBegun) return encodeFrame(Kind.Data | flags, this.id, part);
     this.#hasBegun = true;
-    const { functionId, expectsStream, listener, trace } = this.#options;
-    const head = { functionId, remainingMs: listener.remainingMs, trace };
+    const { idBytes, expectsStream, listener, trace } = this.#options;
+    const head = { functionId: idBytes, remainingMs: listener.remainingMs, trace };
     return encodeCall(expectsStream ? flags | Flag.Responses : flags, this.id, head, part);
   }
 
@@ -120,7 +122,7 @@ export class OutgoingCall extends CallSide {
   }
 
   protected override end(): void {
-    if (!this.isOver) this.multiplexer.requestBytes -= this.#options.request?.length ?? 0;
+    if (!this.isOver) this.multiplexer.sent.count(this.functionId, -(this.#options.request?.length ?? 0));
     super.end();
   }
 }

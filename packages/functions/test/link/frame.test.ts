@@ -2,6 +2,7 @@ import { DecodeError, idFromBytes, systemRuntime, TRACE_BYTES } from '@mosaik/pr
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBudgets } from '../../src/budgets.ts';
+import { fn } from '../../src/index.ts';
 import type { CallSide } from '../../src/link/call-side.ts';
 import {
   decodeCall,
@@ -28,7 +29,8 @@ function callWith(request: Uint8Array | undefined): OutgoingCall {
   const events = { onAccepted: ignored, onResponse: ignored, onFailure: ignored, onLost: ignored };
   return new OutgoingCall({
     multiplexer: new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined),
-    functionId: new Uint8Array(32),
+    functionId: fn('upload').id,
+    idBytes: new Uint8Array(32),
     trace: undefined,
     request,
     expectsStream: false,
@@ -135,6 +137,7 @@ describe('a peer that ignores the credit of a stream', () => {
     const listener = { onRequest: ignored, onCancelled: ignored };
     const call = new IncomingCall({
       id: 1,
+      functionId: fn('upload').id,
       multiplexer: new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined),
       listener,
     });

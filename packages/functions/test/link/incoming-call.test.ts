@@ -2,6 +2,7 @@ import { systemRuntime } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
 import { createBudgets } from '../../src/budgets.ts';
 import { FunctionCode } from '../../src/codes.ts';
+import { fn } from '../../src/index.ts';
 import { decodeFailure, decodeFrame, Flag } from '../../src/link/frame.ts';
 import { IncomingCall } from '../../src/link/incoming-call.ts';
 import { Multiplexer } from '../../src/link/multiplexer.ts';
@@ -11,7 +12,7 @@ it('a handler refuses the request of a caller that ignores the limit of 64 MiB',
   const multiplexer = new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined);
   multiplexer.requestBytes = REQUEST_BYTES_MAX;
   const listener = { onRequest: vi.fn(), onCancelled: vi.fn() };
-  const call = new IncomingCall({ id: 1, multiplexer, listener });
+  const call = new IncomingCall({ id: 1, functionId: fn('upload').id, multiplexer, listener });
   call.begin(new Uint8Array(1), Flag.Last);
   expect(listener.onRequest).not.toHaveBeenCalled();
   expect(decodeFailure(decodeFrame(call.next() as Uint8Array).body).code).toBe(FunctionCode.Overloaded);

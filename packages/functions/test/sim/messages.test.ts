@@ -41,7 +41,7 @@ describe('a large message', () => {
     });
   });
 
-  it('waits if the handler has received 64 MiB of requests', async () => {
+  it('waits if its function has sent 48 MiB of requests', async () => {
     await inWorld({ seed: 3 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');
       let running = 0;
@@ -55,8 +55,8 @@ describe('a large message', () => {
       const length = caller.functions.caller(Length);
       const uploads = Array.from({ length: 10 }, () => length(new Uint8Array(8 * MIB)));
       expect(await Promise.all(uploads)).toEqual(uploads.map(() => 8 * MIB));
-      // With its encoding, each request has a few bytes more than 8 MiB.
-      expect(most).toBe(7);
+      // A seventh would leave less than a third of that for other functions.
+      expect(most).toBe(6);
     });
   });
 

@@ -45,10 +45,15 @@ it('ticket rules that are created for each call do not stay in memory', () =>
       await node.functions.caller(Read, { ticketRules })(round);
     }
     await world.sleep(61_000);
-    await setImmediate();
     setFlagsFromString('--expose-gc');
-    (runInNewContext('gc') as () => void)();
-    expect(used.filter((rules) => rules.deref() !== undefined).length).toBeLessThan(3);
+    let kept = used.length;
+    // V8 may keep objects for a while, such as those of code that it compiles in the background.
+    for (let round = 0; round < 20 && kept >= 3; round++) {
+      await setImmediate();
+      (runInNewContext('gc') as () => void)();
+      kept = used.filter((rules) => rules.deref() !== undefined).length;
+    }
+    expect(kept).toBeLessThan(3);
   }));
 
 it('a long call of a caller that was idle ends when the ticket of its handler expires', () =>

@@ -312,10 +312,9 @@ export class Fanout {
     if (writer === undefined) return;
     const limits = { what: 'persisting the data of a closed producer', timeoutMs: withinMs };
     await withTimeout(this.#runtime, limits, () => writer.settled()).catch(() => {});
+    const reason = writer.hasFailed ? 'has stopped after an error of its journal' : 'was closed';
     writer.abandon(
-      new ClosedError(
-        'the producer was closed before its journal had confirmed the datum, which may be stored',
-      ),
+      new ClosedError(`the producer ${reason} before the datum was confirmed. The datum may be stored`),
     );
   }
 

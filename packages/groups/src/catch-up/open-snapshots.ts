@@ -1,6 +1,7 @@
 import type { Runtime, Timer } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage, SnapshotReader } from '@mosaik/raft-log';
+import { RECONNECT_MS } from './retention-leases.ts';
 
 /** Maximum number of snapshots that are open at once. */
 const READERS_MAX = 3;
@@ -9,13 +10,14 @@ const READERS_MAX = 3;
  * answers.
  */
 const IDLE_MS = 60_000;
-/** Time without any read after which all snapshots are closed, in ms. On a very slow connection, one chunk can take minutes. */
+/** Time without a read after which the snapshot of a member is closed, in ms. On a very slow connection, one chunk can take minutes. */
 const ABANDONED_MS = 20 * 60_000;
 
 /** The snapshot that a member reads. */
 interface SnapshotUse {
   readonly index: LogIndex;
   readonly atMs: number;
+  expiry: Timer;
 }
 
 /**
@@ -29,7 +31,6 @@ export class OpenSnapshots {
   readonly #open = new Map<LogIndex, SnapshotReader>();
   /** By member id. Each member reads one snapshot at a time. */
   readonly #uses = new Map<string, SnapshotUse>();
-  #expiry: Timer | undefined;
   #isClosed = false;
 
   constructor(runtime: Runtime, log: LogStorage) {
@@ -47,58 +48,68 @@ export class OpenSnapshots {
   async newest(member: string): Promise<SnapshotReader | undefined> {
     const newest = await this.#log.openSnapshot();
     if (newest === undefined) return undefined;
-    this.#uses.delete(member);
-    const unused = this.#unused();
-    if (this.#open.has(newest.meta.index) || (this.#open.size >= READERS_MAX && unused === undefined)) {
-      await newest.close();
-      return this.#use(Math.max(...this.#open.keys()) as LogIndex, member);
-    }
-    this.#open.set(newest.meta.index, newest);
-    this.#use(newest.meta.index, member);
-    if (unused !== undefined) await this.#close(unused);
-    return newest;
+    const { index } = newest.meta;
+    this.#forget(member);
+    if (!this.#open.has(index)) this.#forgetIdle();
+    const used = this.#used();
+    const isOpened = !this.#open.has(index) && used.size < READERS_MAX;
+    if (isOpened) this.#open.set(index, newest);
+    const reader = this.#use(this.#open.has(index) ? index : (Math.max(...used) as LogIndex), member);
+    await Promise.all([isOpened || newest.close(), this.#closeUnused()]);
+    return reader;
   }
 
   /** Closes the snapshot of a member that has caught up, unless another member reads it. It would keep a copy of the whole state. */
-  async release(member: string): Promise<void> {
-    const index = this.#uses.get(member)?.index;
-    this.#uses.delete(member);
-    if (index !== undefined && !this.#uses.values().some((use) => use.index === index))
-      await this.#close(index);
+  release(member: string): Promise<void> {
+    this.#forget(member);
+    return this.#closeUnused();
+  }
+
+  /** Releases the snapshot of a member unless it continues to read soon. */
+  disconnected(member: string): void {
+    const use = this.#uses.get(member);
+    if (use === undefined) return;
+    use.expiry.cancel();
+    use.expiry = this.#releaseAfter(RECONNECT_MS, member);
   }
 
   close(): Promise<void> {
     this.#isClosed = true;
-    this.#expiry?.cancel();
-    return this.#releaseAll();
-  }
-
-  async #releaseAll(): Promise<void> {
-    this.#uses.clear();
-    await Promise.all([...this.#open.keys()].map((index) => this.#close(index)));
+    for (const member of this.#uses.keys()) this.#forget(member);
+    return this.#closeUnused();
   }
 
   #use(index: LogIndex, member: string): SnapshotReader | undefined {
     const reader = this.#open.get(index);
-    if (reader === undefined) return undefined;
-    this.#uses.set(member, { index, atMs: this.#runtime.now() });
-    this.#expiry?.cancel();
-    if (!this.#isClosed) this.#expiry = this.#runtime.setTimer(ABANDONED_MS, () => void this.#releaseAll());
+    if (reader === undefined || this.#isClosed) return undefined;
+    this.#forget(member);
+    const expiry = this.#releaseAfter(ABANDONED_MS, member);
+    this.#uses.set(member, { index, atMs: this.#runtime.now(), expiry });
     return reader;
   }
 
-  async #close(index: LogIndex): Promise<void> {
-    const reader = this.#open.get(index);
-    this.#open.delete(index);
-    await reader?.close();
+  #releaseAfter(delayMs: number, member: string): Timer {
+    return this.#runtime.setTimer(delayMs, () => void this.release(member));
   }
 
-  /** Index of the oldest snapshot that no member reads any more. */
-  #unused(): LogIndex | undefined {
+  #forget(member: string): void {
+    this.#uses.get(member)?.expiry.cancel();
+    this.#uses.delete(member);
+  }
+
+  #forgetIdle(): void {
     const sinceMs = this.#runtime.now() - IDLE_MS;
-    for (const [member, { atMs }] of this.#uses) if (atMs < sinceMs) this.#uses.delete(member);
-    const used = new Set([...this.#uses.values()].map(({ index }) => index));
-    const unused = [...this.#open.keys()].filter((index) => !used.has(index));
-    return unused.length === 0 ? undefined : (Math.min(...unused) as LogIndex);
+    for (const [member, { atMs }] of this.#uses) if (atMs < sinceMs) this.#forget(member);
+  }
+
+  #used(): Set<LogIndex> {
+    return new Set(this.#uses.values().map(({ index }) => index));
+  }
+
+  async #closeUnused(): Promise<void> {
+    const used = this.#used();
+    const unused = [...this.#open].filter(([index]) => !used.has(index));
+    for (const [index] of unused) this.#open.delete(index);
+    await Promise.all(unused.map(([, reader]) => reader.close()));
   }
 }

@@ -77,6 +77,12 @@ export class CatchUpServer {
     }
   }
 
+  /** Must be called when the connection to a member has ended. */
+  disconnected(member: string): void {
+    this.#options.leases.disconnected(member);
+    this.#readers.disconnected(member);
+  }
+
   close(): Promise<void> {
     return this.#readers.close();
   }

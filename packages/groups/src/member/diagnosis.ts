@@ -140,7 +140,8 @@ function explainFullDisk({ incarnation, options, runtime }: Member): Cause | und
   return {
     code: 'diskFull',
     text: `the disk is full, and this member waits until it has room: ${options.storage.description}`,
-    remedy: 'free some space; the member then continues without a restart',
+    remedy:
+      'free some space, up to the size of the state for an unfinished snapshot; the member then continues without a restart',
     sinceMs: runtime.now() - fullForMs,
   };
 }

@@ -387,7 +387,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   #disconnected(member: MemberId): void {
     if (member === this.leaders.last) this.leaders.forgetCommands();
     this.works?.replica.reportUnreachable(member);
-    this.works?.fetcher.disconnected(member);
+    for (const part of [this.works?.fetcher, this.works?.server]) part?.disconnected(member);
   }
 
   #leaderChanged({ leader, term }: Leadership): void {

@@ -88,3 +88,40 @@ it('a replaced snapshot is closed 20 minutes after its last read', () =>
       expect((await readers.at(1 as LogIndex, 'slow')) !== undefined).toBe(minutes < 20);
     }
   }));
+
+it('the snapshot of a member that has stopped reading is closed although another member reads', () =>
+  inShelf(async ({ world, readers, take, given }) => {
+    await take(1);
+    await given('stopped');
+    await take(2);
+    await world.sleep(1_000);
+    await given('slow');
+    for (let minute = 0; minute < 21; minute++) {
+      await world.sleep(60_000);
+      await readers.at(2 as LogIndex, 'slow');
+    }
+    expect(await readers.at(1 as LogIndex, 'stopped')).toBeUndefined();
+  }));
+
+it('the snapshot of a member is closed when it changes to one that is already open', () =>
+  inShelf(async ({ readers, take, given }) => {
+    await take(1);
+    await given('restarted');
+    await take(2);
+    await given('other');
+    await given('restarted');
+    expect(await readers.at(1 as LogIndex, 'restarted')).toBeUndefined();
+  }));
+
+it('a replaced snapshot is closed 10 s after its reader has disconnected, unless it reads again', () =>
+  inShelf(async ({ world, readers, take, given }) => {
+    await take(1);
+    await given('joiner');
+    await take(2);
+    for (const seconds of [9, 9, 11]) {
+      await world.sleep(30_000);
+      readers.disconnected('joiner');
+      await world.sleep(seconds * 1_000);
+      expect((await readers.at(1 as LogIndex, 'joiner')) !== undefined).toBe(seconds < 10);
+    }
+  }));

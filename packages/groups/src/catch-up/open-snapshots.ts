@@ -1,7 +1,6 @@
 import type { Runtime, Timer } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
 import type { LogStorage, SnapshotReader } from '@mosaik/raft-log';
-import { RECONNECT_MS } from './retention-leases.ts';
 
 /** Maximum number of snapshots that are open at once. */
 const READERS_MAX = 3;
@@ -16,8 +15,9 @@ const ABANDONED_MS = 20 * 60_000;
 /** The snapshot that a member reads. */
 interface SnapshotUse {
   readonly index: LogIndex;
+  /** Time of the last read. Negative infinity if the member has disconnected since. */
   readonly atMs: number;
-  expiry: Timer;
+  readonly expiry: Timer;
 }
 
 /**
@@ -65,12 +65,13 @@ export class OpenSnapshots {
     return this.#closeUnused();
   }
 
-  /** Releases the snapshot of a member unless it continues to read soon. */
+  /** Releases the snapshot of a member unless it continues to read soon, and before another member needs a newer one. */
   disconnected(member: string): void {
     const use = this.#uses.get(member);
     if (use === undefined) return;
     use.expiry.cancel();
-    use.expiry = this.#releaseAfter(RECONNECT_MS, member);
+    const expiry = this.#releaseAfter(IDLE_MS, member);
+    this.#uses.set(member, { index: use.index, atMs: Number.NEGATIVE_INFINITY, expiry });
   }
 
   close(): Promise<void> {

@@ -3,8 +3,6 @@ import type { LogIndex } from '@mosaik/raft';
 
 /** Duration of a lease. It exceeds the longest time that a member waits for answers before it asks again. */
 const LEASE_MS = 60_000;
-/** Time for which entries and snapshots are kept for a disconnected member. They can take several times the size of the state on the disk. */
-export const RECONNECT_MS = 10_000;
 /** Requests within this interval share one lease. */
 const GRAIN_MS = 1_000;
 
@@ -44,16 +42,6 @@ export class RetentionLeases {
   /** Ends the leases of a member that has caught up. */
   release(member: string): void {
     this.#leases.delete(member);
-  }
-
-  /** Shortens the leases of a member. If it continues to fetch, its requests renew those that it needs. */
-  disconnected(member: string): void {
-    const latestMs = this.#runtime.now() - LEASE_MS + RECONNECT_MS;
-    const leases = this.#validOf(member).map(({ after, atMs }) => ({
-      after,
-      atMs: Math.min(atMs, latestMs),
-    }));
-    if (leases.length > 0) this.#leases.set(member, leases);
   }
 
   /** Index after which entries must be kept. Undefined if no member is catching up. */

@@ -79,7 +79,6 @@ export class CatchUpServer {
 
   /** Must be called when the connection to a member has ended. */
   disconnected(member: string): void {
-    this.#options.leases.disconnected(member);
     this.#readers.disconnected(member);
   }
 

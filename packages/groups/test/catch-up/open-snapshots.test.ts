@@ -113,15 +113,28 @@ it('the snapshot of a member is closed when it changes to one that is already op
     expect(await readers.at(1 as LogIndex, 'restarted')).toBeUndefined();
   }));
 
-it('a replaced snapshot is closed 10 s after its reader has disconnected, unless it reads again', () =>
+it('a replaced snapshot is closed a minute after its reader has disconnected, unless it reads again', () =>
   inShelf(async ({ world, readers, take, given }) => {
     await take(1);
     await given('joiner');
     await take(2);
-    for (const seconds of [9, 9, 11]) {
+    for (const seconds of [59, 59, 61]) {
       await world.sleep(30_000);
       readers.disconnected('joiner');
       await world.sleep(seconds * 1_000);
-      expect((await readers.at(1 as LogIndex, 'joiner')) !== undefined).toBe(seconds < 10);
+      expect((await readers.at(1 as LogIndex, 'joiner')) !== undefined).toBe(seconds < 60);
     }
+  }));
+
+it('interrupted joins keep only one replaced snapshot', () =>
+  inShelf(async ({ readers, take, given }) => {
+    for (const index of [1, 2, 3]) {
+      await take(index);
+      await given(`killed ${index}`);
+      readers.disconnected(`killed ${index}`);
+    }
+    await take(4);
+    const open: boolean[] = [];
+    for (const index of [3, 2, 1]) open.push((await readers.at(index as LogIndex, `other ${index}`)) !== undefined);
+    expect(open).toEqual([true, false, false]);
   }));

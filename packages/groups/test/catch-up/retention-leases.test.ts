@@ -57,18 +57,3 @@ it('ends the leases of a member that has caught up, but not those of others', ()
   leases.release('b');
   expect(leases.after).toBeUndefined();
 });
-
-it('the leases of a disconnected member end after 10 s, unless it fetches again', async () => {
-  const world = createWorld({ seed: 1 });
-  await world.run(async () => {
-    const leases = new RetentionLeases(world.runtime);
-    leases.asked('killed', 100 as LogIndex);
-    leases.asked('returning', 200 as LogIndex);
-    for (const member of ['killed', 'returning']) leases.disconnected(member);
-    await world.sleep(9_000);
-    expect(leases.after).toBe(100);
-    leases.asked('returning', 200 as LogIndex);
-    await world.sleep(2_000);
-    expect(leases.after).toBe(200);
-  });
-});

@@ -19,12 +19,11 @@ import {
 import { createLoopback } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type CallBudgets, createBudgets } from './budgets.ts';
-import { CallLines } from './caller/call-lines.ts';
+import { createLines, type NodeLines } from './caller/call-lines.ts';
 import type { CallerOptions } from './caller/caller.ts';
 import { CallerNode, callerSettings } from './caller/caller-node.ts';
 import { CallLinks } from './caller/links.ts';
 import type { PendingCall } from './caller/pending-call.ts';
-import type { CallRoute } from './caller/route.ts';
 import { CallerChecks } from './caller/ticket-checks.ts';
 import { whyCaller } from './caller/why.ts';
 import { FunctionCode } from './codes.ts';
@@ -61,7 +60,7 @@ export class FunctionsNode extends Closable implements Functions {
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
   readonly #callerChecks: CallerChecks;
-  readonly #lines: CallRoute['lines'];
+  readonly #lines: NodeLines;
   #refusesCalls = false;
 
   constructor(options: FunctionsOptions) {
@@ -69,7 +68,7 @@ export class FunctionsNode extends Closable implements Functions {
     const { transport, discovery } = options;
     this.#options = options;
     this.#aborts = new TurnBudget(transport.runtime, FAILURES_PER_TURN);
-    this.#lines = { capacity: new CallLines(transport.runtime), room: new CallLines(transport.runtime) };
+    this.#lines = createLines(transport.runtime);
     this.#budgets = createBudgets(transport.runtime);
     this.#scope = createScope({
       runtime: transport.runtime,

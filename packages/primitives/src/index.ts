@@ -63,6 +63,7 @@ export {
   requirePositive,
   requireWaitOptions,
 } from './options.ts';
+export { OverloadOrder } from './overload-order.ts';
 export { type Delivery, fetchInParallel, type ParallelFetchOptions } from './parallel-fetch.ts';
 export { plural } from './plural.ts';
 export * from './queue.ts';

@@ -1,10 +1,13 @@
-import type { Runtime, Timer } from '@mosaik/primitives';
+import { OverloadOrder, type Runtime, type Timer } from '@mosaik/primitives';
+import { SIZE_CLASSES, sizeClassOf } from '../link/sent-requests.ts';
+
+/** Part of its timeout for which a call waits in its order. */
+const IN_ORDER_SHARE = 0.25;
 
 /** A call that no handler has room for. */
 export interface WaitingCall {
   readonly startedAtMs: number;
-  /** Whether the call has used so much of its time that newer ones no longer wait for it. */
-  readonly isLate: boolean;
+  readonly timeoutMs: number;
   /** Leaves the line, and asks the handlers again. */
   tryAgain(): void;
 }
@@ -28,15 +31,17 @@ interface Line {
   last: Place | undefined;
   /** Number of calls that have ended in this turn of the event loop, and that no new call has replaced. */
   freed: number;
+  readonly order: OverloadOrder;
 }
 
 /**
  * Lets the oldest of the waiting calls make each attempt, also that of a new call. Otherwise new calls would take all room that becomes free,
  * and the waiting ones would time out.
  *
+ * A call that cannot afford the wait makes its own attempts, and so do all calls under lasting overload.
  * Calls with the same key share a line. They must have the same handlers.
  */
-export class CallLines {
+class CallLines {
   readonly #runtime: Runtime;
   readonly #lines = new Map<unknown, Line>();
 
@@ -45,16 +50,22 @@ export class CallLines {
   }
 
   /** Adds a refused call, and schedules an attempt. Returns a function that removes the call. */
-  add(key: unknown, call: WaitingCall, delayMs: number): () => void {
-    const line = this.#lines.get(key) ?? { first: undefined, last: undefined, freed: 0 };
+  add(sharedKey: unknown, call: WaitingCall, delayMs: number): () => void {
+    const key = this.#canWait(call, call) ? sharedKey : call;
+    const line = this.#lines.get(key) ?? {
+      first: undefined,
+      last: undefined,
+      freed: 0,
+      order: new OverloadOrder(),
+    };
     this.#lines.set(key, line);
     const place = insert(line, call);
     const attempt: Attempt = {
       place,
       timer: this.#runtime.setTimer(delayMs, () => {
-        const first = line.first as Place;
-        swapAttempts(first, attempt.place);
-        first.call.tryAgain();
+        const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
+        swapAttempts(chosen, attempt.place);
+        chosen.call.tryAgain();
       }),
     };
     place.attempt = attempt;
@@ -63,26 +74,45 @@ export class CallLines {
 
   /**
    * Adds a new call if an older one waits, and lets that one try in its place. Returns a function that removes the new call, or undefined if it
-   * was not added. Under lasting overload, new calls go first: each call would otherwise reach a handler shortly before its deadline.
+   * was not added.
    */
   addBehind(key: unknown, call: WaitingCall): (() => void) | undefined {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(key);
-    const first = line?.first;
-    if (line === undefined || first === undefined || first.call.isLate) return undefined;
-    const place = insert(line, call);
+    if (line === undefined) return undefined;
     line.freed = Math.max(0, line.freed - 1);
+    const first = this.#goesBefore(line, call);
+    if (first === undefined) return undefined;
+    const place = insert(line, call);
     swapAttempts(first, place);
     first.call.tryAgain();
     return () => this.#remove(key, line, place);
   }
 
-  /** Lets the first call try again, because another one has ended. A new call that follows at once causes that attempt instead. */
-  onFreed(key: unknown): void {
+  /**
+   * Lets the first call try again, because another one has left its handler. A new call that follows at once causes that attempt instead.
+   *
+   * @param wasWasted whether that call was given up before its response.
+   */
+  onFreed(key: unknown, wasWasted: boolean): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(key);
-    if (line === undefined || line.freed++ > 0) return;
+    if (line === undefined) return;
+    line.order.ended(wasWasted);
+    if (line.freed++ > 0) return;
     this.#runtime.yieldTo(() => {
-      for (; line.freed > 0; line.freed--) line.first?.call.tryAgain();
+      for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.first?.call)?.call.tryAgain();
     });
+  }
+
+  /** Returns the first place of a line, if its call and another one can both afford the wait. */
+  #goesBefore(line: Line, other: WaitingCall | undefined): Place | undefined {
+    const { first } = line;
+    if (first === undefined || other === undefined || line.order.prefersNewest) return undefined;
+    return this.#canWait(first.call, first.call) && this.#canWait(other, first.call) ? first : undefined;
+  }
+
+  /** Whether a call can wait for as long as `first` has waited. */
+  #canWait({ timeoutMs }: WaitingCall, first: WaitingCall): boolean {
+    return this.#runtime.now() - first.startedAtMs <= IN_ORDER_SHARE * timeoutMs;
   }
 
   #remove(key: unknown, line: Line, { previous, next, attempt }: Place): void {
@@ -90,6 +120,19 @@ export class CallLines {
     link(line, previous, next);
     if (line.first === undefined) this.#lines.delete(key);
   }
+}
+
+/** The waiting calls of a node. */
+export interface NodeLines {
+  /** Those that wait for a handler with capacity. */
+  readonly capacity: CallLines;
+  /** Returns those that wait for room on a link, and whose requests have about this size. */
+  readonly room: (bytes: number) => CallLines;
+}
+
+export function createLines(runtime: Runtime): NodeLines {
+  const bySize = Array.from({ length: SIZE_CLASSES }, () => new CallLines(runtime));
+  return { capacity: new CallLines(runtime), room: (bytes) => bySize[sizeClassOf(bytes)] as CallLines };
 }
 
 /** Searches from both ends, because new calls belong at the end, and those that were refused again near the start. */

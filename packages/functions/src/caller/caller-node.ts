@@ -266,7 +266,9 @@ export class CallerNode {
 
   #createRoute(): CallRoute {
     const { definition, scope, links, inFlight, changes, metrics, tickets, aborts, settings } = this.#options;
+    const { lines, isClosed } = this.#options;
     const { runtime } = scope;
+    const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
     const load = {
       inFlight,
       isAvoided: (peer: PeerInfo['peer']) => this.record.isAvoided(peer),
@@ -276,8 +278,13 @@ export class CallerNode {
       name: definition.name,
       functionId: definition.id,
       idBytes: idToBytes(definition.id),
-      lines: this.#options.lines,
-      lineKey: settings.requireIf === undefined && settings.ticketRules === undefined ? definition.id : this,
+      lines,
+      lineKey,
+      onFreed: (requestBytes, wasWasted) => {
+        if (isClosed()) return;
+        lines.capacity.onFreed(lineKey, wasWasted);
+        lines.room(requestBytes).onFreed(lineKey, wasWasted);
+      },
       isIdempotent: definition.isIdempotent,
       expectsStream: isStreamed(definition, 'response'),
       known: () => this.candidates.length,

@@ -12,7 +12,7 @@ import {
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
-import { type CallFailure, PART_BYTES_MAX } from '../link/frame.ts';
+import type { CallFailure } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { WaitingCall } from './call-lines.ts';
 import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
@@ -20,8 +20,6 @@ import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
-/** Part of its timeout during which a waiting call goes before newer ones. */
-const IN_LINE_SHARE = 0.25;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
 
@@ -97,8 +95,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
     return Math.max(0, this.#deadlineMs - this.#options.route.runtime.now());
   }
 
-  get isLate(): boolean {
-    return this.remainingMs < (1 - IN_LINE_SHARE) * this.#options.timeoutMs;
+  get timeoutMs(): number {
+    return this.#options.timeoutMs;
   }
 
   /** Name of the function. */
@@ -145,7 +143,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   cancel(): void {
     if (this.#isOver) return;
     this.#attempt?.cancel();
-    this.#end();
+    this.#end(!this.#hasResponse);
   }
 
   /** Ends the call with an error, because this node is closing. */
@@ -184,12 +182,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     if (this.#unfit !== undefined && !this.#hasResponse)
       for (const [peer, code] of this.#unfit.codes) this.#options.route.report(peer, code);
     this.#hasResponse = true;
-    if (isLast) {
-      const { lines, lineKey } = this.#options.route;
-      this.#end();
-      lines.capacity.onFreed(lineKey);
-      lines.room.onFreed(lineKey);
-    }
+    if (isLast) this.#end(false);
     this.#options.output.onResponse(payload, isLast);
   }
 
@@ -296,12 +289,12 @@ export class PendingCall implements ResponseListener, WaitingCall {
     return typeof request === 'function' ? 0 : request.length;
   }
 
-  /** Puts a new call in a line if older ones wait there. A small request does not wait for large ones. */
+  /** Puts a new call in a line if older ones wait there. */
   #waitsBehindOthers(): boolean {
     const { lines, lineKey } = this.#options.route;
     if (this.#options.except !== undefined) return false;
     this.#stopWaiting = lines.capacity.addBehind(lineKey, this);
-    if (this.#requestBytes > PART_BYTES_MAX) this.#stopWaiting ??= lines.room.addBehind(lineKey, this);
+    this.#stopWaiting ??= lines.room(this.#requestBytes).addBehind(lineKey, this);
     return this.#stopWaiting !== undefined;
   }
 
@@ -324,8 +317,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
     }
     this.#backoff ??= createBackoff(runtime, RETRY);
     // A call that cannot use all handlers gets a line of its own, because it would block the others.
-    const isAlone = this.isLate || this.#unfit !== undefined || this.#options.except !== undefined;
-    const line = this.#lacksRoom ? lines.room : lines.capacity;
+    const isAlone = this.#unfit !== undefined || this.#options.except !== undefined;
+    const line = this.#lacksRoom ? lines.room(this.#requestBytes) : lines.capacity;
     this.#stopWaiting = line.add(isAlone ? this : lineKey, this, this.#backoff.next());
   }
 
@@ -381,12 +374,13 @@ export class PendingCall implements ResponseListener, WaitingCall {
   }
 
   #endWith(error: CallError | Promise<Error>): void {
-    this.#end();
+    this.#end(error instanceof CallError && error.code === 'ERR_CALL_TIMEOUT');
     this.#options.output.onError(error);
   }
 
-  #end(): void {
-    const { pending } = this.#options;
+  #end(wasWasted: boolean): void {
+    const { pending, route } = this.#options;
+    if (this.#attempt !== undefined) route.onFreed(this.#requestBytes, wasWasted);
     this.#isOver = true;
     this.#timer?.cancel();
     this.#stopWaiting?.();

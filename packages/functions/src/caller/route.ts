@@ -3,7 +3,7 @@ import type { FunctionId, PeerId, Runtime, TurnBudget } from '@mosaik/primitives
 import type { CallErrorCode } from '../errors.ts';
 import type { CallFailure } from '../link/frame.ts';
 import type { Multiplexer } from '../link/multiplexer.ts';
-import type { CallLines } from './call-lines.ts';
+import type { NodeLines } from './call-lines.ts';
 
 /** The services that a call uses from its caller. */
 export interface CallRoute {
@@ -12,10 +12,11 @@ export interface CallRoute {
   readonly name: string;
   readonly functionId: FunctionId;
   readonly idBytes: Uint8Array;
-  /** The calls of this node that wait for a handler with capacity, and those that wait for room for their requests. */
-  readonly lines: { readonly capacity: CallLines; readonly room: CallLines };
+  readonly lines: NodeLines;
   /** The key of this caller's calls in the lines. */
   readonly lineKey: unknown;
+  /** Reports that a call has left its handler, so that a waiting one can follow. It `wasWasted` if it was given up. */
+  readonly onFreed: (requestBytes: number, wasWasted: boolean) => void;
   readonly isIdempotent: boolean;
   /** Whether the function returns a stream of responses. */
   readonly expectsStream: boolean;

@@ -1,4 +1,4 @@
-import type { PeerId } from '@mosaik/primitives';
+import { OverloadOrder, type PeerId } from '@mosaik/primitives';
 import type { HandledCall } from './handled-call.ts';
 
 /**
@@ -9,6 +9,7 @@ export class CallQueue {
   readonly #maxSize: number;
   /** The callers in the order of their turns. Each has at least one call. */
   readonly #callers = new Map<PeerId, Set<HandledCall>>();
+  readonly #order = new OverloadOrder();
   #size = 0;
 
   constructor(maxSize: number) {
@@ -49,11 +50,17 @@ export class CallQueue {
     return true;
   }
 
-  /** Removes and returns the oldest call of the next caller that may run one. */
+  /** Records that a call has ended after its start. It `wasWasted` if its caller had given up. */
+  ended(wasWasted: boolean): void {
+    if (this.#size === 0) this.#order.reset();
+    else this.#order.ended(wasWasted);
+  }
+
+  /** Removes and returns the oldest call of the next caller that may run one. Under lasting overload, it is mostly the newest. */
   take(mayRun: (caller: PeerId) => boolean): HandledCall | undefined {
     for (const [peer, calls] of this.#callers) {
       if (!mayRun(peer)) continue;
-      const [call] = calls;
+      const [call] = this.#order.prefersNewest ? [...calls].slice(-1) : calls;
       this.#callers.delete(peer);
       if (calls.size > 1) this.#callers.set(peer, calls);
       calls.delete(call as HandledCall);

@@ -21,6 +21,8 @@ interface CallSideOptions {
 export abstract class CallSide implements LinkCall {
   readonly id: number;
   readonly functionId: FunctionId;
+  /** Whether this side has begun to send a message. */
+  hasSent = false;
   protected readonly multiplexer: Multiplexer;
   /** Parts of received messages. Only messages that arrive in several parts need them. */
   #parts: IncomingParts | undefined;
@@ -105,6 +107,7 @@ export abstract class CallSide implements LinkCall {
   protected send(payload: Uint8Array, isLast: boolean): void {
     if (this.isFinished) return;
     invariant(this.#message === undefined, 'a call sends one message at a time');
+    this.hasSent = true;
     this.#message = payload;
     this.#isLastMessage = isLast;
     this.multiplexer.enqueue(this);

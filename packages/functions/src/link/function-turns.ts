@@ -5,30 +5,35 @@ export interface OfFunction {
   readonly functionId: FunctionId;
 }
 
+/** The calls of one function. The iterator is kept, because a new one would skip all deleted calls again. */
+interface Backlog<Call> {
+  readonly calls: Set<Call>;
+  readonly untaken: Iterator<Call>;
+}
+
 /** A queue of calls in which the functions take turns. So the backlog of one function does not delay the calls of another. */
 export class FunctionTurns<Call extends OfFunction> {
   /** The functions in the order of their turns. Each has at least one call. */
-  readonly #functions = new Map<FunctionId, Set<Call>>();
+  readonly #functions = new Map<FunctionId, Backlog<Call>>();
 
   /** Adds a call behind the others of its function, unless it is in the queue. */
   add(call: Call): void {
-    const calls = this.#functions.get(call.functionId);
-    if (calls === undefined) this.#functions.set(call.functionId, new Set([call]));
-    else calls.add(call);
+    const calls = this.#functions.get(call.functionId)?.calls ?? new Set();
+    if (calls.size === 0) this.#functions.set(call.functionId, { calls, untaken: calls.values() });
+    calls.add(call);
   }
 
   delete(call: Call): void {
-    const calls = this.#functions.get(call.functionId);
+    const calls = this.#functions.get(call.functionId)?.calls;
     if (calls?.delete(call) === true && calls.size === 0) this.#functions.delete(call.functionId);
   }
 
   /** Removes and returns the first call of the next function. */
   take(): Call | undefined {
-    for (const [id, calls] of this.#functions) {
-      const [call] = calls;
-      calls.delete(call as Call);
-      if (calls.size === 0 || this.#functions.size > 1) this.#functions.delete(id);
-      if (calls.size > 0) this.#functions.set(id, calls);
+    for (const [id, backlog] of this.#functions) {
+      const call: Call = backlog.untaken.next().value;
+      this.delete(call);
+      if (this.#functions.size > 1 && this.#functions.delete(id)) this.#functions.set(id, backlog);
       return call;
     }
     return undefined;

@@ -67,18 +67,49 @@ describe('calls that wait for a full handler', () => {
       await early;
     }));
 
-  it('do not all time out under lasting overload', () =>
+  it.each([
+    ['timeoutMs', 10, 2_000],
+    ['timeoutMs', 10, 500],
+    ['timeoutMs', 1_000, 2_000],
+    ['a signal', 10, 2_000],
+    ['a signal', 1_000, 2_000],
+  ])(
+    'do not all end by %s under lasting overload, with %d places in the queue and %d ms',
+    (limit, maxQueued, timeoutMs) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { caller, handler } = await startNodes(world, 'caller', 'handler');
+        handler.functions.handler(Busy, () => world.sleep(200), { ...FULL, maxQueued });
+        const busy = caller.functions.caller(Busy);
+        const calls: Promise<unknown[]>[] = [];
+        // The handler has the capacity for a third of these calls.
+        for (let count = 0; count < 3_000; count++) {
+          const deadline = new AbortController();
+          void world.sleep(timeoutMs).then(() => deadline.abort());
+          const options = limit === 'a signal' ? { signal: deadline.signal } : { timeoutMs };
+          calls.push(busy(NOTHING, options).then(Array.of, () => []));
+          await world.sleep(20 / 3);
+        }
+        expect((await Promise.all(calls)).flat().length).toBeGreaterThan(850);
+      }),
+  );
+
+  it('do not keep a call with a short timeout from its own attempts', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');
-      handler.functions.handler(Busy, () => world.sleep(200), FULL);
-      const busy = caller.functions.caller(Busy, { timeoutMs: 2_000 });
-      const calls: Promise<unknown[]>[] = [];
-      // The handler has the capacity for a third of these calls.
-      for (let count = 0; count < 3_000; count++) {
-        calls.push(busy(NOTHING).then(Array.of, () => []));
-        await world.sleep(20 / 3);
-      }
-      expect((await Promise.all(calls)).flat().length).toBeGreaterThan(900);
+      handler.functions.handler(Busy, () => world.sleep(50), FULL);
+      const busy = caller.functions.caller(Busy);
+      await busy(NOTHING);
+      const backlog = Array.from({ length: 4_000 }, () => busy(NOTHING, { timeoutMs: 600_000 }));
+      await world.sleep(2_000);
+      let succeeded = 0;
+      for (let count = 0; count < 20; count++)
+        await busy(NOTHING, { timeoutMs: 500 }).then(
+          () => succeeded++,
+          () => {},
+        );
+      // They compete with the backlog for each free place.
+      expect(succeeded).toBeGreaterThan(2);
+      await Promise.all(backlog);
     }));
 
   it('do not delay a caller that accepts other handlers', () =>
@@ -101,9 +132,11 @@ describe('calls that wait for a full handler', () => {
 
 describe('while the requests of a function fill a link', () => {
   it.each([
-    ['another function', Quiet, 100],
-    ['the same function', Busy, 3_500],
-  ])('a larger request of %s is sent', (_, definition, limitMs) =>
+    ['another function', 4 * MIB, Quiet, 100],
+    ['the same function', 4 * MIB, Busy, 3_500],
+    ['the same function', 100_000, Busy, 1_550],
+    ['the same function', 2_000, Busy, 1_550],
+  ])('a request of %s with %d bytes is sent', (_, bytes, definition, limitMs) =>
     inWorld({ seed: 1 }, async (world) => {
       const { caller, handler } = await startNodes(world, 'caller', 'handler');
       let calls = 0;
@@ -113,7 +146,7 @@ describe('while the requests of a function fill a link', () => {
       const load = longestMsOf(world, { count: 80, forMs: 8_000 }, () => busy(request));
       await world.sleep(2_000);
       const startMs = world.now;
-      await caller.functions.caller(definition)(new Uint8Array(4 * MIB));
+      await caller.functions.caller(definition)(new Uint8Array(bytes));
       expect(world.now - startMs).toBeLessThan(limitMs);
       await load;
     }),

@@ -8,8 +8,9 @@ import {
   type Outcome,
 } from '@mosaik/state-machine/applier';
 import { Resends } from './resends.ts';
+import { SendWindow } from './send-window.ts';
 import type { SessionOptions } from './session-options.ts';
-import { urgencyOf, WaitingCommands } from './waiting-commands.ts';
+import { WaitingCommands } from './waiting-commands.ts';
 
 /** A command that is being sent. It is encoded once and settled once. */
 export interface PendingCommand {
@@ -34,13 +35,6 @@ export type SessionOutcome =
   /** The command was applied, but its result is no longer available. */
   | { readonly kind: 'forgotten'; readonly session: number; readonly sequence: number };
 
-/**
- * Maximum number of commands that were sent and not settled. The group keeps the same number of results (see
- * `SESSION_LIMITS`).
- */
-const IN_FLIGHT_MAX = 4_096;
-/** Maximum bytes of commands that were sent and not settled. A larger command is sent alone. */
-const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024;
 /** Approximate size of a run of commands, which matches the size of an entry. */
 const RUN_BYTES = 16 * 1024;
 /** Time after which an unused session is closed, in ms. The group ends sessions after an hour of silence. */
@@ -75,8 +69,7 @@ export class CommandSession {
   #sent = 0;
   /** How many commands in flight were sent at least once, to any leader. */
   #sentOnce = 0;
-  /** Urgent commands count separately. A command that must be sent alone would otherwise wait for ever while they overlap. */
-  #inFlightBytes = { urgent: 0, others: 0 };
+  readonly #window: SendWindow;
   /** Time of the last progress that a tick noticed, or of the last restart. */
   #progressAtMs: number;
   #hasProgressed = false;
@@ -87,6 +80,7 @@ export class CommandSession {
 
   constructor(options: SessionOptions) {
     this.#options = options;
+    this.#window = new SendWindow(options.runtime, options.targetDelayMs);
     this.#progressAtMs = options.runtime.now();
   }
 
@@ -307,12 +301,8 @@ export class CommandSession {
 
   /** Numbers waiting commands, up to the limits of commands in flight. */
   #number(version: number): void {
-    while (this.#inFlight.length < IN_FLIGHT_MAX) {
-      const next = this.#waiting.peek();
-      if (next === undefined) return;
-      const { length } = next.bytes;
-      const sentBytes = this.#inFlightBytes[urgencyOf(next)];
-      if (sentBytes > 0 && sentBytes + length > IN_FLIGHT_BYTES_MAX) return;
+    this.#window.measure();
+    for (let next = this.#waiting.peek(); next && this.#window.hasRoom(next); next = this.#waiting.peek()) {
       this.#waiting.remove(next);
       const encoded = this.#encode(next, version);
       if (!(encoded instanceof Uint8Array)) {
@@ -324,8 +314,9 @@ export class CommandSession {
       }
       next.isSent = true;
       this.#inFlight.push(next);
-      this.#inFlightBytes[urgencyOf(next)] += length;
+      this.#window.add(next);
     }
+    this.#window.measure();
   }
 
   #encode({ bytes }: PendingCommand, version: number): EncodedCommand {
@@ -354,7 +345,7 @@ export class CommandSession {
   #settle(outcome: Exclude<Outcome<unknown>, { kind: 'gap' | 'expired' }>): void {
     const command = this.#inFlight.shift();
     if (command === undefined) return;
-    this.#inFlightBytes[urgencyOf(command)] -= command.bytes.length;
+    this.#window.settled(command);
     const sequence = this.#first++;
     if (this.#sent > 0) this.#sent--;
     if (this.#sentOnce > 0) this.#sentOnce--;
@@ -394,7 +385,7 @@ export class CommandSession {
     this.#first = 1;
     this.#sent = 0;
     this.#sentOnce = 0;
-    this.#inFlightBytes = { urgent: 0, others: 0 };
+    this.#window.clear();
     this.#timed = undefined;
     this.#resends.clear();
     this.#progressAtMs = this.#options.runtime.now();

@@ -8,10 +8,6 @@ interface Waiting {
   readonly isUrgent?: boolean;
 }
 
-export function urgencyOf({ isUrgent }: Waiting): 'urgent' | 'others' {
-  return isUrgent ? 'urgent' : 'others';
-}
-
 /** Commands in call order. The numbers do not count withdrawn ones, which stay in the queue for a while. */
 class Line<Command> {
   readonly queue = new IndexedQueue<Command>();

@@ -135,6 +135,7 @@ it('interrupted joins keep only one replaced snapshot', () =>
     }
     await take(4);
     const open: boolean[] = [];
-    for (const index of [3, 2, 1]) open.push((await readers.at(index as LogIndex, `other ${index}`)) !== undefined);
+    for (const index of [3, 2, 1])
+      open.push((await readers.at(index as LogIndex, `other ${index}`)) !== undefined);
     expect(open).toEqual([true, false, false]);
   }));

@@ -29,24 +29,27 @@ it('a follower on a slow link receives a large probe about once after a reconnec
     expect(world.stats.bytes - before).toBeLessThan(45 * VALUE_BYTES);
   }));
 
-it.each([0, 30])('a member that is cut off for 20 s continues its fetch of a snapshot while %d commands follow it', (count) =>
-  inWorld({ seed: 1 }, async (world) => {
-    const pruning = { ...consensus, snapshotEvery: 20, retainEntries: 0, retainBytes: 1, maxVoters: 1 };
-    const leader = await startNode(world, 'leader', { consensus: pruning });
-    await putValues(leader, 100);
-    await world.sleep(1_000);
-    const host = world.host('joiner');
-    world.faults.slow(leader.host, host, { bytesPerSecond: 1_000_000 });
-    const before = world.stats.bytes;
-    const joiner = await startNode(world, 'joiner', { bootstrap: ['sim://leader'], consensus: pruning });
-    await world.until(() => world.stats.bytes - before > 80 * VALUE_BYTES, { withinMs: 20_000 });
-    const cut = world.faults.isolate(host);
-    for (let value = 0; value < count; value++) await leader.group.execute({ put: 'x', value });
-    await world.sleep(20_000);
-    cut.heal();
-    await untilApplied(world, joiner, leader.group.stats.log.applied);
-    expect(world.stats.bytes - before).toBeLessThan(130 * VALUE_BYTES);
-  }));
+it.each([0, 30])(
+  'a member that is cut off for 20 s continues its fetch of a snapshot while %d commands follow it',
+  (count) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const pruning = { ...consensus, snapshotEvery: 20, retainEntries: 0, retainBytes: 1, maxVoters: 1 };
+      const leader = await startNode(world, 'leader', { consensus: pruning });
+      await putValues(leader, 100);
+      await world.sleep(1_000);
+      const host = world.host('joiner');
+      world.faults.slow(leader.host, host, { bytesPerSecond: 1_000_000 });
+      const before = world.stats.bytes;
+      const joiner = await startNode(world, 'joiner', { bootstrap: ['sim://leader'], consensus: pruning });
+      await world.until(() => world.stats.bytes - before > 80 * VALUE_BYTES, { withinMs: 20_000 });
+      const cut = world.faults.isolate(host);
+      for (let value = 0; value < count; value++) await leader.group.execute({ put: 'x', value });
+      await world.sleep(20_000);
+      cut.heal();
+      await untilApplied(world, joiner, leader.group.stats.log.applied);
+      expect(world.stats.bytes - before).toBeLessThan(130 * VALUE_BYTES);
+    }),
+);
 
 it.each([
   ['a snapshot', { snapshotEvery: 20, retainEntries: 0 }, 4_500],

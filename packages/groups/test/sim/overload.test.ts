@@ -1,0 +1,57 @@
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
+
+const VALUE = 'x'.repeat(2_000) as never;
+
+/** Starts a group of three. Returns the leader first. */
+async function startGroup(world: World): Promise<[Node, Node, Node]> {
+  const nodes = await startCluster(world, 3, { consensus: { compareStateEvery: 0 } });
+  await world.until(() => isFormed(nodes, 3), { withinMs: 20_000 });
+  const leader = leaderOf(nodes) as Node;
+  return [leader, ...nodes.filter((node) => node !== leader)] as [Node, Node, Node];
+}
+
+/** Executes five commands every 10 ms, each of which is aborted after a second. */
+async function overload(world: World, { group }: Node, forMs: number): Promise<void> {
+  for (const endMs = world.now + forMs; world.now < endMs; await world.sleep(10)) {
+    const deadline = new AbortController();
+    void world.sleep(1_000).then(() => deadline.abort());
+    for (let count = 0; count < 5; count++)
+      group.execute({ put: 'x', value: VALUE }, { signal: deadline.signal }).catch(() => {});
+  }
+}
+
+async function durationOf(world: World, run: () => Promise<unknown>): Promise<number> {
+  const startMs = world.now;
+  await run();
+  return world.now - startMs;
+}
+
+it.each([
+  ['the leader', 0],
+  ['a follower', 1],
+] as const)('a group recovers at once after %s has sent five times what its links carry', (_, index) =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 200_000 } }, async (world) => {
+    const nodes = await startGroup(world);
+    const put = ({ group }: Node): Promise<number> =>
+      durationOf(world, () => group.execute({ put: 'y', value: 1 }));
+    const load = overload(world, nodes[index], 20_000);
+    await world.sleep(15_000);
+    expect(await put(nodes[2])).toBeLessThan(2_000);
+    await load;
+    expect(await put(nodes[index])).toBeLessThan(3_000);
+  }),
+);
+
+it('a member sends large batches again after an overload', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 200_000, latencyMs: 20 } }, async (world) => {
+    const [leader, ...followers] = await startGroup(world);
+    await overload(world, leader, 10_000);
+    for (const { host } of followers) world.faults.slow(leader.host, host, { bytesPerSecond: 1e9 });
+    await world.sleep(3_000);
+    const commands = Array.from({ length: 10_000 }, (_, value) => ({ put: 'x', value }));
+    // With the smallest window, they would take more than 150 round trips.
+    expect(await durationOf(world, () => leader.group.executeMany(commands))).toBeLessThan(1_500);
+  }));

@@ -13,7 +13,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { Writer } from '../definition.ts';
+import type { WriteCondition, Writer } from '../definition.ts';
 import type { Conflicts } from '../replica/conflicts.ts';
 import { endLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
@@ -59,6 +59,8 @@ const GRID_SHARE = 0.08;
 interface LockClaimOptions extends WaitOptions {
   readonly leaseMs: number;
   readonly shared: SharedByClaims;
+  /** Returns the conditions under which the claim joins the queue. */
+  readonly conditions: (() => readonly WriteCondition[]) | undefined;
 }
 
 /** The parts that all claims of a handle have in common. */
@@ -120,8 +122,11 @@ export class LockClaim implements HeldLock {
     if (closing?.aborted === true) end();
   }
 
-  /** Joins the end of the queue. If the call is aborted, the position is removed again. */
-  static async create(writer: Writer, { leaseMs, signal, shared }: LockClaimOptions): Promise<LockClaim> {
+  /**
+   * Joins the end of the queue. If the call is aborted, the position is removed again. Resolves with undefined if a condition is not met.
+   */
+  static async create(writer: Writer, options: LockClaimOptions): Promise<LockClaim | undefined> {
+    const { leaseMs, signal, shared, conditions } = options;
     const { live, runtime } = writer;
     // This process can no longer leave the queue, so its position would block other processes until the lease ends.
     if (live?.closing.aborted === true) {
@@ -135,14 +140,15 @@ export class LockClaim implements HeldLock {
     const [sentAtMs, epoch] = [runtime.now(), live?.epoch];
     const operation = { type: 'enqueue', key, priority: 0, value: NO_VALUE, lease } as const;
     try {
-      await writer.run([operation], { signal });
+      const { failed } = await writer.run([operation], { signal }, conditions?.());
+      if (failed !== undefined) return undefined;
     } catch (thrown) {
       const { code, effect } = thrown as { readonly code?: string; readonly effect?: string };
       // The group may still add the position. It would block all other processes until its lease ends.
       if (effect === 'unknown') void leave(writer, { key, leaseMs });
       const isInterrupted =
         code === 'ERR_SESSION_EXPIRED' || (code === 'ERR_GROUP_CLOSED' && (await mayRetry(writer)));
-      if (isInterrupted) return await LockClaim.create(writer, { leaseMs, signal, shared });
+      if (isInterrupted) return await LockClaim.create(writer, options);
       if (code === 'ERR_COMMAND_ABORTED') throwIfAborted(signal, WAITING);
       throw thrown;
     }
@@ -166,6 +172,8 @@ export class LockClaim implements HeldLock {
     try {
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
       using turn = turns.begin([ended]);
+      // The order is that of the lock's queue.
+      turn.mayChangeOrder = false;
       if (this.isBehind) await turn.take({ in: 'lock' });
       if (ended.aborted) await endings.admit();
       throwIfAborted(ended, WAITING);

@@ -15,6 +15,7 @@ import {
   define,
   type Kind,
   type Source,
+  type WriteCondition,
   type Writer,
 } from '../definition.ts';
 import { Conflicts } from '../replica/conflicts.ts';
@@ -120,29 +121,35 @@ export function lockWrites(writer: Writer): LockWrites {
     turns: new Conflicts('lock'),
     endings: new TurnBudget(writer.runtime, ITEMS_PER_TURN, PACED),
   };
-  const claim = async (options: AcquireOptions): Promise<LockClaim> => {
+  const claim = async (
+    options: AcquireOptions,
+    conditions?: () => readonly WriteCondition[],
+  ): Promise<LockClaim | undefined> => {
     const { leaseMs = LEASE_MS, signal } = options;
     requireKnownOptions(options, { leaseMs, signal });
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
-    return await LockClaim.create(writer, { leaseMs, signal, shared });
+    return await LockClaim.create(writer, { leaseMs, signal, shared, conditions });
+  };
+  // A call that fails must not join the queue. Until it had left, further calls would fail because of it, and none would get the free lock.
+  // If this node sees a holder, the condition always fails, and this node then has the current state.
+  const isFree = (): WriteCondition[] => {
+    const { changedAt, store } = writer;
+    return changedAt === undefined ? [] : [{ at: store.size === 0 ? changedAt : 0 }];
   };
   return {
     async acquire(options = {}) {
       while (true) {
         const own = await claim(options);
         // A process that was unreachable may have lost its position, and joins the end of the queue again.
-        if (await own.isServed(options)) return own;
+        if (own !== undefined && (await own.isServed(options))) return own;
       }
     },
     async tryAcquire(options = {}) {
       while (true) {
-        const own = await claim(options);
-        if (own.isBehind) {
-          await own.release();
-          return undefined;
-        }
+        const own = await claim(options, isFree);
+        if (own === undefined && writer.store.size > 0) return undefined;
         // The lease may have expired while the group had no quorum. This does not show that another process holds the lock.
-        if (await own.isServed(options)) return own;
+        if (own !== undefined && (await own.isServed(options))) return own;
       }
     },
   };

@@ -1,4 +1,4 @@
-import { createLog, onAbort } from '@mosaik/primitives';
+import { createLog, OverloadOrder, onAbort } from '@mosaik/primitives';
 import type { CommandCondition, CommandOperation } from '../state/command.ts';
 
 const log = createLog('collections');
@@ -12,13 +12,18 @@ type Contended = Pick<CommandCondition, 'in' | 'key'>;
 /** The signal of the caller, and that of the handle. Each ends the wait for a turn. */
 type Signals = readonly (AbortSignal | undefined)[];
 
+/** The writes that wait for a place at which another one has the turn. */
+interface Waiters {
+  readonly starts: Set<() => void>;
+  readonly order: OverloadOrder;
+}
+
 /**
  * Lets the optimistic writes of this node take turns for data on which they have had a conflict. If n of them tried again at once, only one would
  * succeed, and all together would need n²/2 attempts. Writes without conflicts do not wait.
  */
 export class Conflicts {
-  /** The writes that wait for each place at which another one has the turn. */
-  readonly #waiting = new Map<string, Set<() => void>>();
+  readonly #waiting = new Map<string, Waiters>();
   readonly #name: string;
 
   /** @param name of the collection or space, for alerts. */
@@ -56,13 +61,15 @@ export class Conflicts {
 
 /** The turn of one write. It has at most one at a time, so writes cannot wait for each other in a cycle. */
 class ConflictTurn implements Disposable {
-  readonly #waiting: Map<string, Set<() => void>>;
+  readonly #waiting: Map<string, Waiters>;
   readonly #signals: Signals;
   #held: string | undefined;
   /** Number of attempts that have failed. */
   conflicts = 0;
+  /** Whether newer writes go first for a while if this one is aborted during its turn. */
+  mayChangeOrder = true;
 
-  constructor(waiting: Map<string, Set<() => void>>, signals: Signals) {
+  constructor(waiting: Map<string, Waiters>, signals: Signals) {
     this.#waiting = waiting;
     this.#signals = signals;
   }
@@ -97,7 +104,7 @@ class ConflictTurn implements Disposable {
     this[Symbol.dispose]();
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) {
-      this.#waiting.set(id, new Set());
+      this.#waiting.set(id, { starts: new Set(), order: new OverloadOrder() });
       this.#held = id;
       return;
     }
@@ -109,11 +116,11 @@ class ConflictTurn implements Disposable {
       };
       const abort = (): void => {
         for (const cancel of cancels) cancel();
-        waiting.delete(start);
+        waiting.starts.delete(start);
         resolve();
       };
       const cancels = this.#signals.map((signal) => onAbort(signal, abort));
-      waiting.add(start);
+      waiting.starts.add(start);
     });
   }
 
@@ -121,11 +128,12 @@ class ConflictTurn implements Disposable {
     const id = this.#held;
     if (id === undefined) return;
     this.#held = undefined;
-    const waiting = this.#waiting.get(id) as Set<() => void>;
-    const [next] = waiting;
+    const { starts, order } = this.#waiting.get(id) as Waiters;
+    order.ended(this.mayChangeOrder && this.#isAborted);
+    const [next] = order.prefersNewest ? [...starts].slice(-1) : starts;
     if (next === undefined) this.#waiting.delete(id);
     else {
-      waiting.delete(next);
+      starts.delete(next);
       next();
     }
   }

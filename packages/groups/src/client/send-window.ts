@@ -13,7 +13,12 @@ interface Amount {
 
 /** Limits of the commands that were sent and not settled. The group keeps the same number of results (see `SESSION_LIMITS`). */
 const LARGEST: Amount = { count: 4_096, bytes: 8 * 1024 * 1024 };
-const SMALLEST: Amount = { count: 64, bytes: 128 * 1024 };
+/** Each limit is larger by this amount than the measured one. So the limits of members that compete for a group approach each other. */
+const SMALLEST: Amount = { count: 64, bytes: 32 * 1024 };
+/** The target delay is this time plus twice the delay without a queue, in ms. */
+const QUEUE_MS = 600;
+/** Rate at which the delay without a queue is assumed to rise while no command confirms it, because a disk or a route may have become slower. */
+const BASE_DRIFT = 0.1;
 
 /** A command whose delay is being measured, with the amount that was in flight when it was sent. */
 interface Sample extends Amount {
@@ -23,11 +28,13 @@ interface Sample extends Amount {
 
 /**
  * Limits the commands in flight to those that the group applies within a target delay. They cannot be withdrawn, and all other members wait
- * behind them. With a fixed limit, a slow group would apply aborted commands for minutes after an overload.
+ * behind them. With a fixed limit, a slow group would apply aborted commands for minutes after an overload. The rule follows FAST TCP (Wei et al., 2006).
  */
 export class SendWindow {
   readonly #runtime: Pick<Runtime, 'now'>;
-  readonly #targetMs: number;
+  readonly #maxTargetMs: number;
+  /** The shortest recent delay, and when it was last updated. */
+  #base: { readonly delayMs: number; readonly atMs: number };
   /** Urgent commands count separately. A command that must be sent alone would otherwise wait for ever while they overlap. */
   #bytes = { urgent: 0, others: 0 };
   #count = 0;
@@ -36,17 +43,22 @@ export class SendWindow {
   #sample: Sample | undefined;
   #isSampleLate = false;
 
-  constructor(runtime: Pick<Runtime, 'now'>, targetMs: number) {
+  constructor(runtime: Pick<Runtime, 'now'>, maxTargetMs: number) {
     this.#runtime = runtime;
-    this.#targetMs = targetMs;
+    this.#maxTargetMs = maxTargetMs;
+    this.#base = { delayMs: 0, atMs: runtime.now() };
   }
 
-  /** Whether a command may be sent now. One that exceeds the limit of bytes is sent alone. */
+  get #targetMs(): number {
+    return Math.min(QUEUE_MS + 2 * this.#base.delayMs, this.#maxTargetMs);
+  }
+
+  /** Whether a command may be sent now. It may exceed the measured limit of bytes. One that exceeds the largest limit is sent alone. */
   hasRoom({ bytes, isUrgent }: Sent): boolean {
     const limit = isUrgent ? LARGEST : this.#isSampleLate ? SMALLEST : this.#limit;
     const sentBytes = isUrgent ? this.#bytes.urgent : this.#bytes.others;
     if (sentBytes === 0) return this.#count < LARGEST.count;
-    return this.#count < limit.count && sentBytes + bytes.length <= limit.bytes;
+    return this.#count < limit.count && sentBytes < limit.bytes && sentBytes + bytes.length <= LARGEST.bytes;
   }
 
   add(command: Sent): void {
@@ -69,11 +81,16 @@ export class SendWindow {
     if (sample?.command !== command) return;
     this.#sample = undefined;
     this.#isSampleLate = false;
-    const factor = this.#targetMs / Math.max(1, this.#runtime.now() - sample.atMs);
-    // A command that was in time may have had few others before it, and then shows no limit.
-    const least = factor < 1 ? SMALLEST : this.#limit;
-    const limitOf = (unit: keyof Amount): number =>
-      Math.min(Math.max(least[unit], factor * sample[unit]), LARGEST[unit]);
+    const atMs = this.#runtime.now();
+    const delayMs = Math.max(1, atMs - sample.atMs);
+    const driftedMs = this.#base.delayMs + BASE_DRIFT * (atMs - this.#base.atMs);
+    this.#base = { delayMs: Math.min(delayMs, driftedMs), atMs };
+    const factor = this.#targetMs / delayMs;
+    const limitOf = (unit: keyof Amount): number => {
+      const measured = Math.min(factor * sample[unit] + SMALLEST[unit], LARGEST[unit]);
+      // A command that was in time may have had few others before it, and then shows no limit.
+      return factor < 1 ? measured : Math.max(measured, this.#limit[unit]);
+    };
     this.#limit = { count: limitOf('count'), bytes: limitOf('bytes') };
   }
 

@@ -24,8 +24,8 @@ export interface SessionOptions {
   readonly hasAllOutcomes: () => boolean;
   /** Time without progress after which the session checks whether commands were lost, in ms. */
   readonly probeAfterMs: number;
-  /** Time within which the group should apply the commands in flight, in ms. */
-  readonly targetDelayMs: number;
+  /** Longest time within which the group should apply the commands in flight, in ms. */
+  readonly maxDelayMs: number;
   /** Default: only one version exists. */
   readonly versions?: CommandVersions | undefined;
   /** Receives the time from `submit` until a command was applied. One command at a time is measured, so that it costs nothing under load. */

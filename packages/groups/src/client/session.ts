@@ -80,7 +80,7 @@ export class CommandSession {
 
   constructor(options: SessionOptions) {
     this.#options = options;
-    this.#window = new SendWindow(options.runtime, options.targetDelayMs);
+    this.#window = new SendWindow(options.runtime, options.maxDelayMs);
     this.#progressAtMs = options.runtime.now();
   }
 

@@ -6,8 +6,8 @@ import { Reads } from '../driver/reads.ts';
 import type { MemberContext } from './context.ts';
 import { WAIT_BUDGET } from './options.ts';
 
-/** A shorter target would reduce the batches of a disk that is slow to sync. */
-const TARGET_DELAY_MIN_MS = 600;
+/** Limit of the target delay of commands. A shorter one would reduce the batches of a slow disk, and a longer one would endanger leases. */
+const MAX_DELAY_MS = 2_000;
 
 interface SessionParts extends Pick<SessionOptions, 'offer' | 'hasAllOutcomes'> {
   readonly isCaughtUp: () => boolean;
@@ -27,7 +27,7 @@ export function createSession(member: MemberContext, { isCaughtUp, ...parts }: S
     outcomeOf: (session, sequence) => member.works?.applier.outcomeOf(session, sequence),
     outcomeBytesOf: (session) => member.works?.applier.outcomeBytesOf(session) ?? 0,
     probeAfterMs: WAIT_BUDGET * member.settings.electionTimeoutMs,
-    targetDelayMs: Math.max(TARGET_DELAY_MIN_MS, member.settings.electionTimeoutMs),
+    maxDelayMs: Math.max(MAX_DELAY_MS, 3 * member.settings.electionTimeoutMs),
     versions: versionOf(member.machine) === 1 ? undefined : commandVersions(member, isCaughtUp),
     onTimed: (durationMs) => commits.record(durationMs / 1000),
   });

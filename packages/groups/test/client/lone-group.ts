@@ -76,7 +76,7 @@ export class LoneGroup {
       outcomeBytesOf: (session) => this.applier.outcomeBytesOf(session),
       hasAllOutcomes: () => this.hasAllOutcomes,
       probeAfterMs: 1_000,
-      targetDelayMs: 600,
+      maxDelayMs: 2_000,
     });
     this.commands = new Commands({
       runtime: systemRuntime,

@@ -32,16 +32,16 @@ async function durationOf(world: World, run: () => Promise<unknown>): Promise<nu
 it.each([
   ['the leader', 0],
   ['a follower', 1],
-] as const)('a group recovers at once after %s has sent five times what its links carry', (_, index) =>
+] as const)('a group recovers within seconds after %s has sent five times what its links carry', (_, index) =>
   inWorld({ seed: 1, network: { bytesPerSecond: 200_000 } }, async (world) => {
     const nodes = await startGroup(world);
     const put = ({ group }: Node): Promise<number> =>
       durationOf(world, () => group.execute({ put: 'y', value: 1 }));
     const load = overload(world, nodes[index], 20_000);
     await world.sleep(15_000);
-    expect(await put(nodes[2])).toBeLessThan(2_000);
+    expect(await put(nodes[2])).toBeLessThan(4_000);
     await load;
-    expect(await put(nodes[index])).toBeLessThan(3_000);
+    expect(await put(nodes[index])).toBeLessThan(5_000);
   }),
 );
 
@@ -54,4 +54,12 @@ it('a member sends large batches again after an overload', () =>
     const commands = Array.from({ length: 10_000 }, (_, value) => ({ put: 'x', value }));
     // With the smallest window, they would take more than 150 round trips.
     expect(await durationOf(world, () => leader.group.executeMany(commands))).toBeLessThan(1_500);
+  }));
+
+it('a member far from the leader sends many commands in each round trip', () =>
+  inWorld({ seed: 1, network: { latencyMs: 150 } }, async (world) => {
+    const [, { group }] = await startGroup(world);
+    const commands = Array.from({ length: 10_000 }, (_, value) => ({ put: 'x', value }));
+    for (let round = 0; round < 3; round++)
+      expect(await durationOf(world, () => group.executeMany(commands))).toBeLessThan(3_000);
   }));

@@ -16,6 +16,8 @@ type Signals = readonly (AbortSignal | undefined)[];
 interface Waiters {
   readonly starts: Set<() => void>;
   readonly order: OverloadOrder;
+  /** Whether the current turn went to the oldest of them. */
+  isOldest: boolean;
 }
 
 /**
@@ -60,13 +62,13 @@ export class Conflicts {
 }
 
 /** The turn of one write. It has at most one at a time, so writes cannot wait for each other in a cycle. */
-class ConflictTurn implements Disposable {
+export class ConflictTurn implements Disposable {
   readonly #waiting: Map<string, Waiters>;
   readonly #signals: Signals;
   #held: string | undefined;
   /** Number of attempts that have failed. */
   conflicts = 0;
-  /** Whether newer writes go first for a while if this one is aborted during its turn. */
+  /** Whether it counts as a sign of overload if this write is aborted during its turn. */
   mayChangeOrder = true;
 
   constructor(waiting: Map<string, Waiters>, signals: Signals) {
@@ -104,7 +106,7 @@ class ConflictTurn implements Disposable {
     this[Symbol.dispose]();
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) {
-      this.#waiting.set(id, { starts: new Set(), order: new OverloadOrder() });
+      this.#waiting.set(id, { starts: new Set(), order: new OverloadOrder(), isOldest: false });
       this.#held = id;
       return;
     }
@@ -128,9 +130,11 @@ class ConflictTurn implements Disposable {
     const id = this.#held;
     if (id === undefined) return;
     this.#held = undefined;
-    const { starts, order } = this.#waiting.get(id) as Waiters;
-    order.ended(this.mayChangeOrder && this.#isAborted);
-    const [next] = order.prefersNewest ? [...starts].slice(-1) : starts;
+    const waiters = this.#waiting.get(id) as Waiters;
+    const { starts, order } = waiters;
+    if (waiters.isOldest) order.oldestEnded(this.mayChangeOrder && this.#isAborted);
+    waiters.isOldest = !order.takesNewest();
+    const [next] = waiters.isOldest ? starts : [...starts].slice(-1);
     if (next === undefined) this.#waiting.delete(id);
     else {
       starts.delete(next);

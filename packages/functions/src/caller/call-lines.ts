@@ -1,8 +1,10 @@
-import { OverloadOrder, type Runtime, type Timer } from '@mosaik/primitives';
+import type { Runtime, Timer } from '@mosaik/primitives';
 import { SIZE_CLASSES, sizeClassOf } from '../link/sent-requests.ts';
 
 /** Part of its timeout for which a call waits in its order. */
 const IN_ORDER_SHARE = 0.25;
+/** A call that is given up at its handler may have waited too long. The order then pauses until this number of others have ended. */
+const UNORDERED_PER_WASTED = 16;
 
 /** A call that no handler has room for. */
 export interface WaitingCall {
@@ -31,7 +33,8 @@ interface Line {
   last: Place | undefined;
   /** Number of calls that have ended in this turn of the event loop, and that no new call has replaced. */
   freed: number;
-  readonly order: OverloadOrder;
+  /** Number of calls that must end before the order applies again. */
+  unordered: number;
 }
 
 /**
@@ -56,7 +59,7 @@ class CallLines {
       first: undefined,
       last: undefined,
       freed: 0,
-      order: new OverloadOrder(),
+      unordered: 0,
     };
     this.#lines.set(key, line);
     const place = insert(line, call);
@@ -96,7 +99,7 @@ class CallLines {
   onFreed(key: unknown, wasWasted: boolean): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(key);
     if (line === undefined) return;
-    line.order.ended(wasWasted);
+    line.unordered = Math.max(0, line.unordered + (wasWasted ? UNORDERED_PER_WASTED : -1));
     if (line.freed++ > 0) return;
     this.#runtime.yieldTo(() => {
       for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.first?.call)?.call.tryAgain();
@@ -106,7 +109,7 @@ class CallLines {
   /** Returns the first place of a line, if its call and another one can both afford the wait. */
   #goesBefore(line: Line, other: WaitingCall | undefined): Place | undefined {
     const { first } = line;
-    if (first === undefined || other === undefined || line.order.prefersNewest) return undefined;
+    if (first === undefined || other === undefined || line.unordered > 0) return undefined;
     return this.#canWait(first.call, first.call) && this.#canWait(other, first.call) ? first : undefined;
   }
 

@@ -50,20 +50,24 @@ export class CallQueue {
     return true;
   }
 
-  /** Records that a call has ended after its start. It `wasWasted` if its caller had given up. */
-  ended(wasWasted: boolean): void {
+  /** Records that a call has ended after its start. */
+  ended(call: HandledCall): void {
     if (this.#size === 0) this.#order.reset();
-    else this.#order.ended(wasWasted);
+    else if (call.wasOldest) this.#order.oldestEnded(call.isWasted);
   }
 
   /** Removes and returns the oldest call of the next caller that may run one. Under lasting overload, it is mostly the newest. */
   take(mayRun: (caller: PeerId) => boolean): HandledCall | undefined {
     for (const [peer, calls] of this.#callers) {
       if (!mayRun(peer)) continue;
-      const [call] = this.#order.prefersNewest ? [...calls].slice(-1) : calls;
+      const takesNewest = this.#order.takesNewest();
+      const [first] = takesNewest ? [...calls].slice(-1) : calls;
+      const call = first as HandledCall;
+      // The only call of a caller may have just arrived, and then shows nothing about the wait.
+      call.wasOldest = !takesNewest && calls.size > 1;
       this.#callers.delete(peer);
       if (calls.size > 1) this.#callers.set(peer, calls);
-      calls.delete(call as HandledCall);
+      calls.delete(call);
       this.#size--;
       return call;
     }

@@ -30,11 +30,9 @@ export class HandledCall implements CallContext {
   #abort: AbortController | undefined;
   #timer: Timer | undefined;
   #reason: Error | undefined;
-  #cancelledAtMs: number | undefined;
   #hasEnded = false;
-  /** When the call has entered and left the queue. Both are 0 if it has not waited. */
-  queuedAtMs = 0;
-  takenAtMs = 0;
+  /** Whether the call has left the queue as the oldest one of its caller. */
+  wasOldest = false;
 
   constructor(received: ReceivedCall, runtime: Runtime, name: string) {
     this.received = received;
@@ -60,12 +58,10 @@ export class HandledCall implements CallContext {
     return this.#reason !== undefined || this.remainingMs < 1;
   }
 
-  /** Whether the call was given up before any response, and has spent most of its time in the queue. */
-  get isWastedByWait(): boolean {
-    const waitMs = this.takenAtMs - this.queuedAtMs;
-    if (waitMs === 0 || !this.isCancelled) return false;
-    const hasStreamed = this.received.stream !== 'none' && this.received.incoming.hasSent;
-    return !hasStreamed && waitMs > (this.#cancelledAtMs ?? this.received.deadlineMs) - this.takenAtMs;
+  /** Whether the call was given up before it had any result. */
+  get isWasted(): boolean {
+    const { stream, incoming } = this.received;
+    return this.isCancelled && !(stream !== 'none' && incoming.hasSent);
   }
 
   /** Whether {@link HandledCall.cancel} was called. */
@@ -77,7 +73,6 @@ export class HandledCall implements CallContext {
   cancel(reason: Error): void {
     if (this.#reason !== undefined) return;
     this.#reason = reason;
-    this.#cancelledAtMs = this.#runtime.now();
     this.#timer?.cancel();
     this.#abort?.abort(reason);
   }

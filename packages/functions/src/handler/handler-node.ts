@@ -208,7 +208,6 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   #enqueue(call: HandledCall): void {
-    call.queuedAtMs = this.#options.scope.runtime.now();
     const dropped = this.#queue.add(call);
     if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
   }
@@ -236,14 +235,13 @@ export class HandlerNode extends Closable implements Handler {
     this.#running--;
     counts.running--;
     if (this.#running === 0) this.#onIdle?.();
-    this.#queue.ended(call.isWastedByWait);
+    this.#queue.ended(call);
     if (this.#queue.size === 0) return;
     const next = this.#queue.take(this.#mayRun);
     if (next !== undefined) void this.#runQueued(next, this.#begin(next));
   }
 
   async #runQueued(call: HandledCall, counts: CallerCounts): Promise<void> {
-    call.takenAtMs = this.#options.scope.runtime.now();
     // Not at once, because many calls that end without waiting would exceed the size of the stack.
     await Promise.resolve();
     const pause = this.#options.budgets.queued.check();

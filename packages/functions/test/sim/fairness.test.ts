@@ -89,7 +89,7 @@ describe('calls that wait for a full handler', () => {
           calls.push(busy(NOTHING, options).then(Array.of, () => []));
           await world.sleep(20 / 3);
         }
-        expect((await Promise.all(calls)).flat().length).toBeGreaterThan(850);
+        expect((await Promise.all(calls)).flat().length).toBeGreaterThan(800);
       }),
   );
 

@@ -183,7 +183,8 @@ describe('members of a share that fail together while a report is in transit', (
       const records = distant.streams.consumer(Items, { share: 'workers' }).records();
       await items.when().subscribed().minimumOf(2);
       await sendItems(items, 2);
-      expect((await records.next()).value).toMatchObject({ datum: { n: 1 } });
+      const { value } = await records.next();
+      if (value?.type !== 'datum') expect.unreachable();
       // The next read reports the datum as processed.
       void records.next();
       await world.sleep(10);
@@ -191,10 +192,24 @@ describe('members of a share that fail together while a report is in transit', (
       distant.host.crash({ mode });
       await world.sleep(1_000);
       const consumer = healthy.streams.consumer(Items, { share: 'workers' });
-      expect((await consumer.records().next()).value).toMatchObject({ datum: { n: 0 } });
+      expect((await consumer.records().next()).value).toMatchObject({ datum: { n: 1 - value.datum.n } });
     });
   });
 });
+
+it('producers that send at the same time choose different members of a share', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const names = ['first', 'second', 'third', 'fourth'] as const;
+    const nodes = await startNodes(world, 'workers', ...names);
+    const producers = names.map((name) => nodes[name].streams.producer(Items));
+    const consumers = Array.from({ length: 20 }, () =>
+      nodes.workers.streams.consumer(Items, { share: 'workers' }),
+    );
+    for (const producer of producers) await producer.when().subscribed().minimumOf(20);
+    for (const producer of producers) await sendItems(producer, 1);
+    await world.sleep(100);
+    expect(consumers.filter((consumer) => consumer.tryReceive() !== undefined).length).toBeGreaterThan(2);
+  }));
 
 describe('consumers that share a stream while they crash, leave and are cut off', () => {
   it('process every datum, or report it as a gap', async () => {

@@ -1,4 +1,4 @@
-import { DecodeError, onAbort, type Scope, type Timer } from '@mosaik/primitives';
+import { DecodeError, onAbort, randomInt, type Scope, type Timer } from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
 import { type Block, BlockWriter } from '../../wire/block.ts';
@@ -96,7 +96,10 @@ export class Share {
     member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
     this.#lostFrom = undefined;
     this.members.add(member);
-    this.#idle.add(member);
+    // All producers would otherwise have the same order, and those that send together would choose the same member.
+    const later = [...this.#idle].slice(randomInt(this.#options.scope.runtime, this.#idle.size + 1));
+    for (const one of later) this.#idle.delete(one);
+    for (const one of [member, ...later]) this.#idle.add(one);
     void this.#follow(member);
     onChange();
     this.#reportAbandoned();

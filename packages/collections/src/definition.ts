@@ -111,8 +111,6 @@ export interface Live {
 export interface Writer extends Source {
   /** Undefined in a transaction. */
   readonly live: Live | undefined;
-  /** Log position of the last change of the collection, or of its creation. Undefined in a transaction. */
-  readonly changedAt?: number;
   /**
    * Applies all operations if all conditions are met.
    *

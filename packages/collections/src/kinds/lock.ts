@@ -130,12 +130,9 @@ export function lockWrites(writer: Writer): LockWrites {
     requireInteger('leaseMs', LEASE_MIN_MS, leaseMs);
     return await LockClaim.create(writer, { leaseMs, signal, shared, conditions });
   };
-  // A call that fails must not join the queue. Until it had left, further calls would fail because of it, and none would get the free lock.
-  // If this node sees a holder, the condition always fails, and this node then has the current state.
-  const isFree = (): WriteCondition[] => {
-    const { changedAt, store } = writer;
-    return changedAt === undefined ? [] : [{ at: store.size === 0 ? changedAt : 0 }];
-  };
+  // If calls joined a queue that is not empty, further ones would fail because of them until they have left, and none would get the free lock.
+  // The condition always fails. This node then has the current state.
+  const unlessHeld = (): WriteCondition[] => (writer.store.size === 0 ? [] : [{ at: 0 }]);
   return {
     async acquire(options = {}) {
       while (true) {
@@ -146,7 +143,8 @@ export function lockWrites(writer: Writer): LockWrites {
     },
     async tryAcquire(options = {}) {
       while (true) {
-        const own = await claim(options, isFree);
+        const own = await claim(options, unlessHeld);
+        if (own?.isBehind === true) return await own.release().then(() => undefined);
         if (own === undefined && writer.store.size > 0) return undefined;
         // The lease may have expired while the group had no quorum. This does not show that another process holds the lock.
         if (own !== undefined && (await own.isServed(options))) return own;

@@ -42,10 +42,43 @@ it('tryAcquire gets a lock whose release this node has not received yet', () =>
     expect(await farDoor.tryAcquire()).toBeDefined();
   }));
 
+it('a distant node gets a lock with tryAcquire that a near one often holds for a moment', () =>
+  inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {
+    const [near, far] = [await startNode(world, 'near'), await startNode(world, 'far')];
+    const nearDoor = await near.collections.open(lock('door'));
+    const farDoor = await far.collections.open(lock('door'), { consensus: { mayVote: false } });
+    const startMs = world.now;
+    const tried = farDoor.tryAcquire().then((held) => held && world.now - startMs);
+    for (let count = 0; count < 50; count++) {
+      await (await nearDoor.tryAcquire())?.release();
+      await world.sleep(20);
+    }
+    expect(await tried).toBeLessThan(500);
+  }));
+
+it('an aborted update does not change the order of the others', () =>
+  inWorld({ seed: 1, network: NETWORK }, async (world) => {
+    const nodes = await startNodes(world);
+    const [lists] = await Promise.all(
+      nodes.map(({ collections }) => collections.open(map<number[]>('lists'))),
+    );
+    await world.sleep(5_000);
+    const aborted = new AbortController();
+    const append = (item: number): Promise<unknown> | undefined => {
+      const change = (list: number[] = []): number[] => {
+        if (item === 2 && list.length === 2) aborted.abort();
+        return [...list, item];
+      };
+      return lists?.update('key', change, item === 2 ? { signal: aborted.signal } : {});
+    };
+    await Promise.allSettled([0, 1, 2, 3, 4, 5].map(append));
+    expect(lists?.get('key')).toEqual([0, 1, 3, 4, 5]);
+  }));
+
 it('updates of one key with deadlines still succeed under lasting overload', () =>
   inWorld({ seed: 1, network: NETWORK }, async (world) => {
     const nodes = await startNodes(world);
-    const Counters = map<string, number>('counters');
+    const Counters = map<number>('counters');
     const handles = await Promise.all(nodes.map(({ collections }) => collections.open(Counters)));
     await world.sleep(5_000);
     const follower = handles.find(({ stats }) => stats.group.role !== 'leader');

@@ -61,7 +61,7 @@ export class CollectionsReplica {
   readonly metrics: Metrics;
   /** Version of the definition that this node has, if it has a migration. Otherwise 1. */
   readonly dataVersion: number;
-  readonly #tied = new TiedEntries(this);
+  readonly tied: TiedEntries = new TiedEntries(this);
   readonly #listeners = new Set<() => void>();
   readonly #name: string;
   readonly #closed = new AbortController();
@@ -231,7 +231,7 @@ export class CollectionsReplica {
   async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
     const owner = this.handles.sending(request);
-    this.#tied.sending(request.do);
+    this.tied.sending(request.do);
     this.#pendingWrites++;
     this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
     let result: CommandResult | undefined;
@@ -245,7 +245,7 @@ export class CollectionsReplica {
       if (owner !== undefined) owner.unconfirmed--;
       return result;
     } finally {
-      this.#tied.settled(request.do, result);
+      this.tied.settled(request.do, result);
       if (--this.#pendingWrites === 0) {
         this.#slowWrites.cancel();
         this.#slowWrites = undefined;
@@ -359,7 +359,7 @@ export class CollectionsReplica {
 
   #onEvent(event: StateEvent): void {
     this.feed.push(event);
-    this.#tied.onEvent(event);
+    this.tied.onEvent(event);
   }
 
   /** Repeats this node's writes from a discarded log lineage, and reports the ones that conflict. */

@@ -1,5 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import {
+  abortable,
   ClosedError,
   InvalidArgumentError,
   requireFinished,
@@ -19,8 +20,10 @@ import type { Table } from '../state/table.ts';
 import { TableStore } from '../state/table-store.ts';
 import { createTree } from '../state/tree.ts';
 import { type Version, versionOf } from '../version.ts';
+import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError, compose } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
+import type { UnsentCommand } from './replica.ts';
 import { TransactionGuard } from './transaction-guard.ts';
 
 /** The transactions of a space. */
@@ -43,33 +46,64 @@ export class Transactions {
   ): Promise<WriteResult & { readonly value: Value }> {
     this.guard.requireOutside();
     const { replica, process, closed } = this.#options;
-    const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
     using turn = replica.conflicts.begin([signal, closed]);
+    /** Whether this node has all writes from before the call. It also has them after a conflict. */
+    let isFresh = false;
     while (true) {
-      if (!this.#isComplete())
-        await replica
-          .condition('the collections of the space exist', () => this.#isComplete(), ended)
-          .wait({ signal });
-      const failure = ended();
-      if (failure !== undefined) throw failure;
+      if (!this.#isReady()) await this.#untilReady(signal);
+      if (closed.aborted) throw closedError('the space', closed);
       const attempt = new TransactionAttempt({ replica, process });
       const value = attempt.run(this.#parts, (parts) =>
         this.guard.run(() => requireFinished('change', change(parts))),
       );
       const request = await attempt.request();
-      if (request.do.length === 0) return { version: attempt.version, value };
-      if (!replica.isMigrated) {
-        await replica.migrated({ signal });
-        continue;
-      }
-      const contended = turn.contended(request.if);
-      if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) continue;
-      const command = { if: request.if, do: withPutsJoined(request.do) };
-      const { lineage, at, failed } = await replica.execute(command, { signal });
-      if (failed === undefined) return { version: versionOf({ lineage, at }), value };
-      replica.conflicts.count(turn);
-      await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
+      if (request.do.length > 0) {
+        const version = await this.#apply(request, turn, signal);
+        if (version !== undefined) return { version, value };
+      } else if (isFresh || turn.conflicts > 0 || (await this.#isCurrent(attempt, signal)))
+        return { version: attempt.version, value };
+      else isFresh = true;
     }
+  }
+
+  /** Applies the writes of an attempt. Returns undefined if its function has to run again. */
+  async #apply(
+    request: UnsentCommand,
+    turn: ConflictTurn,
+    signal: AbortSignal | undefined,
+  ): Promise<Version | undefined> {
+    const { replica } = this.#options;
+    if (!replica.isMigrated) return await replica.migrated({ signal }).then(() => undefined);
+    const contended = turn.contended(request.if);
+    if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) return undefined;
+    const command = { if: request.if, do: withPutsJoined(request.do) };
+    const { lineage, at, failed } = await replica.execute(command, { signal });
+    if (failed === undefined) return versionOf({ lineage, at });
+    replica.conflicts.count(turn);
+    await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
+    return undefined;
+  }
+
+  /** Whether an attempt has seen all acknowledged writes. Without writes of its own, it sends no command that would check its reads. */
+  async #isCurrent({ version }: TransactionAttempt, signal: AbortSignal | undefined): Promise<boolean> {
+    const { replica } = this.#options;
+    await replica.fresh({ signal });
+    return replica.version === version;
+  }
+
+  /** While entries of this process are added again, a transaction would not see them, and would therefore not delete them. */
+  #isReady(): boolean {
+    return this.#options.replica.tied.restoring === undefined && this.#isComplete();
+  }
+
+  async #untilReady(signal: AbortSignal | undefined): Promise<void> {
+    const { replica, closed } = this.#options;
+    const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
+    await replica
+      .condition('the collections of the space exist', () => this.#isComplete(), ended)
+      .wait({ signal });
+    while (replica.tied.restoring !== undefined)
+      await abortable(replica.tied.restoring, 'adding entries again', { signal });
   }
 
   #isComplete(): boolean {

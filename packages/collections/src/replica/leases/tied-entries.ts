@@ -39,6 +39,8 @@ export class TiedEntries {
   #deletions: Deletions | undefined;
   /** Exists from a snapshot until this node has the results of its commands that the snapshot may contain. */
   #skipped: SkippedCommands | undefined;
+  /** Pending from the removal of entries until the group has added them again. Never rejects. */
+  restoring: Promise<void> | undefined;
 
   constructor(replica: TiedReplica) {
     this.#replica = replica;
@@ -101,14 +103,15 @@ export class TiedEntries {
     if (this.#deletions !== undefined) return;
     this.#deletions = new Deletions();
     for (const operations of this.#pending) this.#deletions.add(operations);
-    void this.#addAll(this.#deletions);
+    this.restoring = this.#addAll(this.#deletions, this.restoring);
   }
 
-  async #addAll(deletions: Deletions): Promise<void> {
+  async #addAll(deletions: Deletions, earlier: Promise<void> | undefined): Promise<void> {
     const replica = this.#replica;
     // The determinism guard fails the member if `apply` schedules a callback.
     await Promise.resolve();
     const entries = this.#removed.values().flatMap((removed) => Iterator.from(removed));
+    let written: Promise<void> | undefined;
     for (let isDone = false; !isDone; ) {
       await yieldNow(replica.runtime);
       while (this.#skipped !== undefined) await this.#receiveSkipped();
@@ -118,11 +121,14 @@ export class TiedEntries {
         isDone = done === true;
         if (value !== undefined && this.#isWanted(value, deletions)) commands.push(addAgain(value, value));
       }
-      const written = replica.writeAgain(commands);
+      written = replica.writeAgain(commands);
       if (!isDone) await written;
     }
     this.#removed.length = 0;
     this.#deletions = undefined;
+    const own = this.restoring;
+    await Promise.all([earlier, written]);
+    if (this.restoring === own) this.restoring = undefined;
   }
 
   #isWanted(removed: RemovedEntry, deletions: Deletions): boolean {

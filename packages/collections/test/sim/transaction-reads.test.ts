@@ -1,0 +1,55 @@
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { map, space } from '../../src/index.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+const Shop = space('shop', { stock: map<number>('stock') });
+
+/** Starts the only voter, and another member. */
+async function startShops(world: World) {
+  const [first, second] = [await startNode(world, 'first'), await startNode(world, 'second')];
+  const leader = await first.collections.open(Shop);
+  const follower = await second.collections.open(Shop, { consensus: { mayVote: false } });
+  return { leader, follower, host: second.host };
+}
+
+it('a transaction without writes sees a write that another node has just had acknowledged', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower } = await startShops(world);
+    await leader.stock.set('lamp', 5);
+    expect(follower.stock.get('lamp')).toBeUndefined();
+    expect((await follower.transact(({ stock }) => stock.get('lamp'))).value).toBe(5);
+  }));
+
+it('a transaction without writes runs at most twice beside a busy writer', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower } = await startShops(world);
+    const writing = (async () => {
+      for (let count = 0; count < 200; count++)
+        await Promise.all([leader.stock.set('lamp', count), world.sleep(5)]);
+    })();
+    let runs = 0;
+    await follower.transact(({ stock }) => [runs++, stock.get('lamp')]);
+    expect(runs).toBe(2);
+    await writing;
+  }));
+
+it('transactions delete the entries of their process that are being added again after an outage', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower, host } = await startShops(world);
+    const keys = Array.from({ length: 200 }, (_, index) => `claim ${index}`);
+    await Promise.all(keys.map((key) => follower.stock.set(key, 1, { whileAlive: true })));
+    const cut = world.faults.isolate(host);
+    await world.until(() => leader.stock.size === 0, { withinMs: 60_000 });
+    cut.heal();
+    await Promise.all(
+      keys.map(async (key, index) => {
+        await world.sleep(25 * index);
+        await follower.transact(({ stock }) => {
+          if (stock.has(key)) stock.delete(key);
+        });
+      }),
+    );
+    await world.sleep(5_000);
+    expect([...leader.stock.keys()]).toEqual([]);
+  }));

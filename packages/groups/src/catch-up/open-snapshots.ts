@@ -15,7 +15,7 @@ const ABANDONED_MS = 20 * 60_000;
 /** The snapshot that a member reads. */
 interface SnapshotUse {
   readonly index: LogIndex;
-  /** Time of the last read. Negative infinity if the member has disconnected since. */
+  /** Time of the last read. */
   readonly atMs: number;
   readonly expiry: Timer;
 }
@@ -65,13 +65,12 @@ export class OpenSnapshots {
     return this.#closeUnused();
   }
 
-  /** Releases the snapshot of a member unless it continues to read soon, and before another member needs a newer one. */
+  /** Releases the snapshot of a member unless it continues to read soon. */
   disconnected(member: string): void {
     const use = this.#uses.get(member);
     if (use === undefined) return;
     use.expiry.cancel();
-    const expiry = this.#releaseAfter(IDLE_MS, member);
-    this.#uses.set(member, { index: use.index, atMs: Number.NEGATIVE_INFINITY, expiry });
+    this.#uses.set(member, { ...use, expiry: this.#releaseAfter(IDLE_MS, member) });
   }
 
   close(): Promise<void> {

@@ -126,16 +126,12 @@ it('a replaced snapshot is closed a minute after its reader has disconnected, un
     }
   }));
 
-it('interrupted joins keep only one replaced snapshot', () =>
+it('the snapshot of a member that is disconnected for a moment is kept when another one needs a newer one', () =>
   inShelf(async ({ readers, take, given }) => {
-    for (const index of [1, 2, 3]) {
-      await take(index);
-      await given(`killed ${index}`);
-      readers.disconnected(`killed ${index}`);
-    }
-    await take(4);
-    const open: boolean[] = [];
-    for (const index of [3, 2, 1])
-      open.push((await readers.at(index as LogIndex, `other ${index}`)) !== undefined);
-    expect(open).toEqual([true, false, false]);
+    await take(1);
+    await given('flapping');
+    readers.disconnected('flapping');
+    await take(2);
+    await given('other');
+    expect(await readers.at(1 as LogIndex, 'flapping')).toBeDefined();
   }));

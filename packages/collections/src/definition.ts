@@ -101,6 +101,8 @@ export interface Live {
   readonly metrics: Metrics;
   /** For writes that are sent later. @throws {InvalidArgumentError} while the function of a transaction of the same space runs. */
   requireOutsideTransaction(): void;
+  /** Resolves when reads show all writes that were acknowledged to any node before the call. */
+  fresh(options: WaitOptions): Promise<void>;
   /** Calls `listener` after each change of the state. */
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */

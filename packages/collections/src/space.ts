@@ -52,7 +52,7 @@ export interface SpaceMembers<Parts extends SpaceParts> extends AsyncDisposable 
   readonly version: Version | undefined;
   /**
    * Runs a synchronous function on one version of the state, and applies all of its writes atomically. If any data that the function has read
-   * changes in the meantime, the function runs again. Resolves with its return value. If it writes nothing, it has seen every write that was
+   * changes in the meantime, the function runs again. Resolves with its return value. If it writes nothing or throws, it has seen every write that was
    * acknowledged before the call. This needs a quorum, too.
    *
    * @throws {CommandRejectedError} when one of the writes is rejected.

@@ -33,7 +33,15 @@ export class FinishedJobs {
 
   /** Returns a job once it is completed or has failed. @throws {JobUnknownError} when the queue does not contain it. */
   finished(id: string, { signal }: WaitOptions): Job | Promise<Job> {
+    const { live } = this.#writer;
     const job = this.#jobOf(id);
+    if (live === undefined || (job !== undefined && job.state !== 'failed'))
+      return this.#await(id, job, signal);
+    // Another node may have just added or retried the job.
+    return live.fresh({ signal }).then(() => this.#await(id, this.#jobOf(id) ?? job, signal));
+  }
+
+  #await(id: string, job: Job | undefined, signal: AbortSignal | undefined): Job | Promise<Job> {
     if (job === undefined) throw new JobUnknownError(id);
     if (isFinished(job)) return job;
     const { live } = this.#writer;

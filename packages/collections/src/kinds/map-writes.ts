@@ -1,14 +1,9 @@
-import {
-  type AllOptions,
-  InvalidArgumentError,
-  requireSynchronous,
-  type WaitOptions,
-} from '@mosaik/primitives';
+import { type AllOptions, InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
-import { type EntryTypes, tableOf } from './map-reads.ts';
+import type { EntryTypes } from './map-reads.ts';
 import {
   type ChangedCount,
   changedCount,
@@ -16,11 +11,11 @@ import {
   type EntryWritten,
   entryWritten,
   type IfVersion,
-  REMOVE,
   type Remove,
   requireNoConflict,
   type WriteResult,
 } from './results.ts';
+import { update } from './update.ts';
 
 export type SetEntryOptions = IfVersion & LeaseOptions & { readonly ifAbsent?: boolean | undefined };
 
@@ -129,21 +124,7 @@ export function mapWrites<Key extends CollectionKey, Value>(
       const written = await writer.run([put(key, value)], options, [condition]);
       return entryWritten(written.failed === undefined, written, values);
     },
-    async update(given, change, options) {
-      const key = keys(given);
-      const attempt = async () => {
-        const entry = tableOf(writer).get(key);
-        const changed = change(entry === undefined ? undefined : values.decode(entry.value), REMOVE);
-        requireSynchronous('change', changed);
-        if (changed === undefined)
-          throw new InvalidArgumentError('change', 'must return the new value', changed, {
-            remedy: 'To remove the value, return the second argument: (value, remove) => remove',
-          });
-        const value = changed === REMOVE ? undefined : changed;
-        const written = await writer.run([put(key, value)], options, [{ key, at: entry?.at ?? 0 }]);
-        return written.failed === undefined ? { version: written.version, value } : undefined;
-      };
-      return await writer.retry(key, attempt, options);
-    },
+    update: async (given, change, options) =>
+      await update(writer, { key: keys(given), values, change, put }, options),
   };
 }

@@ -9,7 +9,7 @@ import {
 } from '@mosaik/primitives';
 import type { ChangesOptions, Collection, CollectionReason, Notice } from '../collection.ts';
 import type { Kind, Live, Source, WriteCondition, Writer, Written } from '../definition.ts';
-import type { CollectionKind, LeaseOperation, StoreOperation } from '../state/command.ts';
+import type { LeaseOperation, StoreOperation } from '../state/command.ts';
 import { createStore } from '../state/create-store.ts';
 import { type GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
@@ -17,6 +17,7 @@ import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './changes/change-subscription.ts';
 import { conditionEndingLater, endLater, rejectLater, withPacedErrors } from './end-later.ts';
+import { FixedSource } from './fixed-source.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
 import type { TransactionGuard } from './transaction-guard.ts';
@@ -230,6 +231,7 @@ class LiveSource implements Writer {
       workers: this.#workers,
       metrics: replica.metrics,
       requireOutsideTransaction: () => this.#guard?.requireOutside(),
+      fresh: (options) => replica.fresh(options),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };
@@ -376,24 +378,4 @@ function isEmpty(operation: LeaseOperation | StoreOperation): boolean {
   if ('entries' in operation) return operation.entries.length === 0;
   if ('keys' in operation) return operation.keys.length === 0;
   return 'values' in operation && operation.values.length === 0;
-}
-
-/** The state of one collection at one moment. */
-class FixedSource implements Source {
-  readonly store: EntryStore;
-  readonly dataVersion: number;
-  readonly lastWrite: Source['lastWrite'];
-  readonly lineage: string;
-
-  constructor({ collections, lineage, dataVersion }: GroupState, name: string, kind: CollectionKind) {
-    this.lastWrite = lastWriteOf(collections.get(name));
-    this.store = collections.get(name)?.store.clone() ?? createStore(kind);
-    this.dataVersion = dataVersion;
-    this.lineage = lineage;
-  }
-
-  async until(description: string, check: (store: EntryStore) => boolean): Promise<void> {
-    if (!check(this.store))
-      throw new ClosedError(`at() returns an immutable view, on which this never happens: ${description}`);
-  }
 }

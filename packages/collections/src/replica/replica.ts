@@ -385,7 +385,7 @@ export class CollectionsReplica {
         lost.length,
         JSON.stringify(lost[0]),
       );
-    await this.writeAgain(repeated);
+    this.tied.restores(this.writeAgain(repeated));
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

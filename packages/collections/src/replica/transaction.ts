@@ -47,22 +47,34 @@ export class Transactions {
     this.guard.requireOutside();
     const { replica, process, closed } = this.#options;
     using turn = replica.conflicts.begin([signal, closed]);
-    /** Whether this node has all writes from before the call. It also has them after a conflict. */
+    const guarded = (parts: Readonly<Record<string, object>>): Value =>
+      this.guard.run(() => requireFinished('change', change(parts)));
     let isFresh = false;
+    /** Returns undefined if an attempt has missed an acknowledged write. Without writes, it sends no command that would check its reads. */
+    const versionIfCurrent = async ({ version }: TransactionAttempt): Promise<Version | undefined> => {
+      if (isFresh || turn.conflicts > 0) return version;
+      // Otherwise each waiting transaction would take a round trip of its own.
+      turn[Symbol.dispose]();
+      await replica.fresh({ signal });
+      isFresh = true;
+      return replica.version === version ? version : undefined;
+    };
     while (true) {
       if (!this.#isReady()) await this.#untilReady(signal);
-      if (closed.aborted) throw closedError('the space', closed);
       const attempt = new TransactionAttempt({ replica, process });
-      const value = attempt.run(this.#parts, (parts) =>
-        this.guard.run(() => requireFinished('change', change(parts))),
-      );
-      const request = await attempt.request();
-      if (request.do.length > 0) {
-        const version = await this.#apply(request, turn, signal);
-        if (version !== undefined) return { version, value };
-      } else if (isFresh || turn.conflicts > 0 || (await this.#isCurrent(attempt, signal)))
-        return { version: attempt.version, value };
-      else isFresh = true;
+      let value: Value;
+      let request: UnsentCommand;
+      try {
+        value = attempt.run(this.#parts, guarded);
+        request = await attempt.request();
+      } catch (thrown) {
+        if (thrown instanceof InvalidArgumentError || (await versionIfCurrent(attempt))) throw thrown;
+        continue;
+      }
+      const version = await (request.do.length > 0
+        ? this.#apply(request, turn, signal)
+        : versionIfCurrent(attempt));
+      if (version !== undefined) return { version, value };
     }
   }
 
@@ -84,16 +96,10 @@ export class Transactions {
     return undefined;
   }
 
-  /** Whether an attempt has seen all acknowledged writes. Without writes of its own, it sends no command that would check its reads. */
-  async #isCurrent({ version }: TransactionAttempt, signal: AbortSignal | undefined): Promise<boolean> {
-    const { replica } = this.#options;
-    await replica.fresh({ signal });
-    return replica.version === version;
-  }
-
   /** While entries of this process are added again, a transaction would not see them, and would therefore not delete them. */
   #isReady(): boolean {
-    return this.#options.replica.tied.restoring === undefined && this.#isComplete();
+    const { replica, closed } = this.#options;
+    return replica.tied.restoring === undefined && this.#isComplete() && !closed.aborted;
   }
 
   async #untilReady(signal: AbortSignal | undefined): Promise<void> {
@@ -102,8 +108,9 @@ export class Transactions {
     await replica
       .condition('the collections of the space exist', () => this.#isComplete(), ended)
       .wait({ signal });
-    while (replica.tied.restoring !== undefined)
+    while (replica.tied.restoring !== undefined && !closed.aborted)
       await abortable(replica.tied.restoring, 'adding entries again', { signal });
+    if (closed.aborted) throw closedError('the space', closed);
   }
 
   #isComplete(): boolean {

@@ -13,6 +13,17 @@ async function startShops(world: World) {
   return { leader, follower, host: second.host };
 }
 
+/** Takes one lamp from the stock, with `transact` or `update`. Rejects if none is left. */
+function sell(shop: Awaited<ReturnType<typeof startShops>>['follower'], write: string): Promise<unknown> {
+  const sold = (left = 0): number => {
+    if (left === 0) throw new Error('sold out');
+    return left - 1;
+  };
+  return write === 'update'
+    ? shop.stock.update('lamp', sold)
+    : shop.transact(({ stock }) => stock.set('lamp', sold(stock.get('lamp'))));
+}
+
 it('a transaction without writes sees a write that another node has just had acknowledged', () =>
   inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
     const { leader, follower } = await startShops(world);
@@ -20,6 +31,15 @@ it('a transaction without writes sees a write that another node has just had ack
     expect(follower.stock.get('lamp')).toBeUndefined();
     expect((await follower.transact(({ stock }) => stock.get('lamp'))).value).toBe(5);
   }));
+
+it.each(['transact', 'update'])('%s throws the error of its function only for the current value', (write) =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower } = await startShops(world);
+    await leader.stock.set('lamp', 1);
+    await sell(follower, write);
+    await expect(sell(follower, write)).rejects.toThrow('sold out');
+  }),
+);
 
 it('a transaction without writes runs at most twice beside a busy writer', () =>
   inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
@@ -53,3 +73,21 @@ it('transactions delete the entries of their process that are being added again 
     await world.sleep(5_000);
     expect([...leader.stock.keys()]).toEqual([]);
   }));
+
+it.each(['transact', 'update'])(
+  'calls of %s that wait for a key are all answered soon after it is sold out',
+  (write) =>
+    inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+      const { leader, follower } = await startShops(world);
+      await leader.stock.set('lamp', 20);
+      await follower.fresh();
+      const calls: Promise<unknown>[] = [];
+      while (follower.stock.get('lamp') !== 0) {
+        calls.push(sell(follower, write).catch(() => {}));
+        await world.sleep(2);
+      }
+      const soldOutAtMs = world.now;
+      await Promise.all(calls);
+      expect(world.now - soldOutAtMs).toBeLessThan(300);
+    }),
+);

@@ -49,3 +49,18 @@ it('result() finds its job in a snapshot, which is searched over several turns o
     expect(await results).toEqual(added.map((_, index) => index));
     expect(reads.max).toBeLessThan(300);
   }));
+
+it('result() waits for a job that another node has just added or retried', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const Tasks = queue<number, number>('tasks', { attempts: 1 });
+    const [first, second] = [await startNode(world, 'first'), await startNode(world, 'second')];
+    const near = await first.queues.open(Tasks);
+    const far = await second.queues.open(Tasks, { consensus: { mayVote: false } });
+    let starts = 0;
+    near.work(() => (++starts === 1 ? Promise.reject(new Error('once')) : starts));
+    const { id } = await near.add(0);
+    await expect(far.result(id)).rejects.toMatchObject({ code: 'ERR_JOB_FAILED' });
+    await near.retry(id);
+    expect(await far.result(id)).toBe(2);
+    await expect(far.result('other')).rejects.toMatchObject({ code: 'ERR_JOB_UNKNOWN' });
+  }));

@@ -41,6 +41,7 @@ export class TiedEntries {
   #skipped: SkippedCommands | undefined;
   /** Pending from the removal of entries until the group has added them again. Never rejects. */
   restoring: Promise<void> | undefined;
+  #restores = 0;
 
   constructor(replica: TiedReplica) {
     this.#replica = replica;
@@ -57,6 +58,11 @@ export class TiedEntries {
   settled(operations: readonly CommandOperation[], result: CommandResult | undefined): void {
     this.#pending.delete(operations);
     if (result !== undefined) this.#skipped?.apply(this.#replica.by, operations, result);
+  }
+
+  /** Records that entries are being written again, until `written` resolves. */
+  restores(written: Promise<void>): void {
+    this.restoring = this.#after(this.restoring, written);
   }
 
   /** Runs inside `apply`, so it sends commands only later. */
@@ -103,10 +109,17 @@ export class TiedEntries {
     if (this.#deletions !== undefined) return;
     this.#deletions = new Deletions();
     for (const operations of this.#pending) this.#deletions.add(operations);
-    this.restoring = this.#addAll(this.#deletions, this.restoring);
+    this.restores(this.#addAll(this.#deletions));
   }
 
-  async #addAll(deletions: Deletions, earlier: Promise<void> | undefined): Promise<void> {
+  async #after(earlier: Promise<void> | undefined, written: Promise<void>): Promise<void> {
+    this.#restores++;
+    await earlier;
+    await written;
+    if (--this.#restores === 0) this.restoring = undefined;
+  }
+
+  async #addAll(deletions: Deletions): Promise<void> {
     const replica = this.#replica;
     // The determinism guard fails the member if `apply` schedules a callback.
     await Promise.resolve();
@@ -126,9 +139,7 @@ export class TiedEntries {
     }
     this.#removed.length = 0;
     this.#deletions = undefined;
-    const own = this.restoring;
-    await Promise.all([earlier, written]);
-    if (this.restoring === own) this.restoring = undefined;
+    await written;
   }
 
   #isWanted(removed: RemovedEntry, deletions: Deletions): boolean {

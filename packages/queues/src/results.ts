@@ -38,7 +38,9 @@ export class FinishedJobs {
     if (live === undefined || (job !== undefined && job.state !== 'failed'))
       return this.#await(id, job, signal);
     // Another node may have just added or retried the job.
-    return live.fresh({ signal }).then(() => this.#await(id, this.#jobOf(id) ?? job, signal));
+    return live
+      .isCurrent({ key: id, at: job?.at ?? 0 }, { signal })
+      .then((isCurrent) => this.#await(id, isCurrent ? job : (this.#jobOf(id) ?? job), signal));
   }
 
   #await(id: string, job: Job | undefined, signal: AbortSignal | undefined): Job | Promise<Job> {

@@ -20,26 +20,32 @@ export async function update<Value>(
   { key, values, change, put }: Update<Value>,
   options: WaitOptions | undefined,
 ): Promise<WriteResult & { readonly value: Value | undefined }> {
-  let at = 0;
-  /** Whether a command was sent. This node then has all writes from before the call. */
-  let isSent = false;
+  /** Whether this node has all writes from before the call, because a command of it was applied. */
+  let isFresh = false;
+  let isRefusalCurrent: Promise<boolean> | undefined;
   const attempt = async () => {
     const entry = tableOf(writer).get(key);
-    at = entry?.at ?? 0;
-    const value = newValueOf(change(entry && values.decode(entry.value), REMOVE));
-    const operation = put(key, value);
-    isSent = true;
-    const written = await writer.run([operation], options, [{ key, at }]);
+    const read = { key, at: entry?.at ?? 0 };
+    let value: Value | undefined;
+    try {
+      value = newValueOf(change(entry && values.decode(entry.value), REMOVE));
+    } catch (thrown) {
+      // The function may have refused an outdated value. Later writes of this node must follow the check, but need not wait for it.
+      if (!isFresh && !(thrown instanceof InvalidArgumentError))
+        isRefusalCurrent = writer.live?.isCurrent(read, { signal: options?.signal });
+      throw thrown;
+    }
+    const written = await writer.run([put(key, value)], options, [read]);
+    isFresh = true;
     return written.failed === undefined ? { version: written.version, value } : undefined;
   };
   try {
     return await writer.retry(key, attempt, options);
   } catch (thrown) {
-    if (isSent || writer.live === undefined || thrown instanceof InvalidArgumentError) throw thrown;
-    // The function may have refused an outdated value. Other writes of the key do not wait for this check.
-    await writer.live.fresh({ signal: options?.signal });
-    if ((tableOf(writer).get(key)?.at ?? 0) === at) throw thrown;
-    return await writer.retry(key, attempt, options);
+    if (isRefusalCurrent === undefined || (await isRefusalCurrent)) throw thrown;
+    isFresh = true;
+    // A further refusal needs no turn.
+    return (await attempt()) ?? (await writer.retry(key, attempt, options));
   }
 }
 

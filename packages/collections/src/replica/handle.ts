@@ -16,6 +16,7 @@ import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './changes/change-subscription.ts';
+import { areCurrent } from './check-reads.ts';
 import { conditionEndingLater, endLater, rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
@@ -231,7 +232,8 @@ class LiveSource implements Writer {
       workers: this.#workers,
       metrics: replica.metrics,
       requireOutsideTransaction: () => this.#guard?.requireOutside(),
-      fresh: (options) => replica.fresh(options),
+      isCurrent: async (read, options) =>
+        this.#isClosed() || (await areCurrent(replica, [{ in: this.#name, ...read }], options)),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };

@@ -20,6 +20,7 @@ import type { Table } from '../state/table.ts';
 import { TableStore } from '../state/table-store.ts';
 import { createTree } from '../state/tree.ts';
 import { type Version, versionOf } from '../version.ts';
+import { areCurrent } from './check-reads.ts';
 import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError, compose } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
@@ -50,27 +51,27 @@ export class Transactions {
     const guarded = (parts: Readonly<Record<string, object>>): Value =>
       this.guard.run(() => requireFinished('change', change(parts)));
     let isFresh = false;
-    /** Returns undefined if an attempt has missed an acknowledged write. Without writes, it sends no command that would check its reads. */
-    const versionIfCurrent = async ({ version }: TransactionAttempt): Promise<Version | undefined> => {
-      if (isFresh || turn.conflicts > 0) return version;
+    /** Returns undefined if an attempt that writes nothing has missed an acknowledged write. */
+    const versionIfCurrent = async (attempt: TransactionAttempt): Promise<Version | undefined> => {
+      if (isFresh || turn.conflicts > 0) return attempt.version;
       // Otherwise each waiting transaction would take a round trip of its own.
       turn[Symbol.dispose]();
-      await replica.fresh({ signal });
       isFresh = true;
-      return replica.version === version ? version : undefined;
+      return (await areCurrent(replica, attempt.conditions, { signal })) ? attempt.version : undefined;
     };
     while (true) {
       if (!this.#isReady()) await this.#untilReady(signal);
       const attempt = new TransactionAttempt({ replica, process });
       let value: Value;
-      let request: UnsentCommand;
       try {
         value = attempt.run(this.#parts, guarded);
-        request = await attempt.request();
+        // Without a pause, the check of the reads precedes later writes of the caller.
+        if (attempt.hasWrites) await attempt.written();
       } catch (thrown) {
         if (thrown instanceof InvalidArgumentError || (await versionIfCurrent(attempt))) throw thrown;
         continue;
       }
+      const request = { if: attempt.conditions, do: attempt.operations };
       const version = await (request.do.length > 0
         ? this.#apply(request, turn, signal)
         : versionIfCurrent(attempt));
@@ -171,7 +172,7 @@ class TransactionAttempt {
     try {
       return change(lazyParts(parts, (part) => this.#handleOf(part)));
     } catch (thrown) {
-      // `request` will not await the writes, so their rejections would be unhandled.
+      // `written` will not await the writes, so their rejections would be unhandled.
       void Promise.allSettled(this.#pending);
       throw thrown;
     } finally {
@@ -180,12 +181,12 @@ class TransactionAttempt {
   }
 
   /** @throws the error of a write that was rejected. */
-  async request(): Promise<{
-    readonly if: readonly CommandCondition[];
-    readonly do: readonly CommandOperation[];
-  }> {
+  async written(): Promise<void> {
     await Promise.all(this.#pending);
-    return { if: this.conditions, do: this.operations };
+  }
+
+  get hasWrites(): boolean {
+    return this.#pending.length > 0;
   }
 
   #handleOf({ name, kind }: SpaceParts[string]): object {

@@ -91,3 +91,29 @@ it.each(['transact', 'update'])(
       expect(world.now - soldOutAtMs).toBeLessThan(300);
     }),
 );
+
+it('calls that write nothing are not overtaken by later calls of their node', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { follower } = await startShops(world);
+    await Promise.all([
+      follower.transact(({ stock }) => {
+        if (stock.has('chair')) stock.delete('chair');
+      }),
+      follower.stock.set('chair', 1),
+      expect(sell(follower, 'update')).rejects.toThrow('sold out'),
+      follower.stock.set('lamp', 10),
+    ]);
+    expect([...follower.stock]).toEqual([
+      ['chair', 1],
+      ['lamp', 10],
+    ]);
+  }));
+
+it('a transaction without writes that reads many entries sees an acknowledged write', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower } = await startShops(world);
+    await leader.stock.set('999', 5);
+    const keys = Array.from({ length: 1_000 }, (_, index) => `${index}`);
+    const { value } = await follower.transact(({ stock }) => keys.filter((key) => stock.has(key)));
+    expect(value).toEqual(['999']);
+  }));

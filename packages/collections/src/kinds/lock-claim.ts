@@ -173,7 +173,7 @@ export class LockClaim implements HeldLock {
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
       using turn = turns.begin([ended]);
       // The order is that of the lock's queue.
-      turn.mayChangeOrder = false;
+      turn.countsAbortAsOverload = false;
       if (this.isBehind) await turn.take({ in: 'lock' });
       if (ended.aborted) await endings.admit();
       throwIfAborted(ended, WAITING);

@@ -69,7 +69,7 @@ export class ConflictTurn implements Disposable {
   /** Number of attempts that have failed. */
   conflicts = 0;
   /** Whether it counts as a sign of overload if this write is aborted during its turn. */
-  mayChangeOrder = true;
+  countsAbortAsOverload = true;
 
   constructor(waiting: Map<string, Waiters>, signals: Signals) {
     this.#waiting = waiting;
@@ -132,7 +132,7 @@ export class ConflictTurn implements Disposable {
     this.#held = undefined;
     const waiters = this.#waiting.get(id) as Waiters;
     const { starts, order } = waiters;
-    if (waiters.isOldest) order.oldestEnded(this.mayChangeOrder && this.#isAborted);
+    if (waiters.isOldest) order.oldestEnded(this.countsAbortAsOverload && this.#isAborted);
     waiters.isOldest = !order.takesNewest();
     const [next] = waiters.isOldest ? starts : [...starts].slice(-1);
     if (next === undefined) this.#waiting.delete(id);

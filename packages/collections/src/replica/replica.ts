@@ -385,7 +385,7 @@ export class CollectionsReplica {
         lost.length,
         JSON.stringify(lost[0]),
       );
-    this.tied.restores(this.writeAgain(repeated));
+    this.tied.trackRestore(this.writeAgain(repeated));
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

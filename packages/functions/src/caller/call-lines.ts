@@ -34,7 +34,7 @@ interface Line {
   /** Number of calls that have ended in this turn of the event loop, and that no new call has replaced. */
   freed: number;
   /** Number of calls that must end before the order applies again. */
-  unordered: number;
+  callsUntilOrdered: number;
 }
 
 /**
@@ -59,7 +59,7 @@ class CallLines {
       first: undefined,
       last: undefined,
       freed: 0,
-      unordered: 0,
+      callsUntilOrdered: 0,
     };
     this.#lines.set(key, line);
     const place = insert(line, call);
@@ -99,7 +99,7 @@ class CallLines {
   onFreed(key: unknown, wasWasted: boolean): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(key);
     if (line === undefined) return;
-    line.unordered = Math.max(0, line.unordered + (wasWasted ? UNORDERED_PER_WASTED : -1));
+    line.callsUntilOrdered = Math.max(0, line.callsUntilOrdered + (wasWasted ? UNORDERED_PER_WASTED : -1));
     if (line.freed++ > 0) return;
     this.#runtime.yieldTo(() => {
       for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.first?.call)?.call.tryAgain();
@@ -109,7 +109,7 @@ class CallLines {
   /** Returns the first place of a line, if its call and another one can both afford the wait. */
   #goesBefore(line: Line, other: WaitingCall | undefined): Place | undefined {
     const { first } = line;
-    if (first === undefined || other === undefined || line.unordered > 0) return undefined;
+    if (first === undefined || other === undefined || line.callsUntilOrdered > 0) return undefined;
     return this.#canWait(first.call, first.call) && this.#canWait(other, first.call) ? first : undefined;
   }
 

@@ -41,7 +41,7 @@ export class TiedEntries {
   #skipped: SkippedCommands | undefined;
   /** Pending from the removal of entries until the group has added them again. Never rejects. */
   restoring: Promise<void> | undefined;
-  #restores = 0;
+  #pendingRestores = 0;
 
   constructor(replica: TiedReplica) {
     this.#replica = replica;
@@ -61,8 +61,8 @@ export class TiedEntries {
   }
 
   /** Records that entries are being written again, until `written` resolves. */
-  restores(written: Promise<void>): void {
-    this.restoring = this.#after(this.restoring, written);
+  trackRestore(written: Promise<void>): void {
+    this.restoring = this.#untilRestored(this.restoring, written);
   }
 
   /** Runs inside `apply`, so it sends commands only later. */
@@ -109,14 +109,14 @@ export class TiedEntries {
     if (this.#deletions !== undefined) return;
     this.#deletions = new Deletions();
     for (const operations of this.#pending) this.#deletions.add(operations);
-    this.restores(this.#addAll(this.#deletions));
+    this.trackRestore(this.#addAll(this.#deletions));
   }
 
-  async #after(earlier: Promise<void> | undefined, written: Promise<void>): Promise<void> {
-    this.#restores++;
+  async #untilRestored(earlier: Promise<void> | undefined, written: Promise<void>): Promise<void> {
+    this.#pendingRestores++;
     await earlier;
     await written;
-    if (--this.#restores === 0) this.restoring = undefined;
+    if (--this.#pendingRestores === 0) this.restoring = undefined;
   }
 
   async #addAll(deletions: Deletions): Promise<void> {

@@ -101,8 +101,8 @@ export interface Live {
   readonly metrics: Metrics;
   /** For writes that are sent later. @throws {InvalidArgumentError} while the function of a transaction of the same space runs. */
   requireOutsideTransaction(): void;
-  /** Asks the group whether a read is current, unless the handle is closed. If it is not, reads show the current state afterwards. */
-  isCurrent(read: WriteCondition, options: WaitOptions): Promise<boolean>;
+  /** Asks the group whether reads are current. If they are not, reads show the current state afterwards. */
+  areCurrent(reads: readonly WriteCondition[], options: WaitOptions): Promise<boolean>;
   /** Calls `listener` after each change of the state. */
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */

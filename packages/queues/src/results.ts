@@ -8,10 +8,19 @@ import {
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
+import { Batch } from './batch.ts';
 import { JobUnknownError } from './errors.ts';
 
 /** Number of jobs that are read in one turn of the event loop. Each takes about 10 µs in a large queue. */
 const CHECKS_PER_TURN = 256;
+
+/** Approximate size of a read in a command, without the id of its job. It contains the name of the queue. */
+const READ_BYTES = 200;
+
+interface JobRead {
+  readonly key: string;
+  readonly at: number;
+}
 
 interface Listener {
   readonly resolve: (job: Job) => void;
@@ -25,22 +34,37 @@ interface Listener {
 export class FinishedJobs {
   readonly #writer: Writer;
   readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #check: (reads: readonly JobRead[], signal?: AbortSignal) => Promise<boolean>;
+  readonly #checks: Batch<JobRead, boolean>;
   #isFollowing = false;
 
-  constructor(writer: Writer) {
+  /** @param flush sends the jobs that were added in this turn. */
+  constructor(writer: Writer, flush: () => void) {
     this.#writer = writer;
+    this.#check = (reads, signal) => {
+      flush();
+      return (writer.live as Live).areCurrent(reads, { signal });
+    };
+    this.#checks = new Batch({ writer, send: this.#check });
   }
 
   /** Returns a job once it is completed or has failed. @throws {JobUnknownError} when the queue does not contain it. */
   finished(id: string, { signal }: WaitOptions): Job | Promise<Job> {
     const { live } = this.#writer;
     const job = this.#jobOf(id);
-    if (live === undefined || (job !== undefined && job.state !== 'failed'))
+    if (live === undefined || live.closed.aborted || (job !== undefined && job.state !== 'failed'))
       return this.#await(id, job, signal);
     // Another node may have just added or retried the job.
-    return live
-      .isCurrent({ key: id, at: job?.at ?? 0 }, { signal })
-      .then((isCurrent) => this.#await(id, isCurrent ? job : (this.#jobOf(id) ?? job), signal));
+    return this.#isCurrent({ key: id, at: job?.at ?? 0 }, signal).then((isCurrent) =>
+      this.#await(id, isCurrent ? job : this.#jobOf(id), signal),
+    );
+  }
+
+  /** The checks of one turn share a command. A check with a signal can be withdrawn, so it has its own. */
+  async #isCurrent(read: JobRead, signal: AbortSignal | undefined): Promise<boolean> {
+    if (signal !== undefined) return await this.#check([read], signal);
+    const [areCurrent] = await this.#checks.add(read, READ_BYTES + read.key.length);
+    return areCurrent;
   }
 
   #await(id: string, job: Job | undefined, signal: AbortSignal | undefined): Job | Promise<Job> {

@@ -179,7 +179,7 @@ function producerWrites<Data, Result>(
   policy: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'add' | 'addAll' | 'result' | 'schedule'> {
   const { values } = policy;
-  const finished = new FinishedJobs(writer);
+  const finished = new FinishedJobs(writer, () => added.flush());
   const newId = newIds(writer);
   const result = async (id: string, options: WaitOptions = {}): Promise<Result> => {
     requireWaitOptions(options);

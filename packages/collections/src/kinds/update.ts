@@ -26,17 +26,20 @@ export async function update<Value>(
   const attempt = async () => {
     const entry = tableOf(writer).get(key);
     const read = { key, at: entry?.at ?? 0 };
-    let value: Value | undefined;
+    let operation: StoreOperation;
+    let changed: Value | Remove | undefined;
     try {
-      value = newValueOf(change(entry && values.decode(entry.value), REMOVE));
+      changed = change(entry && values.decode(entry.value), REMOVE);
+      operation = put(key, newValueOf(changed));
     } catch (thrown) {
       // The function may have refused an outdated value. Later writes of this node must follow the check, but need not wait for it.
-      if (!isFresh && !(thrown instanceof InvalidArgumentError))
-        isRefusalCurrent = writer.live?.isCurrent(read, { signal: options?.signal });
+      if (!isFresh && !(changed instanceof Promise))
+        isRefusalCurrent = writer.live?.areCurrent([read], { signal: options?.signal });
       throw thrown;
     }
-    const written = await writer.run([put(key, value)], options, [read]);
+    const written = await writer.run([operation], options, [read]);
     isFresh = true;
+    const value = changed === REMOVE ? undefined : (changed as Value);
     return written.failed === undefined ? { version: written.version, value } : undefined;
   };
   try {

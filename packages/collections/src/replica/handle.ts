@@ -232,8 +232,12 @@ class LiveSource implements Writer {
       workers: this.#workers,
       metrics: replica.metrics,
       requireOutsideTransaction: () => this.#guard?.requireOutside(),
-      isCurrent: async (read, options) =>
-        this.#isClosed() || (await areCurrent(replica, [{ in: this.#name, ...read }], options)),
+      areCurrent: (reads, options) =>
+        areCurrent(
+          replica,
+          reads.map((read) => ({ in: this.#name, ...read })),
+          options,
+        ),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };

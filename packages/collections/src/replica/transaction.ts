@@ -1,30 +1,15 @@
-import { CommandRejectedError } from '@mosaik/groups';
-import {
-  abortable,
-  ClosedError,
-  InvalidArgumentError,
-  requireFinished,
-  requireWaitOptions,
-  type WaitOptions,
-} from '@mosaik/primitives';
-import type { WriteCondition, Writer, Written } from '../definition.ts';
+import { abortable, InvalidArgumentError, requireFinished, type WaitOptions } from '@mosaik/primitives';
 import type { WriteResult } from '../kinds/results.ts';
 import type { SpaceParts } from '../space.ts';
-import type { EncodedEntry } from '../state/change.ts';
-import type { CommandCondition, CommandOperation, LeaseOperation, StoreOperation } from '../state/command.ts';
-import { GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
-import { isSimpleKey, type SimpleKey } from '../state/place-cache.ts';
+import type { CommandOperation } from '../state/command.ts';
+import type { GroupState } from '../state/group-state.ts';
 import type { SortKey } from '../state/sort-key.ts';
-import type { EntryStore } from '../state/store.ts';
-import type { Table } from '../state/table.ts';
-import { TableStore } from '../state/table-store.ts';
-import { createTree } from '../state/tree.ts';
-import { type Version, versionOf } from '../version.ts';
-import { areCurrent } from './check-reads.ts';
+import { positionOf, type Version, versionOf } from '../version.ts';
+import { areCurrent, fewReads } from './check-reads.ts';
 import type { ConflictTurn } from './conflicts.ts';
-import { type CollectionHandleOptions, closedError, compose } from './handle.ts';
-import { lazyParts } from './lazy-parts.ts';
+import { type CollectionHandleOptions, closedError } from './handle.ts';
 import type { UnsentCommand } from './replica.ts';
+import { TransactionAttempt } from './transaction-attempt.ts';
 import { TransactionGuard } from './transaction-guard.ts';
 
 /** The transactions of a space. */
@@ -57,7 +42,8 @@ export class Transactions {
       // Otherwise each waiting transaction would take a round trip of its own.
       turn[Symbol.dispose]();
       isFresh = true;
-      return (await areCurrent(replica, attempt.conditions, { signal })) ? attempt.version : undefined;
+      const reads = fewReads(attempt.conditions, positionOf(attempt.version).at);
+      return (await areCurrent(replica, reads, { signal })) ? attempt.version : undefined;
     };
     while (true) {
       if (!this.#isReady()) await this.#untilReady(signal);
@@ -68,7 +54,7 @@ export class Transactions {
         // Without a pause, the check of the reads precedes later writes of the caller.
         if (attempt.hasWrites) await attempt.written();
       } catch (thrown) {
-        if (thrown instanceof InvalidArgumentError || (await versionIfCurrent(attempt))) throw thrown;
+        if (isWrongFunction(thrown) || (await versionIfCurrent(attempt))) throw thrown;
         continue;
       }
       const request = { if: attempt.conditions, do: attempt.operations };
@@ -125,6 +111,11 @@ export class Transactions {
   }
 }
 
+/** Whether an error concerns the function itself, such as an asynchronous one. It would fail on any state. */
+function isWrongFunction(thrown: unknown): boolean {
+  return thrown instanceof InvalidArgumentError && thrown.argument === 'change';
+}
+
 /** Replaces puts that follow each other by one `putAll`, which all members decode and apply several times faster. */
 function withPutsJoined(operations: readonly CommandOperation[]): readonly CommandOperation[] {
   // A single put needs no savepoint.
@@ -143,250 +134,4 @@ function withPutsJoined(operations: readonly CommandOperation[]): readonly Comma
     }
   }
   return joined;
-}
-
-type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
-
-/** One run of the function. Records its reads as conditions and its writes as operations. */
-class TransactionAttempt {
-  /** The state as it is while the function runs. */
-  readonly base: GroupState;
-  readonly version: Version;
-  readonly context: Context;
-  /** The state including the writes so far. Contains only the collections that were used. */
-  readonly own: GroupState;
-  readonly conditions: CommandCondition[] = [];
-  readonly operations: CommandOperation[] = [];
-  readonly #pending: Promise<unknown>[] = [];
-  isOver = false;
-
-  constructor(context: Context) {
-    this.context = context;
-    this.base = context.replica.state;
-    this.version = versionOf(this.base);
-    const { at, lineage, leases, tokenOffset } = this.base;
-    this.own = new GroupState({ at, lineage, leases: leases.clone(), tokenOffset });
-  }
-
-  run<Value>(parts: SpaceParts, change: (transaction: Readonly<Record<string, object>>) => Value): Value {
-    try {
-      return change(lazyParts(parts, (part) => this.#handleOf(part)));
-    } catch (thrown) {
-      // `written` will not await the writes, so their rejections would be unhandled.
-      void Promise.allSettled(this.#pending);
-      throw thrown;
-    } finally {
-      this.isOver = true;
-    }
-  }
-
-  /** @throws the error of a write that was rejected. */
-  async written(): Promise<void> {
-    await Promise.all(this.#pending);
-  }
-
-  get hasWrites(): boolean {
-    return this.#pending.length > 0;
-  }
-
-  #handleOf({ name, kind }: SpaceParts[string]): object {
-    const part = new PartWriter(this, name);
-    const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
-      const start = (...options: unknown[]): void => {
-        if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
-        this.#pending.push((run as (...options: unknown[]) => Promise<unknown>)(...options));
-      };
-      return [write, start] as const;
-    });
-    return compose({}, kind.reads(part), Object.fromEntries(writes));
-  }
-}
-
-/** One collection in a transaction. Writes take effect on a private copy, which is created only if a read or write depends on them. */
-class PartWriter implements Writer {
-  readonly live = undefined;
-  readonly #attempt: TransactionAttempt;
-  readonly #name: string;
-  readonly #readSimpleKeys = new Set<SimpleKey>();
-  readonly #readOtherKeys = createTree<true>();
-  #hasReadAll = false;
-  #copy: StoredCollection | undefined;
-  /** The puts from before the private copy exists, by their keys. */
-  readonly #deferred = new Map<SortKey, CommandOperation>();
-  #tracked: EntryStore | undefined;
-
-  constructor(attempt: TransactionAttempt, name: string) {
-    this.#attempt = attempt;
-    this.#name = name;
-  }
-
-  get runtime(): Writer['runtime'] {
-    return this.#attempt.context.replica.runtime;
-  }
-
-  get dataVersion(): number {
-    return this.#attempt.base.dataVersion;
-  }
-
-  get lastWrite(): Writer['lastWrite'] {
-    this.#readAll();
-    return lastWriteOf(this.#own);
-  }
-
-  get process(): Writer['process'] {
-    return this.#attempt.context.process;
-  }
-
-  /** Store that records each read as a condition. */
-  get store(): EntryStore {
-    if (this.#base.store instanceof TableStore) {
-      this.#tracked ??= this.#trackedTable();
-      return this.#tracked;
-    }
-    this.#readAll();
-    return this.#own.store;
-  }
-
-  get lineage(): string {
-    return this.#attempt.base.lineage;
-  }
-
-  isCommitted(key: SortKey): boolean {
-    return this.#base.store.get(key) !== undefined;
-  }
-
-  async until(): Promise<void> {
-    throw new InvalidArgumentError('change', 'must not wait', 'one that does');
-  }
-
-  /** The first attempt succeeds, because no other write changes the private copy. */
-  async retry<T>(_key: SortKey, attempt: () => Promise<T | undefined>): Promise<T> {
-    return (await attempt()) as T;
-  }
-
-  async run(
-    operations: readonly (LeaseOperation | StoreOperation)[],
-    options?: WaitOptions,
-    conditions: readonly WriteCondition[] = [],
-  ): Promise<Written> {
-    requireWaitOptions(options);
-    const attempt = this.#attempt;
-    if (attempt.isOver) throw new ClosedError('the transaction is over');
-    for (const { key } of conditions) {
-      if (key === undefined) this.#readAll();
-      else this.#readKey(key);
-    }
-    const named = operations.map((operation) => ({ in: this.#name, ...operation }));
-    const isDeferred =
-      conditions.length === 0 && named.length === 1 && this.#defer(named[0] as CommandOperation);
-    const { failed, found, results } = isDeferred ? NO_RESULTS : this.#apply(named, conditions);
-    if (failed === undefined) attempt.operations.push(...named);
-    return { version: attempt.version, failed, found, results };
-  }
-
-  put(key: SortKey, value: Uint8Array): Written {
-    const attempt = this.#attempt;
-    if (attempt.isOver) throw new ClosedError('the transaction is over');
-    const operation = { in: this.#name, type: 'put', key, value } as const;
-    if (!this.#defer(operation)) this.#apply([operation]);
-    attempt.operations.push(operation);
-    return { version: attempt.version, failed: undefined, found: undefined, results: NO_RESULTS.results };
-  }
-
-  /** Returns whether the operation can wait for the private copy. A transaction does not return the results of its writes. */
-  #defer(operation: CommandOperation): boolean {
-    if (operation.type !== 'put' || !this.#isUnchanged(operation.key)) return false;
-    this.#deferred.set(operation.key, operation);
-    return true;
-  }
-
-  /** Whether the transaction has certainly not written an entry. */
-  #isUnchanged(key: SortKey): boolean {
-    return this.#copy === undefined && isSimpleKey(key) && !this.#deferred.has(key);
-  }
-
-  #apply(operations: readonly CommandOperation[], conditions: readonly WriteCondition[] = []): Applied {
-    const { context, own } = this.#attempt;
-    void this.#own;
-    return applyTo(own, {
-      by: context.replica.by,
-      lineage: own.lineage,
-      if: conditions.map((condition) => ({ in: this.#name, ...condition })),
-      do: operations,
-    });
-  }
-
-  get #base(): StoredCollection {
-    const base = this.#attempt.base.collections.get(this.#name);
-    if (base === undefined) throw new ClosedError(`the group has no collection "${this.#name}" yet`);
-    return base;
-  }
-
-  get #own(): StoredCollection {
-    if (this.#copy !== undefined) return this.#copy;
-    const base = this.#base;
-    this.#copy = { ...base, store: base.store.clone() };
-    this.#attempt.own.collections.set(this.#name, this.#copy);
-    for (const operation of this.#deferred.values()) this.#apply([operation]);
-    return this.#copy;
-  }
-
-  #trackedTable(): EntryStore {
-    const whole = (): TableStore => {
-      this.#readAll();
-      return this.#own.store as TableStore;
-    };
-    const table: Pick<Table, 'get' | 'known' | 'entries'> = {
-      // Each read must be tracked by `get`.
-      known: () => undefined,
-      get: (key) => {
-        const stored = this.#readKey(key);
-        return this.#isUnchanged(key) ? stored : this.#own.store.get(key);
-      },
-      entries: (range) => whole().table.entries(range),
-    };
-    const tracked = {
-      table,
-      get size() {
-        return whole().size;
-      },
-      rows: () => whole().rows(),
-      createEmpty: () => new TableStore(),
-    };
-    return tracked as unknown as EntryStore;
-  }
-
-  /** Records the read of an entry. Returns the entry as it was before the transaction. */
-  #readKey(key: SortKey): EncodedEntry | undefined {
-    const stored = this.#base.store.get(key);
-    if (!this.#hasReadAll && this.#isFirstRead(key))
-      this.#attempt.conditions.push({ in: this.#name, key, at: stored?.at ?? 0 });
-    return stored;
-  }
-
-  #isFirstRead(key: SortKey): boolean {
-    if (!isSimpleKey(key)) return this.#readOtherKeys.set(key, true);
-    return this.#readSimpleKeys.size < this.#readSimpleKeys.add(key).size;
-  }
-
-  #readAll(): void {
-    if (this.#hasReadAll) return;
-    this.#hasReadAll = true;
-    this.#attempt.conditions.push({ in: this.#name, at: this.#base.changedAt });
-  }
-}
-
-type Applied = Pick<Written, 'failed' | 'found' | 'results'>;
-
-const NO_RESULTS: Applied = { failed: undefined, found: undefined, results: [] };
-
-/** Applies a command to the private state. Ignores rejections, because the group decides with its own, possibly newer state. */
-function applyTo(state: GroupState, command: Parameters<GroupState['apply']>[0]): Applied {
-  try {
-    const { failed, found, results } = state.apply(command, state.at + 1);
-    return { failed, found, results };
-  } catch (thrown) {
-    if (!(thrown instanceof CommandRejectedError)) throw thrown;
-    return NO_RESULTS;
-  }
 }

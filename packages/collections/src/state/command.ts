@@ -18,7 +18,7 @@ export interface CommandCondition {
   readonly key?: SortKey | undefined;
   /** Log position since which the entry or the collection must not have changed. 0 if the entry must not exist. */
   readonly at?: number | undefined;
-  /** Expected encoded value of the entry if `at` is not given. Absent if the entry must not exist. */
+  /** Expected encoded value of the entry if `at` is not given. Absent if the entry must not exist. Without a key, the expected settings of the store. */
   readonly value?: Uint8Array | undefined;
 }
 

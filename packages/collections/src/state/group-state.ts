@@ -11,6 +11,7 @@ import type {
   Limits,
   OperationResult,
 } from './command.ts';
+import { holds } from './condition.ts';
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
@@ -24,7 +25,6 @@ import {
   leaseKey,
 } from './lease.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
-import { sameValueAs } from './same-value.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
@@ -172,11 +172,19 @@ export class GroupState {
     this.#now = now;
     const failed = command.if.findIndex((condition) => !this.#holds(condition, command));
     if (failed >= 0) {
-      const found = this.#entryOf(command.if[failed] as CommandCondition)?.value;
+      const { in: name, key } = command.if[failed] as CommandCondition;
+      // A check of reads needs no value, and the group would keep it as a result.
+      const needsValue = key !== undefined && command.do.length > 0;
+      const found = needsValue ? this.collections.get(name)?.store.get(key)?.value : undefined;
       return { at, lineage: this.lineage, failed, found, results: [] };
     }
     const results = this.#applyAll(command, at, onChange);
     return { at, lineage: this.lineage, results };
+  }
+
+  #holds(condition: CommandCondition, { lineage }: Command): boolean {
+    if (condition.at !== undefined && lineage !== this.lineage) return false;
+    return holds(condition, this.collections.get(condition.in));
   }
 
   #writerOf({ by }: Command): string {
@@ -365,22 +373,6 @@ export class GroupState {
       changedBy: undefined,
     });
     return { changed: 1 };
-  }
-
-  #holds(condition: CommandCondition, { lineage }: Command): boolean {
-    const { key, at, value } = condition;
-    if (at !== undefined && lineage !== this.lineage) return false;
-    if (key === undefined) return (this.collections.get(condition.in)?.changedAt ?? 0) <= (at ?? 0);
-    const entry = this.#entryOf(condition);
-    if (at === 0) return entry === undefined;
-    if (at !== undefined) return entry !== undefined && entry.at <= at;
-    if (entry === undefined || value === undefined) return entry === undefined && value === undefined;
-    return sameValueAs(value)(entry.value);
-  }
-
-  #entryOf(condition: CommandCondition): ReturnType<EntryStore['get']> {
-    if (condition.key === undefined) return undefined;
-    return this.collections.get(condition.in)?.store.get(condition.key);
   }
 }
 

@@ -36,6 +36,8 @@ export interface EntryStore {
   readonly size: number;
   /** Total size of all keys and values in bytes. */
   readonly bytes: number;
+  /** Summarises contents that are not entries, and whose changes do not count as changes of the collection. */
+  readonly settings?: Uint8Array;
   get(key: SortKey): EncodedEntry | undefined;
   /**
    * Applies an operation.

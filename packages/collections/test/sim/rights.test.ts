@@ -66,6 +66,10 @@ describe('a collection whose writers need a ticket', () => {
       await second.fresh();
       const readOnly = { code: 'ERR_READ_ONLY', effect: 'notApplied' };
       await expect(second.set('news', 'two')).rejects.toMatchObject(readOnly);
+      const refuse = (value: string | undefined): never => {
+        throw new Error(`refused ${value}`);
+      };
+      await expect(second.update('news', refuse)).rejects.toThrow('refused one');
       expect(second.stats.group.role).toBe('learner');
       appoint(b);
       await world.until(() => second.stats.group.voters.length === 3);

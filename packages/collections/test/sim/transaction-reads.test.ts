@@ -117,3 +117,26 @@ it('a transaction without writes that reads many entries sees an acknowledged wr
     const { value } = await follower.transact(({ stock }) => keys.filter((key) => stock.has(key)));
     expect(value).toEqual(['999']);
   }));
+
+it('a transaction that reads many entries is not overtaken by a later write of its node', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { follower } = await startShops(world);
+    await Promise.all([
+      follower.transact(({ stock }) => {
+        for (let index = 0; index < 1_000; index++) if (stock.has(`${index}`)) stock.delete(`${index}`);
+      }),
+      follower.stock.set('0', 1),
+    ]);
+    expect(follower.stock.get('0')).toBe(1);
+  }));
+
+it('a function that makes an invalid call with outdated data runs again on the current data', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const { leader, follower } = await startShops(world);
+    await leader.stock.set('lamp', 5);
+    await Promise.all([
+      follower.transact(({ stock }) => stock.set('copy', stock.get('lamp') as number)),
+      follower.stock.update('lamp', (count) => count as number),
+    ]);
+    expect(follower.stock.get('copy')).toBe(5);
+  }));

@@ -64,3 +64,34 @@ it('result() waits for a job that another node has just added or retried', () =>
     expect(await far.result(id)).toBe(2);
     await expect(far.result('other')).rejects.toMatchObject({ code: 'ERR_JOB_UNKNOWN' });
   }));
+
+it('result() does not report the failure of a job that another node has since completed and deleted', () =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const Tasks = queue<number, number>('tasks', { retention: { completed: { maxItems: 0 } } });
+    const [first, second] = [await startNode(world, 'first'), await startNode(world, 'second')];
+    const near = await first.queues.open(Tasks);
+    const far = await second.queues.open(Tasks, { consensus: { mayVote: false } });
+    const { id } = await far.add(0);
+    await far.cancel(id);
+    near.work(() => 1);
+    await near.retry(id);
+    await near.result(id);
+    expect(far.get(id)?.state).toBe('failed');
+    await expect(far.result(id)).rejects.toMatchObject({ code: 'ERR_JOB_UNKNOWN' });
+  }));
+
+it('result() finds a job that was added in the same turn', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue<number, number>('tasks'));
+    tasks.work(({ data }) => data + 1);
+    const [, result] = await Promise.all([tasks.add(1, { id: 'one' }), tasks.result('one')]);
+    expect(result).toBe(2);
+  }));
+
+it('calls of result() for many unknown jobs leave room for other commands', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue('tasks'), { consensus: { maxPendingCommands: 100 } });
+    const codes = jobs(500).map(({ data }) => tasks.result(`${data}`).catch(({ code }) => code));
+    await tasks.pause();
+    expect(new Set(await Promise.all(codes))).toEqual(new Set(['ERR_JOB_UNKNOWN']));
+  }));

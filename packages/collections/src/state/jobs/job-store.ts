@@ -49,6 +49,13 @@ export class JobStore implements EntryStore {
     return this.table.bytes;
   }
 
+  /** Differs after each effective `pause`, `resume`, `schedule` and `unschedule`. */
+  get settings(): Uint8Array {
+    let lastAt = 0;
+    for (const { at } of this.table.schedules()) lastAt = Math.max(lastAt, at);
+    return new TextEncoder().encode(`${this.isPaused} ${this.table.scheduleCount} ${lastAt}`);
+  }
+
   get(key: SortKey): Job | Worker | undefined {
     if (typeof key === 'string') return this.table.job(key);
     const id = Array.isArray(key) ? key[1] : undefined;

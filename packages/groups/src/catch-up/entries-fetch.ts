@@ -28,6 +28,8 @@ interface EntriesRequest {
   readonly from: LogIndex;
   readonly to: LogIndex;
   readonly holders: readonly LogHolder[];
+  /** See {@link MissingEntries}. */
+  readonly startsSmall: boolean;
   /** Receives the number of entries that the core accepted. */
   readonly onAccepted: (count: number) => void;
 }
@@ -54,7 +56,7 @@ export class EntriesFetch {
     const held = request.holders.map((holder) => holder.held);
     this.#term = Math.max(...held.map(({ term }) => term)) as Term;
     this.#last = Math.min(request.to, Math.max(...held.map(({ commit }) => commit))) as LogIndex;
-    this.#missing = new MissingEntries({ from: request.from, last: this.#last });
+    this.#missing = new MissingEntries({ from: request.from, last: this.#last }, request.startsSmall);
   }
 
   async run(): Promise<void> {
@@ -96,8 +98,10 @@ export class EntriesFetch {
     const slice = this.#missing.sliceFor(slot, held);
     invariant(slice !== undefined, 'a slot is only used if it has a slice');
     this.#missing.requested(slot, slice);
-    const entries = await this.#options.client.entries(id, slice.from, slice.last);
-    this.#missing.answered(slot, slice, entries ?? []);
+    const { client, runtime } = this.#options;
+    const sinceMs = runtime.now();
+    const entries = await client.entries(id, slice.from, slice.last);
+    this.#missing.answered(slot, slice, entries ?? [], runtime.now() - sinceMs);
     if (entries === undefined) return 'unreachable';
     this.#deliver(this.#missing.take());
     return entries.length === 0 ? 'unfit' : 'partial';

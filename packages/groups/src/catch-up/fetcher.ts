@@ -40,6 +40,8 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
+  /** The first index of the previous fetch of entries. */
+  #lastFrom: LogIndex | undefined;
   /** Number of fetched entries, for statistics. */
   fetchedEntries = 0;
   /** Number of fetched snapshots, for statistics. */
@@ -133,7 +135,10 @@ export class Fetcher {
       this.fetchedEntries += count;
     };
     const { from, to } = need;
-    await new EntriesFetch(this.#fetchOptions(need), { from, to, holders, onAccepted }).run();
+    // Small slices cost a round trip, but nothing of the previous fetch has arrived.
+    const startsSmall = from === this.#lastFrom;
+    this.#lastFrom = from;
+    await new EntriesFetch(this.#fetchOptions(need), { from, to, holders, startsSmall, onAccepted }).run();
     log('fetched entries from %d on, from %d members', from, holders.length);
   }
 

@@ -5,6 +5,10 @@ import type { HeldRange } from '../wire/messages.ts';
 const SLICE_ENTRIES_MAX = 256;
 /** Intended size of an answer. It is below the limit of the sender, so that most answers are complete. */
 const SLICE_BYTES = 768 * 1024;
+/** Intended time for an answer on a slow connection, in ms. If the connection is often lost, a longer one might never be completed. */
+const SLICE_MS = 2_000;
+/** Size below which a slow answer does not make slices smaller. The time may then be that of the round trip. */
+const SLICE_BYTES_MIN = 64 * 1024;
 /** Maximum distance of a requested entry from the first missing one. */
 const AHEAD_ENTRIES_MAX = 4_096;
 /** Limit for entries that arrived out of order, in bytes. Beyond it, only the first missing entries are requested. */
@@ -17,7 +21,7 @@ export interface Slice {
 }
 
 /**
- * Divides missing entries into slices, and puts the answers in order. Slices follow the size of recent entries, so that large entries are
+ * Divides missing entries into slices, and puts the answers in order. Slices follow the size of recent entries and the speed of the connection, so that large entries are
  * requested in parallel too. Each pending request has a numbered slot.
  */
 export class MissingEntries {
@@ -28,9 +32,11 @@ export class MissingEntries {
   #earlyBytes = 0;
   /** The requested slices, by slot. */
   readonly #requested = new Map<number, Slice>();
-  #sliceEntries = SLICE_ENTRIES_MAX;
+  #sliceEntries: number;
 
-  constructor({ from, last }: Slice) {
+  /** @param startsSmall whether slices have one entry until the first answer shows the size of entries and the speed of the connection. */
+  constructor({ from, last }: Slice, startsSmall: boolean) {
+    this.#sliceEntries = startsSmall ? 1 : SLICE_ENTRIES_MAX;
     this.#next = from;
     this.#last = last;
   }
@@ -49,6 +55,8 @@ export class MissingEntries {
     const ahead = this.#earlyBytes < EARLY_BYTES_MAX ? AHEAD_ENTRIES_MAX : 1;
     if (from <= base || from > Math.min(commit, this.#last) || from >= this.#next + ahead) return undefined;
     if (isRepeated) return { from, last: own.last };
+    // A new member that is cut off before its first entry starts again, and forgets that large slices are lost.
+    if (from === 1) return { from, last: from };
     let last = Math.min(commit, this.#last, from + this.#sliceEntries - 1);
     for (const other of this.#requested.values())
       if (other.from > from) last = Math.min(last, other.from - 1);
@@ -61,8 +69,10 @@ export class MissingEntries {
   }
 
   /** Ends a request. The entries that it has not delivered can be requested again. */
-  answered(slot: number, slice: Slice, entries: readonly Entry[]): void {
+  answered(slot: number, slice: Slice, entries: readonly Entry[], durationMs: number): void {
     if (this.#requested.get(slot) === slice) this.#requested.delete(slot);
+    // The answer may have been too large for the connection.
+    this.#sliceEntries = 1;
     if (entries.length === 0) return;
     let bytes = 0;
     for (const [place, entry] of entries.entries()) {
@@ -72,7 +82,8 @@ export class MissingEntries {
       this.#early.set(index, entry);
       this.#earlyBytes += entry.data.length;
     }
-    const fitting = Math.floor((SLICE_BYTES * entries.length) / bytes);
+    const inTime = Math.max(SLICE_BYTES_MIN, (bytes * SLICE_MS) / Math.max(1, durationMs));
+    const fitting = Math.floor((Math.min(SLICE_BYTES, inTime) * entries.length) / bytes);
     this.#sliceEntries = Math.min(SLICE_ENTRIES_MAX, Math.max(1, fitting));
   }
 

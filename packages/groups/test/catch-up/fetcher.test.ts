@@ -83,7 +83,7 @@ describe('entries', () => {
     inPulling([whole(LEADER, { delayMs: 4_500 })], async (pulling) => {
       await pullEntries(pulling);
       expect(pulling.count('rangeAsk')).toBe(1);
-      expect(pulling.count('entriesAsk')).toBe(Math.ceil(LAST / 256));
+      expect(pulling.count('entriesAsk')).toBe(1 + Math.ceil((LAST - 1) / 256));
     }));
 
   it.each([
@@ -110,7 +110,7 @@ describe('entries', () => {
   });
 
   it.each([
-    ['small', 0, 16],
+    ['small', 0, 17],
     ['large', 100_000, 4],
   ])('that are %s are fetched ahead of missing ones up to a limit', (_, entryBytes, slices) => {
     const fails: Other['fails'] = ({ kind }, nth) => (kind === 'entriesAsk' && nth <= 2 ? 'lost' : undefined);

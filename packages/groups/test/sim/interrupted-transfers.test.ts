@@ -29,6 +29,23 @@ it('a follower on a slow link receives a large probe about once after a reconnec
     expect(world.stats.bytes - before).toBeLessThan(45 * VALUE_BYTES);
   }));
 
+it('a member on a slow connection fetches entries although it is cut off every 20 s', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const options = { consensus: { ...consensus, retainBytes: 1, maxVoters: 1 } };
+    const leader = await startNode(world, 'leader', options);
+    await putValues(leader, 20);
+    const host = world.host('joiner');
+    world.faults.slow(leader.host, host, { bytesPerSecond: 50_000 });
+    const joiner = await startNode(world, 'joiner', { ...options, bootstrap: ['sim://leader'] });
+    for (let outage = 0; outage < 8; outage++) {
+      await world.sleep(10_000);
+      const cut = world.faults.isolate(host);
+      await world.sleep(12_000);
+      cut.heal();
+    }
+    expect(joiner.group.stats.log.applied).toBeGreaterThan(20);
+  }));
+
 it.each([0, 30])(
   'a member that is cut off for 20 s continues its fetch of a snapshot while %d commands follow it',
   (count) =>

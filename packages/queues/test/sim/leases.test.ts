@@ -180,3 +180,19 @@ it('a worker keeps its lease while its results wait for a narrow link', () =>
     await Promise.all(jobs.map((job) => job.result()));
     expect(runs).toBe(200);
   }));
+
+it('a node hardly wakes more often while a long job is active', () =>
+  onNode(async ({ queues }, world) => {
+    const tasks = await queues.open(queue<number, number>('tasks'));
+    const eventsPerSecond = async (): Promise<number> => {
+      await world.sleep(10_000);
+      const before = world.stats.events;
+      await world.sleep(60_000);
+      return (world.stats.events - before) / 60;
+    };
+    tasks.work((_, { signal }) => new Promise((_, reject) => signal.addEventListener('abort', reject)));
+    const idle = await eventsPerSecond();
+    await tasks.add(1);
+    expect((await eventsPerSecond()) - idle).toBeLessThan(3);
+    expect(tasks.counts.active).toBe(1);
+  }));

@@ -8,8 +8,10 @@ import { jobRulesForTests } from '../../state/jobs/test-overrides.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import type { LeaseAges } from './lease-ages.ts';
 
-/** Interval between checks of the leases of workers that have jobs. Also the minimum interval for members that do not lead. */
+/** Time after a change at which the leases of workers are checked. Also the minimum interval for members that do not lead. */
 const CHECK_MS = 200;
+/** Maximum interval between checks of unchanged leases, because a checkpoint may show that they are older. */
+const LEASE_CHECK_MS = 5_000;
 /** Maximum interval between checks while something is due later, because the wall clock may be corrected. */
 const CLOCK_CHECK_MS = 60_000;
 /** Minimum interval between commands that advance a queue. */
@@ -78,8 +80,8 @@ export class JobKeeper {
     return this.#replica.group.when().isLeader().isMet;
   }
 
-  /** Sets the timer for the next check, unless an earlier one is set. */
-  #schedule(): void {
+  /** Sets the timer for the next check, unless an earlier one is set. `leaseCheckMs` is its delay if a queue has active jobs. */
+  #schedule(leaseCheckMs = CHECK_MS): void {
     if (this.#isClosed) return;
     let delayMs = Number.POSITIVE_INFINITY;
     for (const { store, rules } of this.#queues()) {
@@ -95,7 +97,7 @@ export class JobKeeper {
           CLOCK_CHECK_MS,
           Math.max(dueInMs, this.#isLeader ? ADVANCE_MS : CHECK_MS),
         );
-      if (store.table.count('active') > 0) delayMs = Math.min(delayMs, CHECK_MS);
+      if (store.table.count('active') > 0) delayMs = Math.min(delayMs, leaseCheckMs);
     }
     const atMs = this.#runtime.now() + delayMs;
     if (delayMs === Number.POSITIVE_INFINITY || atMs >= this.#timerAtMs) return;
@@ -104,13 +106,13 @@ export class JobKeeper {
     this.#timer = this.#runtime.setTimer(delayMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       this.#covered = new WeakMap();
-      this.#check();
-      this.#schedule();
+      const { operations, leftMs } = this.#due();
+      this.#send(operations);
+      this.#schedule(Math.max(leftMs, CHECK_MS));
     });
   }
 
-  #check(): void {
-    const operations = this.#due();
+  #send(operations: readonly CommandOperation[]): void {
     if (operations.length === 0 || this.#isSending || !this.#isLeader) return;
     this.#isSending = true;
     // If this fails, the next check tries again.
@@ -121,11 +123,13 @@ export class JobKeeper {
     this.#replica.executeEach(operations).then(ended, ended);
   }
 
-  #due(): CommandOperation[] {
+  /** Returns the operations that are due, and the time until the first lease ends. */
+  #due(): { readonly operations: readonly CommandOperation[]; readonly leftMs: number } {
     const now = this.#runtime.now();
     const wallNow = this.#discovery.wallNow();
     const known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
     const due: CommandOperation[] = [];
+    let leftMs = LEASE_CHECK_MS;
     for (const { name, store, rules } of this.#queues()) {
       if (store.nextDueMs(rules, wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
       for (const { id, active, leasedAt, leaseMs } of store.table.workers()) {
@@ -134,11 +138,12 @@ export class JobKeeper {
         const sinceMs = before?.leasedAt === leasedAt ? before.sinceMs : now;
         known.set(id, { leasedAt, sinceMs });
         const ageMs = now - this.#ages.sinceMs({ at: leasedAt, forMs: leaseMs }, sinceMs);
-        if (ageMs >= leaseMs * jobRulesForTests.leaseShare)
-          due.push({ in: name, type: 'expireWorker', worker: id, at: leasedAt });
+        const ownLeftMs = leaseMs * jobRulesForTests.leaseShare - ageMs;
+        leftMs = Math.min(leftMs, Math.ceil(ownLeftMs));
+        if (ownLeftMs <= 0) due.push({ in: name, type: 'expireWorker', worker: id, at: leasedAt });
       }
     }
     this.#known = known;
-    return due;
+    return { operations: due, leftMs };
   }
 }

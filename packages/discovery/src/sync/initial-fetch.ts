@@ -1,12 +1,10 @@
 import { createWatch, type PeerId, type Scope, sample, type Timer, withTimeout } from '@mosaik/primitives';
 import { STEP_TIMEOUT_MS } from './limits.ts';
 
-/** Number of times that another peer continues a fetch that has failed. It limits how long malicious peers can postpone other syncs. */
-const RESUMES_MAX = 4;
-
 /**
- * Postpones other syncs while a node that joins receives the catalog. Otherwise each of them would fetch the missing entries, too. Only new
- * entries postpone them, so a peer that stalls or sends useless data delays them by at most one step timeout.
+ * Postpones other syncs while a node that joins receives the catalog. Otherwise each of them would fetch the missing entries, too, and on a slow
+ * link none would meet its time limits. Only new entries postpone them, so a peer that stalls or sends useless data delays them by at most one
+ * step timeout.
  */
 export class InitialFetch {
   readonly #scope: Scope;
@@ -14,9 +12,11 @@ export class InitialFetch {
   readonly #isRunning = createWatch(false);
   readonly #postponed = new Set<PeerId>();
   #expiry: Timer | undefined;
-  #resumes = 0;
+  /** The peer from which the entries come. */
+  #source: PeerId | undefined;
+  #isUnfinished = false;
 
-  /** `sync` is called for each postponed peer when the fetch ends. */
+  /** `sync` is called for a postponed peer when it may continue the fetch, or when the fetch has ended. */
   constructor(scope: Scope, sync: (peer: PeerId) => void) {
     this.#scope = scope;
     this.#sync = sync;
@@ -26,11 +26,18 @@ export class InitialFetch {
     return this.#isRunning.value;
   }
 
-  /** Records that a sync that began with an empty catalog has brought new entries. */
-  onProgress(): void {
+  /** Whether the fetch has failed, and the next sync will continue it. */
+  get isInterrupted(): boolean {
+    return this.#isUnfinished && !this.isRunning;
+  }
+
+  /** Records that a peer continues the fetch, or that its sync has brought new entries for it. */
+  onProgress(peer: PeerId): void {
     if (this.#scope.isClosing) return;
+    this.#source = peer;
+    this.#isUnfinished = true;
     this.#expiry?.cancel();
-    this.#expiry = this.#scope.after(STEP_TIMEOUT_MS, () => this.end());
+    this.#expiry = this.#scope.after(STEP_TIMEOUT_MS, () => this.onFailed(peer));
     this.#isRunning.set(true);
   }
 
@@ -50,26 +57,28 @@ export class InitialFetch {
     ).catch(() => {});
   }
 
-  /**
-   * Handles a fetch that has failed, for example because a large catalog exceeds the time limits on a slow link. Returns the postponed peer
-   * from which to fetch the rest, or ends the fetch.
-   */
-  resume(canSync: (peer: PeerId) => boolean): PeerId | undefined {
-    const [next] = sample(this.#scope.runtime, [...this.#postponed].filter(canSync).sort(), 1);
-    if (next === undefined || this.#resumes++ >= RESUMES_MAX || this.#scope.isClosing) {
-      this.end();
-      return undefined;
+  /** Lets a random postponed peer continue the fetch, for example because a large catalog exceeds the time limits on a slow link. */
+  onFailed(peer: PeerId): void {
+    if (peer !== this.#source) return;
+    this.#pause();
+    for (const next of sample(this.#scope.runtime, [...this.#postponed].sort(), this.#postponed.size)) {
+      this.#postponed.delete(next);
+      this.#sync(next);
+      if (this.isRunning) return;
     }
-    this.#postponed.delete(next);
-    this.onProgress();
-    return next;
   }
 
   end(): void {
-    this.#expiry?.cancel();
-    this.#isRunning.set(false);
+    this.#isUnfinished = false;
+    this.#pause();
     const peers = [...this.#postponed].sort();
     this.#postponed.clear();
     for (const peer of peers) this.#sync(peer);
+  }
+
+  #pause(): void {
+    this.#expiry?.cancel();
+    this.#source = undefined;
+    this.#isRunning.set(false);
   }
 }

@@ -75,8 +75,8 @@ export class Syncer {
     return abortable(syncing, 'syncing with a peer', options);
   }
 
-  #start(peer: PeerId, resumesFetch = false): Promise<SyncResult> {
-    const syncing = this.#sync(peer, resumesFetch).finally(() => this.#running.delete(peer));
+  #start(peer: PeerId): Promise<SyncResult> {
+    const syncing = this.#sync(peer).finally(() => this.#running.delete(peer));
     // The callers may all have stopped waiting when it fails.
     syncing.catch(() => {});
     this.#running.set(peer, syncing);
@@ -144,42 +144,38 @@ export class Syncer {
     });
   }
 
-  async #sync(peer: PeerId, resumesFetch: boolean): Promise<SyncResult> {
+  async #sync(peer: PeerId): Promise<SyncResult> {
     const { transport, source, scope } = this.#options;
     const { signal } = scope;
+    const resumesFetch = this.#fetch.isInterrupted;
+    if (resumesFetch) this.#fetch.onProgress(peer);
     // The other nodes have the rest of the catalog. Gossip about it would delay the probes on a slow link.
     const onNews = resumesFetch ? () => {} : this.#options.onNews;
-    this.#opening.add(peer);
-    const link = await transport
-      .open(peer, syncProtocol, { signal })
-      .finally(() => this.#opening.delete(peer));
-    const isJoining = source.items().length <= 1;
     let isFetching = resumesFetch;
-    const onProgress = (): void => {
-      isFetching ||= isJoining;
-      if (isFetching) this.#fetch.onProgress();
-    };
+    let link: Link<SyncMessage> | undefined;
     try {
+      this.#opening.add(peer);
+      link = await transport.open(peer, syncProtocol, { signal }).finally(() => this.#opening.delete(peer));
+      const isJoining = source.items().length <= 1;
+      const onProgress = (): void => {
+        isFetching ||= isJoining;
+        if (isFetching) this.#fetch.onProgress(peer);
+      };
       const result = await syncWith(link, source, { runtime: scope.runtime, signal, onNews, onProgress });
       if (isFetching) this.#fetch.end();
       this.#finished(peer, result);
       return result;
     } catch (error) {
-      if (isFetching) this.#resumeFetch();
+      if (isFetching) this.#fetch.onFailed(peer);
       throw error;
     } finally {
-      void link.close();
+      void link?.close();
     }
-  }
-
-  #resumeFetch(): void {
-    const connected = this.#options.transport.connections.value;
-    const next = this.#fetch.resume((peer) => connected.has(peer) && !this.#running.has(peer));
-    if (next !== undefined) void this.#start(next, true);
   }
 
   async #serve(link: Link<SyncMessage>): Promise<void> {
     const { source, scope, onNews } = this.#options;
+    if (this.#fetch.isInterrupted) this.syncSoon(link.peer);
     if (this.#fetch.isRunning) await this.#fetch.waitBriefly();
     if (this.#fetch.isRunning) {
       this.#fetch.postpone(link.peer);

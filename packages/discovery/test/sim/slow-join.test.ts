@@ -56,3 +56,16 @@ it.each(isLongSimulation ? [14_000, 10_000] : [10_000])(
     });
   },
 );
+
+it('a node that is cut off during its first sync fetches the rest from one node', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { nodes, newcomer, bytesBefore } = await joinSlowly(world, 50_000);
+    await world.until(() => newcomer.discovery.catalog.size > COUNT / 3, { withinMs: 10_000 });
+    const cut = world.faults.isolate(newcomer.host);
+    await world.sleep(20_000);
+    cut.heal();
+    await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs: 40_000, everyMs: 100 });
+    await world.sleep(5_000);
+    expect(world.stats.bytes - bytesBefore).toBeLessThan(3 * CATALOG_BYTES);
+  });
+});

@@ -12,6 +12,8 @@ import { decodeStatus, type MemberStatus } from '../wire/status.ts';
 export interface BondedPeer {
   readonly bond: Bond;
   readonly status: MemberStatus;
+  /** Monotonic time of its first status on this bond, in ms. */
+  readonly bondedAtMs: number;
   /** Monotonic time since which the member has reported that it cannot reach a majority of the voters, in ms. */
   readonly cutOffSinceMs: number | undefined;
   /** Monotonic time since which earlier members of this node, whose logs were lost, are unreachable, in ms. */
@@ -83,7 +85,8 @@ export class Peers {
     const predecessorGoneAtMs = isSame
       ? before.predecessorGoneAtMs
       : (this.#gone.get(bond.peer)?.atMs ?? nowMs);
-    const now = { bond, status, cutOffSinceMs, predecessorGoneAtMs };
+    const bondedAtMs = isSame ? before.bondedAtMs : nowMs;
+    const now = { bond, status, bondedAtMs, cutOffSinceMs, predecessorGoneAtMs };
     this.#byPeer.set(bond.peer, now);
     this.#remember(status.member, bond.peer);
     this.#gone.delete(bond.peer);

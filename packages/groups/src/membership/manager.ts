@@ -290,6 +290,7 @@ export class MembershipManager {
       absentTicks: this.#absentTicksOf(id),
       silentTicks: progress?.silentTicks ?? 0,
       isStalled: bonded?.status.isDiskStalled === true,
+      bondedAtMs: bonded?.bondedAtMs,
       match: progress?.match ?? (0 as LogIndex),
       isStreaming: progress?.state === 'replicate',
     };

@@ -21,6 +21,8 @@ export interface MemberView {
   readonly isUnconfirmed?: boolean;
   /** Whether it reports that its disk does not respond. */
   readonly isStalled?: boolean;
+  /** Monotonic time at which its bond began, in ms. */
+  readonly bondedAtMs?: number | undefined;
   readonly match: LogIndex;
   /** Whether it receives new entries as they are appended, not from a snapshot or from other members. */
   readonly isStreaming: boolean;
@@ -93,6 +95,7 @@ function planVoters(view: MembershipView, rules: MembershipRules): Configuration
   const changes = [
     ...planResignations(view, rules),
     ...planLosses(view, rules),
+    ...planVacating(view, rules),
     ...planPromotion(view, rules),
     ...planDemotions(view, rules),
     ...planShutdown(view),
@@ -124,6 +127,19 @@ function planLosses(view: MembershipView, rules: MembershipRules): Configuration
   return otherVoters(view)
     .filter((member) => isLost(member, rules))
     .map(({ id }) => withSeats(remove(configuration, id), seats));
+}
+
+/**
+ * Demotes an ephemeral voter that is away, so that a learner can take its seat. If the learner were promoted first, the quorum could depend on
+ * it, and a short-lived one would stop the group for good. Three voters keep the other order, because two would survive no failure.
+ */
+function planVacating(view: MembershipView, rules: MembershipRules): Configuration[] {
+  const { configuration } = view;
+  const { length } = configuration.voters;
+  if (length <= SMALLEST_GROUP || length % 2 === 0 || hasVacancy(configuration, rules)) return [];
+  const away = otherVoters(view).filter((member) => member.isEphemeral && !isWell(view, member, rules));
+  if (away.length === 0 || promotableLearners(view, rules).length === 0) return [];
+  return away.map(({ id }) => withSeats(demote(configuration, id), seatsOf(configuration)));
 }
 
 /**
@@ -264,10 +280,13 @@ function remove({ voters, learners }: Configuration, removed: MemberId): Configu
   return { voters: voters.filter((id) => id !== removed), learners };
 }
 
-/** Sorts better voters first: of equally suitable ones, those whose regions have fewer voters. */
+/** Sorts better voters first: of equally suitable ones, those whose regions have fewer voters, and then those that are likely to stay. */
 function byRank(view: MembershipView): (a: MemberView, b: MemberView) => number {
   return (a, b) =>
-    rankOf(a) - rankOf(b) || neighboursOf(view, a) - neighboursOf(view, b) || (a.id < b.id ? -1 : 1);
+    rankOf(a) - rankOf(b) ||
+    neighboursOf(view, a) - neighboursOf(view, b) ||
+    joinedAtMs(a) - joinedAtMs(b) ||
+    (a.id < b.id ? -1 : 1);
 }
 
 /** Returns the number of other voters in the region of a member. */
@@ -275,6 +294,11 @@ function neighboursOf(view: MembershipView, { id, region }: MemberView): number 
   if (region === undefined) return 0;
   const { voters } = view.configuration;
   return voters.filter((voter) => voter !== id && memberOf(view, voter)?.region === region).length;
+}
+
+/** An ephemeral member that has run for a long time is less likely to end soon. */
+function joinedAtMs({ isEphemeral, bondedAtMs = 0 }: MemberView): number {
+  return isEphemeral ? bondedAtMs : 0;
 }
 
 function rankOf({ preference, isEphemeral }: MemberView): number {

@@ -41,6 +41,7 @@ export class LogSource {
   #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
+  #missingSinceMs: number | undefined;
   #why = 'waiting for an earlier log of its producer';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
@@ -133,6 +134,7 @@ export class LogSource {
     // Read before the plan. Otherwise a backoff could end in between, and no timer would end the wait.
     const { nextInMs } = this.#health;
     const plan = this.#plan();
+    if (plan.kind === 'follow') this.#missingSinceMs = undefined;
     switch (plan.kind) {
       case 'follow':
         return await this.#follow(plan, signal);
@@ -181,16 +183,18 @@ export class LogSource {
     const { replicas, sink, identity } = this.#options;
     this.#overload = undefined;
     this.#why = 'requesting missing data from all peers';
+    this.#missingSinceMs ??= this.#options.scope.runtime.now();
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
     if (this.#busy === undefined) await replicas.refresh({ signal });
     const busy = this.#busy;
-    if (!replicas.isSettled || busy !== undefined) {
+    if (!replicas.isSettled(this.#missingSinceMs) || busy !== undefined) {
       const why =
         busy === undefined
           ? 'a replica has not answered'
           : `the busy replica ${shortId(busy)} may have the missing data`;
       return await this.#wait(why, this.#health.nextInMs, signal);
     }
+    this.#missingSinceMs = undefined;
     const again = this.#plan();
     if (again.kind === 'gap') {
       const from = this.#position;

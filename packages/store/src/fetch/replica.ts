@@ -41,6 +41,8 @@ export interface LogReplicaOptions {
   readonly sinceMs: number | undefined;
   /** Monotonic time at which the reader was created. */
   readonly createdAtMs: number;
+  /** Monotonic time at which the reader first found this replica. */
+  readonly foundAtMs: number;
   readonly maxBusyMs: number;
   readonly ownTickets: () => readonly Ticket[];
   readonly onChange: () => void;
@@ -78,6 +80,10 @@ export class LogReplica {
     this.#backoff = createBackoff(options.scope.runtime, BACKOFF);
     this.#refusals = new Refusals(options.scope.runtime);
     options.scope.spawn('ask', (signal) => this.#run(signal));
+  }
+
+  get foundAtMs(): number {
+    return this.#options.foundAtMs;
   }
 
   get state(): ReplicaState {

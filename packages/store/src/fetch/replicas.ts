@@ -5,6 +5,7 @@ import {
   type Scope,
   type StoreId,
   type StreamId,
+  setNewest,
   shortId,
   type WaitOptions,
   type WatchSource,
@@ -13,6 +14,9 @@ import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
+
+/** Maximum number of replicas that are remembered after they have left. */
+const LEFT_MAX = 128;
 
 export interface ReplicasOptions {
   readonly scope: Scope;
@@ -51,6 +55,8 @@ export class Replicas {
   readonly #createdAtMs: number;
   /** The offers by their log, until the next change. The source of each log looks up its own after each answer. */
   #byLog: Map<Epoch, Offered[]> | undefined;
+  /** When replicas that have left were first found. After a disconnection, they return as the same ones. */
+  #left: Map<PeerId, number> | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
   readonly changes: WatchSource<number> = createWatch(0);
@@ -89,16 +95,22 @@ export class Replicas {
     return this.all.filter(({ state }) => state === 'answered').length;
   }
 
-  /** Whether all replicas have answered, refused or are overloaded, and at least one has answered. */
-  get isComplete(): boolean {
-    return this.answered > 0 && this.all.every(({ state }) => state !== 'unanswered');
+  /** Whether the replicas that were known at a monotonic time have answered, refused or are overloaded, and any replica has answered. */
+  isComplete(knownAtMs: number): boolean {
+    return this.#allKnownAt(knownAtMs, ({ state }) => state !== 'unanswered');
   }
 
-  /** Whether all replicas have answered, refused or failed repeatedly, and at least one has answered. */
-  get isSettled(): boolean {
-    const isDone = ({ state, failures }: LogReplica): boolean =>
-      state !== 'unanswered' || failures >= ATTEMPTS_BEFORE_ABSENT;
-    return this.answered > 0 && this.all.every(isDone);
+  /** Like {@link Replicas.isComplete}, but does not wait for replicas that have failed repeatedly. */
+  isSettled(knownAtMs: number): boolean {
+    return this.#allKnownAt(
+      knownAtMs,
+      ({ state, failures }) => state !== 'unanswered' || failures >= ATTEMPTS_BEFORE_ABSENT,
+    );
+  }
+
+  /** Later replicas do not count. While short-lived nodes come and go, one of them is always unanswered. */
+  #allKnownAt(atMs: number, isDone: (replica: LogReplica) => boolean): boolean {
+    return this.answered > 0 && this.all.every((replica) => replica.foundAtMs > atMs || isDone(replica));
   }
 
   /** A busy replica, if there is one. It may have data that the others do not offer. */
@@ -184,6 +196,8 @@ export class Replicas {
     for (const [peer, replica] of this.#replicas) {
       if (wanted.has(peer)) continue;
       this.#replicas.delete(peer);
+      this.#left ??= new Map();
+      setNewest(this.#left, peer, replica.foundAtMs, LEFT_MAX);
       scope.spawn(`leave ${shortId(peer)}`, () => replica.close());
       isChanged = true;
     }
@@ -205,6 +219,7 @@ export class Replicas {
       stream,
       sinceMs,
       createdAtMs: this.#createdAtMs,
+      foundAtMs: this.#left?.get(peer) ?? scope.runtime.now(),
       maxBusyMs,
       ownTickets: () => discovery.me.tickets,
       onChange: () => this.#changed(),

@@ -43,6 +43,8 @@ const OUT_OF_ORDER =
 const BATCH_MAX = 256;
 /** Time in which nodes that start together find each other. Logs that become known in it count as having existed when a replay began. */
 const STARTING_MS = 10_000;
+/** Time after the first answer in which further replicas delay the beginning. */
+const FINDING_MS = 1_000;
 
 interface ReplayNodeOptions<Out> {
   readonly definition: StreamDefinition<never, Out>;
@@ -69,13 +71,14 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #merge: Merge;
   readonly #caughtUp: Condition;
   readonly #options: ReplayNodeOptions<Out>;
-  readonly #followed = new Map<string, Followed>();
+  readonly #followed = new Map<string, Followed & { readonly isNew: boolean }>();
   /** Positions of the initial cursor in logs that are not followed yet. */
   readonly #resumed = new Map<string, CursorPosition>();
   readonly #order: LogOrder;
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
   #hasBegun = false;
+  #answeredAtMs: number | undefined;
   #begun = { atMs: 0, wallMs: 0 };
   #awaitsUnoffered: boolean;
   #misbehaved = 0;
@@ -214,7 +217,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#options.scope.isClosing) return;
     this.#releaseEnded();
     const known = this.#followed.size;
-    if (!this.#hasBegun && this.#mayBegin) this.#begin();
+    if (!this.#hasBegun && this.#mayBegin()) this.#begin();
     if (!this.#hasBegun) return;
     this.#isFull = false;
     this.#resume();
@@ -234,10 +237,11 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   /** The start of the logs, or a time, can lie in data that only some replicas have. So all required ones must have answered. */
-  get #mayBegin(): boolean {
+  #mayBegin(): boolean {
     const { begin, minReplicas } = this.#options.settings;
     const { replicas } = this;
-    if (!replicas.isSettled) return false;
+    if (replicas.answered > 0) this.#answeredAtMs ??= this.#options.scope.runtime.now();
+    if (!replicas.isSettled((this.#answeredAtMs ?? 0) + FINDING_MS)) return false;
     if (begin.kind !== 'start' && begin.kind !== 'since') return true;
     const mayBeginEarlier = (offers: readonly LogOffer[]): boolean => {
       const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);
@@ -256,6 +260,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       if (!this.#isKnown(key)) this.#add(offers, this.#start(offers));
   }
 
+  get #isLate(): boolean {
+    return this.#options.scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
+  }
+
   /** Start of a log that is known at the beginning. The replay may have waited for its producer, and must not skip the first data. */
   #start(offers: readonly LogOffer[]): Sequence {
     const { begin } = this.#options.settings;
@@ -269,12 +277,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   /** Start of a log that becomes known later. Removed data after the start is reported as a gap. */
   #laterStart(offers: readonly LogOffer[]): Sequence {
-    const { settings, scope } = this.#options;
-    const { kind } = settings.begin;
+    const { kind } = this.#options.settings.begin;
     if (kind === 'cursor' || kind === 'offset') return 0;
     const newFrom = newFromOf(offers);
-    const isLate = scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
-    const mayHaveMissed = isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
+    const mayHaveMissed = this.#isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
     const isOldRemoved = kind !== 'start' && (Number.isFinite(newFrom) || sinceOf(offers) > firstOf(offers));
     if (mayHaveMissed && !isOldRemoved) return 0;
     return Math.min(firstOf(offers), newFrom);
@@ -347,7 +353,9 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         onMisbehaviour(peer, error);
       },
     });
-    this.#followed.set(keyOf(producer, log), { queue, source });
+    const offers = this.replicas.offersOf(producer, log).map(({ offer }) => offer);
+    const isNew = this.#isLate && newFromOf(offers) <= start;
+    this.#followed.set(keyOf(producer, log), { queue, source, isNew });
   }
 
   /** Orders the followed logs after the first `known` ones. */
@@ -366,9 +374,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #takeMark(): boolean {
     if (this.#marks.value || this.#marks.isClosed || !this.#hasBegun || this.#isFull) return false;
     const { minReplicas } = this.#options.settings;
-    if (this.replicas.answered < minReplicas || !this.replicas.isComplete) return false;
-    for (const { queue } of this.#followed.values())
-      if (!queue.isCaughtUp && this.#awaits(queue)) return false;
+    if (this.replicas.answered < minReplicas) return false;
+    if (!this.replicas.isComplete(this.#begun.atMs + STARTING_MS)) return false;
+    for (const { queue, isNew } of this.#followed.values())
+      if (!queue.isCaughtUp && !isNew && this.#awaits(queue)) return false;
     this.#marks.set(true);
     return true;
   }

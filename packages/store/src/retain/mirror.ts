@@ -61,6 +61,8 @@ export class Mirror {
   readonly #clock: RetentionClock;
   /** Whether a log is offered for which there is no room. */
   #isFull = false;
+  /** Monotonic time since which a log is not copied because replicas have not answered. */
+  #waitsSinceMs: number | undefined;
   /** Number of empty copies that stay. They do not count towards the limit. */
   #emptyKept = 0;
   /** Monotonic time of the last failure of a copy. */
@@ -107,15 +109,13 @@ export class Mirror {
   }
 
   #evaluate(): void {
-    const { scope, replicas, own } = this.#options;
-    if (scope.isClosing || !replicas.isSettled) return;
+    const { scope, replicas } = this.#options;
+    if (scope.isClosing || replicas.answered === 0) return;
     const wasFull = this.#isFull;
     this.#isFull = false;
-    for (const { offer } of replicas.offers) {
-      const { producer, log } = offer;
-      if (own?.producer === producer && own.log === log) continue;
+    for (const { producer, log } of this.#offersToCopy()) {
       const key = keyOf({ producer, log });
-      if (this.#copies.has(key) || !this.#isWanted(offer)) continue;
+      if (this.#copies.has(key)) continue;
       if (this.#copies.size >= LOGS_MAX + this.#emptyKept) {
         this.#isFull = true;
         break;
@@ -125,6 +125,19 @@ export class Mirror {
     }
     if (this.#isFull && !wasFull)
       this.#options.log.alert('the mirror of "%s" %s', this.#options.name, this.obstacle);
+  }
+
+  /** Returns the offers of logs without a copy. An offer without the start of its log waits for the other replicas, which may have older data. */
+  #offersToCopy(): readonly LogOffer[] {
+    const { scope, replicas, own } = this.#options;
+    const missing = replicas.offers
+      .map(({ offer }) => offer)
+      .filter(({ producer, log }) => own?.producer !== producer || own.log !== log)
+      .filter((offer) => !this.#copies.has(keyOf(offer)) && this.#isWanted(offer));
+    const sinceMs = this.#waitsSinceMs ?? scope.runtime.now();
+    const ready = replicas.isSettled(sinceMs) ? missing : missing.filter(({ first }) => first === 0);
+    this.#waitsSinceMs = ready.length < missing.length ? sinceMs : undefined;
+    return ready;
   }
 
   /** Whether a log is still written, or has data that has not expired here. Otherwise its copy would be removed and fetched for ever. */

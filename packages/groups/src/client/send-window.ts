@@ -15,6 +15,7 @@ interface Amount {
 const LARGEST: Amount = { count: 4_096, bytes: 8 * 1024 * 1024 };
 /** Each limit is larger by this amount than the measured one. So the limits of members that compete for a group approach each other. */
 const SMALLEST: Amount = { count: 64, bytes: 32 * 1024 };
+const LARGE_BYTES = 64 * 1024;
 /** The target delay is this time plus twice the delay without a queue, in ms. */
 const QUEUE_MS = 600;
 /** Rate at which the delay without a queue is assumed to rise while no command confirms it, because a disk or a route may have become slower. */
@@ -51,6 +52,11 @@ export class SendWindow {
 
   get #targetMs(): number {
     return Math.min(QUEUE_MS + 2 * this.#base.delayMs, this.#maxTargetMs);
+  }
+
+  /** Whether sending the commands in flight again costs more than a round trip that finds the lost ones. */
+  get isLarge(): boolean {
+    return this.#bytes.others > LARGE_BYTES;
   }
 
   /** Whether a command may be sent now. It may exceed the measured limit of bytes. One that exceeds the largest limit is sent alone. */

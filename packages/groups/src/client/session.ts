@@ -161,11 +161,12 @@ export class CommandSession {
     this.#forgetSession();
   }
 
-  /** Sends everything that is not settled again, after a change of leader or a broken connection. */
+  /** Sends everything that is not settled again, after a change of leader or a broken connection. Of large commands, only lost ones are sent. */
   restart(): void {
-    this.#sent = 0;
     this.#isOpenSent = false;
     this.#resends.clear();
+    if (this.#sent > 0 && this.#window.isLarge) this.probe();
+    else this.#sent = 0;
     this.#progressAtMs = this.#options.runtime.now();
     this.flushSoon();
   }

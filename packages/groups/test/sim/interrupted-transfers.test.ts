@@ -87,3 +87,21 @@ it.each([
     expect(world.runtime.now() - startMs).toBeLessThan(withinMs);
   }),
 );
+
+it('a member that connects again does not repeat large commands that the group has committed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const options = { consensus: { ...consensus, maxVoters: 1 } };
+    const leader = await startNode(world, 'leader', options);
+    const writer = await startNode(world, 'writer', { ...options, bootstrap: ['sim://leader'] });
+    await putValues(writer, 1);
+    world.faults.slow(leader.host, writer.host, { bytesPerSecond: 50_000 });
+    const { applied } = leader.group.stats.log;
+    const before = world.stats.bytes;
+    const written = putValues(writer, 1);
+    await world.until(() => world.stats.bytes - before > 2 * VALUE_BYTES, { withinMs: 10_000, everyMs: 10 });
+    await untilApplied(world, leader, applied + 1);
+    await writer.transport.disconnect(leader.peer);
+    await written;
+    await world.sleep(10_000);
+    expect(world.stats.bytes - before).toBeLessThan(3.5 * VALUE_BYTES);
+  }));

@@ -6,7 +6,7 @@ const SLICE_ENTRIES_MAX = 256;
 /** Intended size of an answer. It is below the limit of the sender, so that most answers are complete. */
 const SLICE_BYTES = 768 * 1024;
 /** Intended time for an answer on a slow connection, in ms. If the connection is often lost, a longer one might never be completed. */
-const SLICE_MS = 2_000;
+const SLICE_MS = 4_000;
 /** Size below which a slow answer does not make slices smaller. The time may then be that of the round trip. */
 const SLICE_BYTES_MIN = 64 * 1024;
 /** Maximum distance of a requested entry from the first missing one. */

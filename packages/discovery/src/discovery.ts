@@ -63,6 +63,11 @@ export interface Discovery extends AsyncDisposable {
    * do already. It also resolves when the node closes.
    */
   readonly pendingAnnouncement: Promise<void> | undefined;
+  /**
+   * Resolves when a node that has just started has received the catalog of another node. It also resolves when all bootstrap addresses have
+   * failed, 10 s after the start, and when the node closes. Undefined afterwards, and without bootstrap addresses.
+   */
+  readonly pendingCatalog: Promise<void> | undefined;
   /** An immutable snapshot of the peers known now. Taking it costs O(1). */
   readonly catalog: Catalog;
   /** Current state: numbers of peers, suspects, clock differences and problems. */

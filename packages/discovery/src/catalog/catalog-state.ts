@@ -206,6 +206,14 @@ export class CatalogState {
     }
   }
 
+  /** Removes the tombstones of peers that did not answer. Returns their number. */
+  forgetFailures(): number {
+    const before = this.#tombstones.size;
+    for (const { peer, departure } of this.#tombstones.values())
+      if (departure === undefined) this.#forgetTombstone(peer);
+    return before - this.#tombstones.size;
+  }
+
   close(): void {
     this.#watch.close();
   }

@@ -65,6 +65,10 @@ export class DiscoveryNode extends Closable implements Discovery {
     return this.#parts.announcer.current.bytes;
   }
 
+  get pendingCatalog(): Promise<void> | undefined {
+    return this.#parts.firstSync.pending;
+  }
+
   get pendingAnnouncement(): Promise<void> | undefined {
     return this.#parts.announcer.pending;
   }

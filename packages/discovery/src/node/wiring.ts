@@ -35,6 +35,7 @@ import { Syncer } from '../sync/syncer.ts';
 import { CatalogUpdates } from './catalog-updates.ts';
 import { watchConnections } from './connections.ts';
 import { detectorHost } from './detector-host.ts';
+import { FirstSync } from './first-sync.ts';
 import { IdentityGuard } from './identity-guard.ts';
 import { PlannedDisconnects } from './planned-disconnects.ts';
 import { syncSource } from './sync-source.ts';
@@ -64,6 +65,7 @@ export class DiscoveryWiring {
   readonly syncer: Syncer;
   readonly releases: PlannedDisconnects;
   readonly bootstrap: Bootstrap;
+  readonly firstSync: FirstSync;
   readonly searches: Searches;
   readonly claims: ClaimRegistry;
   readonly revocations: RevocationSpreader;
@@ -97,6 +99,7 @@ export class DiscoveryWiring {
       onReached,
       onSelf: () => this.announcer.announce(),
     });
+    this.firstSync = new FirstSync(this.scope, this.bootstrap);
     this.searches = new Searches(strangers, { scope: this.scope, transport, state: this.state, onReached });
     this.own = new OwnEntry({
       network: transport.local.network,
@@ -339,11 +342,13 @@ export class DiscoveryWiring {
       transport: this.transport,
       source: syncSource({ state: this.state, validation: this.validation, detector: this.detector }),
       intervalMs: this.settings.syncIntervalMs,
+      forgetFailures: () => this.state.forgetFailures(),
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {
         for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });
       },
       onResult: (_, result) => {
+        this.firstSync.end();
         this.claims.compared();
         countSync(this.transport.metrics, result);
       },

@@ -31,6 +31,11 @@ export class InitialFetch {
     return this.#isUnfinished && !this.isRunning;
   }
 
+  /** Lets the next sync begin a fetch. */
+  expect(): void {
+    this.#isUnfinished = true;
+  }
+
   /** Records that a peer continues the fetch, or that its sync has brought new entries for it. */
   onProgress(peer: PeerId): void {
     if (this.#scope.isClosing) return;

@@ -41,8 +41,6 @@ export interface LogReplicaOptions {
   readonly sinceMs: number | undefined;
   /** Monotonic time at which the reader was created. */
   readonly createdAtMs: number;
-  /** Monotonic time at which the reader first found this replica. */
-  readonly foundAtMs: number;
   readonly maxBusyMs: number;
   readonly ownTickets: () => readonly Ticket[];
   readonly onChange: () => void;
@@ -51,6 +49,8 @@ export interface LogReplicaOptions {
 /** A node that has logs of a stream, and the logs that it offers. */
 export class LogReplica {
   readonly peer: PeerId;
+  /** Monotonic time of its first answer, in ms. Negative infinity until then. */
+  firstAnswerAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #options: LogReplicaOptions;
   readonly #backoff: Backoff;
   readonly #refusals: Refusals;
@@ -80,10 +80,6 @@ export class LogReplica {
     this.#backoff = createBackoff(options.scope.runtime, BACKOFF);
     this.#refusals = new Refusals(options.scope.runtime);
     options.scope.spawn('ask', (signal) => this.#run(signal));
-  }
-
-  get foundAtMs(): number {
-    return this.#options.foundAtMs;
   }
 
   get state(): ReplicaState {
@@ -161,6 +157,7 @@ export class LogReplica {
     while (!signal.aborted && link.end === undefined) {
       const token = this.#wanted;
       this.#offers = await this.#ask(link, signal);
+      if (!Number.isFinite(this.firstAnswerAtMs)) this.firstAnswerAtMs = this.#options.scope.runtime.now();
       this.#state = 'answered';
       this.#error = undefined;
       this.#failures = 0;

@@ -5,7 +5,6 @@ import {
   type Scope,
   type StoreId,
   type StreamId,
-  setNewest,
   shortId,
   type WaitOptions,
   type WatchSource,
@@ -14,9 +13,6 @@ import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
-
-/** Maximum number of replicas that are remembered after they have left. */
-const LEFT_MAX = 128;
 
 export interface ReplicasOptions {
   readonly scope: Scope;
@@ -55,8 +51,6 @@ export class Replicas {
   readonly #createdAtMs: number;
   /** The offers by their log, until the next change. The source of each log looks up its own after each answer. */
   #byLog: Map<Epoch, Offered[]> | undefined;
-  /** When replicas that have left were first found. After a disconnection, they return as the same ones. */
-  #left: Map<PeerId, number> | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
   readonly changes: WatchSource<number> = createWatch(0);
@@ -95,22 +89,24 @@ export class Replicas {
     return this.all.filter(({ state }) => state === 'answered').length;
   }
 
-  /** Whether the replicas that were known at a monotonic time have answered, refused or are overloaded, and any replica has answered. */
-  isComplete(knownAtMs: number): boolean {
-    return this.#allKnownAt(knownAtMs, ({ state }) => state !== 'unanswered');
+  /** Whether all replicas have answered, refused or are overloaded, and at least one has answered. Ignores those whose first answer came after a monotonic time. */
+  isComplete(sinceMs: number): boolean {
+    return this.#areAll(sinceMs, ({ state }) => state !== 'unanswered');
   }
 
   /** Like {@link Replicas.isComplete}, but does not wait for replicas that have failed repeatedly. */
-  isSettled(knownAtMs: number): boolean {
-    return this.#allKnownAt(
-      knownAtMs,
+  isSettled(sinceMs: number): boolean {
+    return this.#areAll(
+      sinceMs,
       ({ state, failures }) => state !== 'unanswered' || failures >= ATTEMPTS_BEFORE_ABSENT,
     );
   }
 
-  /** Later replicas do not count. While short-lived nodes come and go, one of them is always unanswered. */
-  #allKnownAt(atMs: number, isDone: (replica: LogReplica) => boolean): boolean {
-    return this.answered > 0 && this.all.every((replica) => replica.foundAtMs > atMs || isDone(replica));
+  /** Later replicas count only until their first answer. While short-lived nodes come and go, one of them has always failed since. */
+  #areAll(atMs: number, isDone: (replica: LogReplica) => boolean): boolean {
+    return (
+      this.answered > 0 && this.all.every((replica) => replica.firstAnswerAtMs > atMs || isDone(replica))
+    );
   }
 
   /** A busy replica, if there is one. It may have data that the others do not offer. */
@@ -186,6 +182,9 @@ export class Replicas {
   #evaluate(): void {
     const { scope, discovery, store, reach, includesSelf } = this.#options;
     if (scope.isClosing) return;
+    // Otherwise a new node that retains the stream would take itself for the only replica.
+    const { pendingCatalog } = discovery;
+    if (pendingCatalog !== undefined) return void pendingCatalog.then(() => this.evaluate());
     const known = discovery.catalog.offering(store);
     const refusals = known.map((peer) => this.#tickets.refusalOf(peer));
     this.#ticketRefusal = refusals.find((reason) => reason !== undefined);
@@ -196,8 +195,6 @@ export class Replicas {
     for (const [peer, replica] of this.#replicas) {
       if (wanted.has(peer)) continue;
       this.#replicas.delete(peer);
-      this.#left ??= new Map();
-      setNewest(this.#left, peer, replica.foundAtMs, LEFT_MAX);
       scope.spawn(`leave ${shortId(peer)}`, () => replica.close());
       isChanged = true;
     }
@@ -219,7 +216,6 @@ export class Replicas {
       stream,
       sinceMs,
       createdAtMs: this.#createdAtMs,
-      foundAtMs: this.#left?.get(peer) ?? scope.runtime.now(),
       maxBusyMs,
       ownTickets: () => discovery.me.tickets,
       onChange: () => this.#changed(),

@@ -24,6 +24,8 @@ import { coveredBy, hashOf, lackedIn } from './snapshot.ts';
 
 /** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
 const CHUNK_MS = 30_000;
+/** Time after a useful answer until which other nodes must be connected. The catalog still lists nodes that have just failed. */
+const CONNECT_MS = 1_000;
 /** Maximum number of further attempts without a new chunk, after the connection to a node was interrupted. */
 const RESUMES_MAX = 2;
 
@@ -54,6 +56,11 @@ export async function askHeads(
   const patience = new AbortController();
   const signal = AbortSignal.any([options.signal, patience.signal]);
   let timer: Timer | undefined;
+  const awaited = new Set(peers);
+  const loseInterest = (): void => {
+    if (!awaited.values().some(reach.isConnected)) patience.abort();
+    else timer = reach.runtime.setTimer(ANSWER_MS - CONNECT_MS, () => patience.abort());
+  };
   const heads = await Promise.all(
     peers.map(async (peer, index): Promise<HeldViewSnapshot | undefined> => {
       try {
@@ -65,11 +72,13 @@ export async function askHeads(
         );
         // A slow node is only worth a long wait while no other one has what was asked for.
         if (head !== undefined && lackedIn(head.positions) === 0 && (fresh === 0 || index < fresh))
-          timer ??= reach.runtime.setTimer(ANSWER_MS, () => patience.abort());
+          timer ??= reach.runtime.setTimer(CONNECT_MS, loseInterest);
         return head && { peer, head };
       } catch (thrown) {
         if (!signal.aborted) onRefused(peer, toError(thrown));
         return undefined;
+      } finally {
+        awaited.delete(peer);
       }
     }),
   );

@@ -65,13 +65,14 @@ function usefulOf({ positions }: RestoreOptions, held: readonly HeldViewSnapshot
   return held.filter(({ head }) => positions.isBehind(head.positions));
 }
 
-/** Asks for the heads of snapshots. If fresh ones are wanted and some lack data, asks all nodes for a fresh one. */
+/** Asks for the heads of snapshots. If fresh ones are wanted, and none arrives or some lack data, asks all nodes for a fresh one. */
 async function askForBest(options: Restore): Promise<HeldViewSnapshot[]> {
   const peers = options.peers();
   const isFirst = options.wantsFresh && options.download === undefined;
   const held = await askHeads(options, peers, isFirst ? FRESH_PEERS : 0);
   const lacksData = held.some(({ head }) => lackedIn(head.positions) > 0);
-  return isFirst && lacksData && peers.length > FRESH_PEERS
+  const hasFresh = held.some(({ peer }) => peers.indexOf(peer) < FRESH_PEERS);
+  return isFirst && (lacksData || !hasFresh) && peers.length > FRESH_PEERS
     ? await askHeads(options, peers, peers.length)
     : held;
 }

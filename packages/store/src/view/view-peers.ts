@@ -1,5 +1,5 @@
 import type { TicketCheck } from '@mosaik/discovery';
-import { type PeerId, type Scope, sample } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, sample } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
 import { storeIdOf } from '../wire/protocol.ts';
@@ -33,6 +33,8 @@ export class ViewPeers {
   /** Waits until a node that has the stream or a snapshot is known. A node that has just started knows no others. */
   async untilReplicaKnown(signal: AbortSignal): Promise<void> {
     const { context, definition, view, isRetainedHere } = this.#options;
+    const { pendingCatalog } = context.discovery;
+    if (pendingCatalog !== undefined) await abortable(pendingCatalog, 'receiving the catalog', { signal });
     if (isRetainedHere()) return;
     const ids = [storeIdOf(definition.id), view];
     await context.discovery

@@ -48,3 +48,19 @@ it('a replay catches up while some replica is always new and unreachable', () =>
     expect(data).toEqual(expect.arrayContaining(range(0, 9)));
     await clients;
   }));
+
+it('a replay that has waited for a second replica also waits for a third that appears with it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { writer, archive, reader } = await startNodes(world, 'writer', 'archive', 'reader');
+    const cut = world.faults.isolate(reader.host);
+    await writer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
+    await archive.store.retain(Numbers, { storage: memory(), mirror: true });
+    await reader.store.retain(Numbers, { storage: memory() });
+    const producer = writer.streams.producer(Numbers);
+    for (const index of range(0, 100)) await Promise.all([producer.send(index), world.sleep(200)]);
+    const records = takeToMark(reader.store.replay(Numbers, { minReplicas: 2 }));
+    await world.sleep(30_000);
+    world.faults.slow(reader.host, archive.host, { latencyMs: 50 });
+    cut.heal();
+    expect(dataIn(await records)).toEqual(range(0, 100));
+  }));

@@ -175,7 +175,7 @@ export class FunctionsNode extends Closable implements Functions {
       pending: this.#pending,
       aborts: this.#aborts,
       lines: this.#lines,
-      pendingAnnouncement: () => this.#options.discovery.pendingAnnouncement,
+      pendingDiscovery: () => pendingDiscovery(this.#options.discovery),
       budgets: this.#budgets,
     });
     const call = isStreamed(definition, 'response') ? node.stream.bind(node) : node.call.bind(node);
@@ -265,4 +265,8 @@ export class FunctionsNode extends Closable implements Functions {
   #requireOpen(): void {
     if (this.isClosing) throw new ClosedError('the functions of this node are closed');
   }
+}
+
+function pendingDiscovery({ pendingAnnouncement, pendingCatalog }: Discovery): Promise<void> | undefined {
+  return pendingCatalog?.then(() => pendingAnnouncement) ?? pendingAnnouncement;
 }

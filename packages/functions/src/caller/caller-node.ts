@@ -63,7 +63,7 @@ interface CallerNodeOptions {
   /** Shared by all callers of this node, see `CallRoute`. */
   readonly aborts: TurnBudget;
   readonly lines: CallRoute['lines'];
-  readonly pendingAnnouncement: CallRoute['pendingAnnouncement'];
+  readonly pendingDiscovery: CallRoute['pendingDiscovery'];
 }
 
 interface CallStart {
@@ -303,7 +303,7 @@ export class CallerNode {
         ? (handler) => tickets.refusalOf(this.known.find(({ peer }) => peer === handler.peer) ?? handler)
         : undefined,
       subscribe: (listener) => changes.subscribe(listener),
-      pendingAnnouncement: this.#options.pendingAnnouncement,
+      pendingDiscovery: this.#options.pendingDiscovery,
       aborts,
       countFailure: (code) => metrics.failed(code),
       restore: (failure) => this.#restore(failure),

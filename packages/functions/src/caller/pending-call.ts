@@ -66,7 +66,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Reason of the last refusal. */
   #refusal = '';
   /** Resolves when this node's entry contains the changes that were made before the call, such as a new ticket. */
-  #announced: Promise<void> | undefined;
+  #discovered: Promise<void> | undefined;
   #unfit: UnfitHandlers | undefined;
   #handler: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
@@ -122,7 +122,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   start(): void {
     const { signal, timeoutMs, route, pending } = this.#options;
     pending.add(this);
-    this.#announced = route.pendingAnnouncement();
+    this.#discovered = route.pendingDiscovery();
     if (signal !== undefined) this.#ignoreSignal = onAbort(signal, () => this.#onAborted());
     if (timeoutMs < Number.POSITIVE_INFINITY)
       this.#timer = route.runtime.setTimer(timeoutMs, () => this.#onTimeout());
@@ -309,10 +309,10 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #onAllRefused(): void {
     const { runtime, lines, lineKey } = this.#options.route;
     if (this.#isRefused) {
-      const announced = this.#announced;
-      this.#announced = undefined;
-      if (announced === undefined) this.#failAsRefused();
-      else void announced.then(() => this.#isOver || this.tryAgain());
+      const discovered = this.#discovered;
+      this.#discovered = undefined;
+      if (discovered === undefined) this.#failAsRefused();
+      else void discovered.then(() => this.#isOver || this.tryAgain());
       return;
     }
     this.#backoff ??= createBackoff(runtime, RETRY);

@@ -1,5 +1,5 @@
-import { type Runtime, sleep } from '@mosaik/primitives';
-import type { ReplayGap } from '../replay/replay.ts';
+import { type PeerId, type Runtime, sleep } from '@mosaik/primitives';
+import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import { ViewPositions } from './positions.ts';
 import type { RestoreOptions } from './restore.ts';
 
@@ -9,14 +9,16 @@ const OUTAGE_MIN_MS = 3_000;
 const AFTER_OUTAGE_MS = 10_000;
 /** A repair may take half as long as the outage, or this time, in ms. A slow download could otherwise cause a larger gap than it avoids. */
 const REPAIR_MIN_MS = 5_000;
+/** The start counts as the end of an outage of this duration, in ms. The view may have caught up with only the replica of its own node. */
+const BEFORE_START_MS = 60_000;
 /** Delays of the attempts after an outage, in ms. The nodes need a moment until they know each other again. */
 const ATTEMPTS_AFTER_MS = [0, 1_000, 2_000] as const;
 
 interface GapRepairOptions {
   readonly runtime: Runtime;
   readonly positions: () => ViewPositions;
-  /** Whether this node retains the stream itself, so that an outage causes no gap. */
-  readonly isRetainedHere: () => boolean;
+  /** This node. An outage causes no gap in its own log. */
+  readonly self: PeerId;
   /** Restores the snapshot of another node, if `wanted` is behind it. */
   readonly restore: (wanted: RestoreOptions['positions'], signal: AbortSignal) => Promise<void>;
 }
@@ -38,10 +40,12 @@ export class GapRepair {
     this.#options = options;
   }
 
-  /** Records that a view that has caught up has received records. */
-  received(): void {
-    const nowMs = this.#options.runtime.now();
-    const durationMs = nowMs - (this.#receivedAtMs ?? nowMs);
+  /** Records that a view that has caught up has received records. Those of this node also arrive during an outage. */
+  received(records: readonly ReplayRecord<unknown>[]): void {
+    const { runtime, self } = this.#options;
+    if (records.every((record) => record.type !== 'caughtUp' && record.producer === self)) return;
+    const nowMs = runtime.now();
+    const durationMs = this.#receivedAtMs === undefined ? BEFORE_START_MS : nowMs - this.#receivedAtMs;
     if (durationMs > OUTAGE_MIN_MS) this.#outage = { durationMs, endMs: nowMs };
     this.#receivedAtMs = nowMs;
   }
@@ -55,7 +59,8 @@ export class GapRepair {
     const skipped = (): ViewPositions => new ViewPositions(before.forSnapshot()).skip(gap);
     const missing = before.missing + to - from;
     if (this.#receivedAtMs !== undefined) {
-      await this.#repairOutage(skipped, signal);
+      this.received([gap]);
+      if (gap.producer !== this.#options.self) await this.#repairOutage(skipped, signal);
     } else if (missing > 2 * this.#askedAtMissing) {
       this.#askedAtMissing = missing;
       await restore(skipped(), signal);
@@ -64,11 +69,10 @@ export class GapRepair {
   }
 
   async #repairOutage(skip: () => ViewPositions, signal: AbortSignal): Promise<void> {
-    const { runtime, positions, restore, isRetainedHere } = this.#options;
-    this.received();
+    const { runtime, positions, restore } = this.#options;
     const outage = this.#outage;
     this.#outage = undefined;
-    if (outage === undefined || runtime.now() - outage.endMs > AFTER_OUTAGE_MS || isRetainedHere()) return;
+    if (outage === undefined || runtime.now() - outage.endMs > AFTER_OUTAGE_MS) return;
     const [before, skipped] = [positions(), skip()];
     const applied = before.forCursor();
     // The application has seen the current state, so it must not lose any of its data.

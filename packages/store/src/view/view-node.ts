@@ -103,7 +103,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#repair = new GapRepair({
       runtime: scope.runtime,
       positions: () => this.#positions,
-      isRetainedHere: options.isRetainedHere,
+      self: options.context.reach.self,
       restore: (positions, signal) => this.#restoreFromPeers(positions, true, signal),
     });
     // Thousands of views may be opened together, and may then wait for the same replica.
@@ -313,7 +313,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         if (this.#schedule.isDue(this.offset)) await this.#makeSnapshot();
       } else if (!(await this.#takeOther(record, signal))) return false;
     }
-    if (this.#isCaughtUp) this.#repair.received();
+    if (this.#isCaughtUp) this.#repair.received(records);
     this.#changed();
     return true;
   }

@@ -26,8 +26,15 @@ async function startViews(world: World, count: number) {
   await writer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
   await Promise.all(viewers.map(({ store }) => store.view(Numbers, COUNT).when().caughtUp()));
   const producer = writer.streams.producer(Numbers);
-  for (const index of range(0, 100)) await Promise.all([producer.send(index), world.sleep(200)]);
-  return { viewers, start: () => startNode(world.host('new'), { bootstrap: [addressOf(writer.host)] }) };
+  const send = async (): Promise<void> => {
+    for (const index of range(0, 100)) await Promise.all([producer.send(index), world.sleep(200)]);
+  };
+  await send();
+  return {
+    viewers,
+    send,
+    start: () => startNode(world.host('new'), { bootstrap: [addressOf(writer.host)] }),
+  };
 }
 
 it('a node that has just started and mirrors a stream reads the data of other nodes before it is caught up', () =>
@@ -71,3 +78,22 @@ it('a new view waits only briefly for a failed node when another one has answere
     await (await start()).store.view(Numbers, COUNT).when().caughtUp();
     expect(world.now - startMs).toBeLessThan(1_500);
   }));
+
+it.each(['before', 'after'])(
+  'a view that a mirror opens %s an outage is complete, although the retention has ended meanwhile',
+  (moment) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { send, start } = await startViews(world, 1);
+      const { store, host } = await start();
+      await store.retain(Numbers, { storage: memory(), mirror: true });
+      const earlier = moment === 'before' ? store.view(Numbers, COUNT) : undefined;
+      await world.sleep(1_000);
+      const cut = world.faults.isolate(host);
+      await send();
+      await world.sleep(60_000);
+      cut.heal();
+      const view = earlier ?? store.view(Numbers, COUNT);
+      await world.sleep(20_000);
+      expect([view.state, view.stats.missing]).toEqual([200, 0]);
+    }),
+);

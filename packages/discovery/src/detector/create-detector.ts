@@ -48,8 +48,6 @@ class SwimDetector implements Detector {
   readonly #aliveAtMs = new Map<PeerId, number>();
   /** Peers that will be probed because of a rumour. Invariant: contains only peers in the catalog. */
   readonly #rumoured = new Set<PeerId>();
-  /** Time at which a probe last ended that had got an answer or a helper's reply in time. */
-  #repliedAtMs = Number.NEGATIVE_INFINITY;
   #isStarted = false;
 
   constructor(host: DetectorHost, options: DetectorOptions) {
@@ -202,9 +200,7 @@ class SwimDetector implements Detector {
   }
 
   #onProbed(run: ProbeRun, outcome: ProbeOutcome, missingNacks: number): void {
-    if (run.wasRepliedInTime) this.#repliedAtMs = this.#host.runtime.now();
-    // While other nodes reply in time, silent helpers have probably failed together with the target.
-    if (this.#repliedAtMs < run.startedAtMs) this.#health.recordMiss(missingNacks);
+    this.#health.recordMiss(missingNacks);
     if (outcome.kind === 'silent') this.#onSilence(run, outcome.isRefused);
     else this.#onAlive(run.plan, outcome);
     this.#sleep();

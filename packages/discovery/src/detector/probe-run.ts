@@ -51,7 +51,6 @@ export class ProbeRun {
   #helpersOpen = 0;
   #missingNacks = 0;
   #hasNack = false;
-  #wasAnsweredInTime = false;
 
   constructor(host: DetectorHost, watch: EventLoopLag, plan: ProbePlan, onEnd: ProbeListener) {
     this.#host = host;
@@ -64,11 +63,6 @@ export class ProbeRun {
   /** Whether helpers were asked and none of them has replied. This node may then be the one that is cut off. */
   get lacksAllNacks(): boolean {
     return this.#missingNacks > 0 && !this.#hasNack;
-  }
-
-  /** Whether the target has answered before helpers were needed, or a helper has reported its silence. */
-  get wasRepliedInTime(): boolean {
-    return this.#hasNack || this.#wasAnsweredInTime;
   }
 
   start(): void {
@@ -160,7 +154,6 @@ export class ProbeRun {
   }
 
   #end(outcome: ProbeOutcome): void {
-    this.#wasAnsweredInTime = this.#phase === 'direct';
     this.cancel();
     this.#onEnd(this, outcome, this.#missingNacks);
   }

@@ -132,7 +132,7 @@ export class CatalogState {
       'an entry is only replaced by a newer one',
     );
     const item = { peer, version, fingerprint: fingerprintOf(peer, version) };
-    this.#forgetTombstone(peer);
+    this.forgetTombstone(peer);
     if (held === undefined) this.#memberships++;
     const isUpdates = held === undefined || !haveSameContent(held.entry, entry);
     const record: PeerRecord = {
@@ -174,7 +174,7 @@ export class CatalogState {
     const { peer, version } = tombstone;
     const known = this.#tombstones.get(peer);
     if (known === undefined || compareVersions(version, known.version) > 0) {
-      this.#forgetTombstone(peer);
+      this.forgetTombstone(peer);
       this.#tombstones.set(peer, { ...tombstone, addedAtMs: nowMs });
       this.#lastBytes += tombstone.last?.length ?? 0;
       this.#limitTombstones();
@@ -202,16 +202,13 @@ export class CatalogState {
     // The map is in the order in which the tombstones were added.
     for (const tombstone of this.#tombstones.values()) {
       if (tombstone.addedAtMs >= addedBeforeMs) break;
-      this.#forgetTombstone(tombstone.peer);
+      this.forgetTombstone(tombstone.peer);
     }
   }
 
-  /** Removes the tombstones of peers that did not answer. Returns their number. */
-  forgetFailures(): number {
-    const before = this.#tombstones.size;
-    for (const { peer, departure } of this.#tombstones.values())
-      if (departure === undefined) this.#forgetTombstone(peer);
-    return before - this.#tombstones.size;
+  /** The peers that have a tombstone because they did not answer. */
+  failed(): PeerId[] {
+    return [...this.#tombstones.values()].flatMap(({ peer, departure }) => (departure ? [] : peer));
   }
 
   close(): void {
@@ -226,10 +223,10 @@ export class CatalogState {
   #limitTombstones(): void {
     if (this.#tombstones.size <= MAX_TOMBSTONES) return;
     const [oldest] = this.#tombstones.keys();
-    if (oldest !== undefined) this.#forgetTombstone(oldest);
+    if (oldest !== undefined) this.forgetTombstone(oldest);
   }
 
-  #forgetTombstone(peer: PeerId): void {
+  forgetTombstone(peer: PeerId): void {
     this.#lastBytes -= this.#tombstones.get(peer)?.last?.length ?? 0;
     this.#tombstones.delete(peer);
   }

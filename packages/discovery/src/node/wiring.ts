@@ -38,6 +38,7 @@ import { detectorHost } from './detector-host.ts';
 import { FirstSync } from './first-sync.ts';
 import { IdentityGuard } from './identity-guard.ts';
 import { PlannedDisconnects } from './planned-disconnects.ts';
+import { watchReturns } from './returns.ts';
 import { syncSource } from './sync-source.ts';
 
 /** Time after which the unused connection to a failed peer is closed. A peer that only stood still for a few seconds keeps it. */
@@ -148,6 +149,7 @@ export class DiscoveryWiring {
     this.gossip.start();
     this.probes.start();
     this.syncer.start();
+    watchReturns(this);
     this.revocations.start();
     this.claims.serve();
     watchConnections({
@@ -342,7 +344,6 @@ export class DiscoveryWiring {
       transport: this.transport,
       source: syncSource({ state: this.state, validation: this.validation, detector: this.detector }),
       intervalMs: this.settings.syncIntervalMs,
-      forgetFailures: () => this.state.forgetFailures(),
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {
         for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });

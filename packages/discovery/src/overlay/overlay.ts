@@ -262,6 +262,11 @@ export class Overlay {
     }
   }
 
+  /** Whether a peer has disconnected without announcing it, and has not returned to the catalog. */
+  isLost(peer: PeerId): boolean {
+    return this.#lost.addressesOf(peer).length > 0;
+  }
+
   /** Dials one lost peer after the other, until none is left. */
   #reconcile(): void {
     const { scope } = this.#options;

@@ -10,8 +10,6 @@ import type { SyncSource } from './source.ts';
 const SPREAD_TO = 3;
 /** Number of peers with which a node syncs after it had no connections, even if it knows these peers. */
 const INITIAL_SYNCS = 3;
-/** Number of missing entries that a node may receive from all its neighbours at once after it was cut off. */
-const REFETCHED_MAX = 2;
 /** The side that dialled starts the first sync. The other side starts one if this has not happened after this time. */
 const FIRST_SYNC_AFTER_MS = 500;
 /** Delay before new entries are spread, so that entries from several syncs are spread together. */
@@ -22,8 +20,6 @@ interface SyncerOptions {
   readonly transport: Transport;
   readonly source: SyncSource;
   readonly intervalMs: number;
-  /** Removes the tombstones of peers that did not answer. Returns their number. */
-  readonly forgetFailures: () => number;
   /** Whether a connected peer is missing in the catalog. Such peers are preferred for the next sync. */
   readonly isUnknown: (peer: PeerId) => boolean;
   /** Called with the new entries of a sync, unless there are many. No other node may know a peer that has joined through this node. */
@@ -64,13 +60,6 @@ export class Syncer {
       maxOpensPerSecond: 20,
     });
     scope.onClose(() => accepted[Symbol.dispose]());
-    let wasAlone = false;
-    const onConnections = ({ size }: { readonly size: number }): void => {
-      // The peers were probably silent because this node was cut off. It would refuse their entries, and each sync would bring them again.
-      if (wasAlone && size > 0 && this.#options.forgetFailures() > REFETCHED_MAX) this.#fetch.expect();
-      wasAlone = size === 0;
-    };
-    scope.onClose(transport.connections.subscribe(onConnections));
     scope.every(
       () => jitter(scope.runtime, intervalMs),
       () => this.#syncWithPeer(),
@@ -92,6 +81,11 @@ export class Syncer {
     syncing.catch(() => {});
     this.#running.set(peer, syncing);
     return syncing;
+  }
+
+  /** Lets the next sync fetch the catalog while other syncs wait, because this node lacks much of it. */
+  expectFetch(): void {
+    this.#fetch.expect();
   }
 
   /** Handles a new connection, whether the overlay, multicast DNS or the user has made it. Syncs if the peer is unknown. */

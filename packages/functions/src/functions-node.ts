@@ -267,6 +267,9 @@ export class FunctionsNode extends Closable implements Functions {
   }
 }
 
-function pendingDiscovery({ pendingAnnouncement, pendingCatalog }: Discovery): Promise<void> | undefined {
+function pendingDiscovery({
+  pendingAnnouncement,
+  pendingCatalog,
+}: FunctionsOptions['discovery']): Promise<void> | undefined {
   return pendingCatalog?.then(() => pendingAnnouncement) ?? pendingAnnouncement;
 }

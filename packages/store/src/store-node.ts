@@ -212,6 +212,7 @@ export class StoreNode extends Closable implements Store {
       budget: this.#reads,
       closes: this.#closes,
       includesSelf: () => this.#retained.get(id) !== undefined,
+      isWriter: () => this.#retained.get(id)?.own !== undefined,
       onMisbehaviour: this.#context.onMisbehaviour,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);
@@ -274,7 +275,7 @@ export class StoreNode extends Closable implements Store {
       // A view may begin while the store closes earlier views.
       replay: (from, unofferedWaitMs) =>
         this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, unofferedWaitMs),
-      isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
+      retained: () => this.#retained.get(definition.id),
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);
         this.#views.delete(id);

@@ -22,6 +22,8 @@ export interface ReplicasOptions {
   readonly store: StoreId;
   /** Whether this node itself is one of the replicas. */
   readonly includesSelf: () => boolean;
+  /** Whether this node writes a log of the stream. Default: no. */
+  readonly isWriter?: () => boolean;
   readonly sinceMs: number | undefined;
   /** Time after which the data of a busy replica counts as missing. */
   readonly maxBusyMs: number;
@@ -53,6 +55,8 @@ export class Replicas {
   #byLog: Map<Epoch, Offered[]> | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
+  /** Whether this node has just started, and expects further replicas with the catalog. */
+  #isJoining = false;
   readonly changes: WatchSource<number> = createWatch(0);
 
   constructor(options: ReplicasOptions) {
@@ -91,7 +95,7 @@ export class Replicas {
 
   /** Whether all replicas have answered, refused or are overloaded, and at least one has answered. Ignores those whose first answer came after a monotonic time. */
   isComplete(sinceMs: number): boolean {
-    return this.#areAll(sinceMs, ({ state }) => state !== 'unanswered');
+    return !this.#isJoining && this.#areAll(sinceMs, ({ state }) => state !== 'unanswered');
   }
 
   /** Like {@link Replicas.isComplete}, but does not wait for replicas that have failed repeatedly. */
@@ -100,6 +104,11 @@ export class Replicas {
       sinceMs,
       ({ state, failures }) => state !== 'unanswered' || failures >= ATTEMPTS_BEFORE_ABSENT,
     );
+  }
+
+  /** Whether data that no replica offers counts as missing. */
+  isExhausted(sinceMs: number): boolean {
+    return !this.#isJoining && this.isSettled(sinceMs);
   }
 
   /** Later replicas count only until their first answer. While short-lived nodes come and go, one of them has always failed since. */
@@ -184,14 +193,18 @@ export class Replicas {
     if (scope.isClosing) return;
     // Otherwise a new node that retains the stream would take itself for the only replica.
     const { pendingCatalog } = discovery;
-    if (pendingCatalog !== undefined) return void pendingCatalog.then(() => this.evaluate());
+    const wasJoining = this.#isJoining;
+    this.#isJoining = pendingCatalog !== undefined;
+    if (!wasJoining) void pendingCatalog?.then(() => this.evaluate());
+    // Its own data would meanwhile leave the retention.
+    if (this.#isJoining && this.#options.isWriter?.() !== true) return;
     const known = discovery.catalog.offering(store);
     const refusals = known.map((peer) => this.#tickets.refusalOf(peer));
     this.#ticketRefusal = refusals.find((reason) => reason !== undefined);
     const peers = known.filter((_, index) => refusals[index] === undefined).map(({ peer }) => peer);
     const wanted = new Set(peers);
     if (includesSelf()) wanted.add(reach.self);
-    let isChanged = false;
+    let isChanged = wasJoining !== this.#isJoining;
     for (const [peer, replica] of this.#replicas) {
       if (wanted.has(peer)) continue;
       this.#replicas.delete(peer);

@@ -22,6 +22,7 @@ import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
 import { type Followed, LogOrder } from './log-order.ts';
+import { LogStarts } from './log-starts.ts';
 import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
@@ -41,8 +42,6 @@ const FULL = `has reached its limit of ${LOGS_MAX} logs, and does not deliver th
 const OUT_OF_ORDER =
   'a replay of "%s" cannot fetch an earlier log of a producer (%s), and continues with later ones. The data of that producer may be out of order';
 const BATCH_MAX = 256;
-/** Time in which nodes that start together find each other. Logs that become known in it count as having existed when a replay began. */
-const STARTING_MS = 10_000;
 /** Time after the first answer in which further replicas delay the beginning. */
 const FINDING_MS = 1_000;
 
@@ -61,6 +60,7 @@ interface ReplayNodeOptions<Out> {
   /** Limits the replays of the node that close in one turn of the event loop. */
   readonly closes: TurnBudget;
   readonly includesSelf: () => boolean;
+  readonly isWriter: () => boolean;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
   readonly onClosing: () => void;
 }
@@ -77,9 +77,9 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #order: LogOrder;
   readonly #ended = new EndedLogs();
   readonly #marks: WatchSource<boolean> = createWatch(false);
-  #hasBegun = false;
   #answeredAtMs: number | undefined;
-  #begun = { atMs: 0, wallMs: 0 };
+  /** Undefined until the replay has begun. */
+  #starts: LogStarts | undefined;
   #awaitsUnoffered: boolean;
   #misbehaved = 0;
   /** Whether a log is not followed because of {@link LOGS_MAX}. */
@@ -116,6 +116,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       store: options.store,
       ticketRules: definition.producersNeed,
       includesSelf,
+      isWriter: options.isWriter,
       sinceMs: begin.kind === 'since' ? begin.sinceMs : createdMs,
       maxBusyMs: settings.maxBusyMs,
     });
@@ -217,14 +218,14 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     if (this.#options.scope.isClosing) return;
     this.#releaseEnded();
     const known = this.#followed.size;
-    if (!this.#hasBegun && this.#mayBegin()) this.#begin();
-    if (!this.#hasBegun) return;
+    if (this.#starts === undefined && this.#mayBegin()) this.#begin();
+    if (this.#starts === undefined) return;
     this.#isFull = false;
     this.#resume();
     const offered = this.#offered();
     for (const [key, offers] of offered) {
       const ended = this.#ended.get(key);
-      if (!this.#isKnown(key)) this.#add(offers, this.#laterStart(offers));
+      if (!this.#isKnown(key)) this.#add(offers, this.#starts.ofLater(offers, this.#marks.value));
       else if (ended !== undefined && this.replicas.continues(ended, ended.next)) {
         this.#follow(ended, false);
         if (this.#followed.has(key)) this.#ended.delete(key);
@@ -253,37 +254,12 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   #begin(): void {
-    this.#hasBegun = true;
-    this.#begun = { atMs: this.#options.scope.runtime.now(), wallMs: this.#options.discovery.wallNow() };
+    const { scope, discovery, settings } = this.#options;
+    const starts = new LogStarts(scope.runtime, settings.begin, discovery.wallNow());
+    this.#starts = starts;
     this.#resume();
     for (const [key, offers] of this.#offered())
-      if (!this.#isKnown(key)) this.#add(offers, this.#start(offers));
-  }
-
-  get #isLate(): boolean {
-    return this.#options.scope.runtime.now() - this.#begun.atMs >= STARTING_MS;
-  }
-
-  /** Start of a log that is known at the beginning. The replay may have waited for its producer, and must not skip the first data. */
-  #start(offers: readonly LogOffer[]): Sequence {
-    const { begin } = this.#options.settings;
-    if (begin.kind === 'offset') return begin.offset;
-    if (begin.kind === 'end') return Math.min(endOf(offers), newFromOf(offers));
-    if (begin.kind !== 'since') return this.#laterStart(offers);
-    const since = sinceOf(offers);
-    // If an older datum is still retained, the removed ones were older, too.
-    return since > firstOf(offers) ? since : Math.min(since, newFromOf(offers));
-  }
-
-  /** Start of a log that becomes known later. Removed data after the start is reported as a gap. */
-  #laterStart(offers: readonly LogOffer[]): Sequence {
-    const { kind } = this.#options.settings.begin;
-    if (kind === 'cursor' || kind === 'offset') return 0;
-    const newFrom = newFromOf(offers);
-    const mayHaveMissed = this.#isLate && offers.some(({ newestMs }) => newestMs >= this.#begun.wallMs);
-    const isOldRemoved = kind !== 'start' && (Number.isFinite(newFrom) || sinceOf(offers) > firstOf(offers));
-    if (mayHaveMissed && !isOldRemoved) return 0;
-    return Math.min(firstOf(offers), newFrom);
+      if (!this.#isKnown(key)) this.#add(offers, starts.ofKnown(offers));
   }
 
   /** Follows an offered log. One that only mirrors have, without any data, counts as ended. Otherwise a later cursor would wait for it. */
@@ -354,7 +330,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       },
     });
     const offers = this.replicas.offersOf(producer, log).map(({ offer }) => offer);
-    const isNew = this.#isLate && newFromOf(offers) <= start;
+    const isNew = this.#starts?.isLate === true && newFromOf(offers) <= start;
     this.#followed.set(keyOf(producer, log), { queue, source, isNew });
   }
 
@@ -372,10 +348,10 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   /** Returns true once: when the readers have read everything that was retained when the replay began. */
   #takeMark(): boolean {
-    if (this.#marks.value || this.#marks.isClosed || !this.#hasBegun || this.#isFull) return false;
+    if (this.#marks.value || this.#marks.isClosed || this.#starts === undefined || this.#isFull) return false;
     const { minReplicas } = this.#options.settings;
     if (this.replicas.answered < minReplicas) return false;
-    if (!this.replicas.isComplete(this.#begun.atMs + STARTING_MS)) return false;
+    if (!this.replicas.isComplete(this.#starts.lateFromMs)) return false;
     for (const { queue, isNew } of this.#followed.values())
       if (!queue.isCaughtUp && !isNew && this.#awaits(queue)) return false;
     this.#marks.set(true);

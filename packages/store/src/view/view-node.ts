@@ -39,7 +39,7 @@ import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
-import { ViewPeers } from './view-peers.ts';
+import { ViewPeers, type ViewPeersOptions } from './view-peers.ts';
 import { LACKS_DATA, MAY_LACK_END, RESTORED_LACKING, STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
@@ -53,8 +53,7 @@ interface ViewNodeOptions<State, Out> {
   readonly scope: Scope;
   readonly context: StoreContext;
   readonly replay: (from: ReplayFrom, unofferedWaitMs: number) => Replay<Out>;
-  /** Whether this node retains the stream itself. */
-  readonly isRetainedHere: () => boolean;
+  readonly retained: ViewPeersOptions['retained'];
   readonly onClosing: () => void;
 }
 

@@ -10,6 +10,7 @@ import {
   range,
   startNode,
   startNodes,
+  takeData,
   takeToMark,
 } from '../support/cluster.ts';
 
@@ -60,14 +61,15 @@ it('a node whose bootstrap node does not answer replays its own log after the fi
 
 it.each([1, 2, 3])(
   'a new view is complete although most nodes with that view have just failed (seed %d)',
-  (seed) =>
-    inWorld({ seed }, async (world) => {
+  async (seed) => {
+    await inWorld({ seed }, async (world) => {
       const { viewers, start } = await startViews(world, 10);
       for (const { host } of viewers.slice(1)) host.crash({ mode: 'powerLoss' });
       const view = (await start()).store.view(Numbers, COUNT);
       await view.when().caughtUp();
       expect(view.state).toBe(100);
-    }),
+    });
+  },
 );
 
 it('a new view waits only briefly for a failed node when another one has answered', () =>
@@ -81,8 +83,8 @@ it('a new view waits only briefly for a failed node when another one has answere
 
 it.each(['before', 'after'])(
   'a view that a mirror opens %s an outage is complete, although the retention has ended meanwhile',
-  (moment) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async (moment) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const { send, start } = await startViews(world, 1);
       const { store, host } = await start();
       await store.retain(Numbers, { storage: memory(), mirror: true });
@@ -95,5 +97,28 @@ it.each(['before', 'after'])(
       const view = earlier ?? store.view(Numbers, COUNT);
       await world.sleep(20_000);
       expect([view.state, view.stats.missing]).toEqual([200, 0]);
-    }),
+    });
+  },
 );
+
+it('a node whose bootstrap node does not answer reads its own data before it leaves the retention', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { seed } = await startNodes(world, 'seed');
+    seed.host.crash({ mode: 'powerLoss' });
+    const { store, streams } = await startNode(world.host('new'), { bootstrap: [addressOf(seed.host)] });
+    await store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
+    const view = store.view(Numbers, COUNT);
+    const data = takeData(store.replay(Numbers), 50);
+    const producer = streams.producer(Numbers);
+    for (const index of range(0, 50)) await Promise.all([producer.send(index), world.sleep(100)]);
+    expect([view.state, await data]).toEqual([50, range(0, 50)]);
+  }));
+
+it('a replay from the end on a producer that has just started skips the old data of other producers', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { store } = await (await startViews(world, 0)).start();
+    await store.retain(Numbers, { storage: memory() });
+    const replay = store.replay(Numbers, { from: 'end' });
+    expect(dataIn(await takeToMark(replay))).toEqual([]);
+    expect(replay.sources).toHaveLength(2);
+  }));

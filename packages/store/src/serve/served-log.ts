@@ -181,8 +181,9 @@ export class ServedLog {
 
   /** Reads blocks, beginning with the one that contains `from` or the next one. Returns none at the end of the log. */
   read(from: Sequence, maxBytes: number): readonly RetainedBlock[] | Promise<readonly RetainedBlock[]> {
-    // The tail still has blocks that retention has removed. A reader would receive none of them, and read them again forever.
-    return this.#tail.read(Math.max(from, this.extent.first), maxBytes) ?? this.storage.read(from, maxBytes);
+    // The tail and the storage may still have blocks that retention has removed. A reader would receive none of them, and read them again forever.
+    const first = Math.max(from, this.extent.first);
+    return this.#tail.read(first, maxBytes) ?? this.storage.read(first, maxBytes);
   }
 
   /** Resolves when the log has data at or after `position`. */

@@ -1,5 +1,5 @@
 import type { TicketCheck } from '@mosaik/discovery';
-import { abortable, type PeerId, type Scope, sample, sleep } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, sample } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
 import { storeIdOf } from '../wire/protocol.ts';
@@ -9,15 +9,13 @@ import { type RestoreOptions, restoreFromPeers } from './restore.ts';
 /** Maximum number of nodes to ask for a snapshot when the view starts. `COMPARE_PEERS` applies to comparisons. */
 const JOIN_PEERS = 16;
 const COMPARE_PEERS = 4;
-/** Time for which a view waits for the catalog if its node writes the stream, in ms. That data would meanwhile leave the retention. */
-const WRITER_WAIT_MS = 500;
 
-export interface ViewPeersOptions extends Pick<FetchViewOptions, 'view' | 'onRefused'> {
+interface ViewPeersOptions extends Pick<FetchViewOptions, 'view' | 'onRefused'> {
   readonly definition: Pick<StreamDefinition<never, unknown>, 'id' | 'producersNeed'>;
   readonly scope: Scope;
   readonly context: StoreContext;
-  /** The stream, if this node retains it. It has an own log unless it is only mirrored. */
-  readonly retained: () => { readonly own: unknown } | undefined;
+  /** Whether this node retains the stream itself. */
+  readonly isRetainedHere: () => boolean;
 }
 
 /** The other nodes that have a view. */
@@ -34,21 +32,14 @@ export class ViewPeers {
 
   /** Waits until a node that has the stream or a snapshot is known. A node that has just started knows no others. */
   async untilReplicaKnown(signal: AbortSignal): Promise<void> {
-    const { context, definition, view, retained } = this.#options;
-    const isRetainedHere = (): boolean => retained() !== undefined;
+    const { context, definition, view, isRetainedHere } = this.#options;
     const { pendingCatalog } = context.discovery;
-    if (pendingCatalog !== undefined) await this.#untilCatalog(pendingCatalog, signal);
+    if (pendingCatalog !== undefined) await abortable(pendingCatalog, 'receiving the catalog', { signal });
     if (isRetainedHere()) return;
     const ids = [storeIdOf(definition.id), view];
     await context.discovery
       .watch()
       .until((catalog) => isRetainedHere() || ids.some((id) => catalog.offering(id).length > 0), { signal });
-  }
-
-  async #untilCatalog(received: Promise<void>, signal: AbortSignal): Promise<void> {
-    const { scope, retained } = this.#options;
-    await Promise.race([received, sleep(scope.runtime, WRITER_WAIT_MS, { signal })]);
-    if (retained()?.own === undefined) await abortable(received, 'receiving the catalog', { signal });
   }
 
   /** Restores the best snapshot of another node, if one is ahead of the positions. */

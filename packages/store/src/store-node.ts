@@ -21,6 +21,7 @@ import { LinkPool, requireStream, type StreamDefinition } from '@mosaik/streams'
 import { limitedAlerts } from './alerts.ts';
 import type { StoreContext } from './context.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
+import { CatalogWait } from './fetch/catalog-wait.ts';
 import { Introductions } from './fetch/introductions.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
 import type { LogIdentity, LogStore } from './log/log-storage.ts';
@@ -68,6 +69,7 @@ export class StoreNode extends Closable implements Store {
   readonly #reads: TimeSlices;
   readonly #opens: TurnBudget;
   readonly #closes: TurnBudget;
+  readonly #catalogWait: CatalogWait;
   /** Undefined while the stream is being opened. */
   readonly #retained = new Map<StreamId, RetainedNode | undefined>();
   /** By the definition of the stream. */
@@ -97,6 +99,7 @@ export class StoreNode extends Closable implements Store {
         options.onError?.(error, where);
       },
     });
+    this.#catalogWait = new CatalogWait(this.#scope, discovery);
     const links = new LinkPool({
       transport,
       scope: this.#scope,
@@ -212,7 +215,7 @@ export class StoreNode extends Closable implements Store {
       budget: this.#reads,
       closes: this.#closes,
       includesSelf: () => this.#retained.get(id) !== undefined,
-      isWriter: () => this.#retained.get(id)?.own !== undefined,
+      pendingCatalog: () => this.#pendingCatalog(id),
       onMisbehaviour: this.#context.onMisbehaviour,
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);
@@ -225,6 +228,10 @@ export class StoreNode extends Closable implements Store {
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) onAbort();
     return replay;
+  }
+
+  #pendingCatalog(stream: StreamId): Promise<void> | undefined {
+    return this.#catalogWait.pending(this.#retained.get(stream)?.own !== undefined);
   }
 
   #reportUnreadable({ stream, producer, log }: LogIdentity, reason: string): void {
@@ -275,7 +282,8 @@ export class StoreNode extends Closable implements Store {
       // A view may begin while the store closes earlier views.
       replay: (from, unofferedWaitMs) =>
         this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, unofferedWaitMs),
-      retained: () => this.#retained.get(definition.id),
+      isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
+      pendingCatalog: () => this.#pendingCatalog(definition.id),
       onClosing: () => {
         options.signal?.removeEventListener('abort', onAbort);
         this.#views.delete(id);

@@ -22,8 +22,8 @@ export interface ReplicasOptions {
   readonly store: StoreId;
   /** Whether this node itself is one of the replicas. */
   readonly includesSelf: () => boolean;
-  /** Whether this node writes a log of the stream. Default: no. */
-  readonly isWriter?: () => boolean;
+  /** Returns a promise while no replica may be used yet. See `CatalogWait`. */
+  readonly pendingCatalog: () => Promise<void> | undefined;
   readonly sinceMs: number | undefined;
   /** Time after which the data of a busy replica counts as missing. */
   readonly maxBusyMs: number;
@@ -191,13 +191,11 @@ export class Replicas {
   #evaluate(): void {
     const { scope, discovery, store, reach, includesSelf } = this.#options;
     if (scope.isClosing) return;
-    // Otherwise a new node that retains the stream would take itself for the only replica.
-    const { pendingCatalog } = discovery;
+    const pending = this.#options.pendingCatalog();
+    if (pending !== undefined) return void pending.then(() => this.evaluate());
     const wasJoining = this.#isJoining;
-    this.#isJoining = pendingCatalog !== undefined;
-    if (!wasJoining) void pendingCatalog?.then(() => this.evaluate());
-    // Its own data would meanwhile leave the retention.
-    if (this.#isJoining && this.#options.isWriter?.() !== true) return;
+    this.#isJoining = discovery.pendingCatalog !== undefined;
+    if (!wasJoining) void discovery.pendingCatalog?.then(() => this.evaluate());
     const known = discovery.catalog.offering(store);
     const refusals = known.map((peer) => this.#tickets.refusalOf(peer));
     this.#ticketRefusal = refusals.find((reason) => reason !== undefined);

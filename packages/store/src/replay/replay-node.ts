@@ -60,7 +60,7 @@ interface ReplayNodeOptions<Out> {
   /** Limits the replays of the node that close in one turn of the event loop. */
   readonly closes: TurnBudget;
   readonly includesSelf: () => boolean;
-  readonly isWriter: () => boolean;
+  readonly pendingCatalog: () => Promise<void> | undefined;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
   readonly onClosing: () => void;
 }
@@ -116,7 +116,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       store: options.store,
       ticketRules: definition.producersNeed,
       includesSelf,
-      isWriter: options.isWriter,
+      pendingCatalog: options.pendingCatalog,
       sinceMs: begin.kind === 'since' ? begin.sinceMs : createdMs,
       maxBusyMs: settings.maxBusyMs,
     });

@@ -280,6 +280,7 @@ export class RetainedNode extends Closable implements Retained, Served {
       store: storeIdOf(definition.id),
       ticketRules: definition.producersNeed,
       includesSelf: () => false,
+      pendingCatalog: () => discovery.pendingCatalog,
       sinceMs: undefined,
       maxBusyMs: MIRROR_BUSY_MS_MAX,
     });

@@ -34,6 +34,8 @@ export class GapRepair {
   #askedAtMissing = 0;
   /** Monotonic time of the last records. Undefined until the view has caught up. */
   #receivedAtMs: number | undefined;
+  /** Monotonic time of the last records of this node's own producer. */
+  #ownAtMs = Number.NEGATIVE_INFINITY;
   #outage: { readonly durationMs: number; readonly endMs: number } | undefined;
 
   constructor(options: GapRepairOptions) {
@@ -43,8 +45,11 @@ export class GapRepair {
   /** Records that a view that has caught up has received records. Those of this node also arrive during an outage. */
   received(records: readonly ReplayRecord<unknown>[]): void {
     const { runtime, self } = this.#options;
-    if (records.every((record) => record.type !== 'caughtUp' && record.producer === self)) return;
     const nowMs = runtime.now();
+    const isOwn = (record: ReplayRecord<unknown>): boolean =>
+      record.type !== 'caughtUp' && record.producer === self;
+    if (records.some(isOwn)) this.#ownAtMs = nowMs;
+    if (records.every(isOwn)) return;
     const durationMs = this.#receivedAtMs === undefined ? BEFORE_START_MS : nowMs - this.#receivedAtMs;
     if (durationMs > OUTAGE_MIN_MS) this.#outage = { durationMs, endMs: nowMs };
     this.#receivedAtMs = nowMs;
@@ -77,13 +82,18 @@ export class GapRepair {
     const applied = before.forCursor();
     // The application has seen the current state, so it must not lose any of its data.
     const wanted: RestoreOptions['positions'] = {
-      isBehind: (snapshot) => skipped.isBehind(snapshot) && new ViewPositions(snapshot).covers(applied),
+      isBehind: (snapshot) =>
+        skipped.isBehind(snapshot) &&
+        !skipped.lacksLessThan(snapshot) &&
+        new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();
     const timer = runtime.setTimer(Math.max(REPAIR_MIN_MS, outage.durationMs / 2), () => limit.abort());
     const ended = AbortSignal.any([signal, limit.signal]);
+    // While the view waited, the data of its own node would leave the retention.
+    const delays = runtime.now() - this.#ownAtMs < OUTAGE_MIN_MS ? [0] : ATTEMPTS_AFTER_MS;
     try {
-      for (const delayMs of ATTEMPTS_AFTER_MS) {
+      for (const delayMs of delays) {
         if (positions() !== before) break;
         await sleep(runtime, delayMs, { signal: ended });
         await restore(wanted, ended);

@@ -110,6 +110,14 @@ export class ViewPositions {
     return hasMore && isAsValid && other.missing + uncovered <= this.missing;
   }
 
+  /** Whether a snapshot lacks more datums of any log than this state. */
+  lacksLessThan(snapshot: readonly ViewPosition[]): boolean {
+    return snapshot.some((other) => {
+      const own = this.#positions.get(keyOf(other));
+      return own !== undefined && (other.missing ?? 0) > (own.missing ?? 0);
+    });
+  }
+
   /** Continues after a gap. */
   skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
     const next = to ?? from;

@@ -53,7 +53,8 @@ interface ViewNodeOptions<State, Out> {
   readonly scope: Scope;
   readonly context: StoreContext;
   readonly replay: (from: ReplayFrom, unofferedWaitMs: number) => Replay<Out>;
-  readonly retained: ViewPeersOptions['retained'];
+  readonly isRetainedHere: ViewPeersOptions['isRetainedHere'];
+  readonly pendingCatalog: ViewPeersOptions['pendingCatalog'];
   readonly onClosing: () => void;
 }
 

@@ -10,12 +10,14 @@ import { type RestoreOptions, restoreFromPeers } from './restore.ts';
 const JOIN_PEERS = 16;
 const COMPARE_PEERS = 4;
 
-interface ViewPeersOptions extends Pick<FetchViewOptions, 'view' | 'onRefused'> {
+export interface ViewPeersOptions extends Pick<FetchViewOptions, 'view' | 'onRefused'> {
   readonly definition: Pick<StreamDefinition<never, unknown>, 'id' | 'producersNeed'>;
   readonly scope: Scope;
   readonly context: StoreContext;
   /** Whether this node retains the stream itself. */
   readonly isRetainedHere: () => boolean;
+  /** See `CatalogWait.pending`. */
+  readonly pendingCatalog: () => Promise<void> | undefined;
 }
 
 /** The other nodes that have a view. */
@@ -33,7 +35,7 @@ export class ViewPeers {
   /** Waits until a node that has the stream or a snapshot is known. A node that has just started knows no others. */
   async untilReplicaKnown(signal: AbortSignal): Promise<void> {
     const { context, definition, view, isRetainedHere } = this.#options;
-    const { pendingCatalog } = context.discovery;
+    const pendingCatalog = this.#options.pendingCatalog();
     if (pendingCatalog !== undefined) await abortable(pendingCatalog, 'receiving the catalog', { signal });
     if (isRetainedHere()) return;
     const ids = [storeIdOf(definition.id), view];

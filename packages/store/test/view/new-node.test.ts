@@ -122,3 +122,17 @@ it('a replay from the end on a producer that has just started skips the old data
     expect(dataIn(await takeToMark(replay))).toEqual([]);
     expect(replay.sources).toHaveLength(2);
   }));
+
+it('a replay on a producer that has just started begins with the older data of a distant mirror', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { writer, archive } = await startNodes(world, 'writer', 'archive');
+    await writer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 10 } });
+    await archive.store.retain(Numbers, { storage: memory(), mirror: true });
+    const producer = writer.streams.producer(Numbers);
+    for (const index of range(0, 100)) await Promise.all([producer.send(index), world.sleep(200)]);
+    const host = world.host('new');
+    world.faults.slow(host, archive.host, { latencyMs: 20 });
+    const { store } = await startNode(host, { bootstrap: [addressOf(writer.host)] });
+    await store.retain(Numbers, { storage: memory() });
+    expect(dataIn(await takeToMark(store.replay(Numbers)))).toEqual(range(0, 100));
+  }));

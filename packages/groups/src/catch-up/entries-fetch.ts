@@ -49,6 +49,8 @@ export class EntriesFetch {
   #term: Term;
   readonly #missing: MissingEntries;
   #isRejected = false;
+  /** Whether the latest request has got no answer. */
+  wasInterrupted = false;
 
   constructor(options: FetchOptions, request: EntriesRequest) {
     this.#options = options;
@@ -102,6 +104,7 @@ export class EntriesFetch {
     const sinceMs = runtime.now();
     const entries = await client.entries(id, slice.from, slice.last);
     this.#missing.answered(slot, slice, entries ?? [], runtime.now() - sinceMs);
+    this.wasInterrupted = entries === undefined;
     if (entries === undefined) return 'unreachable';
     this.#deliver(this.#missing.take());
     return entries.length === 0 ? 'unfit' : 'partial';

@@ -40,8 +40,8 @@ export class Fetcher {
   readonly #client: FetchClient;
   readonly #closing = new AbortController();
   #activeSinceMs: number | undefined;
-  /** The first index of the previous fetch of entries. */
-  #lastFrom: LogIndex | undefined;
+  /** Whether the previous fetch of entries has ended after a lost answer. Small slices otherwise only cost a round trip. */
+  #wasInterrupted = false;
   /** Number of fetched entries, for statistics. */
   fetchedEntries = 0;
   /** Number of fetched snapshots, for statistics. */
@@ -135,10 +135,10 @@ export class Fetcher {
       this.fetchedEntries += count;
     };
     const { from, to } = need;
-    // Small slices cost a round trip, but nothing of the previous fetch has arrived.
-    const startsSmall = from === this.#lastFrom;
-    this.#lastFrom = from;
-    await new EntriesFetch(this.#fetchOptions(need), { from, to, holders, startsSmall, onAccepted }).run();
+    const request = { from, to, holders, startsSmall: this.#wasInterrupted, onAccepted };
+    const fetch = new EntriesFetch(this.#fetchOptions(need), request);
+    await fetch.run();
+    this.#wasInterrupted = fetch.wasInterrupted;
     log('fetched entries from %d on, from %d members', from, holders.length);
   }
 

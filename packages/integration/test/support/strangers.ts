@@ -32,7 +32,10 @@ export async function send(
     socket.write(piece);
     if (pauseMs > 0) await sleep(systemRuntime, pauseMs);
   }
-  await Promise.race([closed, sleep(systemRuntime, 1_000)]);
+  // A timer that outlived the test would fail a simulation in the same worker.
+  const over = new AbortController();
+  await Promise.race([closed, sleep(systemRuntime, 1_000, { signal: over.signal })]);
+  over.abort();
   socket.destroy();
   return answer;
 }

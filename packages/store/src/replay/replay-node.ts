@@ -45,6 +45,11 @@ const BATCH_MAX = 256;
 /** Time after the first answer in which further replicas delay the beginning. */
 const FINDING_MS = 1_000;
 
+interface FollowedLog extends Followed {
+  /** Whether all its data is newer than the replay, so that it does not delay `caughtUp`. */
+  readonly isNew: boolean;
+}
+
 interface ReplayNodeOptions<Out> {
   readonly definition: StreamDefinition<never, Out>;
   /** Id under which the replicas of the stream are advertised. */
@@ -71,7 +76,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #merge: Merge;
   readonly #caughtUp: Condition;
   readonly #options: ReplayNodeOptions<Out>;
-  readonly #followed = new Map<string, Followed & { readonly isNew: boolean }>();
+  readonly #followed = new Map<string, FollowedLog>();
   /** Positions of the initial cursor in logs that are not followed yet. */
   readonly #resumed = new Map<string, CursorPosition>();
   readonly #order: LogOrder;

@@ -26,7 +26,7 @@ export async function areCurrent(
 }
 
 /** Replaces many reads of entries by reads of their whole collections, at the log position of the state that was read. */
-export function fewReads(reads: readonly CommandCondition[], at: number): readonly CommandCondition[] {
+export function limitReads(reads: readonly CommandCondition[], at: number): readonly CommandCondition[] {
   if (reads.length <= CHECKED_MAX) return reads;
   const names = new Set(reads.map((read) => read.in));
   return [

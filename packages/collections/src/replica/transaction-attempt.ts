@@ -19,7 +19,7 @@ type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
 
 /** One run of the function. Records its reads as conditions and its writes as operations. */
 export class TransactionAttempt {
-  /** The state as it is while the function runs. */
+  /** The replicated state that the function reads, without its own writes. */
   readonly base: GroupState;
   readonly version: Version;
   readonly context: Context;

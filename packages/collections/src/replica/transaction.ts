@@ -5,7 +5,7 @@ import type { CommandOperation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
 import type { SortKey } from '../state/sort-key.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
-import { areCurrent, fewReads } from './check-reads.ts';
+import { areCurrent, limitReads } from './check-reads.ts';
 import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError } from './handle.ts';
 import type { UnsentCommand } from './replica.ts';
@@ -42,7 +42,7 @@ export class Transactions {
       // Otherwise each waiting transaction would take a round trip of its own.
       turn[Symbol.dispose]();
       isFresh = true;
-      const reads = fewReads(attempt.conditions, positionOf(attempt.version).at);
+      const reads = limitReads(attempt.conditions, positionOf(attempt.version).at);
       return (await areCurrent(replica, reads, { signal })) ? attempt.version : undefined;
     };
     while (true) {

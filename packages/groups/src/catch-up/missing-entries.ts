@@ -71,9 +71,11 @@ export class MissingEntries {
   /** Ends a request. The entries that it has not delivered can be requested again. */
   answered(slot: number, slice: Slice, entries: readonly Entry[], durationMs: number): void {
     if (this.#requested.get(slot) === slice) this.#requested.delete(slot);
-    // The answer may have been too large for the connection.
-    this.#sliceEntries = 1;
-    if (entries.length === 0) return;
+    if (entries.length === 0) {
+      // The answer may have been too large for the connection.
+      this.#sliceEntries = 1;
+      return;
+    }
     let bytes = 0;
     for (const [place, entry] of entries.entries()) {
       const index = slice.from + place;

@@ -187,7 +187,7 @@ export class LogSource {
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
     if (this.#busy === undefined) await replicas.refresh({ signal });
     const busy = this.#busy;
-    if (!replicas.isExhausted(this.#missingSinceMs) || busy !== undefined) {
+    if (!replicas.hasAskedAll(this.#missingSinceMs) || busy !== undefined) {
       const why =
         busy === undefined
           ? 'a replica has not answered'

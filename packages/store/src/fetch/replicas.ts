@@ -106,8 +106,8 @@ export class Replicas {
     );
   }
 
-  /** Whether data that no replica offers counts as missing. */
-  isExhausted(sinceMs: number): boolean {
+  /** Whether the catalog has arrived and its replicas are settled. Data that none of them offers then counts as missing. */
+  hasAskedAll(sinceMs: number): boolean {
     return !this.#isJoining && this.isSettled(sinceMs);
   }
 

@@ -43,7 +43,7 @@ const OUT_OF_ORDER =
   'a replay of "%s" cannot fetch an earlier log of a producer (%s), and continues with later ones. The data of that producer may be out of order';
 const BATCH_MAX = 256;
 /** Time after the first answer in which further replicas delay the beginning. */
-const FINDING_MS = 1_000;
+const BEGIN_GRACE_MS = 1_000;
 
 interface FollowedLog extends Followed {
   /** Whether all its data is newer than the replay, so that it does not delay `caughtUp`. */
@@ -247,7 +247,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { begin, minReplicas } = this.#options.settings;
     const { replicas } = this;
     if (replicas.answered > 0) this.#answeredAtMs ??= this.#options.scope.runtime.now();
-    if (!replicas.isSettled((this.#answeredAtMs ?? 0) + FINDING_MS)) return false;
+    if (!replicas.isSettled((this.#answeredAtMs ?? 0) + BEGIN_GRACE_MS)) return false;
     if (begin.kind !== 'start' && begin.kind !== 'since') return true;
     const mayBeginEarlier = (offers: readonly LogOffer[]): boolean => {
       const start = begin.kind === 'since' ? sinceOf(offers) : firstOf(offers);

@@ -57,7 +57,7 @@ export async function askHeads(
   const signal = AbortSignal.any([options.signal, patience.signal]);
   let timer: Timer | undefined;
   const awaited = new Set(peers);
-  const loseInterest = (): void => {
+  const waitOnlyIfConnected = (): void => {
     if (!awaited.values().some(reach.isConnected)) patience.abort();
     else timer = reach.runtime.setTimer(ANSWER_MS - CONNECT_MS, () => patience.abort());
   };
@@ -72,7 +72,7 @@ export async function askHeads(
         );
         // A slow node is only worth a long wait while no other one has what was asked for.
         if (head !== undefined && lackedIn(head.positions) === 0 && (fresh === 0 || index < fresh))
-          timer ??= reach.runtime.setTimer(CONNECT_MS, loseInterest);
+          timer ??= reach.runtime.setTimer(CONNECT_MS, waitOnlyIfConnected);
         return head && { peer, head };
       } catch (thrown) {
         if (!signal.aborted) onRefused(peer, toError(thrown));

@@ -10,7 +10,7 @@ const AFTER_OUTAGE_MS = 10_000;
 /** A repair may take half as long as the outage, or this time, in ms. A slow download could otherwise cause a larger gap than it avoids. */
 const REPAIR_MIN_MS = 5_000;
 /** The start counts as the end of an outage of this duration, in ms. The view may have caught up with only the replica of its own node. */
-const BEFORE_START_MS = 60_000;
+const START_OUTAGE_MS = 60_000;
 /** Delays of the attempts after an outage, in ms. The nodes need a moment until they know each other again. */
 const ATTEMPTS_AFTER_MS = [0, 1_000, 2_000] as const;
 
@@ -50,7 +50,7 @@ export class GapRepair {
       record.type !== 'caughtUp' && record.producer === self;
     if (records.some(isOwn)) this.#ownAtMs = nowMs;
     if (records.every(isOwn)) return;
-    const durationMs = this.#receivedAtMs === undefined ? BEFORE_START_MS : nowMs - this.#receivedAtMs;
+    const durationMs = this.#receivedAtMs === undefined ? START_OUTAGE_MS : nowMs - this.#receivedAtMs;
     if (durationMs > OUTAGE_MIN_MS) this.#outage = { durationMs, endMs: nowMs };
     this.#receivedAtMs = nowMs;
   }
@@ -84,7 +84,7 @@ export class GapRepair {
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !skipped.lacksLessThan(snapshot) &&
+        !skipped.hasDataMissingIn(snapshot) &&
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();

@@ -110,8 +110,8 @@ export class ViewPositions {
     return hasMore && isAsValid && other.missing + uncovered <= this.missing;
   }
 
-  /** Whether a snapshot lacks more datums of any log than this state. */
-  lacksLessThan(snapshot: readonly ViewPosition[]): boolean {
+  /** Whether a snapshot lacks more datums than this state does, in at least one log. */
+  hasDataMissingIn(snapshot: readonly ViewPosition[]): boolean {
     return snapshot.some((other) => {
       const own = this.#positions.get(keyOf(other));
       return own !== undefined && (other.missing ?? 0) > (own.missing ?? 0);

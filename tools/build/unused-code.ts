@@ -75,6 +75,15 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/address-manager/index.js',
+    replacement: `import { multiaddr } from '@multiformats/multiaddr';
+      export class AddressManager {
+        constructor(_, { listen }) { this.getListenAddrs = () => listen.map((address) => multiaddr(address)); }
+      }`,
+    onlyInBrowsers: true,
+    reason: 'a browser tab has no addresses',
+  },
+  {
+    module: 'libp2p/dist/src/address-manager/index.js',
     names: ['addObservedAddr', 'confirmObservedAddr', 'removeObservedAddr', 'maybeUpgradeToIPMapping'],
     reason: NO_AUTONAT,
   },
@@ -94,10 +103,10 @@ const UNUSED: readonly UnusedCode[] = [
     reason: NO_AUTONAT,
   },
   {
-    module: 'libp2p/dist/src/address-manager/ip-mappings.js',
-    names: ['add', 'remove', 'confirm', 'unconfirm'],
+    module: 'uint8arraylist/dist/src/index.js',
+    names: ['indexOf', 'equals'],
     onlyInBrowsers: true,
-    reason: NO_AUTONAT,
+    reason: 'libp2p neither searches nor compares lists of bytes',
   },
   {
     module: 'libp2p/dist/src/libp2p.js',
@@ -217,10 +226,12 @@ const METHODS = /^( {4}(?:static )?(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
  * @throws {Error} when an update of the library no longer contains a function to remove.
  */
 export function removeUnused(code: string, id: string, platform: 'node' | 'browser'): string | undefined {
-  const unused = UNUSED.find(({ module }) => id.endsWith(`/node_modules/${module}`));
+  const unused = UNUSED.find(
+    ({ module, onlyInBrowsers }) =>
+      id.endsWith(`/node_modules/${module}`) && !(onlyInBrowsers && platform === 'node'),
+  );
   if (unused === undefined) return undefined;
-  const { names, reason, isWholeModule, isCalled, onlyInBrowsers } = unused;
-  if (onlyInBrowsers && platform === 'node') return undefined;
+  const { names, reason, isWholeModule, isCalled } = unused;
   if (unused.replacement !== undefined) return unused.replacement;
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();

@@ -145,7 +145,8 @@ export interface Transport extends AsyncDisposable {
    */
   resolve(address: Address, options?: WaitOptions): Promise<readonly Address[]> | undefined;
   /**
-   * Connects to the node at an address, in any form that {@link Transport.parseAddress} accepts.
+   * Connects to the node at an address, in any form that {@link Transport.parseAddress} accepts. Once a node has answered,
+   * `signal` only ends the wait: the handshake continues, so that a later call finds the connection.
    *
    * @returns the peer that answered.
    * @throws {PeerUnreachableError} when no node answers.

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { AbortedError, ClosedError } from '@mosaik/primitives';
 import { PeerUnreachableError } from '@mosaik/transport';
 import { describe, expect, it } from 'vitest';
@@ -21,6 +21,7 @@ async function startSilent() {
   await once(server, 'listening');
   return {
     address: `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`,
+    server,
     sockets,
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
@@ -52,6 +53,21 @@ describe('a dial', () => {
       AbortedError,
     );
     expect(silent.sockets.size).toBe(0);
+  });
+
+  it('that is aborted after the other node has answered still connects', async () => {
+    await using node = await startNode({ secretKey: 'dial' });
+    await using other = await startNode({ secretKey: 'dialled' });
+    await using proxy = await startSilent();
+    const abort = new AbortController();
+    proxy.server.once('connection', (inner) => {
+      const outer = connect(Number(/tcp\/(\d+)/.exec(addressOf(other))?.[1]), '127.0.0.1');
+      // The next data after the first answer belongs to the handshake.
+      outer.on('error', () => {}).once('data', () => inner.once('data', () => abort.abort()));
+      inner.pipe(outer).pipe(inner);
+    });
+    await expect(node.connect(proxy.address, { signal: abort.signal })).rejects.toBeInstanceOf(AbortedError);
+    await until('they are connected', 3_000, () => node.connections.value.has(other.local.peerId));
   });
 
   it('tries the next address when one accepts data without an answer', async () => {

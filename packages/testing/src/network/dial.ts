@@ -61,7 +61,9 @@ class DialHandshake {
   readonly #there: Line;
   readonly #back: Line;
   readonly #order: ArrivalOrder = { controlMs: 0, bulkMs: 0 };
-  #isOver = false;
+  /** Time after which the packets of this attempt are ignored. */
+  #endsAtMs = Number.POSITIVE_INFINITY;
+  #isAnswered = false;
   #cancelTimeout: () => void = () => undefined;
 
   constructor(context: DialContext, self: Endpoint, options: DialHandshakeOptions) {
@@ -74,17 +76,24 @@ class DialHandshake {
 
   start(): void {
     const { target } = this.#options;
-    const timer = this.#self.process.runtime.setTimer(target.timeoutMs, () =>
+    const { runtime } = this.#self.process;
+    this.#endsAtMs = runtime.now() + target.timeoutMs;
+    const timer = runtime.setTimer(target.timeoutMs, () =>
       this.#fail(`no answer within ${target.timeoutMs} ms`),
     );
     this.#cancelTimeout = () => timer.cancel();
     this.#transmit(this.#there, this.#context.kernel, () => this.#atMachine());
   }
 
-  /** Ends the attempt, because it is decided or the caller has stopped waiting. */
+  /** Called when the attempt is decided or the caller has stopped waiting. As with real sockets, an answered handshake outlasts its caller. */
   stop(): void {
-    this.#isOver = true;
+    if (!this.#isAnswered || this.#options.target.signal?.aborted !== true)
+      this.#endsAtMs = Number.NEGATIVE_INFINITY;
     this.#cancelTimeout();
+  }
+
+  get #isOver(): boolean {
+    return this.#self.process.runtime.now() > this.#endsAtMs;
   }
 
   #transmit(route: Line, process: Process, deliver: () => void): void {
@@ -114,6 +123,7 @@ class DialHandshake {
   }
 
   #onAnswer(listener: Endpoint): void {
+    this.#isAnswered = true;
     const refusal = this.#refusal(listener);
     if (refusal) this.#options.reject(refusal);
     else void this.#admit(this.#self, listener, () => this.#confirm(listener));

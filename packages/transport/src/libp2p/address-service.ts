@@ -9,6 +9,7 @@ import type {
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Address } from '../transport.ts';
 import type { ProtectOptions } from './admission/greeting.ts';
+import type { DialOptions } from './dialling/dial-options.ts';
 
 /** The libp2p components that are used here. */
 interface AddressComponents {
@@ -29,17 +30,6 @@ interface AddressComponents {
       options: { readonly signal: AbortSignal; readonly force: boolean },
     ): Promise<Libp2pConnection>;
   };
-}
-
-/** Options of libp2p's TCP transport and upgrader for hole punching. */
-export interface DialOptions {
-  readonly localPort?: number | undefined;
-  /** Whether this side starts the handshake. Default true. */
-  readonly initiator?: boolean;
-  /** Whether no greeting is sent. */
-  readonly skipProtection?: boolean;
-  /** Called when the next step begins, such as the handshake. */
-  readonly onProgress?: (step: { readonly type: string }) => void;
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Libp2pOptions } from 'libp2p';
 import { DEFAULT_ENCRYPTION, tlsWithCredentials } from '#platform/encryption';
 import { type NetworkSecretLike, networkKeys } from '../../adapter/network-keys.ts';
 import type { Membership } from '../../membership/membership.ts';
+import { ANSWERED, type DialOptions } from '../dialling/dial-options.ts';
 import type { Encryption } from '../options.ts';
 import { Credentials } from './credentials.ts';
 import { greetingProtector } from './greeting.ts';
@@ -61,7 +62,7 @@ export function admissionSettings({
     connectionProtector: () => greetingProtector({ ...shared, onGreeting }),
     connectionEncrypters: encryption.map((name) => (components) => {
       const credentials = new Credentials({ ...shared, privateKey: components.privateKey });
-      return encrypters[name](components, { credentials, runtime });
+      return reportingAnswers(encrypters[name](components, { credentials, runtime }));
     }),
   };
 }
@@ -79,6 +80,18 @@ const encrypters: Readonly<Record<Encryption, CreateEncrypter>> = {
       (await import('./noise.ts')).noiseWithCredentials(components, options),
     ),
 };
+
+/** libp2p calls the encrypter when the other side has answered for the first time. This reports that step to the dial. */
+function reportingAnswers(encrypter: ConnectionEncrypter): ConnectionEncrypter {
+  return {
+    protocol: encrypter.protocol,
+    secureInbound: (connection, options) => encrypter.secureInbound(connection, options),
+    secureOutbound(connection, options) {
+      (options as DialOptions | undefined)?.onProgress?.(ANSWERED);
+      return encrypter.secureOutbound(connection, options);
+    },
+  };
+}
 
 /** Creates an encrypter when the first connection needs it, and again after the pass has been renewed. */
 function onDemand(

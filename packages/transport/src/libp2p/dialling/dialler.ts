@@ -168,9 +168,14 @@ export class Dialler {
     if (peer === self) throw new PeerUnreachableError(who, addresses, { reason: 'self' });
     const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
     // The attempt has its own timeout. Otherwise overlapping calls would keep one with outdated addresses running.
-    const attempt = (wanted: AbortSignal): Promise<Libp2pConnection> =>
+    const attempt = (wanted?: AbortSignal): Promise<Libp2pConnection> =>
       this.#dials.run(peer ?? who, { signal: wanted }, (ending) =>
-        withTimeout(scope.runtime, { ...limits, signal: ending }, (until) => this.#join(target, until)),
+        withTimeout(scope.runtime, { ...limits, signal: ending }, (until) =>
+          this.#join(target, until, () => {
+            // Callers give up early, because a machine may be off. This one is on, so the attempt continues without them.
+            if (!until.aborted) attempt().catch(() => {});
+          }),
+        ),
       );
     try {
       return await withTimeout(scope.runtime, { ...limits, signal }, (until) =>
@@ -187,13 +192,14 @@ export class Dialler {
     }
   }
 
-  async #join(target: Target, signal: AbortSignal): Promise<Libp2pConnection> {
+  async #join(target: Target, signal: AbortSignal, onAnswer: () => void): Promise<Libp2pConnection> {
     const { joins, scope } = this.#options;
     const known = await this.#existing(target.peer);
     if (known !== undefined) return known;
     const addresses = target.permitted?.() ?? target.addresses;
     if (addresses.length === 0) throw new PeerUnreachableError(target.who, target.addresses);
-    const raw = await this.#connect({ ...target, addresses }, AbortSignal.any([signal, scope.signal]));
+    const until = AbortSignal.any([signal, scope.signal]);
+    const raw = await this.#connect({ ...target, addresses }, until, onAnswer);
     await joins.joined(raw);
     return raw;
   }
@@ -227,6 +233,7 @@ export class Dialler {
   async #connect(
     { who, peer, addresses, claimedBy }: Target,
     signal: AbortSignal,
+    onAnswer: () => void,
   ): Promise<Libp2pConnection> {
     const { node, members, scope, relayed } = this.#options;
     // A connection that was made with the help of a relay may be direct. Its remote address then belongs to a NAT, and cannot be dialled again.
@@ -238,6 +245,7 @@ export class Dialler {
         names: this.#names,
         signal,
         claimedBy,
+        onAnswer,
         dialRelayed: async (address, until) => {
           const connection = await relayed.dial(address, until);
           atRelays.set(connection, address);

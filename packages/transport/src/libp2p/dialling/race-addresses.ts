@@ -7,6 +7,7 @@ import { dropConnection } from '../connection.ts';
 import type { Libp2pNode } from '../node.ts';
 import { isRelayed } from '../relay/address.ts';
 import { isSecure } from '../websocket/address.ts';
+import { ANSWERED } from './dial-options.ts';
 import type { NameResolver } from './resolve-names.ts';
 
 interface RaceAddressesOptions {
@@ -20,6 +21,8 @@ interface RaceAddressesOptions {
   readonly dialRelayed: (address: Address, signal: AbortSignal) => Promise<Libp2pConnection>;
   /** Whether an address may be dialled that a host name resolves to. */
   readonly mayDial: (resolved: Address) => boolean;
+  /** Called when a node has answered, and the handshake begins. */
+  readonly onAnswer: () => void;
 }
 
 /**
@@ -28,7 +31,7 @@ interface RaceAddressesOptions {
  */
 export function raceAddresses(
   addresses: readonly Address[],
-  { node, runtime, names, signal, claimedBy, dialRelayed, mayDial }: RaceAddressesOptions,
+  { node, runtime, names, signal, claimedBy, dialRelayed, mayDial, onAnswer }: RaceAddressesOptions,
 ): Promise<Libp2pConnection> {
   const race = <Candidate>(
     candidates: readonly Candidate[],
@@ -42,8 +45,11 @@ export function raceAddresses(
       discard: (late) => dropConnection(late, 'another address was faster'),
       signal: until,
     });
+  const onProgress = (step: object): void => {
+    if (step === ANSWERED) onAnswer();
+  };
   const dial = (address: Multiaddr, until: AbortSignal): Promise<Libp2pConnection> =>
-    node.services.addresses.dial(address, until);
+    node.services.addresses.dial(address, until, { onProgress });
   return race(addresses, signal, async (text, until) => {
     if (isRelayed(text)) return dialRelayed(text, until);
     const address = multiaddr(text);

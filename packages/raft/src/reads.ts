@@ -68,6 +68,9 @@ function answer(s: State, lead: Lead, { context, requester, index }: WaitingRead
 /** Each member has an equal share of `readsMax`, so that no member can keep the others from reading. */
 function enqueue(s: State, lead: Lead, read: Omit<WaitingRead, 'index' | 'round'>): boolean {
   const id = read.requester?.id ?? s.id;
+  // Some counts belong to former members then. Deleting each count at zero would create garbage for each read.
+  if (lead.readsOf.size > lead.followers.length + 1)
+    for (const [other, pending] of lead.readsOf) if (pending === 0) lead.readsOf.delete(other);
   const count = lead.readsOf.get(id) ?? 0;
   if (count >= Math.max(1, Math.floor(s.options.readsMax / (lead.followers.length + 1)))) return false;
   lead.readsOf.set(id, count + 1);

@@ -93,7 +93,9 @@ export class LeaderPlacement {
 
   #ask(): void {
     const { runtime, self, voters, rttMs, send, rules } = this.#options;
-    const known = [...this.#requests].filter(([from]) => from === self || rttMs(from) !== undefined);
+    for (const from of this.#requests.keys())
+      if (from !== self && rttMs(from) === undefined) this.#requests.delete(from);
+    const known = [...this.#requests];
     if (known.reduce((sum, [, count]) => sum + count, 0) < REQUESTS_MIN) return;
     this.#requests.clear();
     this.#surveyedAtMs = runtime.now();

@@ -26,6 +26,10 @@ export class InitialFetch {
     return this.#isRunning.value;
   }
 
+  get isUnfinished(): boolean {
+    return this.#isUnfinished;
+  }
+
   /** Whether the fetch has failed, and the next sync will continue it. */
   get isInterrupted(): boolean {
     return this.#isUnfinished && !this.isRunning;

@@ -1,5 +1,5 @@
 import { invariant, type PeerId, type Runtime } from '@mosaik/primitives';
-import type { Link } from '@mosaik/transport';
+import { CloseCode, type Link } from '@mosaik/transport';
 import { DiscoveryCode } from '../codes.ts';
 import { compareVersions } from '../entry/peer-entry.ts';
 import { FINGERPRINT_BYTES, fingerprintFromBytes, type Salt, SyncIndex } from './fingerprints.ts';
@@ -19,6 +19,8 @@ export interface SyncOptions extends TimedLinkOptions {
    * with code 20413. Default 20000.
    */
   readonly entriesMax?: number | undefined;
+  /** Called with the size of the catalog of a side that has opened a session. If it resolves to false, that side is refused with code 429. */
+  readonly admit?: (count: number) => Promise<boolean>;
   /** Called after each message that changed the catalog. */
   readonly onProgress?: () => void;
   /** Called after each turn of the other side with the entries that changed the catalog, unless the session has brought many. */
@@ -118,9 +120,13 @@ class SyncSession {
     if (opening === undefined) return this.#result();
     if (opening.kind !== 'open')
       throw this.#line.refusal(DiscoveryCode.NotRequested, 'the first message is not an opening');
+    const { range } = opening;
+    const count = range.kind === 'list' ? range.items.length : range.count;
+    if ((await this.#options.admit?.(count)) === false)
+      throw this.#line.refusal(CloseCode.TooMany, 'this node is still fetching the catalog');
     this.#countTurn();
     this.#index = new SyncIndex(this.#source.items(), opening.salt);
-    let turn: Turn | undefined = { ...this.#reconcile([opening.range]), deliver: [] };
+    let turn: Turn | undefined = { ...this.#reconcile([range]), deliver: [] };
     while (turn !== undefined) {
       await this.#send(turn);
       turn = await this.#receive();

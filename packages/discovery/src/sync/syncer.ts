@@ -1,5 +1,5 @@
 import { abortable, jitter, type PeerId, type Scope, sample, type WaitOptions } from '@mosaik/primitives';
-import { CloseCode, type Direction, type Link, type Transport } from '@mosaik/transport';
+import type { Direction, Link, Transport } from '@mosaik/transport';
 import { InitialFetch } from './initial-fetch.ts';
 import { NEWS_GOSSIPED_MAX } from './limits.ts';
 import { type SyncMessage, syncProtocol } from './protocol.ts';
@@ -180,18 +180,24 @@ export class Syncer {
 
   async #serve(link: Link<SyncMessage>): Promise<void> {
     const { source, scope, onNews } = this.#options;
-    if (this.#fetch.isInterrupted) this.syncSoon(link.peer);
-    if (this.#fetch.isRunning) await this.#fetch.waitBriefly();
-    if (this.#fetch.isRunning) {
-      this.#fetch.postpone(link.peer);
-      await link.close(CloseCode.TooMany, 'this node is still fetching the catalog');
-      return;
-    }
-    const options = { runtime: scope.runtime, signal: scope.signal, onNews };
+    const admit = (count: number): Promise<boolean> => this.#admit(link.peer, count);
+    const options = { runtime: scope.runtime, signal: scope.signal, onNews, admit };
     this.#served.add(link);
     const result = await serveSync(link, source, options).catch(() => undefined);
     this.#served.delete(link);
     if (result !== undefined) this.#finished(link.peer, result);
+  }
+
+  /**
+   * During a fetch, a peer with a larger catalog has to wait, because it would send the same entries. Others are served at once. They may be
+   * fetching, too, and after an outage of the whole network all nodes would wait for each other.
+   */
+  async #admit(peer: PeerId, count: number): Promise<boolean> {
+    if (!this.#fetch.isUnfinished || count <= this.#options.source.items().length) return true;
+    if (this.#fetch.isInterrupted) this.syncSoon(peer);
+    if (this.#fetch.isRunning) await this.#fetch.waitBriefly();
+    if (this.#fetch.isRunning) this.#fetch.postpone(peer);
+    return !this.#fetch.isRunning;
   }
 
   #finished(peer: PeerId, result: SyncResult): void {

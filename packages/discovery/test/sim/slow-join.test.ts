@@ -103,3 +103,30 @@ it('two nodes that return together after a long outage receive the catalog about
     expect(world.stats.bytes - bytesBefore).toBeLessThan(6 * CATALOG_BYTES);
   });
 });
+
+it('a node that returns at a round trip of 2.2 s connects again, although each dial exceeds its time limit', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startCluster(world, 2);
+    const [{ host: near }, { host: far }] = nodes as [Node, Node];
+    await world.until(() => knowEachOther(nodes), { withinMs: 5_000 });
+    const cut = world.faults.isolate(far);
+    await world.sleep(90_000);
+    world.faults.slow(far, near, { latencyMs: 1_100 });
+    cut.heal();
+    await world.until(() => knowEachOther(nodes), { withinMs: 30_000, everyMs: 100 });
+  });
+});
+
+it.each([2, 3, 8])(
+  '%i nodes that were all cut off from each other reunite within a second',
+  async (count) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, count);
+      await world.until(() => knowEachOther(nodes), { withinMs: 5_000 });
+      const cuts = nodes.map(({ host }) => world.faults.isolate(host));
+      await world.sleep(60_000);
+      for (const cut of cuts) cut.heal();
+      await world.until(() => knowEachOther(nodes), { withinMs: 1_000, everyMs: 50 });
+    });
+  },
+);

@@ -2,7 +2,7 @@ import { DecodeError, type FunctionId, invariant } from '@mosaik/primitives';
 import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
-import { MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
+import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
 
 type AnyIterator = AsyncIterator<unknown> | Iterator<unknown>;
 
@@ -160,7 +160,7 @@ export abstract class CallSide implements LinkCall {
 
   /** Returns a frame that allows the other side to send more, if it has used much of its credit. */
   protected nextCredit(): Uint8Array | undefined {
-    if (this.#readBytes * 2 < WINDOW_BYTES) return undefined;
+    if (this.#readBytes < CREDIT_BYTES_MIN) return undefined;
     const bytes = this.#readBytes;
     this.#readBytes = 0;
     return encodeCredit(this.id, bytes);
@@ -174,7 +174,7 @@ export abstract class CallSide implements LinkCall {
   protected giveCredit(bytes: number): void {
     this.#unreadBytes -= bytes;
     this.#readBytes += bytes;
-    if (!this.#isOver && this.#readBytes * 2 >= WINDOW_BYTES) this.multiplexer.enqueue(this);
+    if (!this.#isOver && this.#readBytes >= CREDIT_BYTES_MIN) this.multiplexer.enqueue(this);
   }
 
   receive({ kind, body }: Frame): void {

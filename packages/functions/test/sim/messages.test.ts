@@ -250,3 +250,18 @@ it('calls with streams share a link that other calls do not use, so that these d
     await world.until(() => linksOf(caller) === 0, { withinMs: 180_000 });
   });
 });
+
+it('a distant call receives at least 200 KB of responses in each round trip', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { caller, handler } = await startNodes(world, 'caller', 'handler');
+    world.faults.slow(caller.host, handler.host, { latencyMs: 100, bytesPerSecond: 12_500_000 });
+    handler.functions.handler(Down, async function* (count) {
+      for (let sent = 0; sent < count; sent++) yield new Uint8Array(16_000);
+    });
+    const responses = caller.functions.caller(Down)(1_250);
+    await responses.next();
+    const startMs = world.runtime.now();
+    await Array.fromAsync(responses);
+    expect((world.runtime.now() - startMs) / 200).toBeLessThan(100);
+  });
+});

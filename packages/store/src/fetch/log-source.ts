@@ -3,21 +3,20 @@ import type { Sequence } from '@mosaik/streams';
 import { StoreCode } from '../codes.ts';
 import { LogReplacedError, OffsetAheadError } from '../errors.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
+import type { LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
 import { endOf } from './offsets.ts';
+import { Pace, type Progress } from './pace.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
+import type { Replicas } from './replicas.ts';
 import { ask, codeOf, isTooMany, receive, withLink } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
 import { type Plan, planNext } from './source-selection.ts';
 
-/** Interval at which the progress with a mirror is compared with the growth of the log, in ms. */
-const PACE_MS = 2_000;
-/** Factor by which a mirror must be faster than the log grows. */
-const PACE_FACTOR = 2;
-
 type FollowPlan = Plan & { readonly kind: 'follow' };
+type Taken = Promise<boolean | undefined> | boolean | undefined;
 
 /**
  * Delivers one log to a sink: first the retained data, from any replica, then live data. Recovers from all failures.
@@ -28,6 +27,7 @@ export class LogSource {
   readonly identity: LogIdentity;
   readonly #options: LogSourceOptions;
   readonly #health: ReplicaHealth;
+  readonly #pace: Pace;
   #position: Sequence;
   #lastMs: number | undefined;
   #isCaughtUp = false;
@@ -36,9 +36,6 @@ export class LogSource {
   #isOver = false;
   #hasStarted = false;
   #hasMoved = false;
-  #isSinkFull = false;
-  /** Time for which the sink was full in the current interval of {@link PACE_MS}, in ms. */
-  #sinkMs = 0;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
   #missingSinceMs: number | undefined;
@@ -54,6 +51,7 @@ export class LogSource {
     this.#position = options.start;
     this.#lastMs = options.lastMs;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
+    this.#pace = new Pace(options.scope.runtime);
   }
 
   /** Begins to fetch the log. May be called repeatedly. */
@@ -112,7 +110,7 @@ export class LogSource {
 
   #plan(): Plan {
     const { replicas, identity } = this.#options;
-    const offers = replicas.offersOf(identity.producer, identity.log);
+    const offers = this.#offers;
     if (!offers.some(({ peer }) => peer === this.#overload?.peer)) this.#overload = undefined;
     return planNext({
       position: this.#position,
@@ -178,8 +176,12 @@ export class LogSource {
     return waitsForProducer && replicas.isBusy(identity.producer) ? identity.producer : replicas.busy;
   }
 
-  /** Handles missing data. It is only reported if it is still missing after all replicas were asked again. */
-  async #giveUp(signal: AbortSignal): Promise<void> {
+  /**
+   * Handles missing data. It is only reported if it is still missing after all replicas were asked again.
+   *
+   * @param arriving The offset from which data is on its way already.
+   */
+  async #giveUp(signal: AbortSignal, arriving: Sequence = Number.POSITIVE_INFINITY): Promise<void> {
     const { replicas, sink, identity } = this.#options;
     this.#overload = undefined;
     this.#why = 'requesting missing data from all peers';
@@ -198,11 +200,11 @@ export class LogSource {
     const again = this.#plan();
     if (again.kind === 'gap') {
       const from = this.#position;
-      this.#position = again.to;
+      this.#position = Math.min(again.to, arriving);
       this.#lastMs = undefined;
-      await sink.gap(from, again.to);
+      await sink.gap(from, this.#position);
     } else if (again.kind === 'over') {
-      const isRetained = replicas.offersOf(identity.producer, identity.log).length > 0;
+      const isRetained = this.#offers.length > 0;
       if (this.#options.isResumed && !isRetained && !this.#hasMoved && !this.#isCaughtUp)
         throw new LogReplacedError(identity, this.#position, again.present);
       await sink.gap(this.#position, undefined);
@@ -239,9 +241,8 @@ export class LogSource {
         );
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
-        if (this.#isBelow(peer, session.opened.first)) return true;
         this.#options.onFollowing?.(session);
-        return await receive(session, either, (piece) => this.#take(piece, plan));
+        return await receive(session, either, (piece) => this.#take(piece, plan, either));
       });
       // The replica has ended the link, or has less than it offered, so it is not asked again immediately.
       if (!isDone || this.#isShort(plan)) this.#failedPeer(peer, new Error('the replica ended the transfer'));
@@ -258,21 +259,12 @@ export class LogSource {
 
   /** Resolves when a mirror is too slow to reach the end of the growing log soon, and another replica has the data. */
   async #untilOutpaced(mirror: PeerId, signal: AbortSignal): Promise<void> {
-    const { replicas, identity, scope } = this.#options;
-    let first: { readonly position: Sequence; readonly end: Sequence } | undefined;
-    while (true) {
-      this.#sinkMs = 0;
-      await sleep(scope.runtime, PACE_MS, { signal });
-      // The reader is the bottleneck, so the mirror's rate is unknown.
-      if (this.#isSinkFull || this.#sinkMs > PACE_MS / 2) {
-        first = undefined;
-        continue;
-      }
-      await replicas.refresh({ signal }, identity.producer);
-      const end = endOf(replicas.offersOf(identity.producer, identity.log).map(({ offer }) => offer));
-      first ??= { position: this.#position, end };
-      const received = this.#position - first.position;
-      if (received > 0 && received < PACE_FACTOR * (end - first.end)) this.#health.wasSlow(mirror);
+    const progress = async (): Promise<Progress> => {
+      await this.#options.replicas.refresh({ signal }, this.identity.producer);
+      return { position: this.#position, end: endOf(this.#offers.map(({ offer }) => offer)) };
+    };
+    for await (const isSlow of this.#pace.verdicts(progress, signal)) {
+      if (isSlow) this.#health.wasSlow(mirror);
       const plan = this.#plan();
       if (this.#health.isSlow(mirror) && plan.kind === 'follow' && plan.peer !== mirror) return;
     }
@@ -280,22 +272,31 @@ export class LogSource {
 
   /** Whether a replica has ended before the offset that it offered. */
   #isShort({ peer, untilEnd }: FollowPlan): boolean {
+    const offer = this.#offerOf(peer);
+    if (!untilEnd || offer === undefined) return false;
+    return (
+      this.#health.beginsAt(peer, offer, this.#position) === this.#position && offer.next > this.#position
+    );
+  }
+
+  get #offers(): ReturnType<Replicas['offersOf']> {
     const { replicas, identity } = this.#options;
-    const offered = replicas.offersOf(identity.producer, identity.log).find((offer) => offer.peer === peer);
-    if (!untilEnd || offered === undefined) return false;
-    const begins = this.#health.beginsAt(peer, offered.offer, this.#position);
-    return begins === this.#position && offered.offer.next > this.#position;
+    return replicas.offersOf(identity.producer, identity.log);
+  }
+
+  #offerOf(replica: PeerId): LogOffer | undefined {
+    return this.#offers.find(({ peer }) => peer === replica)?.offer;
   }
 
   /** Handles a message. Returns true if the link should be closed. */
-  #take(piece: ReplicaMessage, plan: FollowPlan): Promise<boolean | undefined> | boolean | undefined {
+  #take(piece: ReplicaMessage, plan: FollowPlan, signal: AbortSignal): Taken {
     this.#health.succeeded(plan.peer);
     switch (piece.type) {
       case 'block':
         return this.#deliver(piece.block, piece.from);
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);
-        return true;
+        return this.#skipTo(piece.to, signal);
       case 'reached':
         return plan.isLast ? this.#reachEnd(plan).then(() => plan.untilEnd) : plan.untilEnd;
     }
@@ -315,48 +316,39 @@ export class LogSource {
     this.#lastMs = block.timeMs;
     this.#hasMoved = true;
     const accepted = this.#options.sink.deliver(block, from);
-    return accepted && this.#waitForSink(accepted);
+    return accepted && this.#pace.waitForSink(accepted);
   }
 
-  async #waitForSink(accepted: Promise<unknown>): Promise<undefined> {
-    const { runtime } = this.#options.scope;
-    const startMs = runtime.now();
-    this.#isSinkFull = true;
-    try {
-      await accepted;
-    } finally {
-      this.#isSinkFull = false;
-      this.#sinkMs += runtime.now() - startMs;
-    }
-  }
-
-  #isBelow(peer: PeerId, first: Sequence): boolean {
-    if (first <= this.#position) return false;
-    this.#health.lacks(peer, this.#position, first);
-    return true;
+  /** Reports a gap while the link stays open. A full log removes its oldest data before a new request for it can arrive. */
+  async #skipTo(to: Sequence, signal: AbortSignal): Promise<boolean> {
+    const from = this.#position;
+    // A replica may be busy because of this link.
+    const isOpen = (): boolean => this.#position === from && this.#busy === undefined && !signal.aborted;
+    while (isOpen() && this.#plan().kind === 'gap') await this.#giveUp(signal, to);
+    return this.#position !== to;
   }
 
   /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */
   #isBetter(now: Plan, present: FollowPlan): boolean {
     // The mirror may have reached its end. What follows there is lost, or only the producer has it.
-    if (now.kind === 'gap' || now.kind === 'over') return true;
+    if (now.kind === 'gap') return (this.#offerOf(present.peer)?.next ?? 0) <= this.#position;
+    if (now.kind === 'over') return true;
     return now.kind === 'follow' && now.peer !== present.peer && now.isLast;
   }
 
   #failed(plan: FollowPlan, error: Error): void {
-    const { replicas, identity } = this.#options;
     if (isTooMany(error)) {
       this.#overloaded(plan.peer, error);
       return;
     }
     this.#overload = undefined;
-    const offered = replicas.offersOf(identity.producer, identity.log).find(({ peer }) => peer === plan.peer);
+    const offer = this.#offerOf(plan.peer);
     const differs = codeOf(error) === StoreCode.OtherData;
-    if (offered?.offer.isOwn && (differs || codeOf(error) === StoreCode.Ahead))
-      throw new OffsetAheadError(identity, this.#position, { wasRead: this.#lastMs !== undefined });
+    if (offer?.isOwn && (differs || codeOf(error) === StoreCode.Ahead))
+      throw new OffsetAheadError(this.identity, this.#position, { wasRead: this.#lastMs !== undefined });
     // The rest of that mirror's data does not continue what was delivered.
-    if (differs && offered !== undefined) this.#health.lacks(plan.peer, this.#position, offered.offer.next);
-    if (differs && plan.isLast && offered?.offer.next === this.#position) this.#hasReachedEnd = true;
+    if (differs && offer !== undefined) this.#health.lacks(plan.peer, this.#position, offer.next);
+    if (differs && plan.isLast && offer?.next === this.#position) this.#hasReachedEnd = true;
     this.#failedPeer(plan.peer, error);
   }
 
@@ -373,12 +365,10 @@ export class LogSource {
 
   /** Treats the data that a busy replica offers now as missing there. Later data is requested from it again. */
   #continueWithout(busy: PeerId): void {
-    const { replicas, identity } = this.#options;
-    const offered = replicas.offersOf(identity.producer, identity.log);
-    const next = offered.find(({ peer }) => peer === busy)?.offer.next;
+    const next = this.#offerOf(busy)?.next;
     if (next === undefined) return;
     if (next > this.#position) this.#health.lacks(busy, this.#position, next);
-    this.#endWhenBusy = Math.min(this.#endWhenBusy, endOf(offered.map(({ offer }) => offer)));
+    this.#endWhenBusy = Math.min(this.#endWhenBusy, endOf(this.#offers.map(({ offer }) => offer)));
   }
 
   #failedPeer(peer: PeerId, error: Error): void {

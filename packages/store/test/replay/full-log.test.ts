@@ -1,0 +1,64 @@
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { memory, type ReplayRecord } from '../../src/index.ts';
+import { inWorld, type Node, range, startNodes, takeUntil } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const FAR = { seed: 1, network: { latencyMs: 50 } };
+const retention = { maxItems: 100 };
+const COUNT = 1_000;
+const INTERVAL_MS = 10;
+
+/** Sends so often that the oldest datum is removed before a request for it arrives. */
+async function write(world: World, { store, streams }: Node): Promise<void> {
+  await store.retain(Numbers, { storage: memory(), retention });
+  const producer = streams.producer(Numbers);
+  for (const index of range(0, COUNT)) await Promise.all([producer.send(index), world.sleep(INTERVAL_MS)]);
+}
+
+const isAtLeast = (least: number) => (record: ReplayRecord<number>) =>
+  record.type === 'datum' && record.datum >= least;
+
+describe('while a full log removes its oldest datum with each new one', () => {
+  it.each([0, 2])('a replay soon receives data, beside %i full mirrors', (count) =>
+    inWorld(FAR, async (world) => {
+      const names = range(0, count).map((index) => `mirror${index}`);
+      const nodes = await startNodes(world, 'writer', 'reader', ...names);
+      const [writer, reader, ...mirrors] = Object.values(nodes) as [Node, Node, ...Node[]];
+      for (const { store } of mirrors)
+        await store.retain(Numbers, { storage: memory(), retention, mirror: true });
+      const writing = write(world, writer);
+      await world.sleep(3_000);
+      const startMs = world.now;
+      await takeUntil(reader.store.replay(Numbers), isAtLeast(0));
+      expect(world.now - startMs).toBeLessThan(1_000 * (1 + count));
+      await writing;
+    }),
+  );
+
+  it('a replay reports exactly the data that it does not deliver', () =>
+    inWorld(FAR, async (world) => {
+      const { writer, reader } = await startNodes(world, 'writer', 'reader');
+      const writing = write(world, writer);
+      await world.sleep(3_000);
+      const replay = reader.store.replay(Numbers, { from: { offset: 0 } });
+      const offsets = (await takeUntil(replay, isAtLeast(COUNT - 1))).flatMap((record) => {
+        if (record.type === 'gap') return range(record.from, record.to ?? 0);
+        return record.type === 'datum' ? [record.datum] : [];
+      });
+      expect(offsets).toEqual(range(0, COUNT));
+      await writing;
+    }));
+
+  it('a new mirror begins to copy it', () =>
+    inWorld(FAR, async (world) => {
+      const { writer, mirror } = await startNodes(world, 'writer', 'mirror');
+      const writing = write(world, writer);
+      await world.sleep(3_000);
+      const copy = await mirror.store.retain(Numbers, { storage: memory(), mirror: true });
+      await writing;
+      expect(copy.logs[0]?.extent.first).toBeLessThan(300);
+      expect(copy.logs[0]?.extent.next).toBeGreaterThan(COUNT - 20);
+    }));
+});

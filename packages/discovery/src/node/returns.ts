@@ -1,5 +1,6 @@
 import type { PeerId, Scope } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
+import type { Announcer } from '../announce/announcer.ts';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import type { Overlay } from '../overlay/overlay.ts';
 import type { Syncer } from '../sync/syncer.ts';
@@ -15,13 +16,14 @@ interface ReturnParts {
   readonly state: CatalogState;
   readonly overlay: Overlay;
   readonly syncer: Syncer;
+  readonly announcer: Announcer;
 }
 
 /**
  * Notices that this node is back after it was cut off, alone or with a few others. It then forgets the failures of other peers, and fetches the
  * catalog like a new node. Otherwise it would refuse their entries, and each sync would bring them again.
  */
-export function watchReturns({ scope, transport, state, overlay, syncer }: ReturnParts): void {
+export function watchReturns({ scope, transport, state, overlay, syncer, announcer }: ReturnParts): void {
   let before = transport.connections.value;
   const isNewAndLost = (peer: PeerId): boolean => !before.has(peer) && overlay.isLost(peer);
   const unsubscribe = transport.connections.subscribe((connections) => {
@@ -31,7 +33,11 @@ export function watchReturns({ scope, transport, state, overlay, syncer }: Retur
     if (!wasAlone && !hasMetLost) return;
     const failed = state.failed();
     const wasCutOff = failed.length > Math.max(FEW_FAILED, wasAlone ? 0 : LOST_PER_KNOWN * state.size);
-    if (wasCutOff) for (const peer of failed) state.forgetTombstone(peer);
+    if (wasCutOff) {
+      for (const peer of failed) state.forgetTombstone(peer);
+      // The others may have been cut off, too, and then ask for no newer entry. Gossip does not spread the old one again.
+      announcer.announce();
+    }
     // After a long outage, the tombstones have expired.
     if (wasCutOff || (hasMetLost && state.size === 0)) syncer.expectFetch();
   });

@@ -130,3 +130,15 @@ it.each([2, 3, 8])(
     });
   },
 );
+
+it('20 distant nodes that were all cut off from each other reunite within 5 s', async () => {
+  await inWorld({ seed: 1, network: { latencyMs: 150, jitterMs: 30 } }, async (world) => {
+    const nodes = await startCluster(world, 20);
+    await world.until(() => knowEachOther(nodes), { withinMs: 30_000, everyMs: 100 });
+    await world.sleep(15_000);
+    const cuts = nodes.map(({ host }) => world.faults.isolate(host));
+    await world.sleep(20_000);
+    for (const cut of cuts) cut.heal();
+    await world.until(() => knowEachOther(nodes), { withinMs: 5_000, everyMs: 100 });
+  });
+});

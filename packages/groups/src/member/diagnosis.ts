@@ -182,6 +182,8 @@ function explainFounding(member: Member): Cause | undefined {
   const sinceMs = lineages.startedAtMs;
   const { decision, claim } = lineages;
   if (decision?.kind !== 'wait') return { code, text: 'the log is being opened', remedy: 'wait', sinceMs };
+  if (lineages.expectsFounders)
+    return { code, text: 'connecting to the other members', remedy: 'wait', sinceMs };
   const present = 1 + peers.all().filter(({ status }) => isCandidate(status)).length;
   const { founders, maxVoters, mayVote } = settings;
   const waiting = { group: member.id, for: decision.for, claim: claim.state, founders, mayVote, present };
@@ -250,10 +252,15 @@ function explainQuorum(member: Member): Cause | undefined {
       sinceMs,
     };
   const inMemory = missing.filter((id) => peers.lastStatusOf(id)?.isEphemeral ?? member.isEphemeral());
+  const remedy = quorumRemedy(member, { isInMemory: 2 * inMemory.length >= voters.length });
+  // The others may still have a majority, and a recovery would then lose their commands.
+  const mayBeCutOff = member.options.discovery.catalog.size === 0 && 2 * missing.length > voters.length;
   return {
     code: 'noQuorum',
     text: `${missing.length} of ${voters.length} voters unreachable: ${names}${describeNewGroup(member)}`,
-    remedy: quorumRemedy(member, { isInMemory: 2 * inMemory.length >= voters.length }),
+    remedy: mayBeCutOff
+      ? `this node reaches no other one, so check its own network first: the voters may still be working. Otherwise ${remedy}`
+      : remedy,
     sinceMs,
   };
 }
@@ -342,6 +349,8 @@ function explainLag(member: Member): Cause | undefined {
   if (sinceMs === undefined) return undefined;
   const { applied = 0, commit = 0 } = works?.replica ?? {};
   const known = Math.max(commit, works?.lag.commit ?? 0);
-  const text = `catching up: applied ${applied}, committed at least ${known}`;
+  const rest =
+    known > applied ? `committed at least ${known}` : 'waiting for the leader to confirm that this is all';
+  const text = `catching up: applied ${applied}, ${rest}`;
   return { code: 'catchingUp', text, remedy: 'wait', sinceMs };
 }

@@ -21,8 +21,8 @@ const isAtLeast = (least: number) => (record: ReplayRecord<number>) =>
   record.type === 'datum' && record.datum >= least;
 
 describe('while a full log removes its oldest datum with each new one', () => {
-  it.each([0, 2])('a replay soon receives data, beside %i full mirrors', (count) =>
-    inWorld(FAR, async (world) => {
+  it.each([0, 2])('a replay soon receives data, beside %i full mirrors', async (count) => {
+    await inWorld(FAR, async (world) => {
       const names = range(0, count).map((index) => `mirror${index}`);
       const nodes = await startNodes(world, 'writer', 'reader', ...names);
       const [writer, reader, ...mirrors] = Object.values(nodes) as [Node, Node, ...Node[]];
@@ -34,8 +34,8 @@ describe('while a full log removes its oldest datum with each new one', () => {
       await takeUntil(reader.store.replay(Numbers), isAtLeast(0));
       expect(world.now - startMs).toBeLessThan(1_000 * (1 + count));
       await writing;
-    }),
-  );
+    });
+  });
 
   it('a replay reports exactly the data that it does not deliver', () =>
     inWorld(FAR, async (world) => {

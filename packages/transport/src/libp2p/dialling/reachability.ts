@@ -56,10 +56,11 @@ const CONFIRM_EVERY_MS = 600_000;
 const CONFIRM_TIMEOUT_MS = 15_000;
 /** Delay of the request to confirm a forwarded port if there is no relay yet. */
 const ASK_AGAIN_MS = 5_000;
-/** Time before each check whether a firewall blocks the port. Connections from other machines prove nothing, as hole punching can open them. */
-const CHECK_PORT_MS = 10_000;
-/** Number of checks that must fail, because a busy peer may not connect in time. */
-const CHECKS = 2;
+/**
+ * Time before each check whether a firewall blocks the port, in ms. Two must fail, because a busy peer may not connect in time. Connections from other
+ * machines prove nothing, as hole punching can open them.
+ */
+const CHECK_DELAYS_MS = [4_000, 1_000];
 /** Maximum number of requests to confirm an address that are remembered. */
 const MAX_REQUESTS = 16;
 
@@ -177,8 +178,8 @@ export class OwnReachability {
   /** Checks whether a firewall blocks the port of this node, although there is no NAT. It then uses relays. */
   async #checkPort(signal: AbortSignal): Promise<void> {
     const { runtime } = this.#options.scope;
-    for (let failed = 0; failed < CHECKS; failed++) {
-      await sleep(runtime, jitter(runtime, CHECK_PORT_MS), { signal });
+    for (const delayMs of CHECK_DELAYS_MS) {
+      await sleep(runtime, jitter(runtime, delayMs), { signal });
       const [view] = this.#views.values();
       if (view === undefined || this.#natAddress !== undefined) return;
       if (await this.#canBeReachedBy(view.peer, signal)) return;

@@ -39,6 +39,23 @@ describe('consumers that share a stream', () => {
     });
   });
 
+  it('receive data that was sent one by one in blocks of up to 64', async () => {
+    await inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {
+      const { producer, node } = await startNodes(world, 'producer', 'node');
+      const Numbers = stream<number>('numbers');
+      const numbers = producer.streams.producer(Numbers);
+      const consumer = node.streams.consumer(Numbers, { share: 'workers' });
+      await numbers.when().subscribed();
+      const processed: number[] = [];
+      void (async () => {
+        for await (const number of consumer) processed.push(number);
+      })();
+      for (const number of range(0, 2_000)) await Promise.all([numbers.send(number), world.sleep(4)]);
+      await world.until(() => processed.length === 2_000, { withinMs: 500 });
+      expect(processed).toEqual(range(0, 2_000));
+    });
+  });
+
   it('get a gap if they return after hundreds of other shares have lost their consumers', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producer, node } = await startNodes(world, 'producer', 'node');

@@ -7,7 +7,7 @@ import type { Block, CopiedDatum } from '../../wire/block.ts';
 import { encodeFinished, type Sequence } from '../../wire/messages.ts';
 
 /** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
-const BATCH_MAX = 64;
+export const BATCH_MAX = 64;
 /** A member that processes a block within this time, or within two round trips, gets a larger one next. */
 const QUICK_MS = 20;
 

@@ -15,12 +15,15 @@ import {
   type Sequence,
 } from '../../wire/messages.ts';
 import { RejectedData } from './rejected-data.ts';
-import type { ShareEntry, ShareMember } from './share-member.ts';
+import { BATCH_MAX, type ShareEntry, type ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
 const KEEP_MS = 10_000;
 /** Time that the members have for processing the last data of an epoch. */
 const FINISH_MS = 5_000;
+
+/** Size of the waiting data from which a share takes no further block. */
+const WAITING_BYTES = 64 * 1024;
 
 /** Time after which a member with one block counts as hung. The producer waits twice as long for a share that takes no data. */
 const HUNG_MS = 30_000;
@@ -126,7 +129,14 @@ export class Share {
     const { source, scope } = this.#options;
     const stopListening = onAbort(closing, () => this.#end(0));
     try {
-      for await (const batch of source.batches()) for (const message of batch) await this.#take(message);
+      for await (const batch of source.batches()) {
+        for (const message of batch) {
+          this.#take(message);
+          if (this.#isFull) await this.#untilRoom();
+        }
+        this.#distribute();
+      }
+      await this.#until(() => this.#waiting.length === 0);
       const late = scope.after(FINISH_MS, () => this.abandon());
       await this.#until(() => this.members.size === 0 || this.#firstUnread === undefined);
       late.cancel();
@@ -138,7 +148,7 @@ export class Share {
     stopListening();
   }
 
-  async #take(message: Uint8Array): Promise<void> {
+  #take(message: Uint8Array): void {
     if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
     if (kindOf(message) !== Kind.Block) return;
     const block = scanBlock(message);
@@ -149,9 +159,18 @@ export class Share {
       this.#waiting.push({ sequence, encoded, definitions, trace, isSuspect: false });
     }
     this.#next = block.next;
+  }
+
+  /** Data that is sent one by one arrives in small blocks. The share collects them, as a member receives only one block in each round trip. */
+  get #isFull(): boolean {
+    if (this.#waiting.length >= BATCH_MAX || this.#rejected.isFull) return true;
+    return this.#waiting.reduce((bytes, { encoded }) => bytes + encoded.length, 0) >= WAITING_BYTES;
+  }
+
+  /** Further data waits in the queue of the producer, where it is counted. */
+  async #untilRoom(): Promise<void> {
     this.#distribute();
-    // Further data waits in the queue of the producer, where it is counted.
-    await this.#until(() => this.#waiting.length === 0);
+    await this.#until(() => this.#rejected.isFull || !this.#isFull);
     while (this.#rejected.isFull && !this.#isOver) await this.#makeRoom();
   }
 

@@ -1,13 +1,14 @@
-import { DecodeError, invariant, onAbort, type PeerId, shortId, sleep, toError } from '@mosaik/primitives';
+import { DecodeError, onAbort, type PeerId, shortId, sleep, toError } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { StoreCode } from '../codes.ts';
 import { LogReplacedError, OffsetAheadError } from '../errors.ts';
-import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
+import type { LogIdentity } from '../log/log-storage.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
+import { Delivery } from './delivery.ts';
 import { endOf } from './offsets.ts';
-import { Pace, type Progress } from './pace.ts';
+import type { Progress } from './pace.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
 import type { Replicas } from './replicas.ts';
@@ -18,27 +19,24 @@ import { type Plan, planNext } from './source-selection.ts';
 type FollowPlan = Plan & { readonly kind: 'follow' };
 type Taken = Promise<boolean | undefined> | boolean | undefined;
 
-/**
- * Delivers one log to a sink: first the retained data, from any replica, then live data. Recovers from all failures.
- *
- * Invariant: everything below `position` was delivered to the sink or reported to it as a gap.
- */
+/** Fetches one log for a sink: first the retained data, from any replica, then live data. Recovers from all failures. */
 export class LogSource {
   readonly identity: LogIdentity;
   readonly #options: LogSourceOptions;
   readonly #health: ReplicaHealth;
-  readonly #pace: Pace;
-  #position: Sequence;
-  #lastMs: number | undefined;
-  #isCaughtUp = false;
+  readonly #delivery: Delivery;
   /** Whether the replica with the most data has nothing further. */
   #hasReachedEnd = false;
+  #isAtEndOfMirror = false;
   #isOver = false;
   #hasStarted = false;
-  #hasMoved = false;
   /** The replica from which data is received now. */
   #from: PeerId | undefined;
   #missingSinceMs: number | undefined;
+  /** By the last answers of all replicas, none has the data from the position up to this offset. */
+  #missingUpTo: Sequence = 0;
+  /** Offset from which data waits in an open link, while the data before it is fetched or reported as a gap. */
+  #arriving: Sequence = Number.POSITIVE_INFINITY;
   #why = 'waiting for an earlier log of its producer';
   /** Set while a replica refuses the log because this node has too many links or requests. */
   #overload: { readonly peer: PeerId; readonly sinceMs: number; readonly why: string } | undefined;
@@ -48,10 +46,8 @@ export class LogSource {
   constructor(options: LogSourceOptions) {
     this.#options = options;
     this.identity = options.identity;
-    this.#position = options.start;
-    this.#lastMs = options.lastMs;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
-    this.#pace = new Pace(options.scope.runtime);
+    this.#delivery = new Delivery(options);
   }
 
   /** Begins to fetch the log. May be called repeatedly. */
@@ -63,11 +59,11 @@ export class LogSource {
   }
 
   get position(): Sequence {
-    return this.#position;
+    return this.#delivery.position;
   }
 
   get isCaughtUp(): boolean {
-    return this.#isCaughtUp;
+    return this.#delivery.isCaughtUp;
   }
 
   /** Whether the log has ended. It may continue later: see {@link Replicas.continues}. */
@@ -104,7 +100,7 @@ export class LogSource {
 
   async #untilContinued(signal: AbortSignal): Promise<void> {
     const { replicas, identity } = this.#options;
-    await replicas.changes.until(() => replicas.continues(identity, this.#position), { signal });
+    await replicas.changes.until(() => replicas.continues(identity, this.position), { signal });
     this.#isOver = false;
   }
 
@@ -113,22 +109,23 @@ export class LogSource {
     const offers = this.#offers;
     if (!offers.some(({ peer }) => peer === this.#overload?.peer)) this.#overload = undefined;
     return planNext({
-      position: this.#position,
+      position: this.position,
       candidates: offers.map(({ peer, offer }) => ({
         peer,
         offer,
         rttMs: replicas.rttMs(peer),
         isResting: this.#health.isResting(peer),
         isSlow: this.#health.isSlow(peer),
-        begins: this.#health.beginsAt(peer, offer, this.#position),
+        begins: this.#health.beginsAt(peer, offer, this.position),
       })),
       producer: replicas.producerStateOf(identity.producer, identity.log),
-      isCaughtUp: this.#isCaughtUp,
+      isCaughtUp: this.isCaughtUp,
+      isAtEndOfMirror: this.#isAtEndOfMirror,
     });
   }
 
   async #step(signal: AbortSignal): Promise<void> {
-    if (this.#position >= this.#endWhenBusy) await this.#caughtUp();
+    if (this.position >= this.#endWhenBusy) await this.#delivery.caughtUp();
     // Read before the plan. Otherwise a backoff could end in between, and no timer would end the wait.
     const { nextInMs } = this.#health;
     const plan = this.#plan();
@@ -155,7 +152,7 @@ export class LogSource {
     signal: AbortSignal,
     continues?: () => boolean,
   ): Promise<void> {
-    if (this.#hasReachedEnd && !this.#isCaughtUp) return await this.#caughtUp();
+    if (this.#hasReachedEnd && !this.isCaughtUp) return await this.#delivery.caughtUp();
     this.#why = why;
     const { replicas, scope } = this.#options;
     const count = replicas.changes.value;
@@ -176,13 +173,9 @@ export class LogSource {
     return waitsForProducer && replicas.isBusy(identity.producer) ? identity.producer : replicas.busy;
   }
 
-  /**
-   * Handles missing data. It is only reported if it is still missing after all replicas were asked again.
-   *
-   * @param arriving The offset from which data is on its way already.
-   */
-  async #giveUp(signal: AbortSignal, arriving: Sequence = Number.POSITIVE_INFINITY): Promise<void> {
-    const { replicas, sink, identity } = this.#options;
+  /** Handles missing data. It is only reported if it is still missing after all replicas were asked again. */
+  async #giveUp(signal: AbortSignal): Promise<void> {
+    const { replicas, identity } = this.#options;
     this.#overload = undefined;
     this.#why = 'requesting missing data from all peers';
     this.#missingSinceMs ??= this.#options.scope.runtime.now();
@@ -199,16 +192,13 @@ export class LogSource {
     this.#missingSinceMs = undefined;
     const again = this.#plan();
     if (again.kind === 'gap') {
-      const from = this.#position;
-      this.#position = Math.min(again.to, arriving);
-      this.#lastMs = undefined;
-      await sink.gap(from, this.#position);
+      this.#missingUpTo = again.to;
+      await this.#delivery.gap(Math.min(again.to, this.#arriving));
     } else if (again.kind === 'over') {
       const isRetained = this.#offers.length > 0;
-      if (this.#options.isResumed && !isRetained && !this.#hasMoved && !this.#isCaughtUp)
-        throw new LogReplacedError(identity, this.#position, again.present);
-      await sink.gap(this.#position, undefined);
-      await this.#caughtUp();
+      if (this.#options.isResumed && !isRetained && !this.#delivery.hasMoved && !this.isCaughtUp)
+        throw new LogReplacedError(identity, this.position, again.present);
+      await this.#delivery.finalGap();
       this.#isOver = true;
       this.#why = 'the log is over';
     }
@@ -236,7 +226,7 @@ export class LogSource {
         const session = await ask(
           reach,
           link,
-          { identity, from: this.#position, lastMs: this.#lastMs },
+          { identity, from: this.position, lastMs: this.#delivery.lastMs },
           either,
         );
         // After the data of a mirror, the source still needs the busy producer.
@@ -261,9 +251,9 @@ export class LogSource {
   async #untilOutpaced(mirror: PeerId, signal: AbortSignal): Promise<void> {
     const progress = async (): Promise<Progress> => {
       await this.#options.replicas.refresh({ signal }, this.identity.producer);
-      return { position: this.#position, end: endOf(this.#offers.map(({ offer }) => offer)) };
+      return { position: this.position, end: endOf(this.#offers.map(({ offer }) => offer)) };
     };
-    for await (const isSlow of this.#pace.verdicts(progress, signal)) {
+    for await (const isSlow of this.#delivery.pace.verdicts(progress, signal)) {
       if (isSlow) this.#health.wasSlow(mirror);
       const plan = this.#plan();
       if (this.#health.isSlow(mirror) && plan.kind === 'follow' && plan.peer !== mirror) return;
@@ -273,10 +263,8 @@ export class LogSource {
   /** Whether a replica has ended before the offset that it offered. */
   #isShort({ peer, untilEnd }: FollowPlan): boolean {
     const offer = this.#offerOf(peer);
-    if (!untilEnd || offer === undefined) return false;
-    return (
-      this.#health.beginsAt(peer, offer, this.#position) === this.#position && offer.next > this.#position
-    );
+    if (!untilEnd || offer === undefined || this.position >= this.#arriving) return false;
+    return this.#health.beginsAt(peer, offer, this.position) === this.position && offer.next > this.position;
   }
 
   get #offers(): ReturnType<Replicas['offersOf']> {
@@ -291,13 +279,17 @@ export class LogSource {
   /** Handles a message. Returns true if the link should be closed. */
   #take(piece: ReplicaMessage, plan: FollowPlan, signal: AbortSignal): Taken {
     this.#health.succeeded(plan.peer);
+    this.#isAtEndOfMirror = false;
     switch (piece.type) {
-      case 'block':
-        return this.#deliver(piece.block, piece.from);
+      case 'block': {
+        const accepted = this.#delivery.block(piece.block);
+        return this.position < this.#arriving ? accepted : Promise.resolve(accepted).then(() => true);
+      }
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);
-        return this.#skipTo(piece.to, signal);
+        return this.#skipTo(piece.to, plan, signal);
       case 'reached':
+        this.#isAtEndOfMirror = !plan.isLast && this.#arriving === Number.POSITIVE_INFINITY;
         return plan.isLast ? this.#reachEnd(plan).then(() => plan.untilEnd) : plan.untilEnd;
     }
   }
@@ -307,31 +299,39 @@ export class LogSource {
     const { replicas, identity } = this.#options;
     this.#hasReachedEnd = true;
     const { kind } = replicas.producerStateOf(identity.producer, identity.log);
-    if (!untilEnd || kind !== 'writesAnother') await this.#caughtUp();
+    if (!untilEnd || kind !== 'writesAnother') await this.#delivery.caughtUp();
   }
 
-  #deliver(block: RetainedBlock, from: Sequence): Promise<undefined> | undefined {
-    invariant(from === this.#position && block.first <= from, 'a block does not follow on what came before');
-    this.#position = block.next;
-    this.#lastMs = block.timeMs;
-    this.#hasMoved = true;
-    const accepted = this.#options.sink.deliver(block, from);
-    return accepted && this.#pace.waitForSink(accepted);
-  }
-
-  /** Reports a gap while the link stays open. A full log removes its oldest data before a new request for it can arrive. */
-  async #skipTo(to: Sequence, signal: AbortSignal): Promise<boolean> {
-    const from = this.#position;
+  /**
+   * Continues up to the offset to which a replica has skipped, and keeps its link open meanwhile. A full log removes its oldest data before a new
+   * request for it can arrive. Returns whether the link should be closed.
+   */
+  async #skipTo(to: Sequence, { isLast, untilEnd }: FollowPlan, signal: AbortSignal): Promise<boolean> {
+    const [outer, from, why] = [this.#arriving, this.#from, this.#why];
+    const arriving = Math.min(to, outer);
+    // Only a link that will carry live data is worth keeping during the transfer from another replica.
+    const isLive = isLast && !untilEnd && outer === Number.POSITIVE_INFINITY;
     // A replica may be busy because of this link.
-    const isOpen = (): boolean => this.#position === from && this.#busy === undefined && !signal.aborted;
-    while (isOpen() && this.#plan().kind === 'gap') await this.#giveUp(signal, to);
-    return this.#position !== to;
+    const mayWait = (): boolean => !signal.aborted && this.#busy === undefined && !this.#overload;
+    this.#arriving = arriving;
+    try {
+      while (this.position < arriving && mayWait()) {
+        const { kind } = this.#plan();
+        if (kind === 'gap' && arriving <= this.#missingUpTo) await this.#delivery.gap(arriving);
+        else if (kind === 'gap' || (kind === 'follow' && isLive)) await this.#step(signal);
+        else break;
+      }
+    } finally {
+      [this.#arriving, this.#from, this.#why] = [outer, from, why];
+    }
+    return this.position < to || this.position >= outer;
   }
 
   /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */
   #isBetter(now: Plan, present: FollowPlan): boolean {
     // The mirror may have reached its end. What follows there is lost, or only the producer has it.
-    if (now.kind === 'gap') return (this.#offerOf(present.peer)?.next ?? 0) <= this.#position;
+    const { isOwn = false, next = 0 } = this.#offerOf(present.peer) ?? {};
+    if (now.kind === 'gap') return !isOwn && next <= this.position;
     if (now.kind === 'over') return true;
     return now.kind === 'follow' && now.peer !== present.peer && now.isLast;
   }
@@ -345,10 +345,12 @@ export class LogSource {
     const offer = this.#offerOf(plan.peer);
     const differs = codeOf(error) === StoreCode.OtherData;
     if (offer?.isOwn && (differs || codeOf(error) === StoreCode.Ahead))
-      throw new OffsetAheadError(this.identity, this.#position, { wasRead: this.#lastMs !== undefined });
+      throw new OffsetAheadError(this.identity, this.position, {
+        wasRead: this.#delivery.lastMs !== undefined,
+      });
     // The rest of that mirror's data does not continue what was delivered.
-    if (differs && offer !== undefined) this.#health.lacks(plan.peer, this.#position, offer.next);
-    if (differs && plan.isLast && offer?.next === this.#position) this.#hasReachedEnd = true;
+    if (differs && offer !== undefined) this.#health.lacks(plan.peer, this.position, offer.next);
+    if (differs && plan.isLast && offer?.next === this.position) this.#hasReachedEnd = true;
     this.#failedPeer(plan.peer, error);
   }
 
@@ -367,25 +369,19 @@ export class LogSource {
   #continueWithout(busy: PeerId): void {
     const next = this.#offerOf(busy)?.next;
     if (next === undefined) return;
-    if (next > this.#position) this.#health.lacks(busy, this.#position, next);
+    if (next > this.position) this.#health.lacks(busy, this.position, next);
     this.#endWhenBusy = Math.min(this.#endWhenBusy, endOf(this.#offers.map(({ offer }) => offer)));
   }
 
   #failedPeer(peer: PeerId, error: Error): void {
     if (error instanceof DecodeError) {
       this.#health.misbehaved(peer);
-      this.#lastMs = undefined;
+      this.#delivery.lastMs = undefined;
       this.#options.onMisbehaviour(peer, error);
     } else {
       this.#health.failed(peer);
     }
     // The replica's last offer may no longer be valid.
     for (const replica of this.#options.replicas.all) if (replica.peer === peer) replica.refreshOffer();
-  }
-
-  async #caughtUp(): Promise<void> {
-    if (this.#isCaughtUp) return;
-    this.#isCaughtUp = true;
-    await this.#options.sink.caughtUp();
   }
 }

@@ -24,6 +24,8 @@ export interface Situation {
   readonly producer: ProducerState;
   /** Whether everything that was retained at the start has been read. */
   readonly isCaughtUp: boolean;
+  /** Whether a mirror has just sent all its data. Default false. */
+  readonly isAtEndOfMirror?: boolean;
 }
 
 /** How to fetch the next data. */
@@ -53,6 +55,9 @@ export function planNext(situation: Situation): Plan {
   const fast = holding.filter(({ isSlow }) => !isSlow);
   const owner = usable.find(({ offer }) => offer.isOwn);
   const isOwnerClose = owner !== undefined && owner.begins === position;
+  // With a short retention, the producer has always removed the data at the end of a mirror, and the reader would return to the mirror for ever.
+  if (owner !== undefined && !isOwnerClose && situation.isAtEndOfMirror === true)
+    return { kind: 'follow', peer: owner.peer, untilEnd: false, isLast: true };
   const mirrors = isOwnerClose || (owner !== undefined && fast.length > 0) ? fast : holding;
   if (
     mirrors.length > 0 &&

@@ -2,7 +2,7 @@ import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { memory, type ReplayRecord } from '../../src/index.ts';
-import { inWorld, type Node, range, startNodes, takeUntil } from '../support/cluster.ts';
+import { dataIn, inWorld, type Node, range, startNodes, takeToMark, takeUntil } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const FAR = { seed: 1, network: { latencyMs: 50 } };
@@ -11,8 +11,8 @@ const COUNT = 1_000;
 const INTERVAL_MS = 10;
 
 /** Sends so often that the oldest datum is removed before a request for it arrives. */
-async function write(world: World, { store, streams }: Node): Promise<void> {
-  await store.retain(Numbers, { storage: memory(), retention });
+async function write(world: World, { store, streams }: Node, { maxItems } = retention): Promise<void> {
+  await store.retain(Numbers, { storage: memory(), retention: { maxItems } });
   const producer = streams.producer(Numbers);
   for (const index of range(0, COUNT)) await Promise.all([producer.send(index), world.sleep(INTERVAL_MS)]);
 }
@@ -60,5 +60,37 @@ describe('while a full log removes its oldest datum with each new one', () => {
       await writing;
       expect(copy.logs[0]?.extent.first).toBeLessThan(300);
       expect(copy.logs[0]?.extent.next).toBeGreaterThan(COUNT - 20);
+    }));
+});
+
+describe('while the producer retains less than the data of a round trip', () => {
+  it.each([10, 40, COUNT])(
+    'a replay catches up beside a mirror of %i datums, and then misses none',
+    async (maxItems) => {
+      await inWorld(FAR, async (world) => {
+        const { writer, mirror, reader } = await startNodes(world, 'writer', 'mirror', 'reader');
+        await mirror.store.retain(Numbers, { storage: memory(), retention: { maxItems }, mirror: true });
+        const writing = write(world, writer, { maxItems: 5 });
+        await world.sleep(3_000);
+        const replay = reader.store.replay(Numbers);
+        const last = dataIn(await takeToMark(replay)).at(-1) ?? 0;
+        expect(last).toBeLessThan(COUNT / 2);
+        expect(dataIn(await takeUntil(replay, isAtLeast(COUNT - 1)))).toEqual(range(last + 1, COUNT));
+        await writing;
+      });
+    },
+  );
+
+  it('a replay that meets a gap in each block keeps up with the producer', () =>
+    inWorld(FAR, async (world) => {
+      const { writer, reader } = await startNodes(world, 'writer', 'reader');
+      await writer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 5 } });
+      const producer = writer.streams.producer(Numbers);
+      const reading = takeUntil(reader.store.replay(Numbers), isAtLeast(COUNT - 1));
+      for (const first of range(0, COUNT / 10))
+        await Promise.all([producer.sendMany(range(10 * first, 10 * first + 10)), world.sleep(20)]);
+      const endMs = world.now;
+      await reading;
+      expect(world.now - endMs).toBeLessThan(500);
     }));
 });

@@ -2,6 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
 import { type Epoch, type Gap, stream } from '../../src/index.ts';
 import { ShareMember } from '../../src/producer/shares/share-member.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
@@ -39,20 +40,46 @@ describe('consumers that share a stream', () => {
     });
   });
 
-  it('receive data that was sent one by one in blocks of up to 64', async () => {
+  it.each([0, 2])(
+    'keep up with data that is sent one by one, with %i ms of work for each',
+    async (workMs) => {
+      await inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {
+        const { producer, node } = await startNodes(world, 'producer', 'node');
+        const Numbers = stream<number>('numbers');
+        const numbers = producer.streams.producer(Numbers);
+        const consumer = node.streams.consumer(Numbers, { share: 'workers' });
+        await numbers.when().subscribed();
+        const processed: number[] = [];
+        void (async () => {
+          for await (const number of consumer) {
+            if (workMs > 0) await world.sleep(workMs);
+            processed.push(number);
+          }
+        })();
+        for (const number of range(0, 2_000)) await Promise.all([numbers.send(number), world.sleep(5)]);
+        await world.until(() => processed.length === 2_000, { withinMs: 1_000 });
+        expect(processed).toEqual(range(0, 2_000));
+      });
+    },
+  );
+
+  it('delay the producer while one rejects all data and the other one hangs', async () => {
     await inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {
-      const { producer, node } = await startNodes(world, 'producer', 'node');
+      const { producer, old, hung } = await startNodes(world, 'producer', 'old', 'hung');
       const Numbers = stream<number>('numbers');
-      const numbers = producer.streams.producer(Numbers);
-      const consumer = node.streams.consumer(Numbers, { share: 'workers' });
-      await numbers.when().subscribed();
-      const processed: number[] = [];
+      const numbers = producer.streams.producer(Numbers, { bufferBytes: 64 * 1024 });
+      const rejecting = old.streams.consumer(stream('numbers', { schema: z.string() }), { share: 'workers' });
+      hung.streams.consumer(Numbers, { share: 'workers' });
+      await numbers.when().subscribed().minimumOf(2);
+      void rejecting.receive();
+      let sent = 0;
       void (async () => {
-        for await (const number of consumer) processed.push(number);
+        for (; ; sent += 15_000) await Promise.all([numbers.sendMany(range(0, 15_000)), world.sleep(1)]);
       })();
-      for (const number of range(0, 2_000)) await Promise.all([numbers.send(number), world.sleep(4)]);
-      await world.until(() => processed.length === 2_000, { withinMs: 500 });
-      expect(processed).toEqual(range(0, 2_000));
+      await world.sleep(60_000);
+      const backlog = sent - rejecting.stats.invalid;
+      await world.sleep(40_000);
+      expect(sent - rejecting.stats.invalid).toBeLessThan(backlog + 30_000);
     });
   });
 

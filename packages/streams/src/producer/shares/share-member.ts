@@ -8,8 +8,10 @@ import { encodeFinished, type Sequence } from '../../wire/messages.ts';
 
 /** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
 export const BATCH_MAX = 64;
-/** A member that processes a block within this time, or within two round trips, gets a larger one next. */
-const QUICK_MS = 20;
+/** Time that a nearby member should need for a block, in ms. */
+const BLOCK_MS = 20;
+/** The same for a distant member, in round trips. It is idle for one round trip after each block. */
+const BLOCK_ROUND_TRIPS = 4;
 
 /** An encoded datum in the block in which the share received it. */
 export interface ShareEntry extends CopiedDatum {
@@ -31,6 +33,7 @@ export class ShareMember {
   #unreadBytes = 0;
   #batch = 1;
   #sentAtMs = 0;
+  #sentCount = 0;
   #datums = 0;
   #bytes = 0;
 
@@ -41,7 +44,7 @@ export class ShareMember {
     this.#openedAtMs = runtime.now();
   }
 
-  /** Number of datums for the next block. It grows while the member processes blocks quickly, and is 1 otherwise. */
+  /** Number of datums for the next block. It follows the speed of the member, and at most doubles with each block. */
   get batch(): number {
     return this.#batch;
   }
@@ -59,6 +62,7 @@ export class ShareMember {
     this.#unread = entries;
     this.#unreadBytes = bytes.length;
     this.#sentAtMs = this.#runtime.now();
+    this.#sentCount = entries.length;
     this.#datums += entries.length;
     this.#bytes += dataBytes;
     // If the link has ended, the data goes to another member.
@@ -70,8 +74,10 @@ export class ShareMember {
     this.#unread = this.#unread.slice(count);
     if (this.#unread.length > 0) return;
     this.#unreadBytes = 0;
-    const isQuick = this.#runtime.now() - this.#sentAtMs < Math.max(QUICK_MS, 2 * (this.info.rttMs ?? 0));
-    this.#batch = isQuick ? Math.min(2 * this.#batch, BATCH_MAX) : 1;
+    const { rttMs = 0 } = this.info;
+    const workMs = Math.max(Number.EPSILON, this.#runtime.now() - this.#sentAtMs - rttMs);
+    const fitting = Math.floor((this.#sentCount * Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs)) / workMs);
+    this.#batch = Math.max(1, Math.min(fitting, 2 * this.#batch, BATCH_MAX));
   }
 
   /** Reports the end of the epoch. */

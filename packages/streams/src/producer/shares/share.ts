@@ -170,8 +170,10 @@ export class Share {
   /** Further data waits in the queue of the producer, where it is counted. */
   async #untilRoom(): Promise<void> {
     this.#distribute();
-    await this.#until(() => this.#rejected.isFull || !this.#isFull);
-    while (this.#rejected.isFull && !this.#isOver) await this.#makeRoom();
+    while (this.#isFull && !this.#isOver) {
+      if (this.#rejected.isFull) await this.#makeRoom();
+      else await this.#until(() => this.#rejected.isFull || !this.#isFull);
+    }
   }
 
   /** Waits until members take rejected data. One that hangs must not stop the valid data for ever. */

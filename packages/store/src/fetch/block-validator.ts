@@ -8,8 +8,8 @@ import { decodeNumber, Kind } from '../wire/messages.ts';
 export type ReplicaMessage =
   /** A block. Data below `from` must be skipped. */
   | { readonly type: 'block'; readonly block: RetainedBlock; readonly from: Sequence }
-  /** The replica does not have the data from `from` up to `to`. */
-  | { readonly type: 'skipped'; readonly from: Sequence; readonly to: Sequence }
+  /** The replica does not have the data from `from` up to `to`. `isFirst` is true if it has sent no block before. */
+  | { readonly type: 'skipped'; readonly from: Sequence; readonly to: Sequence; readonly isFirst: boolean }
   /** The replica has sent everything below `next`. */
   | { readonly type: 'reached'; readonly next: Sequence };
 
@@ -74,7 +74,7 @@ export class BlockValidator {
     if (to <= from) throw malformed(`offsets are skipped up to ${to}, before ${from}`);
     this.#position = to;
     this.#mayBeginBefore = true;
-    return { type: 'skipped', from, to };
+    return { type: 'skipped', from, to, isFirst: this.#timeMs === undefined };
   }
 
   #reach(next: Sequence): ReplicaMessage {

@@ -281,13 +281,11 @@ export class LogSource {
     this.#health.succeeded(plan.peer);
     this.#isAtEndOfMirror = false;
     switch (piece.type) {
-      case 'block': {
-        const accepted = this.#delivery.block(piece.block);
-        return this.position < this.#arriving ? accepted : Promise.resolve(accepted).then(() => true);
-      }
+      case 'block':
+        return this.#delivery.block(piece.block);
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);
-        return this.#skipTo(piece.to, plan, signal);
+        return this.#skipTo(piece.to, piece.isFirst && this.#offerOf(plan.peer)?.isOwn === true, signal);
       case 'reached':
         this.#isAtEndOfMirror = !plan.isLast && this.#arriving === Number.POSITIVE_INFINITY;
         return plan.isLast ? this.#reachEnd(plan).then(() => plan.untilEnd) : plan.untilEnd;
@@ -305,12 +303,12 @@ export class LogSource {
   /**
    * Continues up to the offset to which a replica has skipped, and keeps its link open meanwhile. A full log removes its oldest data before a new
    * request for it can arrive. Returns whether the link should be closed.
+   *
+   * @param mayFetch Whether it also stays open while a mirror sends the data. A link that has fallen behind is not worth it.
    */
-  async #skipTo(to: Sequence, { isLast, untilEnd }: FollowPlan, signal: AbortSignal): Promise<boolean> {
+  async #skipTo(to: Sequence, mayFetch: boolean, signal: AbortSignal): Promise<boolean> {
     const [outer, from, why] = [this.#arriving, this.#from, this.#why];
     const arriving = Math.min(to, outer);
-    // Only a link that will carry live data is worth keeping during the transfer from another replica.
-    const isLive = isLast && !untilEnd && outer === Number.POSITIVE_INFINITY;
     // A replica may be busy because of this link.
     const mayWait = (): boolean => !signal.aborted && this.#busy === undefined && !this.#overload;
     this.#arriving = arriving;
@@ -318,7 +316,7 @@ export class LogSource {
       while (this.position < arriving && mayWait()) {
         const { kind } = this.#plan();
         if (kind === 'gap' && arriving <= this.#missingUpTo) await this.#delivery.gap(arriving);
-        else if (kind === 'gap' || (kind === 'follow' && isLive)) await this.#step(signal);
+        else if (kind === 'gap' || (kind === 'follow' && mayFetch)) await this.#step(signal);
         else break;
       }
     } finally {

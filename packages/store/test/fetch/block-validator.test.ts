@@ -18,7 +18,7 @@ describe('the check of received blocks', () => {
       block: { first: 5, timeMs: 1_000 },
     });
     expect(gate.take(blockOf(10, 11).bytes)).toMatchObject({ from: 10 });
-    expect(gate.take(encodeSkipped(25))).toEqual({ type: 'skipped', from: 11, to: 25 });
+    expect(gate.take(encodeSkipped(25))).toEqual({ type: 'skipped', from: 11, to: 25, isFirst: false });
     expect(gate.take(blockOf(20, 30).bytes)).toMatchObject({ from: 25 });
     expect(gate.take(encodeReached(30))).toEqual({ type: 'reached', next: 30 });
     expect(gate.position).toBe(30);

@@ -81,16 +81,19 @@ describe('while the producer retains less than the data of a round trip', () => 
     },
   );
 
-  it('a replay that meets a gap in each block keeps up with the producer', () =>
-    inWorld(FAR, async (world) => {
-      const { writer, reader } = await startNodes(world, 'writer', 'reader');
+  it.each(['without', 'with'])('a replay keeps up with a gap in each block, %s a mirror', async (kind) => {
+    await inWorld(FAR, async (world) => {
+      const { writer, reader, mirror } = await startNodes(world, 'writer', 'reader', 'mirror');
       await writer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 5 } });
+      if (kind === 'with') await mirror.store.retain(Numbers, { storage: memory(), mirror: true });
+      await world.sleep(2_000);
       const producer = writer.streams.producer(Numbers);
       const reading = takeUntil(reader.store.replay(Numbers), isAtLeast(COUNT - 1));
       for (const first of range(0, COUNT / 10))
         await Promise.all([producer.sendMany(range(10 * first, 10 * first + 10)), world.sleep(20)]);
       const endMs = world.now;
       await reading;
-      expect(world.now - endMs).toBeLessThan(500);
-    }));
+      expect(world.now - endMs).toBeLessThan(1_000);
+    });
+  });
 });

@@ -135,7 +135,7 @@ export { formatInvite, type Invite, isInvite, parseInvite } from './invite.ts';
 export { NotJoinedError } from './joining.ts';
 export type { NetworkOptions } from './network.ts';
 export { type Preset, presets } from './presets.ts';
-export { processOnce } from './process-once.ts';
+export { type ProcessOnceOptions, processOnce } from './process-once.ts';
 export type { AnyStorage } from './storage/any-storage.ts';
 export { memory } from './storage/memory.ts';
 

@@ -4,12 +4,21 @@ import {
   InvalidArgumentError,
   type MosaikError,
   requireFinished,
+  requireInteger,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
 
-/** Maximum number of records in a transaction. Fewer if their changes exceed the size of a command. */
-const BATCH_RECORDS = 64;
+const DEFAULT_MAX_RECORDS = 64;
+
+/** Options of {@link processOnce}. */
+export interface ProcessOnceOptions extends WaitOptions {
+  /**
+   * Maximum number of records in a transaction. Fewer if their changes exceed the size of a command. Each transaction waits for the previous one, so a
+   * larger value increases the rate. It also blocks the event loop for longer. Default 64.
+   */
+  readonly maxRecords?: number | undefined;
+}
 
 /** A space that contains the position of {@link processOnce} in a cell with the name `cursor`. */
 export type ProgressParts = SpaceParts & { readonly cursor: CellDefinition<Cursor> };
@@ -34,14 +43,14 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   replay: (from: ReplayFrom) => Replay<Out>,
   space: Space<Parts>,
   apply: (record: ReplayedDatum<Out> | ReplayGap, transaction: Transaction<Parts>) => void,
-  { signal }: WaitOptions = {},
+  options: ProcessOnceOptions = {},
 ): Promise<void> {
   try {
-    await applyRecords(replay, space as unknown as ProgressSpace, apply as Apply<Out>, { signal });
+    await applyRecords(replay, space as unknown as ProgressSpace, apply as Apply<Out>, options);
   } catch (thrown) {
     // An aborted transaction may still take effect. Its position is then stored, too.
     const code = (thrown as MosaikError | undefined)?.code;
-    if (!signal?.aborted || (code !== 'ERR_ABORTED' && code !== 'ERR_COMMAND_ABORTED')) throw thrown;
+    if (!options.signal?.aborted || (code !== 'ERR_ABORTED' && code !== 'ERR_COMMAND_ABORTED')) throw thrown;
   }
 }
 
@@ -49,9 +58,10 @@ async function applyRecords<Out>(
   replay: (from: ReplayFrom) => Replay<Out>,
   progress: ProgressSpace,
   apply: Apply<Out>,
-  { signal }: WaitOptions,
+  options: ProcessOnceOptions,
 ): Promise<void> {
-  let maxRecords = BATCH_RECORDS;
+  const { signal } = options;
+  let maxRecords = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
   while (signal?.aborted !== true) {
     if (progress.why().code === 'closed') throw new ClosedError('the space is closed');
     await progress.fresh({ signal });

@@ -202,3 +202,25 @@ describe('processOnce', () => {
     60_000,
   );
 });
+
+it('maxRecords sets the number of records in a transaction', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const transport = world.host('a').transport();
+    await using node = await Network.create('demo', { transport });
+    await node.store.retain(Payments, { storage: memory() });
+    const accounts = await node.collections.open(Accounts, { consensus: { founders: 1 } });
+    await node.streams.producer(Payments).sendMany(Array(1_000).fill({ account: 'a', amount: 1 }));
+    const replay = (from: ReplayFrom) => node.store.replay(Payments, { from });
+    await expect(processOnce(replay, accounts, () => {}, { maxRecords: 0 })).rejects.toThrow('maxRecords');
+    const stop = new AbortController();
+    const sizes = new Map<object, number>();
+    const count = (_: unknown, transaction: object): void =>
+      void sizes.set(transaction, (sizes.get(transaction) ?? 0) + 1);
+    const processing = processOnce(replay, accounts, count, { maxRecords: 300, signal: stop.signal });
+    await world.until(() => sumOf(sizes.values()) >= 1_000);
+    expect(Math.max(...sizes.values())).toBe(300);
+    stop.abort();
+    await processing;
+  });
+});

@@ -1,4 +1,4 @@
-import type { PeerId, Scope } from '@mosaik/primitives';
+import { jitter, type PeerId, type Scope } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { Announcer } from '../announce/announcer.ts';
 import type { CatalogState } from '../catalog/catalog-state.ts';
@@ -9,6 +9,8 @@ import type { Syncer } from '../sync/syncer.ts';
 const FEW_FAILED = 2;
 /** A part of a network is small if it has lost this many peers for each one that it knows. The nodes of a larger part are not all contacted at once. */
 const LOST_PER_KNOWN = 4;
+/** Time in which syncs usually restore the catalog on a local network, in ms. Announcements of all nodes would cost several times as much. */
+const ANNOUNCE_AFTER_MS = 1_000;
 
 interface ReturnParts {
   readonly scope: Scope;
@@ -36,7 +38,9 @@ export function watchReturns({ scope, transport, state, overlay, syncer, announc
     if (wasCutOff) {
       for (const peer of failed) state.forgetTombstone(peer);
       // The others may have been cut off, too, and then ask for no newer entry. Gossip does not spread the old one again.
-      announcer.announce();
+      scope.after(jitter(scope.runtime, ANNOUNCE_AFTER_MS), () => {
+        if (failed.some((peer) => state.signed(peer) === undefined)) announcer.announce();
+      });
     }
     // After a long outage, the tombstones have expired.
     if (wasCutOff || (hasMetLost && state.size === 0)) syncer.expectFetch();

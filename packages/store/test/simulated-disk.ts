@@ -216,3 +216,14 @@ class DiskLog implements StoreLog {
 function keyOf({ stream, producer, log }: LogIdentity): string {
   return `${stream} ${producer} ${log}`;
 }
+
+/** Returns a backup of a disk. */
+export function copyOf(disk: LogDisk): LogDisk {
+  const copy = new LogDisk();
+  for (const [key, log] of disk.logs) {
+    const state = new MemoryLogState(log.identity, log.isOwn);
+    for (const block of log.read(0, Number.POSITIVE_INFINITY)) state.append(block);
+    copy.logs.set(key, state);
+  }
+  return copy;
+}

@@ -27,6 +27,11 @@ export class Delivery {
     this.#sink = sink;
   }
 
+  /** Whether a block contains the last delivered datum with another time. It then belongs to another version of the log. */
+  contradicts({ first, next, timeMs }: RetainedBlock): boolean {
+    return first < this.position && this.position <= next && timeMs !== (this.lastMs ?? timeMs);
+  }
+
   /** Delivers the part of a block that has not come from another replica. Returns a promise while the sink is full. */
   block(block: RetainedBlock): Promise<undefined> | undefined {
     const from = this.position;

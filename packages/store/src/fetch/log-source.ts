@@ -7,7 +7,7 @@ import type { LogOffer } from '../wire/messages.ts';
 import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
 import { Delivery } from './delivery.ts';
-import { endOf } from './offsets.ts';
+import { bytesOf, endOf } from './offsets.ts';
 import type { Progress } from './pace.ts';
 import { BUSY_MS_MAX } from './replica.ts';
 import { ReplicaHealth } from './replica-health.ts';
@@ -15,6 +15,11 @@ import type { Replicas } from './replicas.ts';
 import { ask, codeOf, isTooMany, receive, withLink } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
 import { type Plan, planNext } from './source-selection.ts';
+
+/** Time for which the answers of all replicas confirm further gaps, in ms. A mirror that lags may receive the data later. */
+const CONFIRMED_MS = 1_000;
+/** Maximum size of the data that is received twice to keep a link. */
+const OVERLAP_BYTES_MAX = 1024 * 1024;
 
 type FollowPlan = Plan & { readonly kind: 'follow' };
 type Taken = Promise<boolean | undefined> | boolean | undefined;
@@ -34,7 +39,7 @@ export class LogSource {
   #from: PeerId | undefined;
   #missingSinceMs: number | undefined;
   /** By the last answers of all replicas, none has the data from the position up to this offset. */
-  #missingUpTo: Sequence = 0;
+  #confirmed = { to: 0, untilMs: 0 };
   /** Offset from which data waits in an open link, while the data before it is fetched or reported as a gap. */
   #arriving: Sequence = Number.POSITIVE_INFINITY;
   #why = 'waiting for an earlier log of its producer';
@@ -192,7 +197,7 @@ export class LogSource {
     this.#missingSinceMs = undefined;
     const again = this.#plan();
     if (again.kind === 'gap') {
-      this.#missingUpTo = again.to;
+      this.#confirmed = { to: again.to, untilMs: this.#options.scope.runtime.now() + CONFIRMED_MS };
       await this.#delivery.gap(Math.min(again.to, this.#arriving));
     } else if (again.kind === 'over') {
       const isRetained = this.#offers.length > 0;
@@ -282,6 +287,8 @@ export class LogSource {
     this.#isAtEndOfMirror = false;
     switch (piece.type) {
       case 'block':
+        // The replica finds out at the next request whether its log differs from the data of a mirror.
+        if (piece.from < this.position && this.#delivery.contradicts(piece.block)) return true;
         return this.#delivery.block(piece.block);
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);
@@ -315,14 +322,18 @@ export class LogSource {
     try {
       while (this.position < arriving && mayWait()) {
         const { kind } = this.#plan();
-        if (kind === 'gap' && arriving <= this.#missingUpTo) await this.#delivery.gap(arriving);
+        const isFresh = this.#options.scope.runtime.now() < this.#confirmed.untilMs;
+        if (kind === 'gap' && isFresh && arriving <= this.#confirmed.to) await this.#delivery.gap(arriving);
         else if (kind === 'gap' || (kind === 'follow' && mayFetch)) await this.#step(signal);
         else break;
       }
     } finally {
       [this.#arriving, this.#from, this.#why] = [outer, from, why];
     }
-    return this.position < to || this.position >= outer;
+    if (this.position < to || this.position >= outer) return true;
+    // The link would first repeat what the mirror has sent beyond `to`.
+    const offer = from && this.#offerOf(from);
+    return !offer || bytesOf(offer, this.position - to) > OVERLAP_BYTES_MAX;
   }
 
   /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */

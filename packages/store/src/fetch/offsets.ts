@@ -22,3 +22,8 @@ export function sinceOf(offers: readonly LogOffer[]): Sequence {
 export function newFromOf(offers: readonly LogOffer[]): Sequence {
   return offers.find(({ isOwn }) => isOwn)?.newFrom ?? Number.POSITIVE_INFINITY;
 }
+
+/** Estimates the size of a number of datums in a log. */
+export function bytesOf({ first, next, bytes }: LogOffer, count: number): number {
+  return (count * bytes) / Math.max(1, next - first);
+}

@@ -1,6 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
+import { bytesOf } from './offsets.ts';
 import type { ProducerState } from './replicas.ts';
 
 /** A replica of the log, as input for the decision. */
@@ -113,6 +114,6 @@ function byReach(a: SourceCandidate, b: SourceCandidate): number {
   return b.offer.next - a.offer.next || (a.peer < b.peer ? -1 : 1);
 }
 
-function bytesLeft({ offer: { first, next, bytes } }: SourceCandidate, position: Sequence): number {
-  return ((next - position) * bytes) / Math.max(1, next - first);
+function bytesLeft({ offer }: SourceCandidate, position: Sequence): number {
+  return bytesOf(offer, offer.next - position);
 }

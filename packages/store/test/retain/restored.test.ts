@@ -3,8 +3,7 @@ import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { type Cursor, LogStorageError, memory } from '../../src/index.ts';
-import { MemoryLogState } from '../../src/memory/memory-log.ts';
-import { LogDisk } from '../simulated-disk.ts';
+import { copyOf, LogDisk } from '../simulated-disk.ts';
 import { startBusyNode } from '../support/busy-node.ts';
 import {
   dataIn,
@@ -20,16 +19,6 @@ import {
 
 const Numbers = stream<number>('numbers');
 const Blobs = stream<Uint8Array>('blobs');
-
-function copyOf(disk: LogDisk): LogDisk {
-  const copy = new LogDisk();
-  for (const [key, log] of disk.logs) {
-    const state = new MemoryLogState(log.identity, log.isOwn);
-    for (const block of log.read(0, Number.POSITIVE_INFINITY)) state.append(block);
-    copy.logs.set(key, state);
-  }
-  return copy;
-}
 
 async function produce(node: Node, disk: LogDisk, replicas = 1) {
   const retained = await node.store.retain(Numbers, { storage: disk.mount(node.host.runtime), replicas });

@@ -1,0 +1,60 @@
+import { stream } from '@mosaik/streams';
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { copyOf, LogDisk } from '../simulated-disk.ts';
+import { inWorld, type Node, range, restart, startNodes, takeToMark } from '../support/cluster.ts';
+
+const Blobs = stream<Uint8Array>('blobs');
+const BLOB_BYTES = 30_000;
+
+/** Retains the stream. Returns a function that sends a number of blobs. */
+async function produce(world: World, { store, streams, host }: Node, disk: LogDisk, maxItems: number) {
+  await store.retain(Blobs, { storage: disk.mount(host.runtime), retention: { maxItems } });
+  const producer = streams.producer(Blobs);
+  return async (count: number): Promise<void> => {
+    for (const _ of range(0, count))
+      await Promise.all([producer.send(new Uint8Array(BLOB_BYTES)), world.sleep(50)]);
+    await world.sleep(2_000);
+  };
+}
+
+/** The mirror that is nearest to the reader has stopped at 50 blobs. */
+async function withLaggingMirror(world: World, maxItems: number) {
+  const nodes = await startNodes(world, 'reader', 'lagging', 'complete', 'writer');
+  const { reader, lagging, complete, writer } = nodes;
+  world.faults.slow(reader.host, [complete.host, writer.host], { latencyMs: 20 });
+  for (const { store } of [lagging, complete]) await store.retain(Blobs, { storage: memory(), mirror: true });
+  const disk = new LogDisk();
+  const send = await produce(world, writer, disk, maxItems);
+  await send(50);
+  world.faults.partition([lagging.host], [writer.host, complete.host]);
+  return { ...nodes, disk, send };
+}
+
+it('a replay that changes to another mirror does not receive the data of the producer as well', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { reader, writer, send } = await withLaggingMirror(world, 300);
+    await send(350);
+    await world.sleep(40_000);
+    world.faults.slow(reader.host, writer.host, { bytesPerSecond: 500_000 });
+    const startMs = world.now;
+    expect(await takeToMark(reader.store.replay(Blobs))).toHaveLength(401);
+    expect(world.now - startMs).toBeLessThan(6_000);
+  }));
+
+it.each([40, 75])(
+  'a replay that has read mirrors fails if the producer continues an old copy and retains %i datums',
+  async (maxItems) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { reader, writer, disk, send } = await withLaggingMirror(world, maxItems);
+      await send(10);
+      const backup = copyOf(disk);
+      await send(40);
+      const sendOthers = await produce(world, await restart(writer, reader), backup, maxItems);
+      await sendOthers(70);
+      await world.sleep(40_000);
+      await expect(takeToMark(reader.store.replay(Blobs))).rejects.toThrow('old copy');
+    });
+  },
+);

@@ -311,10 +311,11 @@ export class LogSource {
    * Continues up to the offset to which a replica has skipped, and keeps its link open meanwhile. A full log removes its oldest data before a new
    * request for it can arrive. Returns whether the link should be closed.
    *
-   * @param mayFetch Whether it also stays open while a mirror sends the data. A link that has fallen behind is not worth it.
+   * @param mayFetch Whether it also stays open while a mirror sends the data. False for a link that has fallen behind.
    */
   async #skipTo(to: Sequence, mayFetch: boolean, signal: AbortSignal): Promise<boolean> {
-    const [outer, from, why] = [this.#arriving, this.#from, this.#why];
+    // While the link of the producer waits, a mirror may skip data, too.
+    const [outer, peer, why] = [this.#arriving, this.#from, this.#why];
     const arriving = Math.min(to, outer);
     // A replica may be busy because of this link.
     const mayWait = (): boolean => !signal.aborted && this.#busy === undefined && !this.#overload;
@@ -328,11 +329,11 @@ export class LogSource {
         else break;
       }
     } finally {
-      [this.#arriving, this.#from, this.#why] = [outer, from, why];
+      [this.#arriving, this.#from, this.#why] = [outer, peer, why];
     }
     if (this.position < to || this.position >= outer) return true;
     // The link would first repeat what the mirror has sent beyond `to`.
-    const offer = from && this.#offerOf(from);
+    const offer = peer && this.#offerOf(peer);
     return !offer || bytesOf(offer, this.position - to) > OVERLAP_BYTES_MAX;
   }
 

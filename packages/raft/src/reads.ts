@@ -68,7 +68,7 @@ function answer(s: State, lead: Lead, { context, requester, index }: WaitingRead
 /** Each member has an equal share of `readsMax`, so that no member can keep the others from reading. */
 function enqueue(s: State, lead: Lead, read: Omit<WaitingRead, 'index' | 'round'>): boolean {
   const id = read.requester?.id ?? s.id;
-  // Some counts belong to former members then. Deleting each count at zero would create garbage for each read.
+  // Removes the counts of former members. Deleting each count when it reaches zero would create garbage for each read.
   if (lead.readsOf.size > lead.followers.length + 1)
     for (const [other, pending] of lead.readsOf) if (pending === 0) lead.readsOf.delete(other);
   const count = lead.readsOf.get(id) ?? 0;

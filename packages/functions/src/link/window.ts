@@ -1,7 +1,7 @@
 /** Size of the responses of a call that may be in transit or unread. A single response may exceed it. */
 export const WINDOW_BYTES: number = 256 * 1024;
 
-/** Smallest credit that a reader sends. Less than this stays unused in each round trip, so one half would halve the rate of a distant call. */
+/** Smallest credit that a reader sends. Up to this much of the window stays unused in each round trip, which lowers the rate of a distant call. */
 export const CREDIT_BYTES_MIN: number = WINDOW_BYTES / 8;
 
 /** Counts for each response in addition to its length, which limits the number of small ones. */

@@ -23,7 +23,7 @@ const log = createLog('groups:lineages');
 /** Time after which a member reports that it needs a decision to found the group, in ms. */
 const UNCONFIRMED_WAIT_MS = 3_000;
 /** Time after the start for which a member expects bonds with nodes that advertise the group, in ms. Distant ones take many round trips. */
-const CONNECTING_MS = 30_000;
+const EXPECTING_FOUNDERS_MS = 30_000;
 /** Time after which a lineage without known commits is discarded for an established one, in ms. */
 const UNESTABLISHED_WAIT_MS = 10_000;
 /** Time without a leader after which a member whose lineage has no commits and no working majority discards it, in ms. */
@@ -152,7 +152,7 @@ export class LineageResolution {
   get expectsFounders(): boolean {
     const { id, options, settings } = this.#member;
     const isEnough = 1 + options.discovery.catalog.offering(id).length >= majority(settings.maxVoters);
-    const isEarly = this.#runtime.now() - this.#startedAtMs < CONNECTING_MS;
+    const isEarly = this.#runtime.now() - this.#startedAtMs < EXPECTING_FOUNDERS_MS;
     return this.claim.state.kind === 'unconfirmed' && isEnough && isEarly;
   }
 

@@ -6,32 +6,32 @@ packages:
 # Every third-party version of the workspace, exact, in one place. A package.json says `catalog:`; packing replaces that
 # by the version below.
 catalog:
-  "@biomejs/biome": 2.6.8
+  "@biomejs/biome": 2.6.12
   "@fontsource-variable/inter": 5.3.2
-  "@hono/node-server": 2.1.13
-  "@libp2p/crypto": 5.1.23
-  "@libp2p/interface": 3.3.0
+  "@hono/node-server": 2.2.0
+  "@libp2p/crypto": 5.2.2
+  "@libp2p/interface": 3.5.0
   "@libp2p/noise": 17.0.3
-  "@libp2p/peer-id": 6.0.15
-  "@libp2p/tcp": 11.0.28
+  "@libp2p/peer-id": 6.0.20
+  "@libp2p/tcp": 11.0.30
   "@libp2p/tls": 3.1.10
-  "@libp2p/utils": 7.4.1
+  "@libp2p/utils": 7.4.9
   "@libp2p/yamux": 8.0.3
   "@multiformats/multiaddr": 13.0.3
   "@nats-io/jetstream": 3.4.0
   "@nats-io/transport-node": 3.4.0
-  "@noble/ciphers": 2.4.0
-  "@noble/curves": 2.4.0
-  "@noble/hashes": 2.4.0
+  "@noble/ciphers": 2.5.0
+  "@noble/curves": 2.5.1
+  "@noble/hashes": 2.5.1
   # Not newer than the version of the SDK, which ignores programs with a newer API.
   "@opentelemetry/api": 1.9.1
-  "@opentelemetry/sdk-trace-node": 2.12.1
+  "@opentelemetry/sdk-trace-node": 2.12.2
   "@redis/client": 6.4.0
   "@scure/base": 2.4.0
   "@standard-schema/spec": 1.1.0
   "@types/d3-force": 3.0.10
   "@types/multicast-dns": 7.2.4
-  "@types/node": 24.19.2
+  "@types/node": 24.19.5
   bittorrent-dht: 11.0.12
   bullmq: 6.9.0
   cbor-x: 1.6.9
@@ -41,29 +41,29 @@ catalog:
   d3-force: 3.0.1
   etcd3: 1.1.2
   fake-indexeddb: 6.2.9
-  fast-check: 4.10.2
+  fast-check: 5.0.1
   fossil-delta: 2.0.0
-  hono: 5.0.3
+  hono: 5.0.6
   ioredis: 6.2.0
   it-length-prefixed: 11.0.1
   jose: 6.3.1
-  knip: 6.44.2
+  knip: 6.56.0
   kubernetes-types: 1.30.0
-  libp2p: 3.3.11
+  libp2p: 3.6.2
   multicast-dns: 7.2.5
-  oxc-parser: 0.159.0
+  oxc-parser: 0.165.1
   playwright-core: 1.66.1
   preact: 11.3.0
   publint: 0.3.25
-  rolldown: 1.2.19
+  rolldown: 1.6.0
   sift: 17.1.4
   sorted-btree: 2.1.0
-  turbo: 2.11.11
-  typescript: 7.0.2
+  turbo: 2.11.14
+  typescript: 7.1.2
   uint8arraylist: 3.0.2
   uplot: 1.6.32
-  valibot: 1.5.0
-  vitest: 5.1.1
+  valibot: 1.6.0
+  vitest: 5.1.2
   weald: 1.1.3
   yaml: 2.9.1
   zod: 4.6.7

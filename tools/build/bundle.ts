@@ -121,7 +121,7 @@ const withoutForeignMaps: Plugin = {
 const withoutModuleUrl: Plugin = {
   name: 'without-module-url',
   renderChunk: (code) => ({
-    code: code.replace('createRequire(import.meta.url)', 'process.getBuiltinModule'),
+    code: code.replace(/[\w$]*createRequire\(import\.meta\.url\)/g, 'process.getBuiltinModule'),
     map: null,
   }),
 };

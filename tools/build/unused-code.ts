@@ -110,16 +110,19 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/libp2p.js',
-    names: ['dialProtocol', 'getPublicKey', 'hangUp'],
+    names: [
+      ...['dial', 'dialProtocol', 'isDialable', 'getDialQueue', 'getPeers', 'getPublicKey', 'hangUp'],
+      ...['listen', 'unlisten', 'use', 'unuse', 'register', 'unregister'],
+    ],
     onlyInBrowsers: true,
     reason: 'mosaik uses its own connections',
   },
   {
     module: 'libp2p/dist/src/registrar.js',
-    names: ['register', 'unregister', '_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
+    names: ['register', 'unregister', 'use', 'unuse', '_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
     onlyInBrowsers: true,
     isCalled: true,
-    reason: 'mosaik registers no topologies',
+    reason: 'mosaik registers no topologies and no middleware',
   },
   {
     module: 'libp2p/dist/src/connection-manager/reconnect-queue.js',
@@ -145,9 +148,9 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/transport-manager.js',
-    names: ['remove', 'removeAll'],
+    names: ['remove', 'removeAll', 'unlisten', 'closeListener'],
     onlyInBrowsers: true,
-    reason: 'mosaik removes no transports',
+    reason: 'mosaik removes no transports and no listeners',
   },
   {
     module: 'libp2p/dist/src/connection-manager/resolvers/dnsaddr.js',

@@ -12,8 +12,7 @@ export interface Execution {
 
 /** Queries executions from a number on, or the execution of one order. */
 export type ExchangeQuery =
-  | { readonly from: number }
-  | { readonly trader: string; readonly sequence: number };
+  { readonly from: number } | { readonly trader: string; readonly sequence: number };
 
 export interface ExchangeAnswer {
   /** Executions in order, at most {@link PAGE}. Old ones that are no longer in memory are missing. */

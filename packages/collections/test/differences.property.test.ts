@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
@@ -71,14 +71,14 @@ function changesOf(store: EntryStore, earlier: EntryStore): string[] {
 }
 
 describe.for(['map', 'list', 'priorityQueue', 'queue'] as const)('the differences of a large %s', (kind) => {
-  it('from its clone are those from an unrelated copy', () => {
+  it('from its clone are those from an unrelated copy', async () => {
     const { store, write } = createCollection(kind);
     const writes = fc.array(fc.tuple(fc.nat(3), fc.nat(SIZE + 500)), {
       minLength: 1,
       maxLength: 600,
       size: 'max',
     });
-    fc.assert(
+    await fc.assert(
       fc.property(writes, (all) => {
         const earlier = store.clone();
         for (const [choice, number] of all) write(choice, number);

@@ -1,5 +1,5 @@
 import { encodeCbor } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import { compareEncoded } from '../src/state/encoded-key.ts';
 import { type CollectionKey, compareKeys } from '../src/state/sort-key.ts';
@@ -30,7 +30,7 @@ function compare(stored: CollectionKey, key: CollectionKey): number | undefined 
   return compareEncoded({ bytes, view: new DataView(bytes.buffer) }, 1, key);
 }
 
-it('encoded keys have the same order as decoded ones', () => {
+it('encoded keys have the same order as decoded ones', async () => {
   const items = fc.array(item, { maxLength: 3 });
   const withPrefix = fc.tuple(items, items, items).map(
     ([prefix, a, b]) =>
@@ -39,7 +39,7 @@ it('encoded keys have the same order as decoded ones', () => {
         [...prefix, ...b],
       ] as const,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.tuple(item, item), withPrefix), ([stored, key]) => {
       const order = compare(stored, key);
       return order === undefined || Math.sign(order) === Math.sign(compareKeys(stored, key));
@@ -48,6 +48,6 @@ it('encoded keys have the same order as decoded ones', () => {
   );
 });
 
-it('lists of positive numbers and short ASCII strings are compared without decoding them', () => {
-  fc.assert(fc.property(fc.array(common), (key) => compare(key, key) === 0));
+it('lists of positive numbers and short ASCII strings are compared without decoding them', async () => {
+  await fc.assert(fc.property(fc.array(common), (key) => compare(key, key) === 0));
 });

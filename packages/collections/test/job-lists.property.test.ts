@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Job } from '../src/state/jobs/job.ts';
 import { JobMap } from '../src/state/jobs/job-map.ts';
@@ -49,7 +49,7 @@ function applyAll<Item, Tested extends EntryStore<Item>>(
 }
 
 describe('a sorted list', () => {
-  it('has the items of a map in order, also after it was cloned', () => {
+  it('has the items of a map in order, also after it was cloned', async () => {
     const check = (given: readonly Change[], by: number): void => {
       const empty = new SortedList<{ by: number; version: number }>((a, b) => a.by - b.by);
       const place = { by, version: 0 };
@@ -62,7 +62,7 @@ describe('a sorted list', () => {
         expect(list.get(place)).toBe(model.get(by));
       }
     };
-    fc.assert(fc.property(changes, fc.nat(300), check));
+    await fc.assert(fc.property(changes, fc.nat(300), check));
   });
 });
 
@@ -70,7 +70,7 @@ describe('a map of jobs', () => {
   it.each([
     ['different hashes', (number: number) => Math.imul(number, 0x9e3779b9)],
     ['few hashes', (number: number) => number % 3],
-  ])('has the same jobs as a map, also after it was cloned, with %s', (_, hashOf) => {
+  ])('has the same jobs as a map, also after it was cloned, with %s', async (_, hashOf) => {
     const idOf = (number: number): string => 'x'.repeat(number);
     const jobOf = (number: number, order: number): Job =>
       ({ id: idOf(number), hash: hashOf(number), order }) as Job;
@@ -79,6 +79,6 @@ describe('a map of jobs', () => {
       for (const [jobs, model] of applyAll(empty, given, jobOf))
         for (let number = 0; number <= 400; number++) expect(jobs.get(idOf(number))).toBe(model.get(number));
     };
-    fc.assert(fc.property(changes, check), { numRuns: 30 });
+    await fc.assert(fc.property(changes, check), { numRuns: 30 });
   });
 });

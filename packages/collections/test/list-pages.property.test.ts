@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ListOperation } from '../src/state/command.ts';
 import { type Element, Elements, sizeOfElement } from '../src/state/elements.ts';
@@ -68,8 +68,8 @@ function change(
 }
 
 describe('the elements of a list', () => {
-  it('behave like an array while pages are divided and joined, also after they were cloned', () => {
-    fc.assert(
+  it('behave like an array while pages are divided and joined, also after they were cloned', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const [elements, array] = [new Elements(), [] as Element[]];
         const pairs = [[elements, array] as const];

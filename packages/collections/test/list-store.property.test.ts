@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Limits, ListOperation } from '../src/state/command.ts';
 import { ListStore } from '../src/state/list-store.ts';
@@ -105,8 +105,8 @@ function applyAll(
 }
 
 describe('a stored list', () => {
-  it('behaves like an array, and rejects invalid positions and elements beyond its limit', () => {
-    fc.assert(
+  it('behaves like an array, and rejects invalid positions and elements beyond its limit', async () => {
+    await fc.assert(
       fc.property(operations, (all) => {
         const store = new ListStore();
         let array: number[] = [];
@@ -123,8 +123,8 @@ describe('a stored list', () => {
     );
   });
 
-  it('is the result of replaying its changes, or the differences to an earlier state', () => {
-    fc.assert(
+  it('is the result of replaying its changes, or the differences to an earlier state', async () => {
+    await fc.assert(
       fc.property(operations, operations, (earlier, later) => {
         const store = new ListStore();
         const limits = { ...LIMITS, whenFull: 'dropFirst' } as const;
@@ -145,8 +145,8 @@ describe('a stored list', () => {
     );
   });
 
-  it('finds each element by its id, and never another one in its place', () => {
-    fc.assert(
+  it('finds each element by its id, and never another one in its place', async () => {
+    await fc.assert(
       fc.property(operations, operations, (earlier, later) => {
         const store = new ListStore();
         applyAll(store, earlier);
@@ -188,8 +188,8 @@ describe('a position in a list', () => {
     expect(longestOf(2_000, (_, last) => last + 1)).toBeLessThan(4);
   });
 
-  it('is found between any two others', () => {
-    fc.assert(
+  it('is found between any two others', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1_000), { maxLength: 300 }), (draws) => {
         longestOf(draws.length, ({ length }, last) => {
           const draw = draws.pop() ?? 0;

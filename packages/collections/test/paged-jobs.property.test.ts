@@ -1,5 +1,5 @@
 import { DecodeError, SlabAllocator } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Job } from '../src/state/jobs/job.ts';
 import { fieldsOf, STORED_STATES } from '../src/state/jobs/job-fields.ts';
@@ -70,8 +70,8 @@ function write(jobs: Jobs, id: string, job: Job | undefined): unknown {
 }
 
 describe('the jobs of a queue', () => {
-  it('are the same in pages as in objects, also after they were cloned', () => {
-    fc.assert(
+  it('are the same in pages as in objects, also after they were cloned', async () => {
+    await fc.assert(
       fc.property(steps, fc.nat(3), (all, objectsMax) => {
         const paged = new Jobs(new SlabAllocator(), objectsMax);
         const objects = new Jobs(new SlabAllocator(), Number.POSITIVE_INFINITY);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
@@ -80,9 +80,9 @@ describe('the leases that remain after a large range was deleted', () => {
   });
 });
 
-it('a priority queue yields the oldest entry of the highest priority first, for any number of equal priorities', () => {
+it('a priority queue yields the oldest entry of the highest priority first, for any number of equal priorities', async () => {
   const priority = fc.nat(6);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(priority, { maxLength: 60, size: 'max' }),
       priority,

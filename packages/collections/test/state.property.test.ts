@@ -1,6 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import { encodeCbor } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StateChange } from '../src/state/change.ts';
 import type { Command, CommandOperation } from '../src/state/command.ts';
@@ -112,7 +112,7 @@ async function bytesOf(state: GroupState): Promise<string> {
 describe('the state of a group', () => {
   it('is restored from a snapshot so that its next snapshot has the same bytes', async () => {
     await fc.assert(
-      fc.asyncProperty(commands, async (all) => {
+      fc.property(commands, async (all) => {
         const state = new GroupState();
         applyAll(state, [{ by: 'n1', if: [], do: [create] }, ...all]);
         const chunks = [...captureState(state)];
@@ -129,8 +129,8 @@ describe('the state of a group', () => {
     );
   });
 
-  it('is unchanged by a command that is rejected, and never exceeds its limits', () => {
-    fc.assert(
+  it('is unchanged by a command that is rejected, and never exceeds its limits', async () => {
+    await fc.assert(
       fc.property(commands, (all) => {
         const state = new GroupState();
         applyAll(state, [{ by: 'n1', if: [], do: [create] }]);
@@ -149,8 +149,8 @@ describe('the state of a group', () => {
     );
   });
 
-  it('is the result of replaying its changes', () => {
-    fc.assert(
+  it('is the result of replaying its changes', async () => {
+    await fc.assert(
       fc.property(commands, (all) => {
         const state = new GroupState();
         const replay = applyAll(state, [{ by: 'n1', if: [], do: [create] }, ...all]);
@@ -184,8 +184,8 @@ describe('the state of a group', () => {
     expect(state.collections.get('m')!.store.get('x')).toBeUndefined();
   });
 
-  it('does not show later commands in a clone', () => {
-    fc.assert(
+  it('does not show later commands in a clone', async () => {
+    await fc.assert(
       fc.property(commands, commands, (earlier, later) => {
         const state = new GroupState();
         applyAll(state, [{ by: 'n1', if: [], do: [create] }, ...earlier]);
@@ -199,7 +199,7 @@ describe('the state of a group', () => {
 });
 
 describe('a table', () => {
-  it('returns each value with the bytes that were written, also if it stores a string instead', () => {
+  it('returns each value with the bytes that were written, also if it stores a string instead', async () => {
     const encoded = fc.oneof(
       fc.uint8Array({ maxLength: 40 }),
       fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => encodeCbor(text)),
@@ -207,7 +207,7 @@ describe('a table', () => {
       // A string with a longer header than necessary.
       fc.constant(new Uint8Array([0x78, 1, 0x61])),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(encoded, (value) => {
         const table = Table.create();
         table.put('a', { value, at: 1, by: 'me' });
@@ -234,8 +234,8 @@ describe('sort keys', () => {
     fc.dictionary(fc.constantFrom('x', 'y'), fc.integer()),
   );
 
-  it('have a total order for all values', () => {
-    fc.assert(
+  it('have a total order for all values', async () => {
+    await fc.assert(
       fc.property(any, any, any, (a, b, c) => {
         const [x, y, z] = [a, b, c].map(sortKeyOf) as [SortKey, SortKey, SortKey];
         expect(Math.sign(compareKeys(x, y))).toBe(-Math.sign(compareKeys(y, x)) + 0);

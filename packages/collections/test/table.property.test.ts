@@ -1,5 +1,5 @@
 import { encodeCbor } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
 import type { SnapshotRecords, StoredEntry } from '../src/state/records.ts';
@@ -127,8 +127,8 @@ function runAll(steps: readonly Step[]): readonly Pair[] {
   return pairs;
 }
 
-it('has the same entries as a sorted array, and so do its clones', () => {
-  fc.assert(
+it('has the same entries as a sorted array, and so do its clones', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), key, key, (steps, from, until) => {
       for (const pair of runAll(steps)) {
         for (const range of [{}, { from }, { until }, { from, until }])
@@ -186,9 +186,9 @@ it('finds current entries only, also in a table that is too large to cache all o
   check();
 });
 
-it('has room for each write among entries that are about as large as a page', () => {
+it('has room for each write among entries that are about as large as a page', async () => {
   const write = fc.tuple(fc.nat(13), fc.constantFrom(1, 30_000, 70_000, 140_000), fc.nat(1_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { minLength: 40, maxLength: 40 }), (writes) => {
       const table = Table.create();
       for (const [key, size, at] of writes) table.put(key, { value: new Uint8Array(size), at, by: 'me' });

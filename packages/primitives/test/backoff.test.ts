@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBackoff } from '../src/backoff.ts';
 
@@ -21,14 +21,14 @@ describe('createBackoff', () => {
     expect(backoff.next()).toBe(50);
   });
 
-  it('returns delays within [0, min(maxMs, baseMs × factor^n)), without an end', () => {
+  it('returns delays within [0, min(maxMs, baseMs × factor^n)), without an end', async () => {
     const options = fc.record({
       baseMs: fc.double({ min: 0.001, max: 1e6, noNaN: true }),
       times: fc.double({ min: 1, max: 1e6, noNaN: true }),
       factor: fc.double({ min: 1, max: 10, noNaN: true }),
       chance: fc.constantFrom(0, 0.5, ALMOST_ONE),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(options, ({ baseMs, times, factor, chance }) => {
         const maxMs = baseMs * times;
         const backoff = createBackoff(always(chance), { baseMs, maxMs, factor });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AbortedError } from '../src/errors.ts';
 import { Queue } from '../src/queue.ts';
@@ -6,9 +6,9 @@ import { Queue } from '../src/queue.ts';
 const bySize = (item: number): number => item;
 
 describe('a queue', () => {
-  it('returns the items in order, and accepts no more than its limits allow', () => {
+  it('returns the items in order, and accepts no more than its limits allow', async () => {
     const operations = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constant('take' as const)));
-    fc.assert(
+    await fc.assert(
       fc.property(operations, fc.integer({ min: 1, max: 5 }), (steps, maxItems) => {
         const queue = new Queue<number>({ maxItems, maxBytes: 10, sizeOf: bySize });
         const model: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '../src/codec/errors.ts';
 import { readVarint, VARINT_BYTES_MAX, varintBytes, writeVarint } from '../src/varint.ts';
@@ -22,8 +22,8 @@ describe('a varint', () => {
     expect(varintBytes(value)).toBe(bytes.length);
   });
 
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = encoded(value);
         const reader = { bytes, offset: 0 };
@@ -42,8 +42,8 @@ describe('a varint', () => {
     expect(() => readVarint({ bytes: new Uint8Array(20).fill(0xff), offset: 0 })).toThrow('2^53');
   });
 
-  it('of any bytes is an integer, or refused as undecodable', () => {
-    fc.assert(
+  it('of any bytes is an integer, or refused as undecodable', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
         try {
           expect(readVarint({ bytes, offset: 0 })).toBeGreaterThanOrEqual(0);

@@ -1,6 +1,6 @@
 import { DecodeError } from '@mosaik/primitives';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hashChunk, manifestOf } from '../src/manifest.ts';
 import { decodeSnapshot, encodeSnapshot } from '../src/snapshot-codec.ts';
@@ -60,9 +60,9 @@ describe.each(Object.entries(samples))('the decoder of %s', (_name, { decode, sa
     expect(() => decode(sample)).not.toThrow();
   });
 
-  it('throws only a DecodeError for any bytes', () => {
-    fc.assert(fc.property(bytes, survives), { numRuns: RUNS });
-    fc.assert(
+  it('throws only a DecodeError for any bytes', async () => {
+    await fc.assert(fc.property(bytes, survives), { numRuns: RUNS });
+    await fc.assert(
       fc.property(fc.nat(sample.length), fc.uint8Array({ maxLength: 9 }), (at, noise) => {
         survives(
           Uint8Array.from([...sample.subarray(0, at), ...noise, ...sample.subarray(at + noise.length)]),

@@ -1,6 +1,6 @@
 import { equalBytes, type GroupId } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EntryMemory } from '../src/entry-memory.ts';
 import { LogState } from '../src/log-state.ts';
@@ -88,7 +88,7 @@ const step = fc.record({
   size: fc.constantFrom(0, 100, 30_000, 65_536, 65_537),
 });
 
-it('reusing memory changes neither the entries of a log nor those that were read earlier', () => {
+it('reusing memory changes neither the entries of a log nor those that were read earlier', async () => {
   const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
     const log = new ModelledLog();
     const reads = steps.flatMap(({ kind, count, size }) => {
@@ -101,5 +101,5 @@ it('reusing memory changes neither the entries of a log nor those that were read
     const changed = reads.filter(({ data, read }) => read === undefined || !equalBytes(read.data, data));
     expect(changed.map(({ index }) => index)).toEqual([]);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });

@@ -1,7 +1,7 @@
 import type { Entry, HardState, LogIndex } from '@mosaik/raft';
 import { type CrashMode, createDisk, createWorld } from '@mosaik/testing';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { memory } from '../src/memory.ts';
 import type { LogStorage, Storage } from '../src/storage.ts';
@@ -235,7 +235,7 @@ async function liveOn(seed: number, steps: readonly Step[], syncsFirst: boolean)
 }
 
 function assertOnDisk(syncsFirst: boolean): Promise<void> {
-  const property = fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 25 }), (seed, steps) =>
+  const property = fc.property(fc.nat(), fc.array(step, { maxLength: 25 }), (seed, steps) =>
     liveOn(seed, steps, syncsFirst),
   );
   return fc.assert(property, { numRuns: RUNS });
@@ -252,7 +252,7 @@ describe('a log', () => {
 
   it('in memory is restored in its last state', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         const storage: Storage = memory();
         const open = () => storage.open({ group: GROUP, runtime: createWorld().runtime });
         const log = await open();

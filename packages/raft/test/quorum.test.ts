@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeConfiguration,
@@ -23,8 +23,8 @@ function majorities(members: readonly MemberId[]): MemberId[][] {
 }
 
 describe('quorums, compared with an exhaustive calculation', () => {
-  it('the index that a majority has reached', () => {
-    fc.assert(
+  it('the index that a majority has reached', async () => {
+    await fc.assert(
       fc.property(
         votersArbitrary,
         fc.array(fc.nat(20), { minLength: 9, maxLength: 9 }),
@@ -39,9 +39,9 @@ describe('quorums, compared with an exhaustive calculation', () => {
     );
   });
 
-  it('the state of an election', () => {
+  it('the state of an election', async () => {
     const voteArbitrary = fc.array(fc.constantFrom(true, false, undefined), { minLength: 9, maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(votersArbitrary, voteArbitrary, (members, votes) => {
         const voteOf = (member: MemberId): boolean | undefined => votes['abcdefghi'.indexOf(member)];
         const all = majorities(members);
@@ -54,8 +54,8 @@ describe('quorums, compared with an exhaustive calculation', () => {
     );
   });
 
-  it('majorities of two configurations that differ by one voter have a voter in common', () => {
-    fc.assert(
+  it('majorities of two configurations that differ by one voter have a voter in common', async () => {
+    await fc.assert(
       fc.property(votersArbitrary, fc.constantFrom(...'abcdefghi').map(id), (members, other) => {
         const changed = members.includes(other)
           ? members.filter((each) => each !== other)
@@ -71,9 +71,9 @@ describe('quorums, compared with an exhaustive calculation', () => {
 });
 
 describe('configurations', () => {
-  it('are decoded as they were encoded', () => {
+  it('are decoded as they were encoded', async () => {
     const idArbitrary = fc.string({ minLength: 1, unit: 'grapheme' }).map(id);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(idArbitrary), fc.nat(), (members, cut) => {
         const sorted = (ids: MemberId[]): MemberId[] => ids.sort((a, b) => (a < b ? -1 : 1));
         const place = members.length === 0 ? 0 : cut % members.length;
@@ -96,8 +96,8 @@ describe('configurations', () => {
     '[["a"]',
   ])('cannot be created from %j', (data) => expect(decodeConfiguration(bytes(data))).toBeUndefined());
 
-  it('are not decoded from similar bytes', () => {
-    fc.assert(
+  it('are not decoded from similar bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (data) => {
         const decoded = decodeConfiguration(data);
         expect(decoded === undefined || isWellFormed(decoded)).toBe(true);

@@ -1,6 +1,6 @@
 import { DecodeError } from '@mosaik/primitives';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeError, encodeError } from '../src/applier/error-codec.ts';
 import { SESSION_LIMITS, SessionTable } from '../src/applier/session-table.ts';
@@ -75,9 +75,9 @@ describe.each(Object.entries(samples))('the decoder of %s', (_name, { decode, sa
     expect(() => decode(sample)).not.toThrow();
   });
 
-  it('throws only a DecodeError for any bytes', () => {
-    fc.assert(fc.property(bytes, survives), { numRuns: RUNS });
-    fc.assert(
+  it('throws only a DecodeError for any bytes', async () => {
+    await fc.assert(fc.property(bytes, survives), { numRuns: RUNS });
+    await fc.assert(
       fc.property(fc.nat(sample.length), fc.uint8Array({ maxLength: 9 }), (at, noise) => {
         survives(
           Uint8Array.from([...sample.subarray(0, at), ...noise, ...sample.subarray(at + noise.length)]),
@@ -92,8 +92,8 @@ describe.each(Object.entries(samples))('the decoder of %s', (_name, { decode, sa
 describe('the decoder of entries of commands', () => {
   const plain = (one: DecodedRecord) => (one.kind === 'run' ? { ...one, commands: [...one.commands] } : one);
 
-  it('decodes its own output', () => {
-    fc.assert(
+  it('decodes its own output', async () => {
+    await fc.assert(
       fc.property(safe, fc.array(record, { maxLength: 8 }), (nowMs, records) => {
         const decoded = decodeEntry(encodeEntry(nowMs, records.map(encodeRecord)));
         expect(decoded.nowMs).toBe(nowMs);

@@ -1,5 +1,5 @@
 import { encodeCanonical, systemRuntime } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { machine } from '../src/index.ts';
@@ -57,7 +57,7 @@ describe('a large state', () => {
       }
     });
     await fc.assert(
-      fc.asyncProperty(restorable, async (any) => {
+      fc.property(restorable, async (any) => {
         let pieces: Uint8Array[];
         const state = largeStateOf(any);
         expect(new ValueCounter().isLarge(state)).toBe(true);

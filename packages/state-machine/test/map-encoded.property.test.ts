@@ -1,5 +1,5 @@
 import { type ByteSpan, DecodeError, decodeCbor, encodeCbor, textCodec, viewOf } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { keyValue, type MapCommand } from '../src/builtin/map.ts';
@@ -56,7 +56,7 @@ function encodable(one: MapCommand<unknown>): Uint8Array | undefined {
 describe('the replicated map, applied to encoded commands', () => {
   it('does the same as with decoded commands, and encodes the same results', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(command, { maxLength: 20 }), async (commands) => {
+      fc.property(fc.array(command, { maxLength: 20 }), async (commands) => {
         const machine = keyValue();
         const [plain, encoded] = [machine.create(), machine.create()];
         for (const [at, one] of commands.entries()) {
@@ -105,7 +105,7 @@ describe('the replicated map, applied to encoded commands', () => {
     );
   });
 
-  it('never treats a command that cannot be decoded as a put', () => {
+  it('never treats a command that cannot be decoded as a put', async () => {
     const samples = [
       { put: 'a', value: new Uint8Array(300) },
       { put: 'b', value: 300 },
@@ -122,7 +122,7 @@ describe('the replicated map, applied to encoded commands', () => {
         for (const [at, byte] of changes) bytes[at % Math.min(bytes.length, 20)] = byte;
         return cut > 30 ? bytes.subarray(0, bytes.length - (cut - 30)) : bytes;
       });
-    fc.assert(
+    await fc.assert(
       fc.property(changed, (bytes) => {
         try {
           const put = readPut(within(bytes));

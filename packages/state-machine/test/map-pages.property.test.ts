@@ -1,5 +1,5 @@
 import { ByteWriter, DecodeError, encodeCbor, freeMemory, spanOf, textCodec } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { keyValue } from '../src/builtin/map.ts';
 import { MapPage } from '../src/builtin/map-page.ts';
@@ -108,7 +108,7 @@ function expectRanges(map: Instance, model: Model): void {
 describe('the replicated map with many pages', () => {
   it('behaves like a sorted Map, and each snapshot keeps the state of its moment', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 10, size: 'max' }), async (changes) => {
+      fc.property(fc.array(change, { maxLength: 10, size: 'max' }), async (changes) => {
         const [map, restored] = [keyValue<string>().create(), keyValue<string>().create()];
         const model: Model = new Map();
         const snapshots: [Chunks, Buffer][] = [];
@@ -134,7 +134,7 @@ describe('the replicated map with many pages', () => {
     );
   });
 
-  it('keeps the state of each snapshot while commands run between its chunks, and other snapshots are abandoned', () => {
+  it('keeps the state of each snapshot while commands run between its chunks, and other snapshots are abandoned', async () => {
     const few = fc.record({
       keys: keys.map((some) => ({ ...some, prefix: '', count: some.count % 8 })),
       length: fc.constantFrom(undefined, 1, 700, 900),
@@ -143,7 +143,7 @@ describe('the replicated map with many pages', () => {
       weight: 6,
       arbitrary: fc.tuple(fc.constantFrom('begin', 'read', 'read', 'abandon'), fc.nat()),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60, size: 'max' }), (actions) => {
         const map = keyValue<string>().create();
         const model: Model = new Map();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
 import { Counter } from '../src/builtin/counter.ts';
@@ -89,7 +89,7 @@ describe('the replicated map', () => {
   it('behaves as a map, also after a snapshot', async () => {
     const all: MapQuery = { from: '' };
     await fc.assert(
-      fc.asyncProperty(fc.array(mapCommand, { maxLength: 30 }), async (commands) => {
+      fc.property(fc.array(mapCommand, { maxLength: 30 }), async (commands) => {
         const real = keyValue().create();
         const model = new Map<string, unknown>();
         for (const [at, command] of commands.entries()) {

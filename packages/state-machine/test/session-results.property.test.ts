@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Session } from '../src/applier/session.ts';
 import { bytesOf, StoredError, type StoredResult } from '../src/applier/stored-result.ts';
@@ -40,8 +40,8 @@ function keptBy(session: Session): Uint8Array[] {
   );
 }
 
-it('a session keeps the same results whether they were stored in runs, one by one, or restored from a snapshot', () => {
-  fc.assert(
+it('a session keeps the same results whether they were stored in runs, one by one, or restored from a snapshot', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
       const model = new Model();
       const steady = new Session(INDEX, 0);

@@ -1,6 +1,6 @@
 import type { LogPosition } from '@mosaik/raft';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nextTime } from '../src/applier/log-time.ts';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
@@ -192,7 +192,7 @@ const plain = (outcomes: readonly Outcome<number>[]) =>
 /** Compares the applier with the model, with correct rules or with a planted bug. */
 async function compareWithModel(rules: Partial<ApplierRules>): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const model = new Model();
       const steady = member();
       let moving = member(rules);
@@ -236,7 +236,7 @@ describe('the session table', () => {
 
   it('is the same after a snapshot, chunk for chunk', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(ask, { maxLength: 6 }), { maxLength: 10 }), async (asksByEntry) => {
+      fc.property(fc.array(fc.array(ask, { maxLength: 6 }), { maxLength: 10 }), async (asksByEntry) => {
         const one = member();
         for (const [at, asks] of asksByEntry.entries())
           one.applier.apply([commandEntry(at + 1, asks.map(recordOf))]);
@@ -267,7 +267,7 @@ describe('the session table', () => {
     };
     expect(await outcome(whole)).toBe('restored');
     await fc.assert(
-      fc.asyncProperty(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), async (at, mask) => {
+      fc.property(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), async (at, mask) => {
         const changed = Uint8Array.from(whole);
         changed[at] = (changed[at] ?? 0) ^ mask;
         expect(['restored', 'ERR_SNAPSHOT_FORMAT']).toContain(await outcome(changed));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventKind } from '../src/clock/event-kind.ts';
 import { EventQueue, SimEvent } from '../src/clock/event-queue.ts';
@@ -48,13 +48,13 @@ class QueueAndModel {
 }
 
 describe('event queue', () => {
-  it('returns events by time, then by the order of scheduling, without cancelled ones', () => {
+  it('returns events by time, then by the order of scheduling, without cancelled ones', async () => {
     const command = fc.oneof(
       fc.record({ type: fc.constant('push' as const), atMs: fc.integer({ min: 0, max: 20 }) }),
       fc.record({ type: fc.constant('cancel' as const), pick: fc.nat() }),
       fc.record({ type: fc.constant('pop' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 300 }), (commands) => {
         const both = new QueueAndModel();
         for (const one of commands) both.apply(one);

@@ -1,5 +1,5 @@
 import type { Link } from '@mosaik/transport';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createWorld, type Fault, type World } from '../src/index.ts';
 import { linkBetween, type Numbered, Numbers } from './support/protocols.ts';
@@ -54,7 +54,7 @@ function start(world: World, { kind, forMs }: Trouble): Fault | undefined {
 
 it('links are ordered and complete through partitions, delays, slowness and stalls that end in time', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.record({
         seed: fc.integer(),
         troubles: fc.array(trouble, { maxLength: 6 }),

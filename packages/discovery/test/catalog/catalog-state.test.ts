@@ -1,5 +1,5 @@
 import { compareIds, type PeerId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { Catalog } from '../../src/catalog/catalog.ts';
 import { CatalogState } from '../../src/catalog/catalog-state.ts';
@@ -101,9 +101,9 @@ describe('a snapshot', () => {
     ]);
   });
 
-  it('contains the same peers as a sorted set after any changes', () => {
+  it('contains the same peers as a sorted set after any changes', async () => {
     const changes = fc.array(fc.tuple(fc.nat(600), fc.boolean()), { minLength: 500, maxLength: 3_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (list) => {
         const book = new CatalogState();
         const expected = new Set<PeerId>();

@@ -1,5 +1,5 @@
 import { type PeerId, uniqueId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Catalog } from '../../src/catalog/catalog.ts';
 import { CatalogState } from '../../src/catalog/catalog-state.ts';
@@ -43,7 +43,7 @@ function catalogWith(count: number, fields: Parameters<typeof entryOf>[2]): Cata
   return state;
 }
 
-it('finds the same peers by their offers as a filter, in each snapshot of a changing catalog', () => {
+it('finds the same peers by their offers as a filter, in each snapshot of a changing catalog', async () => {
   const property = fc.property(fc.array(change, { minLength: 10, maxLength: 30 }), (changes) => {
     const state = catalogWith(PEERS, { streams: IDS.slice(0, 1) });
     const first = state.snapshot();
@@ -55,7 +55,7 @@ it('finds the same peers by their offers as a filter, in each snapshot of a chan
     }
     expectSameAsFilter(first);
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });
 
 it('examines only the neighbours of a changed peer to find the offers of 3,000 peers', () => {

@@ -1,5 +1,5 @@
 import { DecodeError, uniqueId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ClaimMessage, claimCodec } from '../../src/claims/messages.ts';
 
@@ -26,16 +26,16 @@ const messages: fc.Arbitrary<ClaimMessage> = fc.oneof(
 );
 
 describe('a message about claims', () => {
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(claimCodec.decode(claimCodec.encode(message))).toEqual(message);
       }),
     );
   });
 
-  it('throws a DecodeError for random bytes, unless they are a message', () => {
-    fc.assert(
+  it('throws a DecodeError for random bytes, unless they are a message', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           claimCodec.decode(bytes);

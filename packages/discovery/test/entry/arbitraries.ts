@@ -1,5 +1,5 @@
 import { idFromBytes, safeText, type UniqueId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { prefixesOf } from '../../src/entry/id-prefixes.ts';
 import type { PeerEntry, Ticket } from '../../src/entry/peer-entry.ts';
 

@@ -1,5 +1,5 @@
 import { DecodeError, encodeCanonical, encodeCbor, idToBytes } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeEntry, ENTRY_LIMITS, encodeEntry } from '../../src/entry/entry-codec.ts';
 import { haveSameContent } from '../../src/entry/peer-entry.ts';
@@ -27,8 +27,8 @@ const FIELDS = {
 };
 
 describe('an entry', () => {
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(entries, (entry) => {
         const read = decodeEntry(encodeEntry(entry));
         expect(read).toEqual(entry);
@@ -37,8 +37,8 @@ describe('an entry', () => {
     );
   });
 
-  it('has one encoding, whatever the order of its fields', () => {
-    fc.assert(
+  it('has one encoding, whatever the order of its fields', async () => {
+    await fc.assert(
       fc.property(entries, (entry) => {
         const reversed = Object.fromEntries(Object.entries(entry).reverse()) as unknown as typeof entry;
         expect(encodeEntry(reversed)).toEqual(encodeEntry(entry));
@@ -114,7 +114,7 @@ describe('a DecodeError is thrown for', () => {
     expect(() => decodeEntry(encodeCbor(value))).toThrow(DecodeError);
   });
 
-  it('random bytes and changed entries, unless they are valid entries', () => {
+  it('random bytes and changed entries, unless they are valid entries', async () => {
     const isSafe = (bytes: Uint8Array): void => {
       try {
         decodeEntry(bytes);
@@ -122,9 +122,9 @@ describe('a DecodeError is thrown for', () => {
         expect(error).toBeInstanceOf(DecodeError);
       }
     };
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 512 }), isSafe), { numRuns: 1_000 });
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 512 }), isSafe), { numRuns: 1_000 });
     const mutations = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(entries, mutations, fc.nat(), (entry, changes, cut) => {
         const bytes = encodeEntry(entry);
         for (const [at, byte] of changes) bytes[at % bytes.length] = byte;

@@ -1,5 +1,5 @@
 import { DecodeError, decodeCbor, encodeCanonical, encodeCbor, idToBytes } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_ENTRY_BYTES, readSignedEntry, signEntry } from '../../src/entry/signed-entry.ts';
 import { entryOf, forged, peerId, signed, signerOf, verify } from '../support/entries.ts';
@@ -10,7 +10,7 @@ const ENTRY = entryOf(peerId('a'), { start: 1, update: 2 }, { addresses: ['sim:/
 describe('a signed entry', () => {
   it('is decoded as it was signed, and verified', async () => {
     await fc.assert(
-      fc.asyncProperty(entries, async (entry) => {
+      fc.property(entries, async (entry) => {
         const { bytes } = await signed(entry);
         const read = readSignedEntry(bytes);
         expect(read.entry).toEqual(entry);
@@ -86,8 +86,8 @@ describe('a DecodeError is thrown for', () => {
     expect(() => readSignedEntry(bytes)).toThrow(DecodeError);
   });
 
-  it('random bytes', () => {
-    fc.assert(
+  it('random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 256 }), (bytes) => {
         expect(() => readSignedEntry(bytes)).toThrow(DecodeError);
       }),

@@ -1,5 +1,5 @@
 import { DecodeError, encodeCbor, idToBytes } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_ENTRY_BYTES } from '../../src/entry/signed-entry.ts';
 import { decodeGossip, encodeGossip, type GossipMessage } from '../../src/gossip/messages.ts';
@@ -38,8 +38,8 @@ const messages: fc.Arbitrary<GossipMessage> = fc.oneof(
 );
 
 describe('a gossip message', () => {
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(decodeGossip(encodeGossip(message))).toEqual(message);
       }),
@@ -84,7 +84,7 @@ describe('a DecodeError is thrown for', () => {
     expect(() => decodeGossip(encodeCbor(value))).toThrow(DecodeError);
   });
 
-  it('random bytes and changed messages, unless they are valid messages', () => {
+  it('random bytes and changed messages, unless they are valid messages', async () => {
     const isSafe = (bytes: Uint8Array): void => {
       try {
         decodeGossip(bytes);
@@ -92,8 +92,8 @@ describe('a DecodeError is thrown for', () => {
         expect(error).toBeInstanceOf(DecodeError);
       }
     };
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 128 }), isSafe), { numRuns: 1_000 });
-    fc.assert(
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 128 }), isSafe), { numRuns: 1_000 });
+    await fc.assert(
       fc.property(
         messages,
         fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 6 }),

@@ -6,7 +6,7 @@ import {
   type PeerId,
   peerIdFromBytes,
 } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { syncCodec } from '../../src/sync/codec.ts';
 import { CHUNK_BYTES_MAX, LIST_ITEMS_MAX } from '../../src/sync/limits.ts';
@@ -27,8 +27,8 @@ const step = (parts: { ranges?: unknown; wants?: unknown; tombstones?: unknown }
 };
 
 describe('the codec of sync messages', () => {
-  it('decodes its own output', () => {
-    fc.assert(
+  it('decodes its own output', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(syncCodec.decode(syncCodec.encode(message))).toEqual(message);
       }),
@@ -47,8 +47,8 @@ describe('the codec of sync messages', () => {
     expect(syncCodec.encode({ kind: 'step', ranges: [], wants: [], tombstones: [] }).length).toBe(5);
   });
 
-  it('throws only a DecodeError for any bytes', () => {
-    fc.assert(
+  it('throws only a DecodeError for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expectDecodeErrorOrMessage(bytes);
       }),
@@ -56,9 +56,9 @@ describe('the codec of sync messages', () => {
     );
   });
 
-  it('throws only a DecodeError for messages that were changed on the way', () => {
+  it('throws only a DecodeError for messages that were changed on the way', async () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(messages, changes, fc.nat(), (message, edits, cut) => {
         const bytes = syncCodec.encode(message).slice();
         for (const [at, byte] of edits) bytes[at % bytes.length] = byte;
@@ -69,7 +69,7 @@ describe('the codec of sync messages', () => {
     );
   });
 
-  it('throws only a DecodeError for any content', () => {
+  it('throws only a DecodeError for any content', async () => {
     const leaf = fc.oneof(
       fc.constantFrom<unknown>(null, undefined, true, '', 'text', -1, 0.5, 2 ** 53, {}),
       fc.nat(),
@@ -79,7 +79,7 @@ describe('the codec of sync messages', () => {
     const shape = fc.letrec<{ value: unknown }>((tie) => ({
       value: fc.oneof({ maxDepth: 4 }, leaf, fc.array(tie('value'), { maxLength: 5 })),
     })).value;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(0, 1, 2, 3), fc.array(shape, { maxLength: 4 }), (kind, fields) => {
         expectDecodeErrorOrMessage(encodeCbor([kind, ...fields]));
       }),

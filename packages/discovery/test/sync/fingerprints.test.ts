@@ -1,6 +1,6 @@
 import { idToBytes } from '@mosaik/primitives';
 import { blake3 } from '@noble/hashes/blake3.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Fingerprint,
@@ -56,8 +56,8 @@ describe('an index of items', () => {
     listed.map((item): SyncItem => ({ ...item, fingerprint: fingerprintOf(item.peer, item.version) })),
   );
 
-  it('finds the items of a range, with the same fingerprint as calculated from the items', () => {
-    fc.assert(
+  it('finds the items of a range, with the same fingerprint as calculated from the items', async () => {
+    await fc.assert(
       fc.property(filled, peers, peers, fc.nat({ max: 64 }), (items, one, other, length) => {
         const [from, to] = [one.slice(0, length), other].sort() as [string, string];
         const index = indexOf(items);
@@ -140,8 +140,8 @@ describe('an index of items', () => {
 });
 
 describe('a bound between two peers', () => {
-  it('separates them, consists of whole bytes, and is as short as possible', () => {
-    fc.assert(
+  it('separates them, consists of whole bytes, and is as short as possible', async () => {
+    await fc.assert(
       fc.property(peers, peers, (one, other) => {
         fc.pre(one !== other);
         const [before, after] = [one, other].sort() as [typeof one, typeof one];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareVersions } from '../../src/entry/peer-entry.ts';
 import { syncCodec } from '../../src/sync/codec.ts';
@@ -64,14 +64,14 @@ function expectFound(a: readonly ListedItem[], b: readonly ListedItem[]): number
 }
 
 describe('reconciliation', () => {
-  it('finds exactly the items that are newer on one side', () => {
+  it('finds exactly the items that are newer on one side', async () => {
     const pairs = fc.tuple(itemLists(150), itemLists(30), itemLists(30)).map(([common, one, other]) => {
       const merge = (own: ListedItem[]): ListedItem[] => [
         ...new Map([...common, ...own].map((item) => [item.peer, item])).values(),
       ];
       return [merge(one), merge(other)] as const;
     });
-    fc.assert(fc.property(pairs, ([a, b]) => void expectFound(a, b)));
+    await fc.assert(fc.property(pairs, ([a, b]) => void expectFound(a, b)));
   });
 
   it('ends in time, however the ids are distributed', () => {
@@ -148,10 +148,10 @@ describe('reconciliation', () => {
     expect(answer.want.sort()).toEqual([peer(3), peer(4)].sort());
   });
 
-  it('limits the answer to a malicious peer in proportion to the items', () => {
+  it('limits the answer to a malicious peer in proportion to the items', async () => {
     const items = ModelCatalog.numbered(0, 300).items();
     const holdings = { index: new SyncIndex(items, SALT), tombstone: () => undefined };
-    fc.assert(
+    await fc.assert(
       fc.property(rangeLists, (ranges) => {
         const answer = reconcile(holdings, ranges);
         expectSound(holdings, ranges, answer);
@@ -162,14 +162,14 @@ describe('reconciliation', () => {
     );
   });
 
-  it('follows a malicious peer that keeps dividing only as deep as the items require', () => {
+  it('follows a malicious peer that keeps dividing only as deep as the items require', async () => {
     const items = ModelCatalog.numbered(0, 1_000).items();
     const holdings = { index: new SyncIndex(items, SALT), tombstone: () => undefined };
     const lies = fc.array(fc.tuple(fc.nat({ max: 2 ** 32 - 1 }), fc.integer({ min: 17, max: 5_000 })), {
       minLength: 20,
       maxLength: 20,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(lies, (drawn) => {
         let ranges: readonly SyncRange[] = [
           { kind: 'fingerprint', from: '', to: 'g', count: 5, fingerprint: LIE },

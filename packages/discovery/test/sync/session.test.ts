@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mosaik/primitives';
 import { createWorld } from '@mosaik/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareVersions, type EntryVersion } from '../../src/entry/peer-entry.ts';
 import { CHUNK_BYTES_MAX } from '../../src/sync/limits.ts';
@@ -62,7 +62,7 @@ function expected(a: Knowledge, b: Knowledge): EntryVersion | undefined {
 describe('a sync session', { timeout: 60_000 }, () => {
   it('leaves both sides with the newest entries, and none that a tombstone covers', async () => {
     await fc.assert(
-      fc.asyncProperty(worlds, async ({ common, different }) => {
+      fc.property(worlds, async ({ common, different }) => {
         const a = catalogOf(
           common,
           different.map(([known]) => known),
@@ -169,29 +169,24 @@ describe('a sync session', { timeout: 60_000 }, () => {
   it('ends with a typed error, whatever valid messages the other side sends', async () => {
     const conversation = fc.array(messages, { maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(
-        conversation,
-        fc.boolean(),
-        fc.nat({ max: 40 }),
-        async (script, isInitiator, count) => {
-          const source = ModelCatalog.numbered(0, count);
-          source.apply = () => Promise.resolve([]);
-          const before = source.contents;
-          const { near, far } = memoryLinks();
-          const [own, other] = isInitiator ? [near, far] : [far, near];
-          const run = isInitiator ? syncWith : serveSync;
-          const session = run(own, source, { runtime }).then(
-            () => undefined,
-            (error: unknown) => error,
-          );
-          for (const message of script) await other.send(message).catch(() => {});
-          await other.close();
-          const error = await session;
-          if (error !== undefined)
-            expect(['SyncRefusedError', 'LinkEndedError']).toContain((error as Error).name);
-          expect(source.contents).toEqual(before);
-        },
-      ),
+      fc.property(conversation, fc.boolean(), fc.nat({ max: 40 }), async (script, isInitiator, count) => {
+        const source = ModelCatalog.numbered(0, count);
+        source.apply = () => Promise.resolve([]);
+        const before = source.contents;
+        const { near, far } = memoryLinks();
+        const [own, other] = isInitiator ? [near, far] : [far, near];
+        const run = isInitiator ? syncWith : serveSync;
+        const session = run(own, source, { runtime }).then(
+          () => undefined,
+          (error: unknown) => error,
+        );
+        for (const message of script) await other.send(message).catch(() => {});
+        await other.close();
+        const error = await session;
+        if (error !== undefined)
+          expect(['SyncRefusedError', 'LinkEndedError']).toContain((error as Error).name);
+        expect(source.contents).toEqual(before);
+      }),
       { numRuns: 500 },
     );
   });

@@ -1,5 +1,5 @@
 import { DecodeError, idFromBytes, systemRuntime, TRACE_BYTES } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createBudgets } from '../../src/budgets.ts';
 import { fn } from '../../src/index.ts';
@@ -39,8 +39,8 @@ function callWith(request: Uint8Array | undefined): OutgoingCall {
 }
 
 describe('a frame', () => {
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(calls, fc.uint8Array(), fc.integer({ min: 0, max: 2 ** 31 }), (id, body, remainingMs) => {
         expect(decodeFrame(encodeFrame(Kind.Data | Flag.Last, id, body))).toEqual({
           kind: Kind.Data,
@@ -70,7 +70,7 @@ describe('a frame', () => {
       expect(decodeFailure(decodeFrame(encodeFailure(1, failure)).body)).toEqual(failure);
   });
 
-  it('with other content is decoded or refused with a DecodeError', () => {
+  it('with other content is decoded or refused with a DecodeError', async () => {
     const orRefused = (decode: () => unknown): void => {
       try {
         decode();
@@ -78,7 +78,7 @@ describe('a frame', () => {
         expect(error).toBeInstanceOf(DecodeError);
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         for (const decode of [decodeFrame, decodeCredit, decodeFailure]) orRefused(() => decode(bytes));
         for (const flags of [0, Flag.Traced])

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { DecodeError, type GroupId, idFromBytes } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from '../../src/bonds/codec.ts';
 import { groupIdOf, groupKey, writeKey } from '../../src/bonds/key.ts';
@@ -41,21 +41,21 @@ const message: fc.Arbitrary<BondMessage> = fc.oneof(
 );
 
 describe('messages of a bond', () => {
-  it('are decoded as they were encoded', () => {
-    fc.assert(
+  it('are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         expect(decodeBondMessage(encodeBondMessage(value))).toEqual(value);
       }),
     );
   });
 
-  it('of random bytes are decoded or refused', () => {
+  it('of random bytes are decoded or refused', async () => {
     const damaged = fc.tuple(message, fc.nat(), fc.nat(255), fc.nat(100)).map(([value, at, to, cut]) => {
       const encoded = Uint8Array.from(encodeBondMessage(value));
       encoded[at % encoded.length] = to;
       return encoded.subarray(0, cut < 50 ? encoded.length : cut);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), damaged), (input) => {
         try {
           expect(encodeBondMessage(decodeBondMessage(input))).toEqual(input);
@@ -67,8 +67,8 @@ describe('messages of a bond', () => {
     );
   });
 
-  it('with a long reason in any script are shortened to the limit of the reader', () => {
-    fc.assert(
+  it('with a long reason in any script are shortened to the limit of the reader', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 60, maxLength: 400, unit: 'binary' }), group, (reason, id) => {
         const sent = encodeBondMessage({ kind: 'refuse', group: id, code: 1, reason });
         expect(decodeBondMessage(sent)).toMatchObject({ kind: 'refuse', code: 1 });

@@ -1,5 +1,5 @@
 import { type Configuration, isWellFormed, type LogIndex, type MemberId, votersChanged } from '@mosaik/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type MembershipRules,
@@ -255,7 +255,7 @@ describe('the next configuration that a leader proposes', () => {
     ],
   ])('%s', (_, before, members, expected) => expect(plan(before, members)).toBe(expected));
 
-  it('changes at most one voter, keeps at least one, and becomes stable', () => {
+  it('changes at most one voter, keeps at least one, and becomes stable', async () => {
     const names = [...'abcdefg'];
     const member = (name: string): fc.Arbitrary<MemberView> =>
       fc
@@ -270,7 +270,7 @@ describe('the next configuration that a leader proposes', () => {
           view(name, { ...(isHere ? {} : away), isLeaving: isLeaving && isHere, ...rest }),
         );
     const some = fc.tuple(...names.map(member));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(names, { minLength: 1 }), some, (voters, others) => {
         let before = configuration(voters.join(''));
         const self = before.voters[0] as MemberId;

@@ -1,6 +1,6 @@
 import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, Term } from '@mosaik/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   commonEnd,
@@ -25,7 +25,7 @@ const after = (common: Terms, steps: readonly number[], isOdd: boolean): Terms =
   return [...common, ...steps.map((step) => (term += 2 * step))];
 };
 
-it('Members find the last entry that their log has in common with the one that is kept', () => {
+it('Members find the last entry that their log has in common with the one that is kept', async () => {
   const steps = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 7 });
   const logs = fc.record({
     shared: steps,
@@ -35,7 +35,7 @@ it('Members find the last entry that their log has in common with the one that i
     missing: fc.nat(7),
   });
   const lineage = createLineage(systemRuntime);
-  fc.assert(
+  await fc.assert(
     fc.property(logs, ({ shared, own, others, pruned, missing }) => {
       const leaders = after([], shared, true);
       const kept = after(leaders, others, false);

@@ -9,7 +9,7 @@ import {
   type Term,
 } from '@mosaik/raft';
 import { manifestOf } from '@mosaik/raft-log/manifest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MESSAGE_HEAD_BYTES } from '../../src/bonds/codec.ts';
 import { decodeLineage, encodeLineage, type Lineage, type Recovery } from '../../src/wire/lineage.ts';
@@ -139,8 +139,8 @@ function message(between: { from: MemberId; to: MemberId }): fc.Arbitrary<GroupM
 const sent = parties.chain((between) => fc.tuple(fc.constant(between), message(between)));
 
 describe('messages of a group', () => {
-  it('are decoded as they were encoded', () => {
-    fc.assert(
+  it('are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(sent, ([between, value]) => {
         const payload = encodeGroupMessage(7, between, value).subarray(MESSAGE_HEAD_BYTES);
         expect(decodeGroupMessage(payload, between)).toEqual(value);
@@ -149,8 +149,8 @@ describe('messages of a group', () => {
     );
   });
 
-  it('of another log incarnation of either side are ignored', () => {
-    fc.assert(
+  it('of another log incarnation of either side are ignored', async () => {
+    await fc.assert(
       fc.property(sent, member, ([between, value], other) => {
         fc.pre(
           other.slice(64, 72) !== between.to.slice(64, 72) &&
@@ -163,9 +163,9 @@ describe('messages of a group', () => {
     );
   });
 
-  it('that are damaged are decoded or refused', () => {
+  it('that are damaged are decoded or refused', async () => {
     const damaged = fc.tuple(sent, fc.nat(), fc.nat(255), fc.nat(200));
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([[between, value], at, to, cut]) => {
         const payload = encodeGroupMessage(7, between, value).slice(MESSAGE_HEAD_BYTES);
         payload[8 + (at % (payload.length - 8))] = to;
@@ -230,20 +230,22 @@ describe('the records of members', () => {
     reach: fc.nat(1_000),
   });
 
-  it('are decoded as they were encoded', () => {
-    fc.assert(fc.property(status, (value) => void expect(decodeStatus(encodeStatus(value))).toEqual(value)));
-    fc.assert(
+  it('are decoded as they were encoded', async () => {
+    await fc.assert(
+      fc.property(status, (value) => void expect(decodeStatus(encodeStatus(value))).toEqual(value)),
+    );
+    await fc.assert(
       fc.property(history, (value) => void expect(decodeLineage(encodeLineage(value))).toEqual(value)),
     );
   });
 
-  it('are decoded or refused if they contain anything else', () => {
+  it('are decoded or refused if they contain anything else', async () => {
     const damaged = fc.tuple(status, fc.nat(), fc.nat(255)).map(([value, at, to]) => {
       const bytes = Uint8Array.from(encodeStatus(value));
       bytes[at % bytes.length] = to;
       return bytes;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (bytes) => {
         for (const decode of [decodeStatus, decodeLineage])
           try {

@@ -69,8 +69,7 @@ function count(tally: Tally, number: number): void {
 
 /** Operations of clients on a cell. */
 export type Input =
-  | { readonly type: 'read'; readonly cell: string }
-  | { readonly type: 'write'; readonly command: Command };
+  { readonly type: 'read'; readonly cell: string } | { readonly type: 'write'; readonly command: Command };
 export type Output = number | undefined | Written;
 
 /** The expected behaviour of the board for all clients, one cell after the other. */

@@ -5,7 +5,7 @@ import { decodeCbor } from '@mosaik/primitives';
 import { type Link, NotAdmittedError, protocolId, type Transport, WrongPeerError } from '@mosaik/transport';
 import { admissionSettings } from '@mosaik/transport/admission';
 import { multiaddr } from '@multiformats/multiaddr';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createLibp2p } from 'libp2p';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { addressOf, LOOPBACK, NETWORK, startNode } from '../support/nodes.ts';
@@ -113,7 +113,7 @@ describe('a peer that knows only the protocol id', () => {
     const chunks = fc.array(fc.uint8Array({ minLength: 1, maxLength: 200 }), { minLength: 1, maxLength: 4 });
     let run = 0;
     await fc.assert(
-      fc.asyncProperty(chunks, async (bytes) => {
+      fc.property(chunks, async (bytes) => {
         const before = ends.length;
         const stream = await attack();
         try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCbor, EncodeError, encodeCanonical } from '../../src/codec/index.ts';
 import { toHex } from './hex.ts';
@@ -45,16 +45,16 @@ describe('encodeCanonical', () => {
     expect(encoded({ '\u{1f600}': 1, '\uffee': 2, '\u00fc': 3 })).toBe('a362c3bc0363efbfae0264f09f988001');
   });
 
-  it('gives equal values equal bytes, in whatever order they were built', () => {
-    fc.assert(
+  it('gives equal values equal bytes, in whatever order they were built', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(encodeCanonical(reversed(value))).toEqual(encodeCanonical(value));
       }),
     );
   });
 
-  it('gives different values different bytes', () => {
-    fc.assert(
+  it('gives different values different bytes', async () => {
+    await fc.assert(
       fc.property(values, values, (a, b) => {
         fc.pre(!sameValue(a, b));
         expect(encoded(a)).not.toBe(encoded(b));
@@ -62,8 +62,8 @@ describe('encodeCanonical', () => {
     );
   });
 
-  it('can be decoded, and results in the same bytes when encoded again', () => {
-    fc.assert(
+  it('can be decoded, and results in the same bytes when encoded again', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const bytes = encodeCanonical(value);
         const decoded = decodeCbor(bytes, { maxDepth: 512 });
@@ -98,8 +98,8 @@ describe('encodeCanonical', () => {
     }
   });
 
-  it('writes each float in its shortest form', () => {
-    fc.assert(
+  it('writes each float in its shortest form', async () => {
+    await fc.assert(
       fc.property(fc.double(), (value) => {
         const length = encodeCanonical(value).length;
         if (Number.isSafeInteger(value) && !Object.is(value, -0)) return;
@@ -122,11 +122,11 @@ describe('encodeCanonical', () => {
     expect(encoded({ a: 1, b: undefined })).toBe(encoded({ a: 1 }));
   });
 
-  it('encodes each object of a list as it would encode it alone, whatever keys the previous one had', () => {
+  it('encodes each object of a list as it would encode it alone, whatever keys the previous one had', async () => {
     const names = fc.constantFrom('a', 'b', 'aa');
     const scalar = fc.constantFrom(undefined, 1, 'x');
     const object = fc.dictionary(names, fc.oneof(scalar, fc.dictionary(names, scalar)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(object, { minLength: 20, maxLength: 20 }), (objects) => {
         const alone = objects.flatMap((each) => [...encodeCanonical(each)]);
         expect([...encodeCanonical(objects).subarray(1)]).toEqual(alone);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError, decodeCbor, EncodeError, encodeCbor } from '../../src/codec/index.ts';
 import { hex, toHex } from './hex.ts';
@@ -45,8 +45,8 @@ const { values } = fc.letrec<{ values: unknown }>((tie) => ({
 }));
 
 describe('encodeCbor and decodeCbor', () => {
-  it('round trip', () => {
-    fc.assert(
+  it('round trip', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(normal(roundTrip(value))).toStrictEqual(normal(value));
       }),
@@ -272,8 +272,8 @@ describe('decodeCbor with malformed input', () => {
     }
   };
 
-  it('decodes or rejects random bytes', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), takesOrRefuses), { numRuns: 5000 });
+  it('decodes or rejects random bytes', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), takesOrRefuses), { numRuns: 5000 });
   });
 
   it('decodes or rejects all sequences of up to two bytes, and all tags with samples of two further bytes', () => {
@@ -287,9 +287,9 @@ describe('decodeCbor with malformed input', () => {
     }
   }, 120_000);
 
-  it('decodes or rejects encodings with changed, missing and additional bytes', () => {
+  it('decodes or rejects encodings with changed, missing and additional bytes', async () => {
     const change = fc.record({ at: fc.nat(), remove: fc.nat(3), insert: fc.uint8Array({ maxLength: 4 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.array(change, { minLength: 1, maxLength: 4 }), (value, changes) => {
         const bytes = [...encodeCbor(value)];
         for (const { at, remove, insert } of changes)
@@ -300,7 +300,7 @@ describe('decodeCbor with malformed input', () => {
     );
   });
 
-  it('decodes or rejects random sequences of valid headers', () => {
+  it('decodes or rejects random sequences of valid headers', async () => {
     const heads = fc.constantFrom(
       '81',
       '82',
@@ -322,7 +322,7 @@ describe('decodeCbor with malformed input', () => {
       'd9dfff',
       'c6',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(heads, { maxLength: 12 }), (parts) => takesOrRefuses(hex(parts.join('')))),
       { numRuns: 5000 },
     );

@@ -1,6 +1,6 @@
 import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import {
@@ -98,8 +98,8 @@ describe('cborCodec with a schema', () => {
     expect(error.message).toContain('price: ');
   });
 
-  it('throws nothing but DecodeError', () => {
-    fc.assert(
+  it('throws nothing but DecodeError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(failure(() => codec.decode(bytes)).code).toBe('ERR_DECODE');
       }),
@@ -173,8 +173,8 @@ describe('the other codecs', () => {
     );
   });
 
-  it('textCodec accepts only valid UTF-8, and preserves a byte order mark', () => {
-    fc.assert(
+  it('textCodec accepts only valid UTF-8, and preserves a byte order mark', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(textCodec.decode(textCodec.encode(text))).toBe(text);
       }),

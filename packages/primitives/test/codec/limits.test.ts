@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cborCodec, cborEncoder, decodeCbor, EncodeError, encodeCbor } from '../../src/codec/index.ts';
 
@@ -48,14 +48,14 @@ describe('an encoder with the limits of a decoder', () => {
     ),
   }));
 
-  it('rejects exactly the values that the decoder rejects', () => {
+  it('rejects exactly the values that the decoder rejects', async () => {
     const limits = fc.record({
       maxDepth: fc.integer({ min: 0, max: 4 }),
       maxItems: fc.integer({ min: 1, max: 20 }),
       maxBytes: fc.integer({ min: 1, max: 200 }),
     });
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(values, limits, (value, limit) => {
         const encoded = unlimited.encode(value);
         const isReadable = accepts(() => decodeCbor(encoded, limit));

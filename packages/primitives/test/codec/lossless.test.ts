@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeCbor,
@@ -110,7 +110,7 @@ describe('requireRestorable', () => {
     expect(pathOf(() => requireRestorable([shallow, shallow]))).toEqual([1, 'inner']);
   });
 
-  it('accepts plain data, and only values that are restored exactly', () => {
+  it('accepts plain data, and only values that are restored exactly', async () => {
     const value = fc.anything({
       withBigInt: true,
       withDate: true,
@@ -120,10 +120,10 @@ describe('requireRestorable', () => {
       withNullPrototype: true,
       withSparseArray: true,
       withBoxedValues: true,
-      withUnicodeString: true,
+      stringUnit: 'binary',
     });
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(value, (state) => {
         if (pathOf(() => requireRestorable(state)) !== undefined) return;
         taken++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCbor, encodeCbor } from '../../src/codec/index.ts';
 import { other } from './other.ts';
@@ -42,12 +42,16 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 describe('encodeCbor and decodeCbor, compared with another implementation', () => {
-  it('decode its output', () => {
-    fc.assert(fc.property(values, (value) => same(decodeCbor(Uint8Array.from(other.encode(value))), value)));
+  it('decode its output', async () => {
+    await fc.assert(
+      fc.property(values, (value) => same(decodeCbor(Uint8Array.from(other.encode(value))), value)),
+    );
   });
 
-  it('produce output that it decodes', () => {
-    fc.assert(fc.property(values, (value) => same(plain(other.decode(encodeCbor(value))), plain(value))));
+  it('produce output that it decodes', async () => {
+    await fc.assert(
+      fc.property(values, (value) => same(plain(other.decode(encodeCbor(value))), plain(value))),
+    );
   });
 });
 

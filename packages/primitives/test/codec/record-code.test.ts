@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   cborDecoder,
@@ -62,8 +62,8 @@ describe('generated code for records', () => {
   it.each([
     { code: 'a literal', readerOf: compileLiteral },
     { code: 'code for the values', readerOf: compileReader },
-  ])('restores objects with any keys and values with $code', ({ readerOf }) => {
-    fc.assert(
+  ])('restores objects with any keys and values with $code', async ({ readerOf }) => {
+    await fc.assert(
       fc.property(valid, (object) => {
         const records = decodeRecords(encodeCbor([Object.keys(object)]));
         const results = inBothWays(() => {
@@ -77,11 +77,11 @@ describe('generated code for records', () => {
     );
   });
 
-  it('writes the same bytes and reports the same errors as the general code, with any room and limits', () => {
+  it('writes the same bytes and reports the same errors as the general code, with any room and limits', async () => {
     const invalid = fc.constantFrom('\ud800', Symbol('invalid'));
     const object = fc.oneof(valid, objectOf(fc.oneof({ arbitrary: scalar, weight: 5 }, invalid)));
     const bounds = fc.record({ room: fc.nat(100), maxItems: fc.nat(30), maxBytes: fc.nat(200) });
-    fc.assert(
+    await fc.assert(
       fc.property(object, bounds, (value, { room, ...options }) => {
         const [general, generated] = inBothWays(() => {
           const target = new Uint8Array(room);
@@ -94,10 +94,10 @@ describe('generated code for records', () => {
     );
   });
 
-  it('reads the same values and reports the same errors as the general code, if bytes change or are missing', () => {
+  it('reads the same values and reports the same errors as the general code, if bytes change or are missing', async () => {
     const changes = fc.array(fc.record({ at: fc.nat(), byte: fc.nat(255) }), { maxLength: 2 });
     const bounds = fc.record({ missing: fc.nat(9), maxItems: fc.nat(30) });
-    fc.assert(
+    await fc.assert(
       fc.property(valid, changes, bounds, (object, changed, { missing, maxItems }) => {
         const records = decodeRecords(encodeCbor([Object.keys(object)]));
         const bytes = encodeRecord(object);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   cborDecoder,
@@ -46,8 +46,8 @@ const { values } = fc.letrec<{ values: unknown }>((tie) => ({
 }));
 
 describe('objects with shared definitions of their keys', () => {
-  it('are restored with the same keys in the same order', () => {
-    fc.assert(
+  it('are restored with the same keys in the same order', async () => {
+    await fc.assert(
       fc.property(fc.array(values, { maxLength: 20 }), (data) => {
         const decoded = decodeAll(encodeAll(data));
         expect(isDeepStrictEqual(decoded, data)).toBe(true);
@@ -158,9 +158,9 @@ describe('malformed records', () => {
     expect(() => decodeRecords(bytes)).toThrow(DecodeError);
   });
 
-  it('cause no other error than DecodeError, whatever bytes change', () => {
+  it('cause no other error than DecodeError, whatever bytes change', async () => {
     const change = fc.record({ at: fc.nat(), byte: fc.nat(255) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(values, { minLength: 2, maxLength: 6 }),
         fc.array(change, { minLength: 1, maxLength: 3 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCbor, encodeCbor, isScalar, scalarBytes } from '../../src/codec/index.ts';
 
@@ -7,9 +7,9 @@ const edges = [0, 24, 2 ** 8, 2 ** 16, 2 ** 32, 2 ** 53].flatMap((edge) =>
 );
 
 describe('a scalar', () => {
-  it('has the predicted size, and is restored exactly', () => {
+  it('has the predicted size, and is restored exactly', async () => {
     const scalar = fc.oneof(fc.double(), fc.integer(), fc.maxSafeInteger(), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(scalar, fc.constantFrom(null, undefined)), (value) => {
         expect(isScalar(value)).toBe(true);
         expect(scalarBytes(value)).toBe(encodeCbor(value).length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { encodeCbor } from '../../src/codec/encode.ts';
 
@@ -15,7 +15,7 @@ describe.each(['Node', 'a browser'])('UTF-8 in %s', (platform) => {
   it('restores any text at any offset, including a byte order mark and the replacement character', async () => {
     const { decodeUtf8, encodeUtf8Into } = await load();
     const unit = fc.constantFrom('a', '\0', 'é', '界', '😀', '\ufeff', '\ufffd');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 80 }), fc.nat(9), (text, offset) => {
         const bytes = new Uint8Array(1_000).subarray(3);
         const end = offset + encodeUtf8Into(text, bytes, offset, 3 * text.length);
@@ -34,7 +34,7 @@ describe.each(['Node', 'a browser'])('UTF-8 in %s', (platform) => {
         fc.string({ unit, maxLength: 300, size: 'max' }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const expected = encodeCbor([text, 1]).join();
         const length = encodeCbor([text, 1]).length;

@@ -1,6 +1,6 @@
 import { blake3 } from '@noble/hashes/blake3.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import {
   compareIds,
@@ -44,8 +44,8 @@ describe('uniqueId', () => {
     expect(uniqueId('é')).toBe(bytesToHex(blake3(Uint8Array.of(0xc3, 0xa9))));
   });
 
-  it('returns an id unchanged, in lowercase', () => {
-    fc.assert(
+  it('returns an id unchanged, in lowercase', async () => {
+    await fc.assert(
       fc.property(ids, (id) => {
         expect(uniqueId(id)).toBe(id);
         expect(uniqueId(id.toUpperCase())).toBe(id);
@@ -67,8 +67,8 @@ describe('uniqueId', () => {
 });
 
 describe('the bytes of an id', () => {
-  it('round trip', () => {
-    fc.assert(
+  it('round trip', async () => {
+    await fc.assert(
       fc.property(bytes32, (bytes) => {
         expect(idToBytes(idFromBytes(bytes))).toEqual(bytes);
         expect(isUniqueId(idFromBytes(bytes))).toBe(true);
@@ -83,8 +83,8 @@ describe('the bytes of an id', () => {
     }
   });
 
-  it('sort like the ids', () => {
-    fc.assert(
+  it('sort like the ids', async () => {
+    await fc.assert(
       fc.property(fc.array(ids), (list) => {
         const byBytes = list.map(idToBytes).sort((a, b) => {
           const at = a.findIndex((byte, index) => byte !== b[index]);
@@ -115,13 +115,13 @@ describe('deriveId', () => {
     );
   });
 
-  it('distinguishes all lists of parts', () => {
+  it('distinguishes all lists of parts', async () => {
     const parts = fc.array(fc.oneof(fc.string({ maxLength: 3 }), fc.uint8Array({ maxLength: 3 })), {
       maxLength: 4,
     });
     const shape = (list: (string | Uint8Array)[]): string =>
       JSON.stringify(list.map((part) => (typeof part === 'string' ? part : [...part])));
-    fc.assert(
+    await fc.assert(
       fc.property(parts, parts, (a, b) => {
         expect(deriveId(base, ...a) === deriveId(base, ...b)).toBe(shape(a) === shape(b));
       }),

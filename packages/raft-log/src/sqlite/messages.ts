@@ -70,8 +70,7 @@ export type WriteWork =
   | { readonly kind: 'prune'; readonly base: LogPosition };
 
 export type ReadWork =
-  | ReadEntriesWork
-  | { readonly kind: 'readChunk'; readonly snapshot: number; readonly position: number };
+  ReadEntriesWork | { readonly kind: 'readChunk'; readonly snapshot: number; readonly position: number };
 
 export interface ReadEntriesWork {
   readonly kind: 'read';

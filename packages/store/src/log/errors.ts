@@ -14,14 +14,7 @@ import type { Sequence } from '@mosaik/streams';
  * - `unreplicated`: with `replicas`, too few mirrors can store the data.
  */
 export type LogStorageFailure =
-  | 'damaged'
-  | 'other'
-  | 'format'
-  | 'inUse'
-  | 'closed'
-  | 'invalid'
-  | 'io'
-  | 'unreplicated';
+  'damaged' | 'other' | 'format' | 'inUse' | 'closed' | 'invalid' | 'io' | 'unreplicated';
 
 const CODES: Readonly<Record<LogStorageFailure, string>> = {
   damaged: 'ERR_LOG_DAMAGED',

@@ -26,11 +26,7 @@ import type { Cursor } from './cursor.ts';
  * hold within the time that a request to the producer takes.
  */
 export type ReplayFrom =
-  | 'start'
-  | 'end'
-  | { readonly offset: Sequence }
-  | { readonly since: number | Date }
-  | Cursor;
+  'start' | 'end' | { readonly offset: Sequence } | { readonly since: number | Date } | Cursor;
 
 /** Options of a replay. */
 export interface ReplayOptions {

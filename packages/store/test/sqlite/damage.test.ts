@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { setLogSink } from '@mosaik/primitives';
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LogStorageError, type LogStore } from '../../src/index.ts';
 import { createPlace, type Place } from './place.ts';
@@ -92,7 +92,7 @@ async function checkFlips(place: Place, files: ReadonlyMap<string, Buffer>): Pro
   const total = [...files.values()].reduce((sum, { length }) => sum + length, 0);
   const flip = fc.record({ at: fc.nat(total - 1), bit: fc.nat(7) });
   await fc.assert(
-    fc.asyncProperty(flip, async ({ at, bit }) => {
+    fc.property(flip, async ({ at, bit }) => {
       let offset = at;
       for (const ending of ['', '-wal', '-shm', '-mark']) {
         const bytes = Buffer.from(files.get(ending) ?? []);

@@ -1,5 +1,5 @@
 import { isLongSimulation } from '@mosaik/testing/seeds';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type LogStore, memory, type RetainedBlock, type StoreLog } from '../../src/index.ts';
 import { createPlace } from './place.ts';
@@ -76,7 +76,7 @@ async function take(log: StoreLog, step: Step): Promise<unknown> {
 
 it('behaves as a log in memory', { timeout: 300_000 }, async () => {
   await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
+    fc.property(steps, async (all) => {
       await using place = createPlace();
       const model = await memory().openMirror(MIRRORED);
       let store: LogStore = place.open();
@@ -99,7 +99,7 @@ it('has the same limits when it is opened again, whatever was running at once', 
   timeout: 300_000,
 }, async () => {
   await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
+    fc.property(steps, async (all) => {
       await using place = createPlace();
       const store = place.open();
       const log = await store.openMirror(MIRRORED);

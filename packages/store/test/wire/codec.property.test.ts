@@ -7,7 +7,7 @@ import {
   uniqueId,
 } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BlockValidator } from '../../src/fetch/block-validator.ts';
 import { checkCursor } from '../../src/replay/cursor.ts';
@@ -84,8 +84,8 @@ const decoders: Record<string, (message: Uint8Array) => unknown> = {
 };
 
 describe('messages', () => {
-  it('are decoded as they were encoded', () => {
-    fc.assert(
+  it('are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(id, entry, fc.option(offset, { nil: undefined }), (stream, bytes, sinceMs) => {
         const list = { stream: stream as StreamId, entry: bytes, sinceMs };
         expect(decodeList(encodeList(list))).toEqual({ kind: 'list', ...list });
@@ -96,17 +96,17 @@ describe('messages', () => {
       entry,
       from: offset,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(reads, (request) => {
         expect(decodeRead(encodeRead(request))).toEqual(request);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(offers, (logs) => {
         expect(decodeLogs(encodeLogs(logs))).toEqual(logs);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(extent, offset, (opened, confirmed) => {
         expect(decodeOpened(encodeOpened(opened))).toEqual(opened);
         expect(decodeOpened(encodeOpened({ ...opened, confirmed }))).toEqual({ ...opened, confirmed });
@@ -114,7 +114,7 @@ describe('messages', () => {
         expect(decodeStored(encodeStored(run))).toEqual(run);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(offset, (n) => {
         for (const encode of [encodeTime, encodeSkipped, encodeReached])
           expect(decodeNumber(encode(n))).toBe(n);
@@ -122,11 +122,11 @@ describe('messages', () => {
     );
   });
 
-  it('of snapshots are decoded as they were encoded', () => {
+  it('of snapshots are decoded as they were encoded', async () => {
     const positions = fc
       .array(fc.tuple(identity, offset, fc.boolean()), { maxLength: 10 })
       .map((list) => list.map(([{ producer, log }, next, isOver]) => ({ producer, log, next, isOver })));
-    fc.assert(
+    await fc.assert(
       fc.property(positions, fc.uint8Array({ maxLength: 5_000 }), (places, state) => {
         const { head, data } = runAtOnce(offerOf({ positions: places, state }));
         expect(decodeSnapshotHead(encodeSnapshotHead(head))).toEqual(head);
@@ -136,7 +136,7 @@ describe('messages', () => {
         expect(decodeChunk(encodeChunk(state))).toEqual(state);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         id,
         entry,
@@ -156,39 +156,42 @@ describe('messages', () => {
     );
   });
 
-  it.each(Object.keys(decoders))('of any content are decoded or refused by %s with a DecodeError', (name) => {
-    const decode = decoders[name] as (message: Uint8Array) => unknown;
-    const honest = [
-      encodeList({ stream: uniqueId('s'), entry: new Uint8Array(5), sinceMs: 7 }),
-      encodeRead({
-        identity: { stream: uniqueId('s'), producer: uniqueId('p'), log: '00000000000000aa' as Epoch },
-        entry: new Uint8Array(3),
-        from: 1,
-      }),
-      encodeLogs([]),
-      encodeOpened({ first: 1, next: 2 }),
-      encodeSnapshotHead(runAtOnce(offerOf({ positions: [], state: new Uint8Array(9) })).head),
-      savedOf(new Uint8Array(20)),
-      blockOf(5, 20).bytes,
-    ];
-    const mutated = fc
-      .tuple(fc.constantFrom(...honest), fc.nat(), fc.nat({ max: 255 }), fc.nat())
-      .map(([message, at, byte, cut]) => {
-        const copy = message.slice(0, Math.max(1, message.length - (cut % 4)));
-        copy[at % copy.length] = byte;
-        return copy;
+  it.each(Object.keys(decoders))(
+    'of any content are decoded or refused by %s with a DecodeError',
+    async (name) => {
+      const decode = decoders[name] as (message: Uint8Array) => unknown;
+      const honest = [
+        encodeList({ stream: uniqueId('s'), entry: new Uint8Array(5), sinceMs: 7 }),
+        encodeRead({
+          identity: { stream: uniqueId('s'), producer: uniqueId('p'), log: '00000000000000aa' as Epoch },
+          entry: new Uint8Array(3),
+          from: 1,
+        }),
+        encodeLogs([]),
+        encodeOpened({ first: 1, next: 2 }),
+        encodeSnapshotHead(runAtOnce(offerOf({ positions: [], state: new Uint8Array(9) })).head),
+        savedOf(new Uint8Array(20)),
+        blockOf(5, 20).bytes,
+      ];
+      const mutated = fc
+        .tuple(fc.constantFrom(...honest), fc.nat(), fc.nat({ max: 255 }), fc.nat())
+        .map(([message, at, byte, cut]) => {
+          const copy = message.slice(0, Math.max(1, message.length - (cut % 4)));
+          copy[at % copy.length] = byte;
+          return copy;
+        });
+      const isRefused = (message: Uint8Array): void => {
+        try {
+          decode(message);
+        } catch (error) {
+          expect(error).toBeInstanceOf(DecodeError);
+        }
+      };
+      await fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), mutated), isRefused), {
+        numRuns: 2_000,
       });
-    const isRefused = (message: Uint8Array): void => {
-      try {
-        decode(message);
-      } catch (error) {
-        expect(error).toBeInstanceOf(DecodeError);
-      }
-    };
-    fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), mutated), isRefused), {
-      numRuns: 2_000,
-    });
-  });
+    },
+  );
 
   it('saved with a changed byte are refused', () => {
     const saved = savedOf(runAtOnce(offerOf({ positions: [], state: new Uint8Array(100).fill(5) })).data);
@@ -208,9 +211,9 @@ describe('messages', () => {
 });
 
 describe('cursors', () => {
-  it('of any content are decoded or refused with a CursorError', () => {
+  it('of any content are decoded or refused with a CursorError', async () => {
     const stream = uniqueId<StreamId>('s');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), (value) => {
         expect(() => checkCursor(value, stream)).toThrowError(
           expect.objectContaining({ code: 'ERR_CURSOR' }),

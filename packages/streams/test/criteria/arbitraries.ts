@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const objects = { requiredKeys: [] as never[], noNullPrototype: true } as const;
 const comparable = fc.constantFrom(0, 1, 2, '', 'a', 'b', true, new Date(1), 1n);

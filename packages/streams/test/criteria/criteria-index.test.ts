@@ -1,5 +1,5 @@
 import { streamId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CriteriaIndex } from '../../src/criteria/criteria-index.ts';
 import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
@@ -30,7 +30,7 @@ function createIndex() {
 }
 
 describe('an index of criteria', () => {
-  it('finds each matching subscriber once, while subscribers come and go', () => {
+  it('finds each matching subscriber once, while subscribers come and go', async () => {
     const steps = fc.array(fc.tuple(fc.nat(7), data), { minLength: 20, maxLength: 40 });
     const property = fc.property(fc.array(queries, { minLength: 1, maxLength: 6 }), steps, (all, toggles) => {
       const { index, select } = createIndex();
@@ -48,7 +48,7 @@ describe('an index of criteria', () => {
         expect(index.size).toBe(present.size);
       }
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it.each<[string, (symbol: string) => object]>([
@@ -70,7 +70,7 @@ describe('an index of criteria', () => {
     expect(reads).toBe(name === 'a range' ? 3 : 2);
   });
 
-  it('finds the ranges that match a number or a list, among many that overlap', () => {
+  it('finds the ranges that match a number or a list, among many that overlap', async () => {
     const end = fc.option(fc.oneof(fc.nat(30), fc.constantFrom(Number.NaN, -Infinity, Infinity)), {
       nil: undefined,
     });
@@ -90,7 +90,7 @@ describe('an index of criteria', () => {
         if (gone < selectors.length) index.remove(gone, selectors[gone] as Selector);
       }
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it('evaluates few of 500 criteria whose first field has the same value in all of them', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import siftModule from 'sift';
 import { describe, expect, it } from 'vitest';
 import { CRITERIA_LIMITS, type Criteria } from '../../src/criteria/criteria.ts';
@@ -31,8 +31,8 @@ function nested(depth: number): object {
 const sift = siftModule.default ?? siftModule;
 
 describe('criteria', () => {
-  it('select the same data as another implementation of their notation', () => {
-    fc.assert(
+  it('select the same data as another implementation of their notation', async () => {
+    await fc.assert(
       fc.property(queries, data, (criteria, datum) => {
         expect(compileCriteria(criteria)(datum)).toBe(sift(criteria)(datum));
       }),
@@ -73,10 +73,10 @@ describe('criteria', () => {
     expect(compileCriteria(criteria)(order)).toBe(isWanted);
   });
 
-  it('select the same data as an equal predicate', () => {
+  it('select the same data as an equal predicate', async () => {
     const orders = fc.record({ symbol: fc.constantFrom('A', 'B', 'C'), price: fc.double() });
     const filter = compileCriteria({ symbol: { $in: ['A', 'B'] }, price: { $gte: 0, $lt: 1e9 } });
-    fc.assert(
+    await fc.assert(
       fc.property(orders, (datum) => {
         const isWanted = datum.symbol !== 'C' && datum.price >= 0 && datum.price < 1e9;
         expect(filter(datum)).toBe(isWanted);
@@ -125,12 +125,12 @@ describe('criteria', () => {
     compileCriteria({ price: { $in: Array.from({ length: 256 }, (_, n) => n) } });
   });
 
-  it('of any shape filter any datum or are refused, without other errors', () => {
+  it('of any shape filter any datum or are refused, without other errors', async () => {
     const shapes = fc.dictionary(
       fc.constantFrom('$and', '$or', '$in', '$not', '$exists', 'a', 'a.b'),
       fc.anything(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shapes, fc.anything(), (criteria, datum) => {
         try {
           expect(typeof compileCriteria(criteria)(datum)).toBe('boolean');

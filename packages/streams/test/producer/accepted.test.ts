@@ -1,5 +1,5 @@
 import { bytesCodec, EncodeError } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { type Consumer, DatumRefusedError, stream } from '../../src/index.ts';
@@ -135,7 +135,7 @@ describe('send', () => {
     });
   }, 60_000);
 
-  it('refuses a datum that would be decoded to something else', () => {
+  it('refuses a datum that would be decoded to something else', async () => {
     const { encode, decode } = Anything.codec;
     const anything = fc.anything({
       withBigInt: true,
@@ -146,11 +146,11 @@ describe('send', () => {
       withSparseArray: true,
       withBoxedValues: true,
       withNullPrototype: false,
-      withUnicodeString: true,
+      stringUnit: 'binary',
       maxDepth: 4,
     });
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (value) => {
         let encoded: Uint8Array;
         try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CriteriaWriter } from '../../src/producer/subscribers/criteria-writer.ts';
 import { type Block, BlockWriter } from '../../src/wire/block.ts';
@@ -23,8 +23,8 @@ function copyEven(block: Block, writer: CriteriaWriter): void {
 }
 
 describe('a filtered view of blocks', () => {
-  it('keeps matching data at its position, in consecutive blocks', () => {
-    fc.assert(
+  it('keeps matching data at its position, in consecutive blocks', async () => {
+    await fc.assert(
       fc.property(runs, fc.nat({ max: 1_000 }), (data, first) => {
         const criteriaWriter = new CriteriaWriter(first);
         const writer = new BlockWriter();

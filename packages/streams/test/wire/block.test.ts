@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Codec, cborCodec, DecodeError, EncodeError, TRACE_BYTES } from '@mosaik/primitives';
 import { releaseBuffer } from '@mosaik/transport/link';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { datumCodec, datumDecoder } from '../../src/definition.ts';
 import { BLOCK_BYTES, type Block, BlockWriter } from '../../src/wire/block.ts';
@@ -75,9 +75,9 @@ describe('encoding data in a block', () => {
   it.each([
     ['in place', inPlace],
     ['elsewhere', elsewhere],
-  ])('%s restores the data of each block', (_, codec) => {
+  ])('%s restores the data of each block', async (_, codec) => {
     const decode = datumDecoder<unknown>({ codec, schema: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.array(fc.boolean(), { minLength: 40, maxLength: 40 }), (data, seals) => {
         const writer = new BlockWriter();
         const blocks: Uint8Array[] = [];
@@ -178,8 +178,8 @@ describe('encoding data in a block', () => {
 });
 
 describe('a block', () => {
-  it('is decoded as it was encoded, with all positions', () => {
-    fc.assert(
+  it('is decoded as it was encoded, with all positions', async () => {
+    await fc.assert(
       fc.property(places, (data) => {
         const written = write(new BlockWriter(), data);
         const scanned = scanBlock(written.bytes);
@@ -192,8 +192,8 @@ describe('a block', () => {
     );
   });
 
-  it('is not changed while its writer continues, through many slabs', () => {
-    fc.assert(
+  it('is not changed while its writer continues, through many slabs', async () => {
+    await fc.assert(
       fc.property(fc.array(places, { maxLength: 30 }), (runs) => {
         const writer = new BlockWriter();
         const blocks = runs.map((data) => write(writer, data));
@@ -234,10 +234,10 @@ describe('a block', () => {
     expect([...traced.seal().bytes]).toEqual([3, 0, ...data, 1, 2, ...TRACES[0], 0, 0, 0, 27, 0x80, 0]);
   });
 
-  it('keeps the trace context of each datum, also in copies and with definitions', () => {
+  it('keeps the trace context of each datum, also in copies and with definitions', async () => {
     const decode = datumDecoder<unknown>({ codec: datumCodec, schema: undefined });
     const indexes = fc.array(fc.integer({ min: -1, max: 2 }), { minLength: 1, maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(indexes, fc.nat({ max: 4 }), (traces, every) => {
         const [writer, copies] = [new BlockWriter(), new BlockWriter()];
         for (const [sequence, index] of traces.entries()) {
@@ -298,8 +298,8 @@ describe('a block', () => {
     expect(writer.isEmpty).toBe(true);
   });
 
-  it('can begin where the previous one ended', () => {
-    fc.assert(
+  it('can begin where the previous one ended', async () => {
+    await fc.assert(
       fc.property(fc.array(places, { minLength: 1, maxLength: 5 }), fc.nat({ max: 9 }), (runs, beyond) => {
         const writer = new BlockWriter({ from: 0 });
         let next = 0;
@@ -325,8 +325,8 @@ describe('a block', () => {
     expect(() => scanBlock(writer.seal().bytes)).toThrow('2^53');
   });
 
-  it('of any bytes can be read, or is refused as undecodable', () => {
-    fc.assert(
+  it('of any bytes can be read, or is refused as undecodable', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         let block: Block;
         try {
@@ -346,8 +346,8 @@ describe('a block', () => {
     );
   });
 
-  it('with any byte changed can be read, or is refused as undecodable', () => {
-    fc.assert(
+  it('with any byte changed can be read, or is refused as undecodable', async () => {
+    await fc.assert(
       fc.property(places, fc.nat(), fc.nat({ max: 255 }), (data, where, byte) => {
         const writer = new BlockWriter();
         for (const [sequence, datum] of data) {

@@ -1,5 +1,5 @@
 import { DecodeError, encodeCbor, streamId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeAccepted,
@@ -36,8 +36,8 @@ describe('the messages of a subscription', () => {
     expect({ ...decoded, entry: [...decoded.entry] }).toEqual({ ...asked, entry: [1, 2, 3] });
   });
 
-  it('accepted and finished are decoded as they were encoded', () => {
-    fc.assert(
+  it('accepted and finished are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (next) => {
         expect(decodeAccepted(encodeAccepted({ epoch, next }))).toEqual({ epoch, next });
         expect(decodeFinished(encodeFinished({ next }))).toEqual({ next });
@@ -63,8 +63,8 @@ describe('the messages of a subscription', () => {
     expect(decodeFinished(message(Kind.Finished, [5, 'new']))).toEqual({ next: 5 });
   });
 
-  it('of any bytes are decoded, or refused as undecodable', () => {
-    fc.assert(
+  it('of any bytes are decoded, or refused as undecodable', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...decoders),
         fc.constantFrom(1, 2, 4),

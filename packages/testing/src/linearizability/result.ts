@@ -36,6 +36,4 @@ export interface Undecided {
 
 /** Result of {@link checkLinearizable}. */
 export type CheckResult<State, Input, Output> =
-  | Linearizable<Input, Output>
-  | Violation<State, Input, Output>
-  | Undecided;
+  Linearizable<Input, Output> | Violation<State, Input, Output> | Undecided;

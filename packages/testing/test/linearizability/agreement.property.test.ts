@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   appendListModel,
@@ -146,9 +146,9 @@ const CASES = 5_000;
 describe.each(subjects)('random histories of %s', (_name, subject) => {
   const { model } = subject;
 
-  it('get the result that the definition requires, and witnesses that are valid', () => {
+  it('get the result that the definition requires, and witnesses that are valid', async () => {
     const counts = { linearizable: 0, violation: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(historyArbitrary(subject), (history) => {
         const result = checkLinearizable(model, history);
         counts[result.type]++;
@@ -170,8 +170,8 @@ describe.each(subjects)('random histories of %s', (_name, subject) => {
     expect(counts.unknown).toBe(0);
   });
 
-  it('report the first answer that cannot be explained', () => {
-    fc.assert(
+  it('report the first answer that cannot be explained', async () => {
+    await fc.assert(
       fc.property(historyArbitrary(subject), (history) => {
         const result = checkLinearizable(model, history);
         if (result.type !== 'violation') return;

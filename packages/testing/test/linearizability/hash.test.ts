@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isEqual } from '../../src/linearizability/equal.ts';
 import { hashOf } from '../../src/linearizability/hash.ts';
@@ -6,8 +6,8 @@ import { hashOf } from '../../src/linearizability/hash.ts';
 const anything = fc.anything({ withMap: true, withSet: true, withTypedArray: true, withBigInt: true });
 
 describe('the hash of a state', () => {
-  it('is the same for equal states', () => {
-    fc.assert(
+  it('is the same for equal states', async () => {
+    await fc.assert(
       fc.property(anything, (value) => {
         const copy = structuredClone(value);
         // Properties that a clone does not keep, such as an object without a prototype, make a different state.

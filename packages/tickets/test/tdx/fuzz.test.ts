@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Collateral, QuoteRefusedError, verifyQuote } from '../../src/tdx/index.ts';
 import { collateralVector, vector } from './support/vectors.ts';
@@ -31,31 +31,31 @@ describe('a quote of a real machine', () => {
     expect(stepOf(quote.subarray(0, QUOTE_BYTES), collateral)).toBeUndefined();
   });
 
-  it('is refused if any bit has changed', () => {
+  it('is refused if any bit has changed', async () => {
     const bits = fc.integer({ min: 0, max: 8 * QUOTE_BYTES - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(bits, (bit) => stepOf(flipped(quote, bit)) !== undefined),
       { numRuns: 300 },
     );
   });
 
-  it('is refused at "signature" if any bit of its body has changed', () => {
+  it('is refused at "signature" if any bit of its body has changed', async () => {
     const bits = fc.integer({ min: 8 * 48, max: 8 * 632 - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(bits, (bit) => stepOf(flipped(quote, bit)) === 'signature'),
       { numRuns: 200 },
     );
   });
 
-  it('is refused if it is cut off', () => {
+  it('is refused if it is cut off', async () => {
     const lengths = fc.integer({ min: 0, max: QUOTE_BYTES - 1 });
-    fc.assert(fc.property(lengths, (length) => stepOf(quote.subarray(0, length)) === 'format'));
+    await fc.assert(fc.property(lengths, (length) => stepOf(quote.subarray(0, length)) === 'format'));
   });
 
-  it('is refused if bytes are replaced, inserted or removed', () => {
+  it('is refused if bytes are replaced, inserted or removed', async () => {
     const at = fc.nat(QUOTE_BYTES - 1);
     const changes = fc.tuple(at, fc.nat(8), fc.uint8Array({ maxLength: 8 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(changes, { minLength: 1, maxLength: 4 }), (all) => {
         const changed = all.reduce(
           (bytes, [start, removed, added]) =>
@@ -68,8 +68,8 @@ describe('a quote of a real machine', () => {
     );
   });
 
-  it('is refused if any bit of the texts in its collateral has changed', () => {
-    fc.assert(
+  it('is refused if any bit of the texts in its collateral has changed', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom('tcb_info', 'qe_identity'), fc.nat(), (name, at) => {
         const bytes = Buffer.from(collateral[name]);
         const text = flipped(bytes, at % (8 * bytes.length)).toString('latin1');

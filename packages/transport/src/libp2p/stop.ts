@@ -1,6 +1,6 @@
 import type { Libp2pNode } from './node.ts';
 
-/** Internals of libp2p 3.3 that have to be stopped. All members are optional, in case another version lacks them. */
+/** Internals of libp2p 3.6 that have to be stopped. All members are optional, in case another version lacks them. */
 interface Internals {
   readonly components?: {
     readonly addressManager?: { readonly _updatePeerStoreAddresses?: { stop?(): void } };

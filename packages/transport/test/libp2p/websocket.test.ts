@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { binaryHeader, FrameReader } from '../../src/libp2p/platform/node/websocket/frames.ts';
 import { isWebSocket, urlOf } from '../../src/libp2p/websocket/address.ts';
@@ -35,7 +35,7 @@ function read(
 }
 
 describe('frames of a WebSocket client', () => {
-  it('contain the same data however the network splits them', () => {
+  it('contain the same data however the network splits them', async () => {
     const frames = fc.array(
       fc.record({
         first: fc.constantFrom(BINARY, 0x02, 0x80),
@@ -46,7 +46,7 @@ describe('frames of a WebSocket client', () => {
       }),
       { maxLength: 4 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(frames, fc.integer({ min: 1, max: 70_000 }), (sent, chunkBytes) => {
         const bytes = Buffer.concat(sent.map(masked));
         const { data } = read(bytes, Math.max(chunkBytes, Math.ceil(bytes.length / 1_000)));

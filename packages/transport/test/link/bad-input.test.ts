@@ -1,5 +1,5 @@
 import { cborCodec, encodeCbor } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { CloseCode } from '../../src/codes.ts';
@@ -243,7 +243,7 @@ function cut(bytes: Uint8Array, points: readonly number[]): Uint8Array[] {
 describe('a link that receives', () => {
   it('random bytes ends with 400 or 413, or continues', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ maxLength: 60 }), { maxLength: 6 }),
         fc.boolean(),
         async (chunks, isEnding) => {
@@ -257,23 +257,18 @@ describe('a link that receives', () => {
   it('a stream with changed bytes ends with 400 or 413, or continues', async () => {
     const mutations = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(
-        stream,
-        mutations,
-        fc.array(fc.nat(), { maxLength: 4 }),
-        async (bytes, changes, points) => {
-          const changed = bytes.slice();
-          for (const [at, value] of changes) if (changed.length > 0) changed[at % changed.length] = value;
-          expectSane(await feed(cut(changed, points), true), true);
-        },
-      ),
+      fc.property(stream, mutations, fc.array(fc.nat(), { maxLength: 4 }), async (bytes, changes, points) => {
+        const changed = bytes.slice();
+        for (const [at, value] of changes) if (changed.length > 0) changed[at % changed.length] = value;
+        expectSane(await feed(cut(changed, points), true), true);
+      }),
       { numRuns: 300 },
     );
   });
 
   it('a truncated stream ends with 400 within a frame, and as lost between two', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(price, { minLength: 1, maxLength: 5 }), fc.nat(), async (messages, at) => {
+      fc.property(fc.array(price, { minLength: 1, maxLength: 5 }), fc.nat(), async (messages, at) => {
         const records = messages.map((message) => record(encodeCbor(message)));
         const bytes = join(records);
         const length = at % (bytes.length + 1);
@@ -294,7 +289,7 @@ describe('a link that receives', () => {
 
   it('valid data returns all of it, wherever it is cut', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(price, { maxLength: 8 }),
         fc.array(fc.nat(), { maxLength: 10 }),
         async (messages, points) => {

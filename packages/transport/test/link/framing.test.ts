@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CloseCode } from '../../src/codes.ts';
 import { encodeClose, HEADER_BYTES, writeHeader } from '../../src/link/frame.ts';
@@ -81,8 +81,8 @@ describe('outbox and inbox', () => {
     expect(frames.map(({ length }) => length)).toEqual([FRAME_BYTES, 2 * 40_004 - FRAME_BYTES]);
   });
 
-  it('return every message, complete and in order, wherever the bytes are cut', () => {
-    fc.assert(
+  it('return every message, complete and in order, wherever the bytes are cut', async () => {
+    await fc.assert(
       fc.property(payloads, fc.array(fc.nat(), { maxLength: 50 }), (messages, points) => {
         const frames = framesOf(messages);
         expectWellFilled(frames, messages);
@@ -186,8 +186,8 @@ describe('an inbox', () => {
     }
   });
 
-  it('accepts any bytes or throws a framing error, and buffers no more than it was given', () => {
-    fc.assert(
+  it('accepts any bytes or throws a framing error, and buffers no more than it was given', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), (chunks) => {
         const inbox = new Inbox(500, () => {});
         try {

@@ -1,5 +1,5 @@
 import { DecodeError, InvalidArgumentError } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatPass, isPass, parsePass, readPass } from '../../src/membership/pass.ts';
 import { readRevocation } from '../../src/membership/revocation.ts';
@@ -42,7 +42,7 @@ describe('statements of an authority', () => {
     const changed = fc
       .tuple(fc.nat(bytes.length - 1), fc.nat(255))
       .map(([at, byte]) => bytes.map((old, index) => (index === at ? byte : old)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(changed, fc.uint8Array({ maxLength: 400 })), (data) => {
         for (const read of [readPass, readRevocation]) {
           try {

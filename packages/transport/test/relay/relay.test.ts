@@ -1,5 +1,5 @@
 import { type PeerId, uniqueId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Link } from '../../src/link/link.ts';
 import {
@@ -174,7 +174,7 @@ describe('a relay', () => {
   });
 });
 
-it('requests to a relay are decoded as they were encoded, and malformed ones are refused', () => {
+it('requests to a relay are decoded as they were encoded, and malformed ones are refused', async () => {
   const requests: readonly RelayRequest[] = [
     { kind: 'reserve', localPort: 0, dialBack: undefined },
     { kind: 'reserve', localPort: 40_123, dialBack: { port: 4747, nonce: new Uint8Array(16).fill(7) } },
@@ -188,7 +188,7 @@ it('requests to a relay are decoded as they were encoded, and malformed ones are
     },
   ];
   for (const request of requests) expect(decodeRequest(encodeRequest(request))).toEqual(request);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const request = decodeRequest(bytes);
       if (request !== undefined) expect(encodeRequest(request)).toEqual(bytes);

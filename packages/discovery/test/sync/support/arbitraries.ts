@@ -1,5 +1,5 @@
 import { idFromBytes, type PeerId } from '@mosaik/primitives';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EntryVersion } from '../../../src/entry/peer-entry.ts';
 import type { Fingerprint } from '../../../src/sync/fingerprints.ts';
 import type { SyncMessage } from '../../../src/sync/message.ts';

@@ -73,12 +73,7 @@ const programs: Readonly<Record<Program, Lists>> = {
  * negative.
  */
 export type Program =
-  | 1
-  | 2
-  | '2 alone'
-  | '2 with an error'
-  | '2 with a rare error'
-  | '2 with a rare error that does not wait';
+  1 | 2 | '2 alone' | '2 with an error' | '2 with a rare error' | '2 with a rare error that does not wait';
 export type List = Group<Command | number, number, null, readonly string[]>;
 
 export interface Running {

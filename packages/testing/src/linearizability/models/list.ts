@@ -2,8 +2,7 @@ import { deterministic, type Model } from '../model.ts';
 
 /** Operations of a list. */
 export type ListInput<T> =
-  | { readonly type: 'push' | 'unshift'; readonly value: T }
-  | { readonly type: 'pop' | 'shift' | 'read' };
+  { readonly type: 'push' | 'unshift'; readonly value: T } | { readonly type: 'pop' | 'shift' | 'read' };
 
 /** `pop` and `shift` return the removed element, `read` the whole list, and the others nothing. */
 export type ListOutput<T> = T | readonly T[] | undefined;

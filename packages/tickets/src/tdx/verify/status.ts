@@ -5,10 +5,7 @@ export type Problem = 'SWHardeningNeeded' | 'ConfigurationNeeded' | 'OutOfDate' 
 
 /** State of the firmware and configuration of a platform, in the words of Intel. `Unknown` means that no collateral was given. */
 export type TcbStatus =
-  | Problem
-  | 'UpToDate'
-  | 'OutOfDateConfigurationNeeded'
-  | 'ConfigurationAndSWHardeningNeeded';
+  Problem | 'UpToDate' | 'OutOfDateConfigurationNeeded' | 'ConfigurationAndSWHardeningNeeded';
 
 /** The problems that each status stands for. The worst status comes first. */
 const PROBLEMS: Readonly<Record<TcbStatus, readonly Problem[]>> = {

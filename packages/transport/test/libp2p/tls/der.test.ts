@@ -25,8 +25,8 @@ describe('an element of DER', () => {
     expect(() => elementsOf(Buffer.from(hex, 'hex'))).toThrow(RangeError);
   });
 
-  it('is read from any bytes without a gap, or refused', () => {
-    void assert(
+  it('is read from any bytes without a gap, or refused', async () => {
+    await assert(
       property(uint8Array({ maxLength: 64 }), (bytes) => {
         let elements: ReturnType<typeof elementsOf>;
         try {

@@ -29,7 +29,7 @@ describe('frames of Yamux', () => {
     expect([...frame.subarray()]).toEqual([0, 0, 0, 5, 0x80, 1, 2, 3, 0, 0, 0, 3, 7, 8, 9]);
   });
 
-  it('have the same effects wherever the bytes are divided', () => {
+  it('have the same effects wherever the bytes are divided', async () => {
     const uint32 = integer({ min: 0, max: 0xffff_ffff });
     const frame = record({
       type: constantFrom(DATA, DATA, WINDOW_UPDATE),
@@ -38,7 +38,7 @@ describe('frames of Yamux', () => {
       value: uint32,
       bytes: uint8Array({ maxLength: 40 }),
     });
-    void assert(
+    await assert(
       property(array(frame), array(nat(30)), (given, cuts) => {
         const frames = given.map(({ value, bytes, ...header }) =>
           header.type === DATA ? { ...header, length: bytes.length, bytes } : { ...header, length: value },

@@ -1,5 +1,7 @@
 /** Codes with which a handler ends a call that has no result. */
 export const FunctionCode = {
+  /** The queue of the handler is slow, and another handler may have room. The call has not run. */
+  Returned: 50307,
   /** The request cannot be decoded, or its schema rejects it. The call has not run. */
   Invalid: 50400,
   /** `requireIf` or the ticket rules of the handler reject this node. The call has not run. */

@@ -138,6 +138,7 @@ export class FunctionsNode extends Closable implements Functions {
       settings,
       tickets,
       lookUp: (peer) => this.#lookUp(peer),
+      hasOtherHandlers: () => this.#handlersOf(id).length > 1,
       scope,
       budgets: this.#budgets,
       log: this.#log,

@@ -5,13 +5,15 @@ import { SIZE_CLASSES, sizeClassOf } from '../link/sent-requests.ts';
 const IN_ORDER_SHARE = 0.25;
 /** A call that is given up at its handler may have waited too long. The order then pauses until this number of others have ended. */
 const UNORDERED_PER_WASTED = 16;
+/** Age from which the scheduled attempts of a call are limited as polls. Old calls would otherwise use up the limit before a short timeout. */
+const POLLS_AFTER_MS = 1_000;
 
 /** A call that no handler has room for. */
 export interface WaitingCall {
   readonly startedAtMs: number;
   readonly timeoutMs: number;
-  /** Leaves the line, and asks the handlers again. */
-  tryAgain(): void;
+  /** Leaves the line, and asks the handlers again. See `Polls` for `isPoll`. */
+  tryAgain(isPoll?: boolean): void;
 }
 
 /** A scheduled attempt. Each place has one, but the first call of the line makes it. */
@@ -68,7 +70,7 @@ class CallLines {
       timer: this.#runtime.setTimer(delayMs, () => {
         const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
         swapAttempts(chosen, attempt.place);
-        chosen.call.tryAgain();
+        chosen.call.tryAgain(this.#runtime.now() - chosen.call.startedAtMs > POLLS_AFTER_MS);
       }),
     };
     place.attempt = attempt;

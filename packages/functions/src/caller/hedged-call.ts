@@ -1,6 +1,7 @@
 import type { PeerId, Runtime, Timer } from '@mosaik/primitives';
 import type { CallError } from '../errors.ts';
-import type { CallOutput, PendingCall } from './pending-call.ts';
+import type { CallOutput } from './call-output.ts';
+import type { PendingCall } from './pending-call.ts';
 
 interface HedgedCallOptions {
   readonly runtime: Runtime;

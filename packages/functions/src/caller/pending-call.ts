@@ -12,27 +12,19 @@ import {
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
-import type { CallFailure } from '../link/frame.ts';
+import { Attempt, type CallFailure } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { WaitingCall } from './call-lines.ts';
+import type { CallOutput, RequestSender } from './call-output.ts';
 import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
 import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
+/** Number of other handlers that a returned call asks before it enters a queue again. */
+const MOVES_MAX = 3;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
-
-/** Receives the result of a call. */
-export interface CallOutput {
-  /** A response arrived. The payload is undefined if only the end of the responses arrived. */
-  readonly onResponse: (payload: Uint8Array | undefined, isLast: boolean) => void;
-  /** The call has ended with an error. A promise is an error that the function declares. */
-  readonly onError: (error: CallError | Promise<Error>) => void;
-}
-
-/** Sends a stream of requests to the handler that has accepted it. Rejects when the source fails or a request is invalid. */
-export type RequestSender = (handler: OutgoingCall) => Promise<void>;
 
 interface ErrorDetails {
   readonly outcome?: CallError['outcome'];
@@ -74,6 +66,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #mayHaveRun = false;
   /** Whether a link had no room for the request since the call last waited. */
   #lacksRoom = false;
+  #attemptKind: number = Attempt.Ordinary;
   #hasResponse = false;
   #hasReadRequests = false;
   #isOver = false;
@@ -131,10 +124,11 @@ export class PendingCall implements ResponseListener, WaitingCall {
     else if (!this.#waitsBehindOthers()) this.#next();
   }
 
-  tryAgain(): void {
+  tryAgain(isPoll = false): void {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
     this.#lacksRoom = false;
+    this.#attemptKind = isPoll ? Attempt.Poll : Attempt.Ordinary;
     this.#refusedBy = new Map(this.#unfit?.codes);
     this.#next();
   }
@@ -210,8 +204,13 @@ export class PendingCall implements ResponseListener, WaitingCall {
   }
 
   #onRefused(code: number, message: string): void {
+    const wasReturned = code === FunctionCode.Returned;
+    if (wasReturned) {
+      this.#attemptKind = Attempt.Move;
+      this.#refusedBy = new Map(this.#unfit?.codes);
+    }
     if (code === FunctionCode.Timeout) this.#onTimeout();
-    else this.#tryAnother(code, message);
+    else this.#tryAnother(wasReturned ? FunctionCode.Overloaded : code, message);
   }
 
   /** Interrupts the call if the handler's tickets are no longer valid. */
@@ -257,7 +256,9 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   /** Sends the call to a handler that has not refused it yet, or waits. */
   #next(): void {
-    const handler = this.#options.route.choose(this.#refusedBy, this.#options.except);
+    const { route, except } = this.#options;
+    const hasAskedEnough = this.#attemptKind === Attempt.Move && this.#refusedBy.size > MOVES_MAX;
+    const handler = hasAskedEnough ? undefined : route.choose(this.#refusedBy, except);
     if (handler !== undefined) this.#send(handler);
     else if (this.#refusedBy.size === 0) this.#waitForHandler();
     else this.#onAllRefused();
@@ -267,9 +268,10 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const { route, request, trace } = this.#options;
     this.#handler = handler;
     const multiplexer = route.linkTo(handler.peer);
-    if (!multiplexer.sent.hasRoom(route.functionId, this.#requestBytes)) {
-      this.#lacksRoom = true;
-      this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many large requests');
+    const hasRoom = multiplexer.sent.hasRoom(route.functionId, this.#requestBytes);
+    if (!hasRoom || (this.#attemptKind === Attempt.Poll && !multiplexer.pollsOf(route.functionId).hasRoom)) {
+      this.#lacksRoom ||= !hasRoom;
+      this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;
     }
     this.#attempt = new OutgoingCall({
@@ -279,6 +281,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
       request: typeof request === 'function' ? undefined : request,
       expectsStream: route.expectsStream,
       trace,
+      attempt: this.#attemptKind,
       listener: this,
     });
   }

@@ -1,5 +1,6 @@
 import type { CallError } from '../errors.ts';
-import type { CallOutput, PendingCall } from './pending-call.ts';
+import type { CallOutput } from './call-output.ts';
+import type { PendingCall } from './pending-call.ts';
 
 /** Settles the promise of a call with a single response. */
 export class SingleResponse implements CallOutput {

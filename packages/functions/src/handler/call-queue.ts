@@ -20,6 +20,14 @@ export class CallQueue {
     return this.#size;
   }
 
+  /** All calls, beginning with those whose turn is last. */
+  get newestFirst(): readonly HandledCall[] {
+    const places = [...this.#callers.values()].flatMap((calls) =>
+      Array.from(calls, (call, turn) => ({ call, turn })),
+    );
+    return places.sort((one, other) => other.turn - one.turn).map(({ call }) => call);
+  }
+
   /** Whether {@link CallQueue.add} would keep a further call of a caller. */
   hasPlaceFor(caller: PeerId): boolean {
     if (this.#size < this.#maxSize) return true;

@@ -14,6 +14,8 @@ export interface ReceivedCall {
   readonly stream: StreamSide;
   /** Monotonic time of the deadline; `Infinity` without one. */
   readonly deadlineMs: number;
+  /** One of `Attempt`. */
+  readonly attempt: number | undefined;
   /** Trace context of the caller, see `startSpan`. */
   readonly trace: Uint8Array | undefined;
   /** The node that made the call. */

@@ -18,13 +18,14 @@ import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { FunctionError } from '../errors.ts';
-import { ERROR_BYTES_MAX } from '../link/frame.ts';
+import { Attempt, ERROR_BYTES_MAX } from '../link/frame.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
 import type { FunctionMetrics } from '../metrics.ts';
 import { CallQueue } from './call-queue.ts';
 import { type CallerCounts, CountsByCaller } from './caller-counts.ts';
 import { HandledCall, type ReceivedCall } from './handled-call.ts';
 import type { CallContext, CallerStats, Handler, HandlerStats } from './handler.ts';
+import { QueueRelief } from './queue-relief.ts';
 import type { HandlerSettings } from './settings.ts';
 
 const QUEUE_FULL = 'the queue of the handler is full';
@@ -40,6 +41,8 @@ interface HandlerNodeOptions {
   readonly tickets: TicketCheck;
   /** Catalog information about a peer, this node included. */
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
+  /** Whether other nodes handle the function, too. */
+  readonly hasOtherHandlers: () => boolean;
   readonly scope: Scope;
   readonly budgets: CallBudgets;
   readonly log: Log;
@@ -53,6 +56,7 @@ export class HandlerNode extends Closable implements Handler {
   readonly #options: HandlerNodeOptions;
   readonly #callers = new CountsByCaller();
   readonly #queue: CallQueue;
+  readonly #relief: QueueRelief;
   /** The running and waiting calls. */
   readonly #calls = new InFlightMap<IncomingCall, HandledCall>();
   /** The calls of each caller that wait for the check of its tickets. */
@@ -67,6 +71,12 @@ export class HandlerNode extends Closable implements Handler {
     super();
     this.#options = options;
     this.#queue = new CallQueue(options.settings.maxQueued);
+    this.#relief = new QueueRelief({
+      scope: options.scope,
+      queue: this.#queue,
+      hasOtherHandlers: options.hasOtherHandlers,
+      refuse: (call) => this.#drop(call, FunctionCode.Returned, 'the queue of the handler is slow'),
+    });
   }
 
   get id(): Handler['id'] {
@@ -115,6 +125,7 @@ export class HandlerNode extends Closable implements Handler {
       this.#calls.set(received.incoming, call);
       if (this.#mayRun(received.peer)) this.#start(call);
       else this.#enqueue(call);
+      if (received.attempt === Attempt.Poll) received.incoming.confirm();
     }
   }
 
@@ -208,8 +219,9 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   #enqueue(call: HandledCall): void {
-    const dropped = this.#queue.add(call);
+    const dropped = call.received.attempt === Attempt.Move ? call : this.#queue.add(call);
     if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
+    if (dropped !== call) this.#relief.onAdded();
   }
 
   readonly #mayRun = (caller: PeerId): boolean => {
@@ -238,7 +250,9 @@ export class HandlerNode extends Closable implements Handler {
     this.#queue.ended(call);
     if (this.#queue.size === 0) return;
     const next = this.#queue.take(this.#mayRun);
-    if (next !== undefined) void this.#runQueued(next, this.#begin(next));
+    if (next === undefined) return;
+    this.#relief.onStarted();
+    void this.#runQueued(next, this.#begin(next));
   }
 
   async #runQueued(call: HandledCall, counts: CallerCounts): Promise<void> {

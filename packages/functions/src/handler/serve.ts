@@ -43,7 +43,7 @@ export async function serveCalls(link: Link<Uint8Array>, options: ServeOptions):
 }
 
 /** What is known about a call before its request is complete. */
-type ReceivedHead = Pick<ReceivedCall, 'stream' | 'deadlineMs' | 'trace' | 'peer'>;
+type ReceivedHead = Pick<ReceivedCall, 'stream' | 'deadlineMs' | 'attempt' | 'trace' | 'peer'>;
 
 /** Passes a call to its target. */
 class TargetListener implements RequestListener {
@@ -58,9 +58,9 @@ class TargetListener implements RequestListener {
   }
 
   onRequest(incoming: IncomingCall, request: Uint8Array | undefined): void {
-    const { stream, deadlineMs, trace, peer } = this.#head;
+    const { stream, deadlineMs, attempt, trace, peer } = this.#head;
     const caller = this.#options.lookUp(peer);
-    this.#target.accept({ incoming, request, stream, deadlineMs, trace, peer, caller });
+    this.#target.accept({ incoming, request, stream, deadlineMs, attempt, trace, peer, caller });
   }
 
   onCancelled(incoming: IncomingCall, reason: string): void {
@@ -77,7 +77,7 @@ interface Server {
 /** Begins a call, or refuses it. If the refusal has to wait for the link, returns a promise, so that refusals do not accumulate. */
 function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<void> | undefined {
   const { id, flags } = frame;
-  const { functionId, remainingMs, trace, part } = decodeCall(frame);
+  const { functionId, remainingMs, attempt, trace, part } = decodeCall(frame);
   const target = options.find(functionId);
   if (target === undefined || multiplexer.size >= CALLS_PER_LINK_MAX) {
     const refusal =
@@ -89,7 +89,11 @@ function begin(frame: Frame, { link, multiplexer, options }: Server): Promise<vo
   const partFlags = flags & ~(Flag.Traced | Flag.Responses);
   const stream = streamSide(partFlags === Flag.Empty, (flags & Flag.Responses) !== 0);
   const deadlineMs = multiplexer.receivedAtMs + remainingMs;
-  const listener = new TargetListener(target, { stream, deadlineMs, trace, peer: link.peer }, options);
+  const listener = new TargetListener(
+    target,
+    { stream, deadlineMs, attempt, trace, peer: link.peer },
+    options,
+  );
   const incoming = new IncomingCall({ id, functionId, multiplexer, listener });
   if ((flags & Flag.Continued) !== 0) target.refuseIfFull({ incoming, peer: link.peer });
   incoming.begin(part, partFlags);

@@ -25,6 +25,8 @@ export const Kind = {
   End: 5,
   /** The caller does not need the result any more. */
   Cancel: 6,
+  /** The handler runs or queues a poll. */
+  Confirm: 7,
 } as const;
 
 /** Flags of frames that contain messages. */
@@ -41,11 +43,20 @@ export const Flag = {
   Traced: 0x80,
 } as const;
 
+/** Reasons for an attempt of a call. */
+export const Attempt = {
+  Ordinary: 0,
+  /** The call has waited at its caller, see `Polls`. The handler confirms it. */
+  Poll: 1,
+  /** Another handler has returned the call from its queue. This one must run it at once, or refuse it. */
+  Move: 2,
+} as const;
+
 const KIND_BITS = 0x07;
 const HEAD_BYTES = 5;
 const ID_BYTES = 32;
-/** Id of the function and remaining time. */
-const CALL_HEAD_BYTES = ID_BYTES + 4;
+/** Id of the function, remaining time and reason for the attempt. */
+const CALL_HEAD_BYTES = ID_BYTES + 5;
 
 /** Maximum size of a part of a message. Small messages of other calls are sent between the parts of a large one. */
 export const PART_BYTES_MAX: number = 32 * 1024;
@@ -74,6 +85,8 @@ export interface CallHead<Id = Uint8Array> {
   readonly functionId: Id;
   /** Time until the deadline in ms; `Infinity` without one. */
   readonly remainingMs: number;
+  /** One of {@link Attempt}. */
+  readonly attempt?: number | undefined;
   /** Trace context of the caller, see `startSpan`. */
   readonly trace?: Uint8Array | undefined;
 }
@@ -123,7 +136,7 @@ export function encodeFrame(kind: number, id: number, body: Uint8Array = NOTHING
 export function encodeCall(
   flags: number,
   id: number,
-  { functionId, remainingMs, trace = NOTHING }: CallHead,
+  { functionId, remainingMs, attempt = Attempt.Ordinary, trace = NOTHING }: CallHead,
   part: Uint8Array,
 ): Uint8Array {
   const frame = allocate(HEAD_BYTES + CALL_HEAD_BYTES + trace.length + part.length);
@@ -131,6 +144,7 @@ export function encodeCall(
   writeUint32(frame, 1, id);
   frame.set(functionId, HEAD_BYTES);
   writeUint32(frame, HEAD_BYTES + ID_BYTES, Math.min(Math.ceil(remainingMs), NO_DEADLINE));
+  frame[HEAD_BYTES + CALL_HEAD_BYTES - 1] = attempt;
   frame.set(trace, HEAD_BYTES + CALL_HEAD_BYTES);
   frame.set(part, HEAD_BYTES + CALL_HEAD_BYTES + trace.length);
   return frame;
@@ -169,6 +183,7 @@ export function decodeCall({ flags, body }: Frame): CallHead<FunctionId> & { rea
   return {
     functionId: readFunctionId(body),
     remainingMs: remainingMs === NO_DEADLINE ? Number.POSITIVE_INFINITY : remainingMs,
+    attempt: body[CALL_HEAD_BYTES - 1],
     trace: isTraced ? body.slice(CALL_HEAD_BYTES, partAt) : undefined,
     part: body.subarray(partAt),
   };

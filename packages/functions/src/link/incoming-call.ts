@@ -27,6 +27,7 @@ export class IncomingCall extends CallSide {
   /** Size of the received requests that still count for the limit of the peer. */
   #requestBytes = 0;
   #hasRequest = false;
+  #owesConfirmation = false;
   /** The received requests of a stream. */
   #stream: ReceivedMessages | undefined;
 
@@ -42,6 +43,12 @@ export class IncomingCall extends CallSide {
       this.closeWindow();
       this.#listener.onRequest(this, undefined);
     } else this.#receivePart(part, flags);
+  }
+
+  /** Tells the caller that the call runs or waits here, unless it has been refused. */
+  confirm(): void {
+    this.#owesConfirmation = true;
+    this.multiplexer.enqueue(this);
   }
 
   /** Lets the caller send its stream of requests, because the call runs now. */
@@ -74,6 +81,10 @@ export class IncomingCall extends CallSide {
 
   next(): Uint8Array | undefined {
     if (this.isOver) return undefined;
+    if (this.#owesConfirmation && !this.isFinished) {
+      this.#owesConfirmation = false;
+      return encodeFrame(Kind.Confirm, this.id);
+    }
     const part = this.nextPart();
     if (part !== undefined) return part;
     if (this.isSending) return this.nextCredit();

@@ -2,6 +2,7 @@ import {
   AbortedError,
   abortable,
   DecodeError,
+  type FunctionId,
   InFlightMap,
   inTurns,
   type Runtime,
@@ -13,6 +14,7 @@ import { FunctionCode } from '../codes.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
+import { Polls } from './polls.ts';
 import { SentRequests } from './sent-requests.ts';
 
 /** Numbers of received frames in a run. */
@@ -59,6 +61,7 @@ export class Multiplexer {
   /** Calls that may have something to send. */
   readonly #ready = new FunctionTurns<LinkCall>();
   readonly #large = new LargeMessages<LinkCall>();
+  readonly #polls = new Map<FunctionId, Polls>();
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -81,6 +84,12 @@ export class Multiplexer {
   /** Number of calls. */
   get size(): number {
     return this.#calls.size;
+  }
+
+  pollsOf(id: FunctionId): Polls {
+    const polls = this.#polls.get(id) ?? new Polls(this.#runtime);
+    this.#polls.set(id, polls);
+    return polls;
   }
 
   /** Returns a number for a new call. */

@@ -2,6 +2,7 @@ import type { FunctionId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
 import {
+  Attempt,
   type CallFailure,
   decodeFailure,
   encodeCall,
@@ -12,6 +13,7 @@ import {
   NOTHING,
 } from './frame.ts';
 import type { Multiplexer } from './multiplexer.ts';
+import type { Polls } from './polls.ts';
 
 /** Receives the events of a call at its caller. */
 export interface ResponseListener {
@@ -37,6 +39,8 @@ interface OutgoingCallOptions {
   readonly request: Uint8Array | undefined;
   /** Whether the caller expects a stream of responses. */
   readonly expectsStream: boolean;
+  /** One of {@link Attempt}. */
+  readonly attempt?: number;
   readonly listener: ResponseListener;
 }
 
@@ -46,11 +50,15 @@ export class OutgoingCall extends CallSide {
   #hasBegun = false;
   #isAccepted = false;
   #isCancelPending = false;
+  /** The limit for which a poll counts until the handler has accepted or refused it. */
+  #polls: Polls | undefined;
 
   constructor(options: OutgoingCallOptions) {
-    const { multiplexer, functionId, request } = options;
+    const { multiplexer, functionId, request, attempt } = options;
     super({ id: multiplexer.nextId(), functionId, multiplexer, credit: 0 });
     this.#options = options;
+    this.#polls = attempt === Attempt.Poll ? multiplexer.pollsOf(functionId) : undefined;
+    this.#polls?.begin();
     multiplexer.sent.count(functionId, request?.length ?? 0);
     if (request === undefined) multiplexer.enqueue(this);
     else this.send(request, true);
@@ -86,13 +94,14 @@ export class OutgoingCall extends CallSide {
   protected override encodePart(flags: number, part: Uint8Array): Uint8Array {
     if (this.#hasBegun) return encodeFrame(Kind.Data | flags, this.id, part);
     this.#hasBegun = true;
-    const { idBytes, expectsStream, listener, trace } = this.#options;
-    const head = { functionId: idBytes, remainingMs: listener.remainingMs, trace };
+    const { idBytes, expectsStream, listener, attempt, trace } = this.#options;
+    const head = { functionId: idBytes, remainingMs: listener.remainingMs, attempt, trace };
     return encodeCall(expectsStream ? flags | Flag.Responses : flags, this.id, head, part);
   }
 
   override receive(frame: Frame): void {
     const { kind, flags, body } = frame;
+    if (kind !== Kind.End) this.#endPoll(true);
     if (kind === Kind.Data) this.#receivePart(flags, body);
     else if (kind === Kind.End) {
       const failure = decodeFailure(body);
@@ -121,7 +130,13 @@ export class OutgoingCall extends CallSide {
     else this.#options.listener.onLost(reason);
   }
 
+  #endPoll(wasAccepted: boolean): void {
+    this.#polls?.end(wasAccepted);
+    this.#polls = undefined;
+  }
+
   protected override end(): void {
+    this.#endPoll(false);
     if (!this.isOver) this.multiplexer.sent.count(this.functionId, -(this.#options.request?.length ?? 0));
     super.end();
   }

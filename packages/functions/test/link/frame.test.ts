@@ -5,6 +5,7 @@ import { createBudgets } from '../../src/budgets.ts';
 import { fn } from '../../src/index.ts';
 import type { CallSide } from '../../src/link/call-side.ts';
 import {
+  Attempt,
   decodeCall,
   decodeCredit,
   decodeFailure,
@@ -52,10 +53,11 @@ describe('a frame', () => {
         const call = decodeFrame(encodeCall(Flag.Continued, id, { functionId, remainingMs }, body));
         expect(call).toMatchObject({ kind: Kind.Call, flags: Flag.Continued, id });
         const head = { functionId: idFromBytes(functionId), remainingMs, part: body };
-        expect(decodeCall(call)).toEqual({ ...head, trace: undefined });
+        expect(decodeCall(call)).toEqual({ ...head, attempt: Attempt.Ordinary, trace: undefined });
         const trace = systemRuntime.randomBytes(TRACE_BYTES);
-        const traced = decodeFrame(encodeCall(0, id, { functionId, remainingMs, trace }, body));
-        expect(decodeCall(traced)).toEqual({ ...head, trace });
+        const attempt = Attempt.Move;
+        const traced = decodeFrame(encodeCall(0, id, { functionId, remainingMs, attempt, trace }, body));
+        expect(decodeCall(traced)).toEqual({ ...head, attempt, trace });
         expect(decodeCredit(decodeFrame(encodeCredit(id, remainingMs)).body)).toBe(remainingMs);
       }),
     );

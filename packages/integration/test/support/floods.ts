@@ -41,8 +41,8 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'discovery/revocations/1': () => encodeCbor([0, ID]),
   'discovery/sync/3': () => encodeCbor([0, ID.subarray(0, 8), [EMPTY, EMPTY, 9, ID.subarray(0, 16)]]),
   // The last byte is the request, the number 7.
-  'function/1': (n) =>
-    message(0x22, Uint8Array.of(0, 0, n >> 8, n, ...idToBytes(Double.id), 0, 0, 255, 255, 7)),
+  'function/2': (n) =>
+    message(0x22, Uint8Array.of(0, 0, n >> 8, n, ...idToBytes(Double.id), 0, 0, 255, 255, 0, 7)),
   'groups/bond/5': (n) => message(Math.min(n, 1), new Uint8Array(64)),
   'groups/lane/1': () => new Uint8Array(60_000),
   'mosaik/inspection/1': () => ID,

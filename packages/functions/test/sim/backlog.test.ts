@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { fn } from '../../src/index.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+
+const Work = fn<number, void>('work');
+const LONG = { timeoutMs: 3_600_000 };
+
+describe('thousands of calls that wait at their caller', () => {
+  it('cause little traffic, and few of them are lost with a full handler', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, failing, spare } = await startNodes(world, 'caller', 'failing', 'spare');
+      failing.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1, maxQueued: 0 });
+      const work = caller.functions.caller(Work);
+      await work.when().available();
+      const calls = Promise.allSettled(Array.from({ length: 2_000 }, () => work(60_000, LONG)));
+      await world.sleep(5_000);
+      const { packets } = world.stats;
+      await world.sleep(1_000);
+      expect(world.stats.packets - packets).toBeLessThan(400);
+      failing.host.crash({ mode: 'powerLoss' });
+      await world.sleep(10_000);
+      spare.functions.handler(Work, () => {});
+      expect((await calls).filter(({ status }) => status === 'rejected').length).toBeLessThan(10);
+    });
+  });
+
+  it('fill a distant handler within a few seconds when the calls of another node end there', async () => {
+    await inWorld({ seed: 1, network: { latencyMs: 50 } }, async (world) => {
+      const { caller, other, server } = await startNodes(world, 'caller', 'other', 'server');
+      const options = { maxConcurrent: 1_000, maxConcurrentPerCaller: 1_000, maxQueued: 0 };
+      const handler = server.functions.handler(Work, (ms) => world.sleep(ms), options);
+      const first = Promise.all(Array.from({ length: 1_000 }, () => other.functions.caller(Work)(20_000)));
+      await world.sleep(5_000);
+      const waiting = Array.from({ length: 1_000 }, () => caller.functions.caller(Work)(10_000, LONG));
+      await first;
+      await world.sleep(3_000);
+      expect(handler.stats.running).toBe(1_000);
+      await Promise.all(waiting);
+    });
+  });
+});
+
+describe('calls in a slow queue', () => {
+  it('move to a handler that starts later, and each runs once', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, full, later } = await startNodes(world, 'caller', 'full', 'later');
+      const first = full.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1 });
+      const work = caller.functions.caller(Work);
+      const calls = Promise.all(Array.from({ length: 301 }, () => work(600_000, LONG)));
+      await world.sleep(10_000);
+      expect(first.stats).toMatchObject({ queued: 300, refused: 0 });
+      const second = later.functions.handler(Work, (ms) => world.sleep(ms));
+      await world.sleep(8_000);
+      expect([first.stats.running, second.stats.running]).toEqual([1, 300]);
+      await calls;
+      expect([first.stats.ended, second.stats.ended]).toEqual([1, 300]);
+    });
+  });
+
+  it('mostly stay if the other queues are slow, too', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, a, b, c } = await startNodes(world, 'caller', 'a', 'b', 'c');
+      const handlers = [a, b, c].map(({ functions }) =>
+        functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1 }),
+      );
+      const work = caller.functions.caller(Work);
+      await work.when().available().minimumOf(3);
+      await Promise.all(Array.from({ length: 900 }, () => work(1_000, LONG)));
+      expect(world.now).toBeLessThan(305_000);
+      // Each handler returns less than two calls per second, and both others refuse them.
+      for (const { stats } of handlers) expect(stats.refused).toBeLessThan(300 * 2 * 3);
+    });
+  });
+});

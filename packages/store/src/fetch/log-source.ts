@@ -1,12 +1,13 @@
-import { DecodeError, onAbort, type PeerId, shortId, sleep, toError } from '@mosaik/primitives';
+import { DecodeError, onAbort, type PeerId, shortId, toError } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { StoreCode } from '../codes.ts';
 import { LogReplacedError, OffsetAheadError } from '../errors.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
 import type { LogOffer } from '../wire/messages.ts';
-import { anySignal } from './any-signal.ts';
 import type { ReplicaMessage } from './block-validator.ts';
+import { untilReplicasChange } from './change-wait.ts';
 import { Delivery } from './delivery.ts';
+import { Detour } from './detour.ts';
 import { bytesOf, endOf } from './offsets.ts';
 import type { Progress } from './pace.ts';
 import { BUSY_MS_MAX } from './replica.ts';
@@ -14,14 +15,13 @@ import { ReplicaHealth } from './replica-health.ts';
 import type { Replicas } from './replicas.ts';
 import { ask, codeOf, isTooMany, receive, withLink } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
-import { type Plan, planNext } from './source-selection.ts';
+import { type FollowPlan, type Plan, planNext, type Situation, shouldLeave } from './source-selection.ts';
 
 /** Time for which the answers of all replicas confirm further gaps, in ms. A mirror that lags may receive the data later. */
 const CONFIRMED_MS = 1_000;
 /** Maximum size of the data that is received twice to keep a link. */
 const OVERLAP_BYTES_MAX = 1024 * 1024;
 
-type FollowPlan = Plan & { readonly kind: 'follow' };
 type Taken = Promise<boolean | undefined> | boolean | undefined;
 
 /** Fetches one log for a sink: first the retained data, from any replica, then live data. Recovers from all failures. */
@@ -30,6 +30,7 @@ export class LogSource {
   readonly #options: LogSourceOptions;
   readonly #health: ReplicaHealth;
   readonly #delivery: Delivery;
+  readonly #detour: Detour;
   /** Whether the replica with the most data has nothing further. */
   #hasReachedEnd = false;
   #isAtEndOfMirror = false;
@@ -53,6 +54,7 @@ export class LogSource {
     this.identity = options.identity;
     this.#health = new ReplicaHealth(options.scope.runtime, options.backoff);
     this.#delivery = new Delivery(options);
+    this.#detour = new Detour(options);
   }
 
   /** Begins to fetch the log. May be called repeatedly. */
@@ -110,10 +112,14 @@ export class LogSource {
   }
 
   #plan(): Plan {
+    return planNext(this.#situation());
+  }
+
+  #situation(): Situation {
     const { replicas, identity } = this.#options;
     const offers = this.#offers;
     if (!offers.some(({ peer }) => peer === this.#overload?.peer)) this.#overload = undefined;
-    return planNext({
+    return {
       position: this.position,
       candidates: offers.map(({ peer, offer }) => ({
         peer,
@@ -125,12 +131,15 @@ export class LogSource {
       })),
       producer: replicas.producerStateOf(identity.producer, identity.log),
       isCaughtUp: this.isCaughtUp,
-      isAtEndOfMirror: this.#isAtEndOfMirror,
-    });
+      isAtEndOfMirror: this.#isAtEndOfMirror && !this.#detour.isActive,
+      prefersMirrors: this.#detour.isActive,
+    };
   }
 
   async #step(signal: AbortSignal): Promise<void> {
     if (this.position >= this.#endWhenBusy) await this.#delivery.caughtUp();
+    const mayWaitForMirror = this.#detour.isActive && this.#plan().kind !== 'follow';
+    if (mayWaitForMirror && (await this.#detour.hasGrowingMirror(this.position, signal))) return;
     // Read before the plan. Otherwise a backoff could end in between, and no timer would end the wait.
     const { nextInMs } = this.#health;
     const plan = this.#plan();
@@ -159,17 +168,7 @@ export class LogSource {
   ): Promise<void> {
     if (this.#hasReachedEnd && !this.isCaughtUp) return await this.#delivery.caughtUp();
     this.#why = why;
-    const { replicas, scope } = this.#options;
-    const count = replicas.changes.value;
-    const over = new AbortController();
-    using either = anySignal(signal, over.signal);
-    const changed = replicas.changes.until((value) => value !== count && continues?.() !== true, either);
-    const waits = inMs === undefined ? [changed] : [changed, sleep(scope.runtime, inMs, either)];
-    try {
-      await Promise.race(waits.map((wait) => wait.catch(() => {})));
-    } finally {
-      over.abort();
-    }
+    await untilReplicasChange(this.#options, { inMs, signal, continues });
   }
 
   /** A busy replica whose data must not count as missing, if there is one. */
@@ -186,6 +185,7 @@ export class LogSource {
     this.#missingSinceMs ??= this.#options.scope.runtime.now();
     // A busy replica is asked after its backoff. Otherwise the answers for one log would make the source of another one ask again.
     if (this.#busy === undefined) await replicas.refresh({ signal });
+    if (this.#from === identity.producer && this.#detour.beginsAfterAnswer(this.#missingSinceMs)) return;
     const busy = this.#busy;
     if (!replicas.hasAskedAll(this.#missingSinceMs) || busy !== undefined) {
       const why =
@@ -197,6 +197,7 @@ export class LogSource {
     this.#missingSinceMs = undefined;
     const again = this.#plan();
     if (again.kind === 'gap') {
+      this.#detour.onGap();
       this.#confirmed = { to: again.to, untilMs: this.#options.scope.runtime.now() + CONFIRMED_MS };
       await this.#delivery.gap(Math.min(again.to, this.#arriving));
     } else if (again.kind === 'over') {
@@ -217,7 +218,7 @@ export class LogSource {
     this.#why = `following ${shortId(peer)}`;
     const better = new AbortController();
     const unsubscribe = replicas.changes.subscribe(() => {
-      if (!replicas.isAllowed(peer) || this.#isBetter(this.#plan(), plan)) better.abort();
+      if (!replicas.isAllowed(peer) || shouldLeave(plan, this.#situation())) better.abort();
     });
     const unlink = onAbort(signal, () => better.abort(signal.reason));
     const either = better.signal;
@@ -236,6 +237,7 @@ export class LogSource {
         );
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
+        if (peer === identity.producer) this.#detour.onLink();
         this.#options.onFollowing?.(session);
         return await receive(session, either, (piece) => this.#take(piece, plan, either));
       });
@@ -285,13 +287,16 @@ export class LogSource {
   #take(piece: ReplicaMessage, plan: FollowPlan, signal: AbortSignal): Taken {
     this.#health.succeeded(plan.peer);
     this.#isAtEndOfMirror = false;
+    const isOfProducer = plan.peer === this.identity.producer;
     switch (piece.type) {
       case 'block':
         // The replica finds out at the next request whether its log differs from the data of a mirror.
         if (piece.from < this.position && this.#delivery.contradicts(piece.block)) return true;
+        if (isOfProducer) this.#detour.onBlock(piece.block.timeMs, this.#delivery.pace.sinkMs);
         return this.#delivery.block(piece.block);
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);
+        if (isOfProducer && !piece.isFirst) this.#detour.begin();
         return this.#skipTo(piece.to, piece.isFirst && this.#offerOf(plan.peer)?.isOwn === true, signal);
       case 'reached':
         this.#isAtEndOfMirror = !plan.isLast && this.#arriving === Number.POSITIVE_INFINITY;
@@ -335,15 +340,6 @@ export class LogSource {
     // The link would first repeat what the mirror has sent beyond `to`.
     const offer = peer && this.#offerOf(peer);
     return !offer || bytesOf(offer, this.position - to) > OVERLAP_BYTES_MAX;
-  }
-
-  /** Whether another plan is better than following the current mirror: the producer may be back, or another mirror may have more. */
-  #isBetter(now: Plan, present: FollowPlan): boolean {
-    // The mirror may have reached its end. What follows there is lost, or only the producer has it.
-    const { isOwn = false, next = 0 } = this.#offerOf(present.peer) ?? {};
-    if (now.kind === 'gap') return !isOwn && next <= this.position;
-    if (now.kind === 'over') return true;
-    return now.kind === 'follow' && now.peer !== present.peer && now.isLast;
   }
 
   #failed(plan: FollowPlan, error: Error): void {

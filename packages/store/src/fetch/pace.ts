@@ -14,10 +14,10 @@ export interface Progress {
 
 /** Compares the rate of a mirror with the growth of the log. */
 export class Pace {
+  /** Total time for which the sink was full, in ms. */
+  sinkMs = 0;
   readonly #runtime: Runtime;
   #isSinkFull = false;
-  /** Time for which the sink was full in the current interval, in ms. */
-  #sinkMs = 0;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -31,7 +31,7 @@ export class Pace {
       await accepted;
     } finally {
       this.#isSinkFull = false;
-      this.#sinkMs += this.#runtime.now() - startMs;
+      this.sinkMs += this.#runtime.now() - startMs;
     }
   }
 
@@ -39,10 +39,10 @@ export class Pace {
   async *verdicts(progress: () => Promise<Progress>, signal: AbortSignal): AsyncGenerator<boolean> {
     let first: Progress | undefined;
     while (true) {
-      this.#sinkMs = 0;
+      const { sinkMs } = this;
       await sleep(this.#runtime, PACE_MS, { signal });
       // The reader is the bottleneck, so the mirror's rate is unknown.
-      if (this.#isSinkFull || this.#sinkMs > PACE_MS / 2) {
+      if (this.#isSinkFull || this.sinkMs - sinkMs > PACE_MS / 2) {
         first = undefined;
         continue;
       }

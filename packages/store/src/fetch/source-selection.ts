@@ -27,6 +27,8 @@ export interface Situation {
   readonly isCaughtUp: boolean;
   /** Whether a mirror has just sent all its data. Default false. */
   readonly isAtEndOfMirror?: boolean;
+  /** Whether the link to the producer is too slow for live data. Default false. */
+  readonly prefersMirrors?: boolean;
 }
 
 /** How to fetch the next data. */
@@ -38,6 +40,8 @@ export type Plan =
   /** The log has ended. */
   | { readonly kind: 'over'; readonly present: Epoch }
   | { readonly kind: 'wait'; readonly why: string };
+
+export type FollowPlan = Plan & { readonly kind: 'follow' };
 
 /** Minimum amount of data for reading from a mirror. Below it the producer is faster, as it has recent data in memory. */
 const MIRROR_BYTES_MIN = 1024 * 1024;
@@ -60,10 +64,7 @@ export function planNext(situation: Situation): Plan {
   if (owner !== undefined && !isOwnerClose && situation.isAtEndOfMirror === true)
     return { kind: 'follow', peer: owner.peer, untilEnd: false, isLast: true };
   const mirrors = isOwnerClose || (owner !== undefined && fast.length > 0) ? fast : holding;
-  if (
-    mirrors.length > 0 &&
-    (!isOwnerClose || bytesLeft(mirrors[0] as SourceCandidate, position) >= MIRROR_BYTES_MIN)
-  )
+  if (mirrors.some((mirror) => !isOwnerClose || isUseful(mirror, situation)))
     return fromMirrors(mirrors, situation);
   if (owner !== undefined && isOwnerClose)
     return { kind: 'follow', peer: owner.peer, untilEnd: false, isLast: true };
@@ -95,12 +96,28 @@ function withoutData(situation: Situation, usable: readonly SourceCandidate[]): 
   return { kind: 'wait', why: 'no peer with the log answers' };
 }
 
-function fromMirrors(mirrors: readonly SourceCandidate[], { position, producer }: Situation): Plan {
+/** Whether a reader should leave its replica for a new plan: the producer may be back or too slow, or another mirror may have more. */
+export function shouldLeave(present: FollowPlan, situation: Situation): boolean {
+  const { position, candidates, prefersMirrors } = situation;
+  const now = planNext(situation);
+  const { isOwn = false, next = 0 } = candidates.find(({ peer }) => peer === present.peer)?.offer ?? {};
+  // The mirror may have reached its end. What follows there is lost, or only the producer has it.
+  if (now.kind === 'gap') return !isOwn && next <= position;
+  if (now.kind === 'over') return true;
+  return (
+    now.kind === 'follow' &&
+    now.peer !== present.peer &&
+    (now.isLast || (present.isLast && prefersMirrors === true))
+  );
+}
+
+function fromMirrors(mirrors: readonly SourceCandidate[], situation: Situation): Plan {
+  const { producer } = situation;
   const best = mirrors[0] as SourceCandidate;
   const isOwnerExpected = producer.kind === 'writes' || producer.kind === 'unanswered';
   if (!isOwnerExpected)
     return { kind: 'follow', peer: best.peer, untilEnd: producer.kind !== 'absent', isLast: true };
-  const useful = mirrors.filter((mirror) => bytesLeft(mirror, position) >= MIRROR_BYTES_MIN);
+  const useful = mirrors.filter((mirror) => isUseful(mirror, situation));
   const { peer } = useful.sort(byRoundTrip)[0] ?? best;
   return { kind: 'follow', peer, untilEnd: true, isLast: false };
 }
@@ -114,6 +131,7 @@ function byReach(a: SourceCandidate, b: SourceCandidate): number {
   return b.offer.next - a.offer.next || (a.peer < b.peer ? -1 : 1);
 }
 
-function bytesLeft({ offer }: SourceCandidate, position: Sequence): number {
-  return bytesOf(offer, offer.next - position);
+/** Whether a mirror that has the next data is a better source than the producer. */
+function isUseful({ offer }: SourceCandidate, { position, prefersMirrors }: Situation): boolean {
+  return prefersMirrors === true || bytesOf(offer, offer.next - position) >= MIRROR_BYTES_MIN;
 }

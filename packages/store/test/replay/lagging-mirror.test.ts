@@ -58,3 +58,43 @@ it.each([40, 75])(
     });
   },
 );
+
+/** Sends 200 kB/s for two minutes to a replay whose path to the producer carries 40 kB/s. Returns what it has received, and how late. */
+async function readOverSlowPath(world: World, maxItems: number, mirrorLatencyMs: number) {
+  const { reader, mirror, writer } = await startNodes(world, 'reader', 'mirror', 'writer');
+  const Timed = stream<[number, Uint8Array]>('timed');
+  await mirror.store.retain(Timed, { storage: memory(), mirror: true, retention: { maxItems: 600 } });
+  await writer.store.retain(Timed, { storage: memory(), retention: { maxItems } });
+  const producer = writer.streams.producer(Timed);
+  await world.sleep(3_000);
+  world.faults.slow(reader.host, writer.host, { bytesPerSecond: 40_000 });
+  await using replay = reader.store.replay(Timed);
+  const result = { count: 0, maxLagMs: 0 };
+  void (async () => {
+    for await (const [sentAtMs] of replay) {
+      result.count++;
+      result.maxLagMs = Math.max(result.maxLagMs, world.now - sentAtMs);
+    }
+  })();
+  await world.sleep(3_000);
+  world.faults.slow(mirror.host, writer.host, { latencyMs: mirrorLatencyMs });
+  for (const _ of range(0, 2_400))
+    await Promise.all([producer.send([world.now, new Uint8Array(10_000)]), world.sleep(50)]);
+  await world.sleep(20_000);
+  return result;
+}
+
+it.each([
+  { maxItems: 3, mirrorLatencyMs: 1 },
+  { maxItems: 20, mirrorLatencyMs: 1_000 },
+  { maxItems: 10_000, mirrorLatencyMs: 1 },
+])(
+  'a replay with a slow path to a producer that retains $maxItems datums keeps up through a mirror',
+  async ({ maxItems, mirrorLatencyMs }) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { count, maxLagMs } = await readOverSlowPath(world, maxItems, mirrorLatencyMs);
+      expect(count).toBe(2_400);
+      expect(maxLagMs).toBeLessThan(15_000);
+    });
+  },
+);

@@ -4,6 +4,7 @@ import {
   createWatch,
   type Log,
   type PeerId,
+  requireAtLeast,
   type Scope,
   type StoreId,
   shortId,
@@ -178,7 +179,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   recordBatches(
     options: WaitOptions & { readonly maxRecords?: number } = {},
   ): AsyncIterableIterator<ReplayRecord<Out>[], void, void> {
-    const { maxRecords = BATCH_MAX } = options;
+    const maxRecords = requireAtLeast('maxRecords', 1, options.maxRecords ?? BATCH_MAX);
     const take = (): ReplayRecord<Out>[] | undefined => {
       const batch: ReplayRecord<Out>[] = [];
       while (batch.length < maxRecords) {

@@ -30,6 +30,7 @@ function textOf(
   { name, isCaughtUp, minReplicas, replicas, ticketRefusal, sources }: WhyReplayOptions,
   facts: Readonly<Record<string, number>>,
 ): string {
+  if (isCaughtUp && facts['answered'] === 0) return `was caught up, but no replica of ${name} answers now`;
   if (isCaughtUp) return `caught up (logs: ${facts['logs']}, replicas: ${facts['replicas']})`;
   if (replicas.length < minReplicas) {
     const reason =

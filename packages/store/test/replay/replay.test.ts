@@ -23,6 +23,19 @@ describe('a replay', () => {
     });
   });
 
+  it('explains that no replica answers after it was caught up', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      await producerNode.store.retain(Numbers, { storage: memory() });
+      const replay = consumerNode.store.replay(Numbers);
+      await takeToMark(replay);
+      expect(replay.why().text).toMatch(/^caught up/);
+      world.faults.isolate(consumerNode.host);
+      await world.sleep(15_000);
+      expect(replay.why().text).toBe('was caught up, but no replica of numbers answers now');
+    });
+  });
+
   it('serves a node its own stream', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producerNode } = await startNodes(world, 'producerNode');
@@ -50,6 +63,7 @@ describe('a replay', () => {
       await world.sleep(100);
       const batch = await replay.batches({ maxDatums: 10 }).next();
       expect(batch.value).toEqual(range(55, 65));
+      expect(() => replay.recordBatches({ maxRecords: 0 })).toThrow('maxRecords');
       const run = await replay.recordBatches({ maxRecords: 3 }).next();
       expect(run.value).toMatchObject([65, 66, 67].map((n) => ({ type: 'datum', datum: n, offset: n })));
       const reader = replay.readable.getReader();

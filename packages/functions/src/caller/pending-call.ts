@@ -12,7 +12,7 @@ import {
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
-import { Attempt, type CallFailure } from '../link/frame.ts';
+import { Attempt, type CallFailure, needsConfirmation } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { WaitingCall } from './call-lines.ts';
 import type { CallOutput, RequestSender } from './call-output.ts';
@@ -21,7 +21,7 @@ import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
-/** Number of other handlers that a returned call asks before it enters a queue again. */
+/** Number of other handlers that a returned call asks before it goes back to its queue. */
 const MOVES_MAX = 3;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
@@ -61,6 +61,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #discovered: Promise<void> | undefined;
   #unfit: UnfitHandlers | undefined;
   #handler: PeerInfo | undefined;
+  /** The handler that has returned the call from its queue last. */
+  #returnedBy: PeerInfo | undefined;
   #attempt: OutgoingCall | undefined;
   /** Whether a handler may have run a former attempt. */
   #mayHaveRun = false;
@@ -207,6 +209,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const wasReturned = code === FunctionCode.Returned;
     if (wasReturned) {
       this.#attemptKind = Attempt.Move;
+      this.#returnedBy = this.#handler;
       this.#refusedBy = new Map(this.#unfit?.codes);
     }
     if (code === FunctionCode.Timeout) this.#onTimeout();
@@ -257,8 +260,11 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Sends the call to a handler that has not refused it yet, or waits. */
   #next(): void {
     const { route, except } = this.#options;
-    const hasAskedEnough = this.#attemptKind === Attempt.Move && this.#refusedBy.size > MOVES_MAX;
-    const handler = hasAskedEnough ? undefined : route.choose(this.#refusedBy, except);
+    let handler = route.choose(this.#refusedBy, except);
+    if (this.#attemptKind === Attempt.Move && (handler === undefined || this.#refusedBy.size > MOVES_MAX)) {
+      this.#attemptKind = Attempt.Back;
+      handler = this.#returnedBy;
+    }
     if (handler !== undefined) this.#send(handler);
     else if (this.#refusedBy.size === 0) this.#waitForHandler();
     else this.#onAllRefused();
@@ -269,7 +275,10 @@ export class PendingCall implements ResponseListener, WaitingCall {
     this.#handler = handler;
     const multiplexer = route.linkTo(handler.peer);
     const hasRoom = multiplexer.sent.hasRoom(route.functionId, this.#requestBytes);
-    if (!hasRoom || (this.#attemptKind === Attempt.Poll && !multiplexer.pollsOf(route.functionId).hasRoom)) {
+    if (
+      !hasRoom ||
+      (needsConfirmation(this.#attemptKind) && !multiplexer.pollsOf(route.functionId).hasRoom)
+    ) {
       this.#lacksRoom ||= !hasRoom;
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;

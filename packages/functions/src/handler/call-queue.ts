@@ -20,12 +20,12 @@ export class CallQueue {
     return this.#size;
   }
 
-  /** All calls, beginning with those whose turn is last. */
-  get newestFirst(): readonly HandledCall[] {
+  /** All calls, in the order in which they will start. */
+  get inOrder(): readonly HandledCall[] {
     const places = [...this.#callers.values()].flatMap((calls) =>
       Array.from(calls, (call, turn) => ({ call, turn })),
     );
-    return places.sort((one, other) => other.turn - one.turn).map(({ call }) => call);
+    return places.sort((one, other) => one.turn - other.turn).map(({ call }) => call);
   }
 
   /** Whether {@link CallQueue.add} would keep a further call of a caller. */

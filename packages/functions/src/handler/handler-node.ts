@@ -18,7 +18,7 @@ import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { FunctionError } from '../errors.ts';
-import { Attempt, ERROR_BYTES_MAX } from '../link/frame.ts';
+import { Attempt, ERROR_BYTES_MAX, needsConfirmation } from '../link/frame.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
 import type { FunctionMetrics } from '../metrics.ts';
 import { CallQueue } from './call-queue.ts';
@@ -125,7 +125,7 @@ export class HandlerNode extends Closable implements Handler {
       this.#calls.set(received.incoming, call);
       if (this.#mayRun(received.peer)) this.#start(call);
       else this.#enqueue(call);
-      if (received.attempt === Attempt.Poll) received.incoming.confirm();
+      if (needsConfirmation(received.attempt)) received.incoming.confirm();
     }
   }
 
@@ -221,7 +221,7 @@ export class HandlerNode extends Closable implements Handler {
   #enqueue(call: HandledCall): void {
     const dropped = call.received.attempt === Attempt.Move ? call : this.#queue.add(call);
     if (dropped !== undefined) this.#drop(dropped, FunctionCode.Overloaded, QUEUE_FULL);
-    if (dropped !== call) this.#relief.onAdded();
+    this.#relief.onArrived(call);
   }
 
   readonly #mayRun = (caller: PeerId): boolean => {

@@ -1,9 +1,13 @@
 import type { Scope } from '@mosaik/primitives';
+import { Attempt } from '../link/frame.ts';
 import type { CallQueue } from './call-queue.ts';
 import type { HandledCall } from './handled-call.ts';
 
-/** Interval at which a queue is examined, in ms. */
-const INTERVAL_MS = 1_000;
+/** Interval at which a queue is examined, and the shorter one after it has returned calls. In ms. */
+const INTERVAL_MS = 5_000;
+const RETURNING_INTERVAL_MS = 1_000;
+/** Calls with less time stay, because a move can cost them their place. In ms. */
+const REMAINING_MS_MIN = 60_000;
 /** Calls with larger requests stay, because their callers would have to send them again. */
 const REQUEST_BYTES_MAX = 64 * 1024;
 
@@ -16,14 +20,14 @@ interface QueueReliefOptions {
 }
 
 /**
- * Returns the newest calls of a slow queue to their callers, because another handler may have room for them. It begins with one call in each
- * interval. That number grows fourfold while few calls arrive, which shows that the returned ones run elsewhere. Other handlers do not queue them.
+ * Returns the newest calls of a slow queue to their callers, because another handler may have room for them. It begins with one call,
+ * and doubles that number while most of them stay away.
  */
 export class QueueRelief {
   readonly #options: QueueReliefOptions;
   #isScheduled = false;
   /** Numbers of calls since the interval began. */
-  #added = 0;
+  #cameBack = 0;
   #started = 0;
   #returned = 0;
 
@@ -31,9 +35,9 @@ export class QueueRelief {
     this.#options = options;
   }
 
-  /** Reports that a call has entered the queue. */
-  onAdded(): void {
-    this.#added++;
+  /** Reports a call that could not run at once. */
+  onArrived({ received }: HandledCall): void {
+    if (received.attempt === Attempt.Back) this.#cameBack++;
     if (!this.#isScheduled) this.#beginInterval(0);
   }
 
@@ -43,9 +47,10 @@ export class QueueRelief {
   }
 
   #beginInterval(returned: number): void {
-    [this.#added, this.#started, this.#returned] = [0, 0, returned];
+    [this.#cameBack, this.#started, this.#returned] = [0, 0, returned];
     this.#isScheduled = this.#options.queue.size > 0;
-    if (this.#isScheduled) this.#options.scope.after(INTERVAL_MS, () => this.#beginInterval(this.#relieve()));
+    const delayMs = returned > 0 ? RETURNING_INTERVAL_MS : INTERVAL_MS;
+    if (this.#isScheduled) this.#options.scope.after(delayMs, () => this.#beginInterval(this.#relieve()));
   }
 
   /** Returns the number of calls that have left the queue. */
@@ -53,13 +58,13 @@ export class QueueRelief {
     const { queue, hasOtherHandlers, refuse } = this.#options;
     // The other calls will probably start in the next interval.
     const late = queue.size - this.#started;
-    if (late <= 0 || !hasOtherHandlers()) return 0;
-    const count = Math.min(late, 2 * this.#added < this.#returned ? 4 * this.#returned : 1);
-    const small = queue.newestFirst.filter(
-      ({ received }) => (received.request?.length ?? 0) <= REQUEST_BYTES_MAX,
-    );
-    const calls = small.slice(0, count);
+    if (late <= 0 || 4 * this.#cameBack > this.#returned || !hasOtherHandlers()) return 0;
+    const calls = queue.inOrder.filter(mayMove).slice(-Math.min(late, 2 * this.#returned || 1));
     for (const call of calls) if (queue.delete(call)) refuse(call);
     return calls.length;
   }
+}
+
+function mayMove({ received, remainingMs }: HandledCall): boolean {
+  return remainingMs >= REMAINING_MS_MIN && (received.request?.length ?? 0) <= REQUEST_BYTES_MAX;
 }

@@ -25,7 +25,7 @@ export const Kind = {
   End: 5,
   /** The caller does not need the result any more. */
   Cancel: 6,
-  /** The handler runs or queues a poll. */
+  /** The handler runs or queues a call, see {@link needsConfirmation}. */
   Confirm: 7,
 } as const;
 
@@ -48,9 +48,16 @@ export const Attempt = {
   Ordinary: 0,
   /** The call has waited at its caller, see `Polls`. The handler confirms it. */
   Poll: 1,
-  /** Another handler has returned the call from its queue. This one must run it at once, or refuse it. */
+  /** Another handler has returned the call from its queue. Like a poll, but this one must run it at once, or refuse it. */
   Move: 2,
+  /** This handler has returned the call, and no other one had room for it. */
+  Back: 3,
 } as const;
+
+/** Whether an attempt counts for `Polls`, and its handler confirms it. */
+export function needsConfirmation(attempt: number | undefined): boolean {
+  return attempt === Attempt.Poll || attempt === Attempt.Move;
+}
 
 const KIND_BITS = 0x07;
 const HEAD_BYTES = 5;

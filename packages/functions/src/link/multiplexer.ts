@@ -92,6 +92,11 @@ export class Multiplexer {
     return polls;
   }
 
+  /** Reports that the handler has sent the last response of a call. */
+  onAnswered(id: FunctionId): void {
+    if (this.#polls.size > 0) this.#polls.get(id)?.widen();
+  }
+
   /** Returns a number for a new call. */
   nextId(): number {
     do this.#lastId = (this.#lastId + 1) >>> 0;

@@ -2,7 +2,6 @@ import type { FunctionId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
 import {
-  Attempt,
   type CallFailure,
   decodeFailure,
   encodeCall,
@@ -11,6 +10,7 @@ import {
   type Frame,
   Kind,
   NOTHING,
+  needsConfirmation,
 } from './frame.ts';
 import type { Multiplexer } from './multiplexer.ts';
 import type { Polls } from './polls.ts';
@@ -39,7 +39,7 @@ interface OutgoingCallOptions {
   readonly request: Uint8Array | undefined;
   /** Whether the caller expects a stream of responses. */
   readonly expectsStream: boolean;
-  /** One of {@link Attempt}. */
+  /** One of `Attempt`. */
   readonly attempt?: number;
   readonly listener: ResponseListener;
 }
@@ -57,7 +57,7 @@ export class OutgoingCall extends CallSide {
     const { multiplexer, functionId, request, attempt } = options;
     super({ id: multiplexer.nextId(), functionId, multiplexer, credit: 0 });
     this.#options = options;
-    this.#polls = attempt === Attempt.Poll ? multiplexer.pollsOf(functionId) : undefined;
+    this.#polls = needsConfirmation(attempt) ? multiplexer.pollsOf(functionId) : undefined;
     this.#polls?.begin();
     multiplexer.sent.count(functionId, request?.length ?? 0);
     if (request === undefined) multiplexer.enqueue(this);
@@ -119,7 +119,10 @@ export class OutgoingCall extends CallSide {
     const payload = this.join(part, flags);
     if (payload === undefined) return;
     const isLast = (flags & Flag.Last) !== 0;
-    if (isLast) this.end();
+    if (isLast) {
+      this.end();
+      this.multiplexer.onAnswered(this.functionId);
+    }
     this.#options.listener.onResponse((flags & Flag.Empty) === 0 ? payload : undefined, isLast);
   }
 

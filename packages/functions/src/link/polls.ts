@@ -2,6 +2,8 @@ import type { Runtime } from '@mosaik/primitives';
 
 /** Number of unconfirmed polls that are always allowed. */
 const WINDOW_MIN = 4;
+/** Factor by which the window may exceed the polls that use it. */
+const UNUSED_FACTOR = 16;
 /** Pause after a refusal, if the handler refuses most polls. In ms. */
 const PAUSE_MS = 50;
 
@@ -31,9 +33,15 @@ export class Polls {
 
   /** Must be called once for each poll. */
   end(wasAccepted: boolean): void {
+    if (wasAccepted) this.widen();
+    else if (this.#window > WINDOW_MIN) this.#window--;
+    else this.#pausedUntilMs = this.#runtime.now() + PAUSE_MS;
     this.#unconfirmed--;
-    this.#window = Math.max(WINDOW_MIN, this.#window + (wasAccepted ? 1 : -1));
-    this.#pausedUntilMs =
-      this.#window === WINDOW_MIN ? this.#runtime.now() + PAUSE_MS : Number.NEGATIVE_INFINITY;
+  }
+
+  /** Allows a further poll, because the handler has room. A window that is hardly used does not grow. */
+  widen(): void {
+    if (this.#window < UNUSED_FACTOR * (this.#unconfirmed + 1)) this.#window++;
+    this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
   }
 }

@@ -50,10 +50,24 @@ describe('calls in a slow queue', () => {
       await world.sleep(10_000);
       expect(first.stats).toMatchObject({ queued: 300, refused: 0 });
       const second = later.functions.handler(Work, (ms) => world.sleep(ms));
-      await world.sleep(8_000);
+      await world.sleep(15_000);
       expect([first.stats.running, second.stats.running]).toEqual([1, 300]);
       await calls;
       expect([first.stats.ended, second.stats.ended]).toEqual([1, 300]);
+    });
+  });
+
+  it('are not lost in large numbers when the other handler has failed', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, full, later } = await startNodes(world, 'caller', 'full', 'later');
+      full.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1 });
+      const work = caller.functions.caller(Work);
+      const calls = Promise.allSettled(Array.from({ length: 300 }, () => work(10_000, LONG)));
+      await world.sleep(1_000);
+      const second = later.functions.handler(Work, () => {});
+      while (second.stats.ended < 3) await world.sleep(100);
+      later.host.crash({ mode: 'powerLoss' });
+      expect((await calls).filter(({ status }) => status === 'rejected').length).toBeLessThan(20);
     });
   });
 
@@ -67,8 +81,8 @@ describe('calls in a slow queue', () => {
       await work.when().available().minimumOf(3);
       await Promise.all(Array.from({ length: 900 }, () => work(1_000, LONG)));
       expect(world.now).toBeLessThan(305_000);
-      // Each handler returns less than two calls per second, and both others refuse them.
-      for (const { stats } of handlers) expect(stats.refused).toBeLessThan(300 * 2 * 3);
+      // Each handler returns one call in 6 s, and both others refuse it.
+      for (const { stats } of handlers) expect(stats.refused).toBeLessThanOrEqual((300 / 6) * 3);
     });
   });
 });

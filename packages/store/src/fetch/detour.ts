@@ -1,12 +1,17 @@
 import { type Runtime, sleep } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
+import type { ReadSession } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
 
 /** Growth of the age of arriving data from which the producer's link counts as too slow, in ms. */
-const LATE_MS = 1_000;
-/** Time for which the data must stay that late, in ms. After a short stall, the link catches up by itself. */
+const LATE_MS = 5_000;
+/** Time for which the age must then not fall, in ms. After a stall, the link catches up by itself. */
 const LATE_FOR_MS = 1_000;
+/** Time from which an answer of the producer has waited behind the data of its link, in ms. */
+const LATE_ANSWER_MS = 1_000;
+/** Maximum time to wait for mirrors at one offset, in ms. Meanwhile the producer removes further data. */
+const MIRROR_LAG_MS_MAX = 5_000;
 /** Duration of a detour, and the pause after one that has not prevented a gap, in ms. */
 const DETOUR_MS = 30_000;
 /** Delays after which mirrors that are behind are asked for further data, in ms. */
@@ -20,7 +25,10 @@ export class Detour {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   /** Lowest age of a block on the current link. Ages compare the clocks of two nodes, so only their differences count. */
   #leastAgeMs = Number.POSITIVE_INFINITY;
-  #lateSinceMs: number | undefined;
+  #late: { readonly sinceMs: number; readonly ageMs: number } | undefined;
+  /** Whether the sends of the producer wait for this reader. Its confirmations need the link. */
+  #isAwaited = false;
+  #waiting = { position: -1, sinceMs: 0 };
 
   constructor(options: LogSourceOptions) {
     this.#options = options;
@@ -32,7 +40,8 @@ export class Detour {
   }
 
   /** Reports that a new link to the producer is open. */
-  onLink(): void {
+  onLink({ opened }: ReadSession): void {
+    this.#isAwaited = opened.confirmed !== undefined && this.#options.waitsForProducer === true;
     this.#leastAgeMs = Number.POSITIVE_INFINITY;
   }
 
@@ -41,13 +50,14 @@ export class Detour {
     const nowMs = this.#runtime.now();
     const ageMs = nowMs - sinkMs - timeMs;
     this.#leastAgeMs = Math.min(this.#leastAgeMs, ageMs);
-    this.#lateSinceMs = ageMs - this.#leastAgeMs > LATE_MS ? (this.#lateSinceMs ?? nowMs) : undefined;
-    if (nowMs - (this.#lateSinceMs ?? nowMs) >= LATE_FOR_MS) this.begin();
+    if (ageMs - this.#leastAgeMs <= LATE_MS) this.#late = undefined;
+    else if (this.#late === undefined || ageMs < this.#late.ageMs) this.#late = { sinceMs: nowMs, ageMs };
+    else if (nowMs - this.#late.sinceMs >= LATE_FOR_MS) this.begin();
   }
 
-  /** Begins a detour if the answer to a request of that time is late, because it has waited behind the data of the link. Returns whether it did. */
+  /** Begins a detour if the answer to a request of that time is late. Returns whether it did. */
   beginsAfterAnswer(askedAtMs: number): boolean {
-    if (this.isActive || this.#runtime.now() - askedAtMs <= LATE_MS) return false;
+    if (this.isActive || this.#runtime.now() - askedAtMs <= LATE_ANSWER_MS) return false;
     this.begin();
     return this.isActive;
   }
@@ -55,7 +65,7 @@ export class Detour {
   /** Begins or extends a detour, unless the last one has failed. */
   begin(): void {
     const nowMs = this.#runtime.now();
-    if (nowMs >= this.#pausedUntilMs) this.#untilMs = nowMs + DETOUR_MS;
+    if (nowMs >= this.#pausedUntilMs && !this.#isAwaited) this.#untilMs = nowMs + DETOUR_MS;
   }
 
   /** Ends a detour, because the mirrors lack data, too. The producer may deliver more of the log. */
@@ -73,7 +83,9 @@ export class Detour {
     const ends = new Map(
       offers().flatMap(({ peer, offer }) => (isBehind(offer) ? [[peer, offer.next]] : [])),
     );
-    if (ends.size === 0) return false;
+    const nowMs = this.#runtime.now();
+    if (this.#waiting.position !== position) this.#waiting = { position, sinceMs: nowMs };
+    if (ends.size === 0 || nowMs - this.#waiting.sinceMs > MIRROR_LAG_MS_MAX) return false;
     for (const delayMs of GROWTH_DELAYS_MS) {
       await sleep(this.#runtime, delayMs, { signal });
       // The answer of the producer would wait behind the data of its link.

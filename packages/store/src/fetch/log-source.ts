@@ -237,7 +237,7 @@ export class LogSource {
         );
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
-        if (peer === identity.producer) this.#detour.onLink();
+        if (peer === identity.producer) this.#detour.onLink(session);
         this.#options.onFollowing?.(session);
         return await receive(session, either, (piece) => this.#take(piece, plan, either));
       });

@@ -104,11 +104,11 @@ export function shouldLeave(present: FollowPlan, situation: Situation): boolean 
   // The mirror may have reached its end. What follows there is lost, or only the producer has it.
   if (now.kind === 'gap') return !isOwn && next <= position;
   if (now.kind === 'over') return true;
-  return (
-    now.kind === 'follow' &&
-    now.peer !== present.peer &&
-    (now.isLast || (present.isLast && prefersMirrors === true))
-  );
+  if (now.kind !== 'follow' || now.peer === present.peer) return false;
+  if (now.isLast || !present.isLast || prefersMirrors !== true) return now.isLast;
+  // The offer is a few seconds old. A mirror with a short retention may have removed what the present link is about to deliver.
+  const { first = 0, next: end = 0 } = candidates.find(({ peer }) => peer === now.peer)?.offer ?? {};
+  return first === 0 || position - first >= end - position;
 }
 
 function fromMirrors(mirrors: readonly SourceCandidate[], situation: Situation): Plan {

@@ -98,3 +98,28 @@ it.each([
     });
   },
 );
+
+it('a mirror for which sends wait stays with the producer while its path is slow', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { slow, fast, writer } = await startNodes(world, 'slow', 'fast', 'writer');
+    const storageOf = ({ host }: Node) => new LogDisk().mount(host.runtime);
+    await writer.store.retain(Blobs, {
+      storage: storageOf(writer),
+      replicas: 3,
+      retention: { maxItems: 200 },
+    });
+    await fast.store.retain(Blobs, { storage: storageOf(fast), mirror: true });
+    const mirror = await slow.store.retain(Blobs, { storage: storageOf(slow), mirror: true });
+    const producer = writer.streams.producer(Blobs);
+    await producer.send(new Uint8Array(1));
+    world.faults.slow(slow.host, fast.host, { bytesPerSecond: 20_000 });
+    world.faults.slow(slow.host, writer.host, { bytesPerSecond: 100_000 });
+    const startMs = world.now;
+    const sends = range(0, 400).map((n) =>
+      world.sleep(50 * n).then(() => producer.send(new Uint8Array(10_000))),
+    );
+    await Promise.all(sends);
+    // The path to the producer carries the data in 40 s.
+    expect(world.now - startMs).toBeLessThan(45_000);
+    expect(mirror.stats).toMatchObject({ datums: 401, gaps: 0 });
+  }));

@@ -109,6 +109,12 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'libp2p neither searches nor compares lists of bytes',
   },
   {
+    module: 'it-pushable/dist/src/index.js',
+    isWholeModule: true,
+    onlyInBrowsers: true,
+    reason: 'mosaik reads the streams of libp2p by their events',
+  },
+  {
     module: 'libp2p/dist/src/libp2p.js',
     names: [
       ...['dial', 'dialProtocol', 'isDialable', 'getDialQueue', 'getPeers', 'getPublicKey', 'hangUp'],

@@ -304,7 +304,13 @@ export class BlockWriter {
     this.#count = 0;
     this.#dataBytes = 0;
     this.#copied = undefined;
+    const isOversized = this.#slab.length > SLAB_BYTES;
     if (this.#large !== undefined) this.#setSlab(undefined);
+    if (isOversized) {
+      // Receivers register in this task. A garbage collection before the next block would leave the lease open. The lost memory would then cause the next collection.
+      this.#large = undefined;
+      queueMicrotask(() => block.lease?.close());
+    }
     return block;
   }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { BlockWriter } from '../../src/wire/block.ts';
 import { returnSlab, SLAB_BYTES, takeSlab } from '../../src/wire/slabs.ts';
 
 it('returned slabs are reused, and former views of them are empty', () => {
@@ -19,11 +20,14 @@ it('only a few returned slabs are kept, and no smaller ones', () => {
   expect(takeSlab(SLAB_BYTES / 4)[0]).toBe(0);
 });
 
-it('the memory of a large datum is reused for one of a similar size, but not for a larger or much smaller one', () => {
-  const large = 4 * SLAB_BYTES;
-  const firstBytes = [large - 100, large + 1, large / 2].map((bytes) => {
-    returnSlab(takeSlab(large).fill(7));
-    return takeSlab(bytes)[0];
-  });
-  expect(firstBytes).toEqual([7, 0, 0]);
+it('the memory of a large block is released when it was sent, without a further block', async () => {
+  const writer = new BlockWriter({ isLending: true });
+  writer.append(0, new Uint8Array(4 * SLAB_BYTES));
+  const { bytes, lease } = writer.seal();
+  const { length } = bytes;
+  lease?.give(length);
+  await Promise.resolve();
+  expect(bytes).toHaveLength(length);
+  lease?.returned(length);
+  expect(bytes).toHaveLength(0);
 });

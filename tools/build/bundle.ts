@@ -117,11 +117,11 @@ const withoutForeignMaps: Plugin = {
   },
 };
 
-/** Loads built-in modules without the URL of the module, which is undefined when a program is bundled as CommonJS. */
+/** Loads built-in modules without the URL of the module, which is undefined when a program is bundled as CommonJS. Direct calls load other files, and stay. */
 const withoutModuleUrl: Plugin = {
   name: 'without-module-url',
   renderChunk: (code) => ({
-    code: code.replace(/[\w$]*createRequire\(import\.meta\.url\)/g, 'process.getBuiltinModule'),
+    code: code.replace(/[\w$]*createRequire\(import\.meta\.url\)(?!\()/g, 'process.getBuiltinModule'),
     map: null,
   }),
 };

@@ -25,7 +25,7 @@ import { CallError, FunctionError } from '../errors.ts';
 import { type CallFailure, NOTHING } from '../link/frame.ts';
 import { ReceivedMessages } from '../link/received-messages.ts';
 import type { FunctionMetrics } from '../metrics.ts';
-import type { CallOutput, RequestSender } from './call-output.ts';
+import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
 import { chooseHandler } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';

@@ -1,6 +1,6 @@
 import type { PeerId, Runtime, Timer } from '@mosaik/primitives';
 import type { CallError } from '../errors.ts';
-import type { CallOutput } from './call-output.ts';
+import type { CallOutput } from './call-contract.ts';
 import type { PendingCall } from './pending-call.ts';
 
 interface HedgedCallOptions {

@@ -4,7 +4,6 @@ import {
   createBackoff,
   DecodeError,
   EncodeError,
-  type InFlightSet,
   onAbort,
   type PeerId,
   type Timer,
@@ -14,9 +13,9 @@ import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
 import { Attempt, type CallFailure, needsConfirmation } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
+import type { PendingCallOptions } from './call-contract.ts';
 import type { WaitingCall } from './call-lines.ts';
-import type { CallOutput, RequestSender } from './call-output.ts';
-import { type CallRoute, describeHandlers, describeRefusal } from './route.ts';
+import { describeHandlers, describeRefusal } from './route.ts';
 import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
@@ -31,26 +30,12 @@ interface ErrorDetails {
   readonly cause?: unknown;
 }
 
-interface PendingCallOptions {
-  readonly route: CallRoute;
-  readonly request: Uint8Array | RequestSender;
-  readonly output: CallOutput;
-  /** Trace context of the call. */
-  readonly trace: Uint8Array | undefined;
-  readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /** A handler that must not get the call. */
-  readonly except: PeerId | undefined;
-  /** The pending calls of this node, which the call leaves when it has ended. */
-  readonly pending: InFlightSet<PendingCall>;
-}
-
 /**
  * One call, from the choice of a handler to its result. A handler that refuses the call or cannot be reached is replaced by another one. After
  * the complete request was sent, the call is repeated only if its function is idempotent.
  */
 export class PendingCall implements ResponseListener, WaitingCall {
-  readonly #options: PendingCallOptions;
+  readonly #options: PendingCallOptions<PendingCall>;
   readonly startedAtMs: number;
   readonly #deadlineMs: number;
   /** The handlers that did not run the call, with the code of each refusal. */
@@ -80,7 +65,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Ends the review of the handler's tickets. */
   #endReview: (() => void) | undefined;
 
-  constructor(options: PendingCallOptions) {
+  constructor(options: PendingCallOptions<PendingCall>) {
     this.#options = options;
     this.startedAtMs = options.route.runtime.now();
     this.#deadlineMs = this.startedAtMs + options.timeoutMs;
@@ -262,8 +247,10 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const { route, except } = this.#options;
     let handler = route.choose(this.#refusedBy, except);
     if (this.#attemptKind === Attempt.Move && (handler === undefined || this.#refusedBy.size > MOVES_MAX)) {
-      this.#attemptKind = Attempt.Back;
-      handler = this.#returnedBy;
+      // Its tickets may have expired since.
+      const mayGoBack = route.refusalOf?.(this.#returnedBy as PeerInfo) === undefined;
+      this.#attemptKind = mayGoBack ? Attempt.Back : Attempt.Ordinary;
+      if (mayGoBack) handler = this.#returnedBy;
     }
     if (handler !== undefined) this.#send(handler);
     else if (this.#refusedBy.size === 0) this.#waitForHandler();

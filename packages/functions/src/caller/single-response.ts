@@ -1,5 +1,5 @@
 import type { CallError } from '../errors.ts';
-import type { CallOutput } from './call-output.ts';
+import type { CallOutput } from './call-contract.ts';
 import type { PendingCall } from './pending-call.ts';
 
 /** Settles the promise of a call with a single response. */

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type TicketRules, ticketRules } from '@mosaik/discovery';
+import { type PeerInfo, type TicketRules, ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
@@ -156,4 +156,28 @@ it('a call is judged by a tag that was added just before it, also while announce
     client.discovery.addTags('reader');
     await expect(read(0, { timeoutMs: 50 })).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
     expect(await read(0)).toBe(1);
+  }));
+
+it('a call that has left a slow queue does not go back after the ticket of that handler has expired', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, expiring, distant } = await startNodes(world, 'caller', 'expiring', 'distant');
+    const Sleep = fn<number, void>('sleep', { handlersNeed: rulesOf('role') });
+    const serve = ({ functions }: Node) =>
+      functions.handler(Sleep, (ms) => world.sleep(ms), { maxConcurrent: 1 });
+    const options = { timeoutMs: 300_000 };
+    // The queue returns its call after 5 s, and the other handler refuses it 1.6 s later.
+    giveTicket(expiring, 'role', 5_600);
+    giveTicket(distant, 'role', 3_600_000);
+    serve(expiring);
+    const sleep = caller.functions.caller(Sleep);
+    await sleep.when().available();
+    const calls = Promise.allSettled([sleep(9_000, options), sleep(1, options)]);
+    await world.sleep(100);
+    const second = serve(distant);
+    const requireIf = ({ peer }: PeerInfo) => peer === distant.transport.local.peerId;
+    const own = distant.functions.caller(Sleep, { requireIf })(20_000, options);
+    await world.sleep(1_000);
+    world.faults.slow(caller.host, distant.host, { latencyMs: 800 });
+    await Promise.all([calls, own]);
+    expect(second.stats.ended).toBe(2);
   }));

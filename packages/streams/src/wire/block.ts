@@ -304,9 +304,9 @@ export class BlockWriter {
     this.#count = 0;
     this.#dataBytes = 0;
     this.#copied = undefined;
-    const isOversized = this.#slab.length > SLAB_BYTES;
+    const fillsLargeSlab = this.#slab.length > SLAB_BYTES && 2 * block.bytes.length > this.#slab.length;
     if (this.#large !== undefined) this.#setSlab(undefined);
-    if (isOversized) {
+    if (fillsLargeSlab) {
       // Receivers register in this task. A garbage collection before the next block would leave the lease open. The lost memory would then cause the next collection.
       this.#large = undefined;
       queueMicrotask(() => block.lease?.close());

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { datumCodec } from '../../src/definition.ts';
 import { BlockWriter } from '../../src/wire/block.ts';
 import { returnSlab, SLAB_BYTES, takeSlab } from '../../src/wire/slabs.ts';
 
@@ -30,4 +31,13 @@ it('the memory of a large block is released when it was sent, without a further 
   expect(bytes).toHaveLength(length);
   lease?.returned(length);
   expect(bytes).toHaveLength(0);
+});
+
+it('a large datum uses the slab that a small one has left almost empty', () => {
+  const writer = new BlockWriter();
+  const [, small, large] = [4 * SLAB_BYTES, 10, 4 * SLAB_BYTES].map((bytes, sequence) => {
+    writer.encode(sequence, new Uint8Array(bytes), datumCodec);
+    return writer.seal().bytes.buffer;
+  });
+  expect(large === small).toBe(true);
 });

@@ -1,5 +1,6 @@
 import { type Runtime, sleep } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
+import type { RetainedBlock } from '../log/log-storage.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { ReadSession } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
@@ -19,13 +20,15 @@ const GROWTH_DELAYS_MS = [50, 150, 300, 500];
 
 /** Decides whether a reader gets live data from mirrors for a while, because its link to the producer is slower than the log grows. */
 export class Detour {
+  /** Number of datums by which a mirror must be ahead before the reader leaves the producer. It may get its data just as slowly. */
+  minLead = 0;
   readonly #options: LogSourceOptions;
   readonly #runtime: Runtime;
   #untilMs = Number.NEGATIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   /** Lowest age of a block on the current link. Ages compare the clocks of two nodes, so only their differences count. */
   #leastAgeMs = Number.POSITIVE_INFINITY;
-  #late: { readonly sinceMs: number; readonly ageMs: number } | undefined;
+  #late: { readonly sinceMs: number; readonly ageMs: number; readonly next: Sequence } | undefined;
   /** Whether the sends of the producer wait for this reader. Its confirmations need the link. */
   #isAwaited = false;
   #waiting = { position: -1, sinceMs: 0 };
@@ -46,13 +49,17 @@ export class Detour {
   }
 
   /** Reports a block from the producer. `sinkMs` is the total time for which the sink was full. */
-  onBlock(timeMs: number, sinkMs: number): void {
+  onBlock({ timeMs, next }: RetainedBlock, sinkMs: number): void {
     const nowMs = this.#runtime.now();
     const ageMs = nowMs - sinkMs - timeMs;
     this.#leastAgeMs = Math.min(this.#leastAgeMs, ageMs);
     if (ageMs - this.#leastAgeMs <= LATE_MS) this.#late = undefined;
-    else if (this.#late === undefined || ageMs < this.#late.ageMs) this.#late = { sinceMs: nowMs, ageMs };
-    else if (nowMs - this.#late.sinceMs >= LATE_FOR_MS) this.begin();
+    else if (this.#late === undefined || ageMs < this.#late.ageMs)
+      this.#late = { sinceMs: nowMs, ageMs, next };
+    else if (nowMs - this.#late.sinceMs >= LATE_FOR_MS) {
+      this.minLead = ((next - this.#late.next) * LATE_MS) / (nowMs - this.#late.sinceMs);
+      this.begin();
+    }
   }
 
   /** Begins a detour if the answer to a request of that time is late. Returns whether it did. */

@@ -218,7 +218,8 @@ export class LogSource {
     this.#why = `following ${shortId(peer)}`;
     const better = new AbortController();
     const unsubscribe = replicas.changes.subscribe(() => {
-      if (!replicas.isAllowed(peer) || shouldLeave(plan, this.#situation())) better.abort();
+      if (!replicas.isAllowed(peer) || shouldLeave(plan, this.#situation(), this.#detour.minLead))
+        better.abort();
     });
     const unlink = onAbort(signal, () => better.abort(signal.reason));
     const either = better.signal;
@@ -292,7 +293,7 @@ export class LogSource {
       case 'block':
         // The replica finds out at the next request whether its log differs from the data of a mirror.
         if (piece.from < this.position && this.#delivery.contradicts(piece.block)) return true;
-        if (isOfProducer) this.#detour.onBlock(piece.block.timeMs, this.#delivery.pace.sinkMs);
+        if (isOfProducer) this.#detour.onBlock(piece.block, this.#delivery.pace.sinkMs);
         return this.#delivery.block(piece.block);
       case 'skipped':
         this.#health.lacks(plan.peer, piece.from, piece.to);

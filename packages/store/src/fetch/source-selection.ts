@@ -97,7 +97,7 @@ function withoutData(situation: Situation, usable: readonly SourceCandidate[]): 
 }
 
 /** Whether a reader should leave its replica for a new plan: the producer may be back or too slow, or another mirror may have more. */
-export function shouldLeave(present: FollowPlan, situation: Situation): boolean {
+export function shouldLeave(present: FollowPlan, situation: Situation, minLead: number): boolean {
   const { position, candidates, prefersMirrors } = situation;
   const now = planNext(situation);
   const { isOwn = false, next = 0 } = candidates.find(({ peer }) => peer === present.peer)?.offer ?? {};
@@ -108,7 +108,7 @@ export function shouldLeave(present: FollowPlan, situation: Situation): boolean 
   if (now.isLast || !present.isLast || prefersMirrors !== true) return now.isLast;
   // The offer is a few seconds old. A mirror with a short retention may have removed what the present link is about to deliver.
   const { first = 0, next: end = 0 } = candidates.find(({ peer }) => peer === now.peer)?.offer ?? {};
-  return first === 0 || position - first >= end - position;
+  return end - position >= minLead && (first === 0 || position - first >= end - position);
 }
 
 function fromMirrors(mirrors: readonly SourceCandidate[], situation: Situation): Plan {

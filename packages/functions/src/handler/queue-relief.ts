@@ -21,7 +21,7 @@ interface QueueReliefOptions {
 
 /**
  * Returns the newest calls of a slow queue to their callers, because another handler may have room for them. It begins with one call,
- * and doubles that number while most of them stay away.
+ * and doubles that number while other handlers accept most of them.
  */
 export class QueueRelief {
   readonly #options: QueueReliefOptions;

@@ -1,6 +1,6 @@
 import type { Runtime } from '@mosaik/primitives';
 
-/** Number of unconfirmed polls that are always allowed. */
+/** Smallest limit for the number of unconfirmed polls. */
 const WINDOW_MIN = 4;
 /** Factor by which the window may exceed the polls that use it. */
 const UNUSED_FACTOR = 16;

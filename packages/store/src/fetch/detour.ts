@@ -5,11 +5,11 @@ import type { LogOffer } from '../wire/messages.ts';
 import type { ReadSession } from './requests.ts';
 import type { LogSourceOptions } from './source-options.ts';
 
-/** Growth of the age of arriving data from which the producer's link counts as too slow, in ms. */
+/** The link to the producer counts as too slow when the delay of its data has increased by this time, in ms. */
 const LATE_MS = 5_000;
-/** Time for which the age must then not fall, in ms. After a stall, the link catches up by itself. */
+/** Minimum time without a decrease of that delay, in ms. After a stall, the link catches up by itself. */
 const LATE_FOR_MS = 1_000;
-/** Time from which an answer of the producer has waited behind the data of its link, in ms. */
+/** Answers of the producer that take longer than this indicate a congested link, in ms. */
 const LATE_ANSWER_MS = 1_000;
 /** Maximum time to wait for mirrors at one offset, in ms. Meanwhile the producer removes further data. */
 const MIRROR_LAG_MS_MAX = 5_000;

@@ -74,6 +74,12 @@ export class Reads {
     this.#isRepeatDue ||= contexts.some((context) => this.#isNeeded(context));
   }
 
+  /** Repeats the unanswered requests now, because the leader or the connection to it has changed. */
+  restart(): void {
+    this.#repeat();
+    this.flush();
+  }
+
   tick(): void {
     const { now, budgetMs } = this.#options;
     const oldest = this.#asked.at(0);

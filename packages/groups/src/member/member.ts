@@ -233,9 +233,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
 
   onEnded(bond: Bond, end: BondEnd): void {
     const member = this.peers.ended(bond, end, this.runtime.now())?.status.member;
-    if (member !== undefined) this.#disconnected(member);
-    const isGone = end.kind === 'lost' || end.kind === 'left';
-    if (isGone && member !== undefined && member === this.leader) campaignEarly(this, member);
+    if (member !== undefined)
+      this.#disconnected(member, { isGone: end.kind === 'lost' || end.kind === 'left' });
     this.changed();
   }
 
@@ -365,9 +364,10 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       const { before, now } = this.peers.reported(bond, this.runtime.now());
       this.#acknowledgements.reported(now);
       this.lineages.requireKept(this.current, now);
+      // The node now runs another member, and the former one does not return.
       if (before !== undefined && before.status.member !== now.status.member)
-        this.#replaced(before.status.member);
-      if (now.status.member === this.leader && before === undefined) this.session.restart();
+        this.#disconnected(before.status.member, { isGone: true });
+      if (now.status.member === this.leader && before === undefined) this.#resend();
       this.#router.statusReported();
     } catch (thrown) {
       if (!(thrown instanceof DecodeError)) throw thrown;
@@ -378,23 +378,22 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.look();
   }
 
-  /** Handles a member whose node now runs another member. The former member does not return. */
-  #replaced(member: MemberId): void {
-    this.#disconnected(member);
-    if (member === this.leader) campaignEarly(this, member);
-  }
-
-  #disconnected(member: MemberId): void {
+  #disconnected(member: MemberId, { isGone }: { readonly isGone: boolean }): void {
     if (member === this.leaders.last) this.leaders.forgetCommands();
     this.works?.replica.reportUnreachable(member);
     for (const part of [this.works?.fetcher, this.works?.server]) part?.disconnected(member);
+    if (isGone && member === this.leader) campaignEarly(this, member);
   }
 
   #leaderChanged({ leader, term }: Leadership): void {
     this.leading.value = leader;
     if (leader === undefined) return;
     log('%s: %s leads', this.label, leader);
-    if (this.leaders.found(leader, term)) this.session.restart();
+    if (this.leaders.found(leader, term)) this.#resend();
     else this.session.flushSoon();
+  }
+
+  #resend(): void {
+    for (const requests of [this.session, this.reads]) requests.restart();
   }
 }

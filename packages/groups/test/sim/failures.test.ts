@@ -183,3 +183,19 @@ describe('a machine that is not deterministic', () => {
       await expect(group.execute(null)).rejects.toThrow(/performance\.now/);
     }));
 });
+
+describe('a strong query', () => {
+  it('that was sent to a failed leader is answered as soon as a command is', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = await startCluster(world, 3);
+      await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+      const leader = leaderOf(nodes) as Node;
+      await leader.group.execute({ put: 'x', value: 1 });
+      leader.host.crash({ mode: 'kill' });
+      const endOf = (request: Promise<unknown>) => request.then(() => world.runtime.now());
+      const rest = nodes.filter((node) => node !== leader);
+      const queries = Promise.all(rest.map(({ group }) => endOf(group.query({ get: 'x' }, 'strong'))));
+      const commands = Promise.all(rest.map(({ group }) => endOf(group.execute({ put: 'y', value: 2 }))));
+      expect(Math.max(...(await queries)) - Math.max(...(await commands))).toBeLessThan(50);
+    }));
+});

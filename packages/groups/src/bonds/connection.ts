@@ -40,6 +40,7 @@ export class BondConnection {
   #reportedEntry: Uint8Array | undefined;
   #bulkLink: Link<Uint8Array> | undefined;
   #bulkQueue: BulkQueue | undefined;
+  readonly #attached = Promise.withResolvers<void>();
   #isEnded = false;
   #hasBonded = false;
   #bonds = 0;
@@ -112,6 +113,7 @@ export class BondConnection {
     bulkLink.setIdle(true);
     this.#host.scope.spawn('bulk link', () => this.#read(bulkLink, (bytes) => this.#onBulkFrame(bytes)));
     for (const session of this.sessions.all) session.establish();
+    this.#attached.resolve();
   }
 
   /** Sends the proof for a group, unless it was already sent. */
@@ -210,11 +212,18 @@ export class BondConnection {
   async #read(link: Link<Uint8Array>, onFrame: (bytes: Uint8Array) => void): Promise<void> {
     const budget = new TurnBudget(this.#host.scope.runtime);
     const handle = (bytes: Uint8Array): unknown => this.#isEnded || onFrame(bytes);
+    // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
+    const mayPause = (): boolean => this.link.end === undefined;
     try {
       for await (const batch of link.batches()) {
         this.suspectedAtMs = undefined;
-        // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
-        await budget.forEach(batch, handle, () => this.link.end === undefined);
+        // The dialler's bonds begin when it has sent the token of the bulk link, so their first messages can overtake it.
+        const early = this.#bulkQueue === undefined ? batch.findIndex(isOfGroup) : -1;
+        if (early >= 0) {
+          await budget.forEach(batch.splice(0, early), handle, mayPause);
+          if (this.sessions.areProven) await Promise.race([this.#attached.promise, link.ended]);
+        }
+        await budget.forEach(batch, handle, mayPause);
         if (this.#isEnded) return;
       }
     } catch (thrown) {
@@ -350,4 +359,8 @@ export class BondConnection {
   #send(frame: Uint8Array): boolean {
     return this.link.end === undefined && !this.#isEnded && this.link.trySendEncoded(frame);
   }
+}
+
+function isOfGroup(frame: Uint8Array): boolean {
+  return decodeBondMessage(frame).kind === 'message';
 }

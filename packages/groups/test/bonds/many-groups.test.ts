@@ -66,6 +66,22 @@ describe('the many groups of one connection', () => {
       expect(Math.max(...counts)).toBeLessThan(COUNT);
     }));
 
+  it('receive the messages that were sent before a late bulk link arrived', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const attach = BondConnection.prototype.attachBulkLink;
+      using _late = vi.spyOn(BondConnection.prototype, 'attachBulkLink').mockImplementation(function (
+        this: BondConnection,
+        link,
+      ) {
+        void world.sleep(this.role === 'acceptor' ? 500 : 0).then(() => attach.call(this, link));
+      });
+      const { members, others } = await joinMany(world);
+      const all = [...members, ...others];
+      for (const member of all)
+        member.onBonded = ({ peer }) => void world.sleep(0).then(() => member.send(peer, 'first'));
+      await world.until(() => all.every(({ received }) => received.length === 1), { withinMs: 2_000 });
+    }));
+
   it('do not end it when they are joined just after the peer has left them', () =>
     inWorld({ seed: 1 }, async (world) => {
       const [node, other] = (await startNodes(world, 2)) as [Node, Node];

@@ -29,6 +29,7 @@ import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
 import { chooseHandler } from './choice.ts';
 import { HandlerRecord } from './handler-record.ts';
+import { HedgeDelay } from './hedge-delay.ts';
 import { HedgedCall } from './hedged-call.ts';
 import type { CallLinks } from './links.ts';
 import { PendingCall } from './pending-call.ts';
@@ -109,6 +110,7 @@ export class CallerNode {
   readonly available: PeerCondition;
   readonly record: HandlerRecord;
   readonly #options: CallerNodeOptions;
+  readonly #hedgeDelay: HedgeDelay | undefined;
   readonly #route: CallRoute;
   #known: readonly PeerInfo[] = [];
   #candidates: readonly PeerInfo[] = [];
@@ -121,6 +123,8 @@ export class CallerNode {
     this.definition = definition;
     this.record = new HandlerRecord(scope.runtime);
     this.#route = this.#createRoute();
+    const { hedgeAfterMs } = options.settings;
+    this.#hedgeDelay = hedgeAfterMs === undefined ? undefined : new HedgeDelay(hedgeAfterMs);
     const closed = 'the functions of this node are closed';
     this.available = peerCondition({ scope, peers: () => this.candidates, changes, closed }, 'handler');
   }
@@ -182,10 +186,9 @@ export class CallerNode {
   }
 
   #begin(payload: Uint8Array | RequestSender, call: CallStart & { readonly output: SingleResponse }): void {
-    const { hedgeAfterMs } = this.#options.settings;
-    if (typeof payload === 'function' || hedgeAfterMs === undefined)
+    if (typeof payload === 'function' || this.#hedgeDelay === undefined)
       call.output.call = this.#start(payload, call);
-    else this.#startHedged(payload, { ...call, afterMs: hedgeAfterMs });
+    else this.#startHedged(payload, call, this.#hedgeDelay);
   }
 
   /** Makes a call with a stream of responses. */
@@ -222,15 +225,12 @@ export class CallerNode {
   }
 
   /** Makes a call, and makes it again at another handler if the first one is slow. */
-  #startHedged(request: Uint8Array, { afterMs, ...call }: CallStart & { readonly afterMs: number }): void {
-    const { runtime } = this.#options.scope;
-    const startedAtMs = runtime.now();
+  #startHedged(request: Uint8Array, call: CallStart, delay: HedgeDelay): void {
     new HedgedCall({
-      runtime,
-      afterMs,
+      runtime: this.#options.scope.runtime,
+      delay,
       output: call.output,
-      start: (output, except) =>
-        this.#start(request, { ...call, output, except, spentMs: runtime.now() - startedAtMs }),
+      start: (output, except, spentMs) => this.#start(request, { ...call, output, except, spentMs }),
     }).start();
   }
 

@@ -13,7 +13,8 @@ export interface CallerOptions {
   readonly timeoutMs?: number | undefined;
   /**
    * Time in ms without a response after which a second handler also gets the call. The first response counts, and the other call is cancelled.
-   * Set it to a time within which most calls end. Only for idempotent functions without streams. Default: never.
+   * Set it to a time within which most calls end. While most calls are slow, only those that take twice the recent median are hedged.
+   * Only for idempotent functions without streams. Default: never.
    */
   readonly hedgeAfterMs?: number | undefined;
 }

@@ -1,20 +1,21 @@
 import type { PeerId, Runtime, Timer } from '@mosaik/primitives';
 import type { CallError } from '../errors.ts';
 import type { CallOutput } from './call-contract.ts';
+import type { HedgeDelay } from './hedge-delay.ts';
 import type { PendingCall } from './pending-call.ts';
 
 interface HedgedCallOptions {
   readonly runtime: Runtime;
-  /** Time without a response after which another handler also gets the call. */
-  readonly afterMs: number;
-  /** Starts the call at any handler except one. */
-  readonly start: (output: CallOutput, except: PeerId | undefined) => PendingCall;
+  readonly delay: HedgeDelay;
+  /** Starts the call at any handler except one. `spentMs` counts towards its timeout. */
+  readonly start: (output: CallOutput, except: PeerId | undefined, spentMs: number) => PendingCall;
   readonly output: CallOutput;
 }
 
 /** A call that a second handler also gets if the first one is slow. The first response counts, and the other call is cancelled. */
 export class HedgedCall {
   readonly #options: HedgedCallOptions;
+  readonly #startedAtMs: number;
   readonly #calls: PendingCall[] = [];
   /** Number of calls that have not failed. */
   #pending = 0;
@@ -25,6 +26,11 @@ export class HedgedCall {
 
   constructor(options: HedgedCallOptions) {
     this.#options = options;
+    this.#startedAtMs = options.runtime.now();
+  }
+
+  get #spentMs(): number {
+    return this.#options.runtime.now() - this.#startedAtMs;
   }
 
   start(): void {
@@ -32,15 +38,18 @@ export class HedgedCall {
     this.#hedgeLater();
   }
 
-  #hedgeLater(): void {
-    const { runtime, afterMs } = this.#options;
-    if (!this.#isOver) this.#timer = runtime.setTimer(afterMs, () => this.#hedge());
+  #hedgeLater(waitMs?: number): void {
+    const { runtime, delay } = this.#options;
+    if (!this.#isOver) this.#timer = runtime.setTimer(waitMs ?? delay.minMs, () => this.#hedge());
   }
 
   #hedge(): void {
     const slow = this.#calls[0]?.handler;
+    const leftMs = this.#options.delay.ms - this.#spentMs;
     try {
       if (slow === undefined) this.#hedgeLater();
+      // The delay may shrink again, so the call checks it whenever its age has doubled.
+      else if (leftMs >= 1) this.#hedgeLater(Math.min(leftMs, this.#spentMs));
       else this.#start(slow);
     } catch {
       // This node has too many pending calls. The first call continues.
@@ -51,10 +60,13 @@ export class HedgedCall {
   #start(except: PeerId | undefined): void {
     this.#pending++;
     const output: CallOutput = {
-      onResponse: (payload, isLast) => this.#end(() => this.#options.output.onResponse(payload, isLast)),
+      onResponse: (payload, isLast) => {
+        if (except === undefined) this.#options.delay.answered(this.#spentMs);
+        this.#end(() => this.#options.output.onResponse(payload, isLast));
+      },
       onError: (error) => this.#onError(error),
     };
-    this.#calls.push(this.#options.start(output, except));
+    this.#calls.push(this.#options.start(output, except, this.#spentMs));
   }
 
   #onError(error: CallError | Promise<Error>): void {

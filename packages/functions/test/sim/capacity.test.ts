@@ -95,6 +95,29 @@ describe('hedgeAfterMs', () => {
     });
   });
 
+  it('does not send each call twice while all handlers have a backlog', async () => {
+    await inWorld({ seed: 8 }, async (world) => {
+      const { caller, first, second } = await startNodes(world, 'caller', 'first', 'second');
+      let runs = 0;
+      const work = async (key: string): Promise<string> => {
+        runs++;
+        await world.sleep(200);
+        return key;
+      };
+      for (const { functions } of [first, second])
+        functions.handler(Read, work, { maxConcurrent: 5, maxConcurrentPerCaller: 5 });
+      const read = caller.functions.caller(Read, { hedgeAfterMs: 300 });
+      await read.when().available().minimumOf(2);
+      const calls = Array.from({ length: 100 }, () => read('burst'));
+      // 90 % of the capacity.
+      while (calls.push(read('steady')) < 2_500) await world.sleep(22);
+      const startedAt = world.now;
+      await Promise.all(calls);
+      expect(world.now - startedAt).toBeLessThan(500);
+      expect(runs).toBeLessThan(1.05 * calls.length);
+    });
+  });
+
   it('does not extend the timeout', async () => {
     await inWorld({ seed: 4 }, async (world) => {
       const { caller, first, second } = await startNodes(world, 'caller', 'first', 'second');

@@ -5,6 +5,7 @@ import {
   requireSynchronous,
   type Scope,
   safeText,
+  TimeoutError,
   type Timer,
   toError,
   type UniqueId,
@@ -123,7 +124,7 @@ export class Search {
         this.#problem = await withTimeout(scope.runtime, limit, (signal) => this.#dialFound(signal));
       } catch (thrown) {
         this.#problem = toError(thrown).message;
-        this.#failed.endSearch(false);
+        this.#failed.endSearch(thrown instanceof TimeoutError);
       }
       if (this.#problem !== undefined) log('%s: %s', finder.name, this.#problem);
       if (scope.isClosing) return;
@@ -143,6 +144,7 @@ export class Search {
     const reached = new Set<PeerId>();
     let failure: string | undefined;
     for await (const address of finder.find(rendezvous, { runtime, signal })) {
+      signal.throwIfAborted();
       if (dialled.has(address) || skipped.has(address)) continue;
       dialled.add(address);
       const dial = this.#dial(address, signal).then(
@@ -159,6 +161,7 @@ export class Search {
       if (reached.size >= ENOUGH_PEERS || dialled.size >= MAX_ADDRESSES) break;
     }
     await Promise.all(dials);
+    signal.throwIfAborted();
     this.#failed.endSearch(dialled.size >= MAX_ADDRESSES);
     return reached.size > 0 || !this.#isAlone ? undefined : (failure ?? 'no node was found');
   }

@@ -139,6 +139,20 @@ it.each([
   });
 });
 
+it('joins through an address behind more silent ones than a search has time for', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    await startNode(world.host('member'));
+    const silent = outdated(70);
+    for (const address of silent) world.host(address.slice('sim://'.length)).crash({ mode: 'powerLoss' });
+    const find = finderOf(async function* () {
+      await world.sleep(40_000);
+      yield* [...silent, 'sim://member'];
+    });
+    const discovery = await createDiscovery({ transport: world.host('new').transport(), find: [find] });
+    await world.until(() => discovery.catalog.size === 1, { withinMs: 300_000 });
+  });
+});
+
 it('joins soon through a node that starts late, if its address precedes many outdated ones', async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const host = world.host('member');

@@ -19,6 +19,8 @@ const GET_MS = 30_000;
 const RENEW_MIN_MS = 1_000;
 /** Interval at which the wall clock is checked, in ms. Timers do not count the time in which a computer sleeps. */
 const CLOCK_CHECK_MS = 10_000;
+/** Share of the time until a renewal by which it may be early. Nodes that started together would otherwise overload the issuer or the rules. */
+const RENEW_SPREAD = 0.1;
 const BACKOFF = { baseMs: 1_000, maxMs: 60_000 } as const;
 
 /** Returns a new ticket for this node. `signal` is aborted after 30 seconds, and when the ticket is no longer needed. */
@@ -26,7 +28,7 @@ export type GetTicket = (signal: AbortSignal) => Ticket | Promise<Ticket>;
 
 /** Options of {@link Discovery.keepTicket}. */
 export interface KeepTicketOptions {
-  /** Part of a ticket's life after which it is renewed, between 0 and 1. Default 2/3. */
+  /** Part of a ticket's life after which it is renewed, between 0 and 1. A renewal is up to a tenth earlier, at random. Default 2/3. */
   readonly renewAt?: number | undefined;
 }
 
@@ -112,6 +114,7 @@ export class KeptTicket implements Disposable {
     if (lifeMs <= 0) throw new Error('the new ticket has already expired');
     replace(ticket, this.#ticket);
     this.#ticket = ticket;
-    return Math.max(RENEW_MIN_MS, lifeMs * this.#renewAt);
+    const share = this.#renewAt * (1 - RENEW_SPREAD * this.#scope.runtime.random());
+    return Math.max(RENEW_MIN_MS, lifeMs * share);
   }
 }

@@ -206,6 +206,22 @@ describe('keepTicket', () => {
       await world.until(() => discovery.me.tickets.length === 0, { withinMs: 1_000 });
     }));
 
+  it('spreads the renewals of tickets that were issued together', () =>
+    inWorld({ seed: 6 }, async (world) => {
+      const { discovery } = await startNode(world.host('a'));
+      const startedAt = world.now;
+      const times: number[] = [];
+      for (let index = 0; index < 20; index++)
+        discovery.keepTicket(() => {
+          times.push(world.now - startedAt);
+          return ticketOf(`${index}`, discovery.wallNow() + 900_000);
+        });
+      await world.sleep(601_000);
+      expect(times).toHaveLength(40);
+      expect(times[20]).toBeGreaterThanOrEqual(540_000);
+      expect(times[20]).toBeLessThan(560_000);
+    }));
+
   it('renews a ticket soon after the wall clock has advanced without the timers, as after sleep', () =>
     inWorld({ seed: 6 }, async (world) => {
       const host = world.host('a');

@@ -213,17 +213,12 @@ export class BondConnection {
     const budget = new TurnBudget(this.#host.scope.runtime);
     const handle = (bytes: Uint8Array): unknown => this.#isEnded || onFrame(bytes);
     // The last messages of a peer do not wait. Otherwise a failed send could end a bond before its `leave` is read.
-    const mayPause = (): boolean => this.link.end === undefined;
+    const handleAll = (frames: Uint8Array[]): Promise<void> =>
+      budget.forEach(frames, handle, () => this.link.end === undefined);
     try {
       for await (const batch of link.batches()) {
         this.suspectedAtMs = undefined;
-        // The dialler's bonds begin when it has sent the token of the bulk link, so their first messages can overtake it.
-        const early = this.#bulkQueue === undefined ? batch.findIndex(isOfGroup) : -1;
-        if (early >= 0) {
-          await budget.forEach(batch.splice(0, early), handle, mayPause);
-          if (this.sessions.areProven) await Promise.race([this.#attached.promise, link.ended]);
-        }
-        await budget.forEach(batch, handle, mayPause);
+        await (this.#bulkQueue === undefined ? this.#handleEarly(batch, handleAll) : handleAll(batch));
         if (this.#isEnded) return;
       }
     } catch (thrown) {
@@ -235,6 +230,16 @@ export class BondConnection {
       if (link.end === undefined) throw toError(thrown);
     }
     this.#onLinkEnded(link);
+  }
+
+  /** The dialler's bonds begin when it has sent the token of the bulk link, so their first messages can overtake it. They wait for it here. */
+  async #handleEarly(batch: Uint8Array[], handleAll: (frames: Uint8Array[]) => Promise<void>): Promise<void> {
+    const first = batch.findIndex((frame) => decodeBondMessage(frame).kind === 'message');
+    if (first >= 0) {
+      await handleAll(batch.splice(0, first));
+      if (this.sessions.areProven) await Promise.race([this.#attached.promise, this.link.ended]);
+    }
+    await handleAll(batch);
   }
 
   #onLinkEnded(link: Link<Uint8Array>): void {
@@ -359,8 +364,4 @@ export class BondConnection {
   #send(frame: Uint8Array): boolean {
     return this.link.end === undefined && !this.#isEnded && this.link.trySendEncoded(frame);
   }
-}
-
-function isOfGroup(frame: Uint8Array): boolean {
-  return decodeBondMessage(frame).kind === 'message';
 }

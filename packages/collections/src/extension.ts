@@ -3,7 +3,6 @@
  */
 export type * from './definition.ts';
 export { define } from './definition.ts';
-export { printable } from './kinds/results.ts';
 export type * from './migration.ts';
 export type * from './replica/changes/change-feed.ts';
 export type * from './replica/changes/change-subscription.ts';

@@ -100,10 +100,11 @@ export class Queries {
   }
 
   #evaluate(applier: Components['applier'], query: unknown): Queried<unknown> {
-    return {
-      result: this.#member.options.querying.measure(() => applier.query(query)),
-      at: applier.applied.index,
-    };
+    // Not a literal with these fields, for the same reason as in `settledOf`.
+    const queried = {} as { -readonly [Key in keyof Queried<unknown>]: Queried<unknown>[Key] };
+    queried.result = this.#member.options.querying.measure(() => applier.query(query));
+    queried.at = applier.applied.index;
+    return queried;
   }
 
   #untilFresh({ signal }: WaitOptions): Promise<void> {

@@ -2,6 +2,7 @@ import { InvalidArgumentError, requireInteger, type WaitOptions } from '@mosaik/
 import type { Writer, Written } from '../definition.ts';
 import type { ListOperation, StoreOperation } from '../state/command.ts';
 import type { Values } from '../values.ts';
+import { withLazyField } from './lazy-field.ts';
 import type { ListElement } from './list-reads.ts';
 import {
   type ChangedCount,
@@ -10,7 +11,6 @@ import {
   type EntryWritten,
   entryWritten,
   type IfVersion,
-  printable,
   requireNoConflict,
   type ValueTaken,
   valueTaken,
@@ -131,13 +131,11 @@ export function listWrites<Value>(writer: Writer, values: Values<Value>): ListWr
       requireElements({ a, b });
       const { version, results } = await run({ type: 'swap', a, b }, options);
       const swapped = results[0]?.swapped;
-      return printable({
-        version,
-        done: swapped !== undefined,
-        get before() {
-          return swapped && ([values.decode(swapped[0]), values.decode(swapped[1])] as const);
-        },
-      });
+      return withLazyField(
+        { version, done: swapped !== undefined },
+        'before',
+        () => swapped && ([values.decode(swapped[0]), values.decode(swapped[1])] as const),
+      );
     },
     async truncate(length, options) {
       requireInteger('length', 0, length);

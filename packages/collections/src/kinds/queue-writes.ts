@@ -2,6 +2,7 @@ import { requireInteger, requireKnownOptions, type WaitOptions } from '@mosaik/p
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation, TakenEntry } from '../state/command.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
+import { withLazyField } from './lazy-field.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { PriorityEntry, PriorityRange, QueueTypes } from './queue-reads.ts';
 import {
@@ -9,7 +10,6 @@ import {
   changedCount,
   type EntryWritten,
   entryWritten,
-  printable,
   type WriteResult,
 } from './results.ts';
 
@@ -57,17 +57,11 @@ export function queueWrites<Value, Key, Priority>(
   writer: Writer,
   { keys, priorities, values }: QueueTypes<Value, Key, Priority>,
 ): PriorityQueueWrites<Value, Key, Priority> {
-  /** Decodes values only when they are read, because the entries are already taken even if this node's schema rejects them. */
   const entriesOf = (taken: readonly TakenEntry[] = []): PriorityEntry<Value, Key, Priority>[] =>
-    taken.map(([key, priority, value]) =>
-      printable({
-        key: copyKey(key) as SortKey & Key,
-        priority: copyKey(priority) as SortKey & Priority,
-        get value() {
-          return values.decode(value);
-        },
-      }),
-    );
+    taken.map(([key, priority, value]) => {
+      const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
+      return withLazyField(place, 'value', () => values.decode(value));
+    });
   const change = async (
     operation: StoreOperation,
     options?: WaitOptions,
@@ -96,14 +90,8 @@ export function queueWrites<Value, Key, Priority>(
         },
       );
       const done = entryWritten(true, written, values);
-      return printable({
-        version: done.version,
-        done: true,
-        evicted: entriesOf(written.results[0]?.taken),
-        get before() {
-          return done.before;
-        },
-      });
+      const evicted = entriesOf(written.results[0]?.taken);
+      return withLazyField({ version: done.version, done: true, evicted }, 'before', () => done.before);
     },
     setPriority: async (key, priority, options) =>
       await change({ type: 'setPriority', key: keys(key), priority: priorities(priority) }, options),

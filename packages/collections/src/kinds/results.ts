@@ -4,6 +4,7 @@ import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
 import type { Values } from '../values.ts';
 import { positionIn, type Version } from '../version.ts';
+import { withLazyField } from './lazy-field.ts';
 
 /** Result of a write. */
 export interface WriteResult {
@@ -74,50 +75,21 @@ export interface ValueTaken<Value> extends WriteResult {
   readonly value: Value | undefined;
 }
 
-/** Makes `console.log` show the values of getters, instead of `[Getter]`. */
-export function printable<Result extends object>(result: Result): Result {
-  return Object.defineProperty(result, Symbol.for('nodejs.util.inspect.custom'), { value: valuesIn });
-}
-
-function valuesIn(this: Readonly<Record<string, unknown>>): object {
-  const read = (name: string): unknown => {
-    try {
-      return this[name];
-    } catch (thrown) {
-      return thrown;
-    }
-  };
-  return Object.fromEntries(Object.keys(this).map((name) => [name, read(name)]));
-}
-
-/** Decodes the value only when it is read, because the element is already taken even if this node's schema rejects it. */
 export function valueTaken<Value>({ version, results }: Written, values: Values<Value>): ValueTaken<Value> {
   const taken = results[0]?.before;
-  return printable({
-    version,
-    get value() {
-      return taken === undefined ? undefined : values.decode(taken);
-    },
-  });
+  return withLazyField({ version }, 'value', () => taken && values.decode(taken));
 }
 
-/** Decodes the previous value only when it is read, because the write is already done even if this node's schema rejects that value. */
 export function entryWritten<Value>(
   done: boolean,
   { version, found, results }: Written,
   values: Values<Value>,
 ): EntryWritten<Value> {
   const before = results[0] === undefined ? found : results[0].before;
-  // An object with a getter takes as long to create as the rest of a write in a transaction.
+  // A lazy field takes as long to create as the rest of a write in a transaction.
   if (before === undefined) return { version, done, before };
   const stored = values.fixed?.() ?? values;
-  return printable({
-    version,
-    done,
-    get before() {
-      return stored.decode(before);
-    },
-  });
+  return withLazyField({ version, done }, 'before', () => stored.decode(before));
 }
 
 /** @throws {CommandRejectedError} with the reason `conflict` when an expected version is no longer the newest. */

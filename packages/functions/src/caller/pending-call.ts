@@ -66,7 +66,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #endReview: (() => void) | undefined;
 
   constructor(options: PendingCallOptions<PendingCall>) {
-    this.#options = options;
+    // After a burst of calls, V8 would create the literal in its old generation, where it keeps the result. It never does so with a copy.
+    this.#options = { ...options };
     this.startedAtMs = options.route.runtime.now();
     this.#deadlineMs = this.startedAtMs + options.timeoutMs;
   }

@@ -56,7 +56,8 @@ export class OutgoingCall extends CallSide {
   constructor(options: OutgoingCallOptions) {
     const { multiplexer, functionId, request, attempt } = options;
     super({ id: multiplexer.nextId(), functionId, multiplexer, credit: 0 });
-    this.#options = options;
+    // A copy, for the same reason as in `PendingCall`.
+    this.#options = { ...options };
     this.#polls = needsConfirmation(attempt) ? multiplexer.pollsOf(functionId) : undefined;
     this.#polls?.begin();
     multiplexer.sent.count(functionId, request?.length ?? 0);

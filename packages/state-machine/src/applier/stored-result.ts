@@ -1,4 +1,5 @@
 import { encodeCbor, invariant, isScalar, type Scalar, scalarBytes } from '@mosaik/primitives';
+import type { LogIndex } from '@mosaik/raft';
 import type { EncodedResult } from '../machine.ts';
 
 /** The error of a command that failed. */
@@ -30,4 +31,18 @@ export function bytesOf(result: StoredResult): Uint8Array {
   const bytes = result.encode();
   invariant(bytes.length === result.byteLength, 'an encoded result must have its announced length');
   return bytes;
+}
+
+/** The outcome of an applied command. After a burst, V8 would create a literal in its old generation, where it keeps the result. */
+export class Applied<Result> {
+  readonly kind = 'applied';
+  readonly index: LogIndex;
+  readonly sequence: number;
+  readonly result: Result;
+
+  constructor(index: LogIndex, sequence: number, result: Result) {
+    this.index = index;
+    this.sequence = sequence;
+    this.result = result;
+  }
 }

@@ -52,8 +52,11 @@ export class EncodedMapResult<Value> implements EncodedResult<MapResult<Value>> 
   }
 
   value(): MapResult<Value> {
-    const done = this.#isDone;
-    return this.#before === undefined ? { done } : { done, before: decodeValue(this.#before) as Value };
+    // After a burst of commands, V8 would create a literal with fields in its old generation, where it keeps the previous value.
+    const result = {} as { done: boolean; before?: Value };
+    result.done = this.#isDone;
+    if (this.#before !== undefined) result.before = decodeValue(this.#before) as Value;
+    return result;
   }
 
   get #head(): Uint8Array {

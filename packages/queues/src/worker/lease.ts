@@ -44,6 +44,8 @@ export class WorkerLease {
   readonly #lost = new AbortController();
   /** End of the time for which the lease is certainly valid, by the monotonic clock. */
   #validUntilMs = 0;
+  /** Time at which the lease has to be renewed if the worker has jobs. */
+  #renewsAtMs = 0;
   #active = 0;
   readonly #leaving = new AbortController();
   /** The capacity that the group has registered. */
@@ -135,10 +137,10 @@ export class WorkerLease {
   }
 
   /** Gives back all jobs except those that are still being processed, and gets no more. */
-  async leave(unfinished: readonly string[]): Promise<void> {
+  async leave(unfinished: readonly string[], signal: AbortSignal = this.signal): Promise<void> {
     this.#leaving.abort();
     const operation = { type: 'leaveWorker', worker: this.id, unfinished } as const;
-    await this.#writer.run([operation], { signal: this.signal });
+    await this.#writer.run([operation], { signal });
   }
 
   lose(cause?: unknown): void {
@@ -195,6 +197,8 @@ export class WorkerLease {
     }
     this.#capacity = capacity;
     this.#validUntilMs = sentAtMs + leaseRules.safeShare * leaseMs;
+    const nowMs = runtime.now();
+    this.#renewsAtMs = nowMs + Math.min(leaseMs / RENEWALS, (this.#validUntilMs - nowMs) / 2);
     this.#setTimers();
   }
 
@@ -205,7 +209,8 @@ export class WorkerLease {
     const { runtime } = this.#writer;
     const leftMs = Math.max(0, this.#validUntilMs - runtime.now());
     this.#expiry = runtime.setTimer(leftMs, () => this.lose(), { isUrgent: true });
-    const renewInMs = Math.min(this.#options.leaseMs / RENEWALS, leftMs / 2);
+    // The delay does not begin with the job. Otherwise short jobs would use up the lease without a renewal.
+    const renewInMs = Math.max(0, this.#renewsAtMs - runtime.now());
     this.#renewal = runtime.setTimer(renewInMs, () => void this.renew());
   }
 }

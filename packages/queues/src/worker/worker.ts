@@ -149,8 +149,11 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       unsubscribe();
       // Closing has stopped all attempts.
       if (this.closed.aborted) return;
-      for (const { attempt } of this.#running.values())
-        if (attempt.held.worker === lease.id) attempt.stop(new JobLostError(attempt.held.id));
+      const lost = [...this.#running.values()].filter(({ attempt }) => attempt.held.worker === lease.id);
+      for (const { attempt } of lost) attempt.stop(new JobLostError(attempt.held.id));
+      // The group may keep the registration for a whole further lease, and would give it jobs.
+      const unfinished = lost.map(({ attempt }) => attempt.held.id);
+      if (lost.length > 0) lease.leave(unfinished, this.closed).catch(() => {});
     });
     return lease;
   }

@@ -110,6 +110,51 @@ describe('a worker that is disconnected', () => {
     expect(await isNotifiedFirst()).toBe(true);
   });
 
+  it.for([1_500, 2_200])('keeps a short job that begins %i ms after its registration', (ageMs) =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { nodes, open } = await openThree(world);
+      const handler = async (
+        { data }: { readonly data: string },
+        { attempt }: { readonly attempt: number },
+      ) => {
+        const cut = data === 'cut' && attempt === 1 ? world.faults.isolate(nodes[1]!.host) : undefined;
+        await world.sleep(cut === undefined ? 10 : 0.45 * leaseMs);
+        cut?.heal();
+        return `attempt ${attempt}`;
+      };
+      open[1]!.jobs.work(handler, { leaseMs });
+      for (const untilMs = world.now + ageMs; world.now < untilMs; await world.sleep(50))
+        await (await open[0]!.jobs.add('short')).result();
+      expect(await (await open[0]!.jobs.add('cut')).result()).toBe('attempt 1');
+    }),
+  );
+
+  it('gets new jobs as soon as it returns, although it has given up its lease', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { nodes, open } = await openThree(world);
+      const returned = Promise.withResolvers<void>();
+      open[1]!.jobs.work(
+        async ({ data }, { signal, attempt }) => {
+          if (data !== 'cut' || attempt > 1) return 'done';
+          const cut = world.faults.isolate(nodes[1]!.host);
+          await new Promise((resolve) => signal.addEventListener('abort', resolve));
+          cut.heal();
+          returned.resolve();
+          return 'lost';
+        },
+        { leaseMs, concurrency: 10 },
+      );
+      // The group counts the lease from the start of the job, and the worker from its registration.
+      await world.sleep(0.75 * leaseMs);
+      await open[0]!.jobs.add('cut');
+      await returned.promise;
+      await world.sleep(100);
+      const startedAt = world.now;
+      const added = await open[0]!.jobs.addAll([{ data: 'x' }, { data: 'y' }]);
+      await Promise.all(added.map((job) => job.result()));
+      expect(world.now - startedAt).toBeLessThan(200);
+    }));
+
   it('would be notified too late if leases ended too early', async () => {
     expect(await withBug(jobRulesForTests, { leaseShare: 0.5 }, isNotifiedFirst)).toBe(false);
   });

@@ -60,6 +60,7 @@ export class LogReplica {
   #state: ReplicaState = 'unanswered';
   #offers: readonly LogOffer[] = [];
   #error: Error | undefined;
+  #process: PeerInfo['process'] | undefined;
   #failures = 0;
   #busySinceMs = 0;
   /** Time from the first to the latest of the requests for which it was too busy. */
@@ -124,9 +125,12 @@ export class LogReplica {
     this.refreshOffer();
   }
 
-  /** Updates the catalog information of the replica. After a change, it may accept this node. */
+  /** Updates the catalog information of the replica. After a change, it may accept this node. A restarted replica is asked at once. */
   update(info: PeerInfo): void {
-    if (this.#refusals.update(info)) this.refreshOffer();
+    const hasRestarted = info.process !== (this.#process ?? info.process);
+    this.#process = info.process;
+    if (hasRestarted) this.#backoff.reset();
+    if (this.#refusals.update(info) || hasRestarted) this.refreshOffer();
   }
 
   async close(): Promise<void> {

@@ -10,6 +10,29 @@ const PEERS = Array.from({ length: 1_000 }, (_, index) => peerId(`peer ${index}`
 const LOST = Array.from({ length: 5 }, (_, index) => peerId(`lost ${index}`));
 const DEGREE = degreeFor(PEERS.length);
 
+type Options = ConstructorParameters<typeof Overlay>[0];
+
+function overlayWith(
+  connections: Transport['connections'],
+  options: Pick<Options, 'scope'> & Partial<Options>,
+): Overlay {
+  return new Overlay({
+    transport: { connections, setAddresses: () => {} } as unknown as Transport,
+    bootstrap: { wake: () => {} } as Bootstrap,
+    degree: undefined,
+    count: () => PEERS.length,
+    peers: () => PEERS,
+    isKnown: (peer) => PEERS.includes(peer),
+    reach: async () => {},
+    reachThrough: async () => true,
+    onReached: () => {},
+    used: () => new Set(),
+    prune: async () => {},
+    onUnreachable: () => {},
+    ...options,
+  });
+}
+
 /** Runs an overlay for a minute, in which the dials of lost peers time out. Returns the concurrent dials of other peers at each new one. */
 async function dialsOf(world: World, dialMs: number) {
   const { runtime } = world.host('node');
@@ -23,21 +46,7 @@ async function dialsOf(world: World, dialMs: number) {
     await sleep(runtime, dialMs, { signal }).finally(() => concurrent--);
     connections.set(new Map(connections.value).set(peer, { peer } as Connection));
   };
-  const overlay = new Overlay({
-    scope,
-    transport: { connections, setAddresses: () => {} } as unknown as Transport,
-    bootstrap: { wake: () => {} } as Bootstrap,
-    degree: undefined,
-    count: () => PEERS.length,
-    peers: () => PEERS,
-    isKnown: (peer) => PEERS.includes(peer),
-    reach,
-    reachThrough: async () => true,
-    onReached: () => {},
-    used: () => new Set(),
-    prune: async () => {},
-    onUnreachable: () => {},
-  });
+  const overlay = overlayWith(connections, { scope, reach });
   overlay.start();
   for (const peer of LOST) overlay.lost(peer, ['/sim/lost' as Address]);
   await world.sleep(60_000);
@@ -58,5 +67,28 @@ describe('the dials of the overlay', () => {
     const late = dials.filter((dial) => dial.connected >= DEGREE / 2);
     expect(new Set(late.map(({ concurrent }) => concurrent))).toEqual(new Set([1]));
     expect(connected).toBeGreaterThanOrEqual(DEGREE - 2);
+  });
+});
+
+it('a new connection that has served a probe is closed only if no link uses it soon', async () => {
+  const world = createWorld({ seed: 'spare' });
+  await world.run(async () => {
+    const { runtime } = world.host('node');
+    await using scope = createScope({ runtime, name: 'test', onError: () => {} });
+    const [caller, idle] = PEERS as [PeerId, PeerId];
+    const connectionTo = (peer: PeerId) => [peer, { peer, openedAtMs: runtime.now() } as Connection] as const;
+    const used = new Set<PeerId>();
+    const pruned: PeerId[] = [];
+    const overlay = overlayWith(createWatch(new Map([caller, idle].map(connectionTo))), {
+      scope,
+      degree: 1,
+      used: () => used,
+      prune: async (peer) => void pruned.push(peer),
+    });
+    for (const peer of [caller, idle, idle]) overlay.spare(peer);
+    await world.sleep(100);
+    used.add(caller);
+    await world.sleep(10_000);
+    expect(pruned).toEqual([idle]);
   });
 });

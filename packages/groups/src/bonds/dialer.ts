@@ -1,3 +1,4 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import { type Backoff, createBackoff, type PeerId, type Scope } from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
 import type { BondSettings } from './options.ts';
@@ -7,6 +8,7 @@ import { bondProtocol } from './protocol.ts';
 const INITIAL_DELAY_MS = 150;
 
 interface Attempts {
+  readonly process: PeerInfo['process'];
   readonly backoff: Backoff;
   /** Earliest time of the next attempt, by the monotonic clock. */
   dueAtMs: number;
@@ -29,9 +31,10 @@ export class Dialer {
     this.#options = options;
   }
 
-  /** Dials a peer if an attempt is due. */
-  want(peer: PeerId, nowMs: number): void {
-    const attempts = this.#attempts.get(peer) ?? this.#begin(peer, nowMs);
+  /** Dials a peer if an attempt is due. The failures of its former process do not count. */
+  want({ peer, process }: PeerInfo, nowMs: number): void {
+    const known = this.#attempts.get(peer);
+    const attempts = known?.process === process ? known : this.#begin(peer, process, nowMs);
     if (attempts.isDialling || nowMs < attempts.dueAtMs) return;
     attempts.isDialling = true;
     const { scope, settings } = this.#options;
@@ -50,13 +53,13 @@ export class Dialer {
       if (!isDialling && !isWanted(peer)) this.#attempts.delete(peer);
   }
 
-  #begin(peer: PeerId, nowMs: number): Attempts {
+  #begin(peer: PeerId, process: Attempts['process'], nowMs: number): Attempts {
     const { transport, scope, settings } = this.#options;
     const initialDelayMs =
       transport.local.peerId < peer ? 0 : INITIAL_DELAY_MS * (0.5 + scope.runtime.random());
     const { retryBaseMs: baseMs, retryMaxMs: maxMs } = settings;
     const backoff = createBackoff(scope.runtime, { baseMs, maxMs });
-    const attempts = { backoff, dueAtMs: nowMs + initialDelayMs, isDialling: false };
+    const attempts = { process, backoff, dueAtMs: nowMs + initialDelayMs, isDialling: false };
     this.#attempts.set(peer, attempts);
     return attempts;
   }

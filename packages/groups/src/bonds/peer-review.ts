@@ -165,13 +165,14 @@ export class PeerReview {
   }
 
   *#review(): Steps {
-    const { scope, connections, dials, entries } = this.#options;
+    const { scope, connections, dials, entries, discovery } = this.#options;
     const startMs = scope.runtime.now();
     const wanted = yield* this.#wantedPeers();
     let isIncomplete = false;
     for (const peer of wanted) {
       if (connections.has(peer) || !(yield* this.#hasDueJoin(peer)) || connections.has(peer)) continue;
-      dials.want(peer, scope.runtime.now());
+      const info = discovery.catalog.get(peer);
+      if (info !== undefined) dials.want(info, scope.runtime.now());
       isIncomplete = true;
     }
     dials.forget((peer) => wanted.has(peer));

@@ -36,6 +36,21 @@ async function colourOf({ group }: Node, consistency: 'weak' | 'strong'): Promis
 }
 
 describe('a member that is restarted in an idle group', () => {
+  it('is dialled at once, although the attempts to reach its former process have failed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, disks } = await idleGroup(world);
+      const followers = nodes.filter((node) => node !== leaderOf(nodes));
+      // The node with the larger id waits for the others to dial.
+      const last = followers.reduce((a, b) => (a.peer > b.peer ? a : b));
+      last.host.crash({ mode: 'kill' });
+      await world.sleep(1_000);
+      last.host.restart();
+      const bootstrap = [`sim://${leaderOf(nodes)?.host.name}`];
+      const storage = simulated(disks[nodes.indexOf(last)]!);
+      const { group } = await startNode(world, last.host.name, { bootstrap, storage });
+      await world.until(() => group.stats.bonds === 2, { withinMs: 70 });
+    }));
+
   it('answers weak and strong queries with everything that was committed before', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, restart } = await idleGroup(world);

@@ -10,8 +10,8 @@ async function produce({ store, streams }: Node, datum: number): Promise<void> {
   await streams.producer(Numbers).send(datum);
 }
 
-it.for([1, 2, 3])('a replay asks a restarted producer at once (seed %i)', (seed) =>
-  inWorld({ seed }, async (world) => {
+it.for([1, 2, 3])('a replay asks a restarted producer at once (seed %i)', async (seed) => {
+  await inWorld({ seed }, async (world) => {
     const { reader, producer } = await startNodes(world, 'reader', 'producer');
     await produce(producer, 1);
     const data = reader.store.replay(Numbers)[Symbol.asyncIterator]();
@@ -22,5 +22,5 @@ it.for([1, 2, 3])('a replay asks a restarted producer at once (seed %i)', (seed)
     const sentAt = world.now;
     expect((await data.next()).value).toBe(2);
     expect(world.now - sentAt).toBeLessThan(100);
-  }),
-);
+  });
+});

@@ -43,6 +43,8 @@ export interface ReplicaOptions {
 
 /** Time after which slow commands let other events run, in ms. */
 const SLICE_MS = 10;
+/** Duration of an output after which other events run, in ms. The steps of a founding take that long while V8 compiles their code. */
+const SLOW_OUTPUT_MS = 1;
 /** Size above which an entry may have a command with thousands of writes, which takes tens of milliseconds to create and to apply. */
 const LARGE_ENTRY_BYTES = 2 * BYTES_PER_TURN;
 /**
@@ -258,6 +260,7 @@ export class Replica {
 
   #turn(): void {
     if (this.#isOver) return;
+    const beganAtMs = this.#options.runtime.now();
     try {
       this.#options.observer.beforeOutput();
       // Cleared only now, so that requests made in `beforeOutput` do not schedule another output.
@@ -266,6 +269,8 @@ export class Replica {
       this.#reportsCommit = false;
       const wasIdle = this.#backlog.length === 0;
       this.#take(output);
+      if (this.#options.runtime.now() - beganAtMs > SLOW_OUTPUT_MS)
+        void this.#budget.spendItems(OUTPUTS_PER_YIELD);
       // A single yield would end before timers run, so they would wait for the entry and for the work that led to it.
       if (wasIdle && this.#backlog.some(({ data }) => data.length > LARGE_ENTRY_BYTES)) this.#yield(2);
       // Messages are sent, and a log in memory is written, with the current microtasks. They take precedence over

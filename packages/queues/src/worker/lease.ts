@@ -77,10 +77,12 @@ export class WorkerLease {
     return false;
   }
 
-  /** Whether the lease is valid for long enough to start a job and to renew the lease. */
+  /** Whether the lease is valid for long enough to start a job. After a pause, half of it must be left, so that the job survives an outage. */
   get canStart(): boolean {
     const { leaseMs } = this.#options;
-    return this.isValid && this.#writer.runtime.now() < this.#validUntilMs - leaseMs / 10;
+    const nowMs = this.#writer.runtime.now();
+    const isOverdue = this.#active === 0 && this.#renewing === undefined && nowMs > this.#renewsAtMs;
+    return this.isValid && nowMs < this.#validUntilMs - leaseMs / (isOverdue ? 2 : 10);
   }
 
   /** Whether the group has registered the worker. */

@@ -148,14 +148,26 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     lease.signal.addEventListener('abort', () => {
       unsubscribe();
       // Closing has stopped all attempts.
-      if (this.closed.aborted) return;
-      const lost = [...this.#running.values()].filter(({ attempt }) => attempt.held.worker === lease.id);
-      for (const { attempt } of lost) attempt.stop(new JobLostError(attempt.held.id));
-      // The group may keep the registration for a whole further lease, and would give it jobs.
-      const unfinished = lost.map(({ attempt }) => attempt.held.id);
-      if (lost.length > 0) lease.leave(unfinished, this.closed).catch(() => {});
+      if (!this.closed.aborted) this.#giveUp(lease).catch(() => {});
     });
     return lease;
+  }
+
+  /** Stops the attempts of a lost lease, and returns its jobs. A late renewal can keep it in the group for a whole further lease. */
+  async #giveUp(lease: WorkerLease): Promise<void> {
+    const lost = [...this.#running.values()].filter(({ attempt }) => attempt.held.worker === lease.id);
+    if (lost.length === 0) return;
+    for (const { attempt } of lost) attempt.stop(new JobLostError(attempt.held.id));
+    const ids = lost.map(({ attempt }) => attempt.held.id);
+    await lease.leave(ids, this.closed);
+    await Promise.all(lost.map(({ ended }) => ended));
+    // A job that was started before may be the cause. It waits for the end of the lease, which counts towards `maxStalls`.
+    const { table } = this.#options.writer.store as JobStore;
+    if (table.worker(lease.id) === undefined) return;
+    await lease.leave(
+      ids.filter((id) => table.job(id)?.starts !== 1),
+      this.closed,
+    );
   }
 
   /** Registers the worker, and again whenever it has lost its lease. */

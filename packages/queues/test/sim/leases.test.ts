@@ -129,7 +129,23 @@ describe('a worker that is disconnected', () => {
     }),
   );
 
-  it('gets new jobs as soon as it returns, although it has given up its lease', () =>
+  it('keeps a job that begins after a pause', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const { nodes, open } = await openThree(world);
+      open[1]!.jobs.work(
+        async (_, { attempt }) => {
+          const cut = world.faults.isolate(nodes[1]!.host);
+          await world.sleep(attempt === 1 ? 0.45 * leaseMs : 0);
+          cut.heal();
+          return `attempt ${attempt}`;
+        },
+        { leaseMs },
+      );
+      await world.sleep(0.75 * leaseMs);
+      expect(await (await open[0]!.jobs.add('x')).result()).toBe('attempt 1');
+    }));
+
+  it('gets its lost job and new jobs as soon as it returns, although it has given up its lease', () =>
     inWorld({ seed: 2 }, async (world) => {
       const { nodes, open } = await openThree(world);
       const returned = Promise.withResolvers<void>();
@@ -145,13 +161,13 @@ describe('a worker that is disconnected', () => {
         { leaseMs, concurrency: 10 },
       );
       // The group counts the lease from the start of the job, and the worker from its registration.
-      await world.sleep(0.75 * leaseMs);
-      await open[0]!.jobs.add('cut');
+      await world.sleep(0.3 * leaseMs);
+      const lost = await open[0]!.jobs.add('cut');
       await returned.promise;
       await world.sleep(100);
       const startedAt = world.now;
       const added = await open[0]!.jobs.addAll([{ data: 'x' }, { data: 'y' }]);
-      await Promise.all(added.map((job) => job.result()));
+      await Promise.all([lost, ...added].map((job) => job.result()));
       expect(world.now - startedAt).toBeLessThan(200);
     }));
 

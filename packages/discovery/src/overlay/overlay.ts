@@ -76,8 +76,6 @@ export class Overlay {
   readonly #dialling = new Set<PeerId>();
   /** The dials that add connections, as opposed to those of lost peers. */
   readonly #growing = new Set<PeerId>();
-  /** The peers whose new connections are closed later, unless they are needed by then. */
-  readonly #spared = new Set<PeerId>();
   readonly #failedAtMs = new Map<PeerId, number>();
   #isSettling = false;
   #nextCheck: Timer | undefined;
@@ -128,23 +126,12 @@ export class Overlay {
     };
   }
 
-  /** Closes a connection that has served its purpose, unless it is needed. A new one stays for a while, because the peer may be about to use it. */
+  /** Closes a connection that has served its purpose, unless it is needed. */
   spare(peer: PeerId): void {
     const { transport, scope, used, prune } = this.#options;
-    const connections = transport.connections.value;
-    const connection = connections.get(peer);
-    if (connection === undefined || scope.isClosing || this.#spared.has(peer)) return;
-    if (this.#pins.has(peer) || connections.size <= this.#wanted() || used().has(peer)) return;
-    const leftMs = connection.openedAtMs + NEWCOMER_MS - scope.runtime.now();
-    if (leftMs < 1) {
-      scope.spawn('overlay prune', () => prune(peer));
-      return;
-    }
-    this.#spared.add(peer);
-    scope.after(leftMs, () => {
-      this.#spared.delete(peer);
-      this.spare(peer);
-    });
+    const isNeeded =
+      this.#pins.has(peer) || transport.connections.value.size <= this.#wanted() || used().has(peer);
+    if (!isNeeded && !scope.isClosing) scope.spawn('overlay prune', () => prune(peer));
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */

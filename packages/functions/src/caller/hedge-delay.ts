@@ -19,7 +19,7 @@ export class HedgeDelay {
 
   get ms(): number {
     const medianMs = this.#durationsMs.toSorted()[RECENT >> 1] as number;
-    return Math.max(this.minMs, SLOW_FACTOR * medianMs);
+    return medianMs > this.minMs ? SLOW_FACTOR * medianMs : this.minMs;
   }
 
   /** Records a call that its first handler has answered. */

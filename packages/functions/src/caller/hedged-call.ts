@@ -59,12 +59,18 @@ export class HedgedCall {
 
   #start(except: PeerId | undefined): void {
     this.#pending++;
+    const answered = (): void => {
+      if (except === undefined) this.#options.delay.answered(this.#spentMs);
+    };
     const output: CallOutput = {
       onResponse: (payload, isLast) => {
-        if (except === undefined) this.#options.delay.answered(this.#spentMs);
+        answered();
         this.#end(() => this.#options.output.onResponse(payload, isLast));
       },
-      onError: (error) => this.#onError(error),
+      onError: (error) => {
+        if (error instanceof Promise) answered();
+        this.#onError(error);
+      },
     };
     this.#calls.push(this.#options.start(output, except, this.#spentMs));
   }

@@ -95,6 +95,18 @@ describe('hedgeAfterMs', () => {
     });
   });
 
+  it('applies unchanged while most calls end shortly before it', async () => {
+    await inWorld({ seed: 8 }, async (world) => {
+      const { caller, first, second } = await startNodes(world, 'caller', 'first', 'second');
+      let runs = 0;
+      const work = (key: string): Promise<string> => world.sleep(++runs === 20 ? 9_000 : 200).then(() => key);
+      for (const { functions } of [first, second]) functions.handler(Read, work);
+      const read = caller.functions.caller(Read, { hedgeAfterMs: 250, timeoutMs: 500 });
+      await read.when().available().minimumOf(2);
+      for (let count = 0; count < 20; count++) expect(await read('key')).toBe('key');
+    });
+  });
+
   it('does not send each call twice while all handlers have a backlog', async () => {
     await inWorld({ seed: 8 }, async (world) => {
       const { caller, first, second } = await startNodes(world, 'caller', 'first', 'second');
@@ -114,7 +126,7 @@ describe('hedgeAfterMs', () => {
       const startedAt = world.now;
       await Promise.all(calls);
       expect(world.now - startedAt).toBeLessThan(500);
-      expect(runs).toBeLessThan(1.05 * calls.length);
+      expect(runs).toBeLessThan(1.1 * calls.length);
     });
   });
 

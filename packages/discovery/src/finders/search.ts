@@ -5,7 +5,6 @@ import {
   requireSynchronous,
   type Scope,
   safeText,
-  TimeoutError,
   type Timer,
   toError,
   type UniqueId,
@@ -53,6 +52,8 @@ export class Search {
   /** Number of searches since the first or the last peer was connected. */
   #rounds = 0;
   #isAlone = true;
+  /** Whether the current search has run out of time while it was dialling. */
+  #wasCutShort = false;
   readonly #failed = new FailedAddresses();
   #next: Timer | undefined;
   #announcement: Disposable | undefined;
@@ -124,7 +125,7 @@ export class Search {
         this.#problem = await withTimeout(scope.runtime, limit, (signal) => this.#dialFound(signal));
       } catch (thrown) {
         this.#problem = toError(thrown).message;
-        this.#failed.endSearch(thrown instanceof TimeoutError);
+        this.#failed.endSearch(this.#wasCutShort);
       }
       if (this.#problem !== undefined) log('%s: %s', finder.name, this.#problem);
       if (scope.isClosing) return;
@@ -143,6 +144,10 @@ export class Search {
     const dials = new Set<Promise<void>>();
     const reached = new Set<PeerId>();
     let failure: string | undefined;
+    this.#wasCutShort = false;
+    signal.addEventListener('abort', () => {
+      this.#wasCutShort = dials.size > 0;
+    });
     for await (const address of finder.find(rendezvous, { runtime, signal })) {
       signal.throwIfAborted();
       if (dialled.has(address) || skipped.has(address)) continue;

@@ -153,6 +153,20 @@ it('joins through an address behind more silent ones than a search has time for'
   });
 });
 
+it('dials an address again although the finder never ends', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('member');
+    const find = finderOf(async function* () {
+      yield 'sim://member';
+      await world.sleep(3_600_000);
+    });
+    const discovery = await createDiscovery({ transport: world.host('new').transport(), find: [find] });
+    await world.sleep(10_000);
+    await startNode(host);
+    await world.until(() => discovery.catalog.size === 1, { withinMs: 60_000 });
+  });
+});
+
 it('joins soon through a node that starts late, if its address precedes many outdated ones', async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const host = world.host('member');

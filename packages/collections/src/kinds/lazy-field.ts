@@ -43,6 +43,6 @@ export function withLazyField<Result extends object, Name extends string, Value>
   // V8 never creates a copy in its old generation, but it may create the caller's literal there.
   const result = { ...fields };
   Object.defineProperty(result, name, FIELD);
-  Object.defineProperty(result, READ, { value: read });
+  Object.defineProperty(result, READ, { value: read, configurable: true });
   return Object.defineProperty(result, INSPECT, INSPECTION) as Result & Record<Name, Value>;
 }

@@ -128,9 +128,13 @@ export class Overlay {
 
   /** Closes a connection that has served its purpose, unless it is needed. */
   spare(peer: PeerId): void {
-    const { transport, scope, used, prune } = this.#options;
-    const isNeeded =
-      this.#pins.has(peer) || transport.connections.value.size <= this.#wanted() || used().has(peer);
+    const { transport, scope, used, prune, count } = this.#options;
+    const { size } = transport.connections.value;
+    // A peer that has dialled this node has its own purpose, and its first link may be on the way.
+    const isInbound = transport.connections.value.get(peer)?.direction === 'inbound';
+    // A peer that has just returned is not in the catalog yet, but a small network wants connections to all of its nodes.
+    const wanted = this.#wanted(Math.max(count(), size));
+    const isNeeded = this.#pins.has(peer) || isInbound || size <= wanted || used().has(peer);
     if (!isNeeded && !scope.isClosing) scope.spawn('overlay prune', () => prune(peer));
   }
 
@@ -164,8 +168,8 @@ export class Overlay {
     );
   }
 
-  #wanted(): number {
-    return this.#options.degree ?? degreeFor(this.#options.count());
+  #wanted(peers: number = this.#options.count()): number {
+    return this.#options.degree ?? degreeFor(peers);
   }
 
   #grow(missing: number): void {

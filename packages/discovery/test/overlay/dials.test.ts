@@ -70,25 +70,34 @@ describe('the dials of the overlay', () => {
   });
 });
 
-it('a new connection that has served a probe is closed only if no link uses it soon', async () => {
-  const world = createWorld({ seed: 'spare' });
-  await world.run(async () => {
-    const { runtime } = world.host('node');
-    await using scope = createScope({ runtime, name: 'test', onError: () => {} });
-    const [caller, idle] = PEERS as [PeerId, PeerId];
-    const connectionTo = (peer: PeerId) => [peer, { peer, openedAtMs: runtime.now() } as Connection] as const;
-    const used = new Set<PeerId>();
-    const pruned: PeerId[] = [];
-    const overlay = overlayWith(createWatch(new Map([caller, idle].map(connectionTo))), {
-      scope,
-      degree: 1,
-      used: () => used,
-      prune: async (peer) => void pruned.push(peer),
+describe('a connection that has served a probe', () => {
+  /** Returns whether the connection is closed. The node has three connections. */
+  async function isPruned(direction: Connection['direction'], options: Partial<Options>): Promise<boolean> {
+    const world = createWorld({ seed: 'spare' });
+    return await world.run(async () => {
+      await using scope = createScope({
+        runtime: world.host('node').runtime,
+        name: 'test',
+        onError: () => {},
+      });
+      const all = PEERS.slice(0, 3).map((peer) => [peer, { peer, direction } as Connection] as const);
+      const pruned: PeerId[] = [];
+      const prune = async (peer: PeerId): Promise<void> => void pruned.push(peer);
+      overlayWith(createWatch(new Map(all)), { scope, prune, ...options }).spare(PEERS[0] as PeerId);
+      await world.sleep(1);
+      return pruned.length > 0;
     });
-    for (const peer of [caller, idle, idle]) overlay.spare(peer);
-    await world.sleep(100);
-    used.add(caller);
-    await world.sleep(10_000);
-    expect(pruned).toEqual([idle]);
+  }
+
+  it('is closed if the node has enough others', async () => {
+    expect(await isPruned('outbound', { degree: 2 })).toBe(true);
+  });
+
+  it('stays if the peer has dialled it', async () => {
+    expect(await isPruned('inbound', { degree: 2 })).toBe(false);
+  });
+
+  it('stays in a small network, although the peer is not in the catalog yet', async () => {
+    expect(await isPruned('outbound', { count: () => 2 })).toBe(false);
   });
 });

@@ -12,6 +12,7 @@ export type * from './state/command.ts';
 export type * from './state/conversion.ts';
 export type * from './state/group-state.ts';
 export type * from './state/jobs/job.ts';
+export { workerKey } from './state/jobs/job.ts';
 export { JOB_STATES } from './state/jobs/job-states.ts';
 export type { JobStore } from './state/jobs/job-store.ts';
 export type * from './state/jobs/job-table.ts';

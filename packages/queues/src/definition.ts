@@ -63,7 +63,10 @@ export interface QueueOptions<Data, Result> extends CollectionLimits, Collection
     | undefined;
   /** Limits for jobs with the same key. */
   readonly perKey?: KeyLimits | undefined;
-  /** Number of times that a worker may stop while it processes a job. After that the job fails, because it may be the cause. Default 10. */
+  /**
+   * Number of times that a worker may stop while it processes a job. After that the job fails, because it may be the cause. Unless this is 0,
+   * a first attempt does not count if its worker returns in time to give the job back. Default 10.
+   */
   readonly maxStalls?: number | undefined;
 }
 
@@ -104,6 +107,7 @@ export function queue<Data = unknown, Result = unknown>(
     ...{ schema, result, attempts, backoff, timeoutMs, retention, perKey, maxStalls },
     ...{ maxEntries: true, maxBytes: true, version: true, readersNeed: true, writersNeed: true },
   });
+  const rules = rulesOf({ retention, perKey, maxStalls });
   const policy: JobPolicy<Data, Result> = {
     name,
     values: {
@@ -113,9 +117,10 @@ export function queue<Data = unknown, Result = unknown>(
     attempts: requireInteger('attempts', 1, attempts),
     timeoutMs: timeoutMs === undefined ? undefined : requireInteger('timeoutMs', 1, timeoutMs),
     backoff: backoffOf(backoff),
-    keyStarts: perKey?.starts ?? 0,
+    keyStarts: rules.keyStarts,
+    maxStalls: rules.maxStalls,
   };
-  return define(name, queueKind(policy), { ...limits, jobs: rulesOf({ retention, perKey, maxStalls }) });
+  return define(name, queueKind(policy), { ...limits, jobs: rules });
 }
 
 function queueKind<Data, Result>(

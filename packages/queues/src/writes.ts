@@ -121,6 +121,7 @@ export interface JobPolicy<Data, Result> {
   readonly attempts: number;
   /** See `JobRules`. */
   readonly keyStarts: number;
+  readonly maxStalls: number;
   readonly timeoutMs: number | undefined;
   readonly backoff: (writer: Writer) => (failures: number, error: Error) => number;
 }
@@ -266,7 +267,7 @@ function newJob<Data>(
 
 function workerWrites<Data, Result>(
   { writer, sender }: { readonly writer: Writer; readonly sender: Sender },
-  { name, values, attempts, keyStarts, backoff, timeoutMs }: JobPolicy<Data, Result>,
+  { name, values, attempts, keyStarts, maxStalls, backoff, timeoutMs }: JobPolicy<Data, Result>,
 ): Pick<JobWrites<Data, Result>, 'work' | 'complete'> {
   let shared: SharedByWorkers | undefined;
   return {
@@ -296,6 +297,7 @@ function workerWrites<Data, Result>(
         backoff: backoff(writer),
         attempts,
         keyStarts,
+        maxStalls,
         durations: writer.live.metrics.histogram('mosaik.queues.attempts', {
           unit: 's',
           description: 'Duration of the attempts of jobs, by outcome',

@@ -1,4 +1,11 @@
-import type { HeldJob, Job, JobStore, Live, Writer } from '@mosaik/collections/extension';
+import {
+  type HeldJob,
+  type Job,
+  type JobStore,
+  type Live,
+  type Writer,
+  workerKey,
+} from '@mosaik/collections/extension';
 import {
   type BoundHistogram,
   Closable,
@@ -80,6 +87,7 @@ interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   readonly attempts: number;
   /** See `JobRules`. */
   readonly keyStarts: number;
+  readonly maxStalls: number;
   /** Counts attempts by their outcome, with their duration in seconds. */
   readonly durations: Histogram;
 }
@@ -158,16 +166,17 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const lost = [...this.#running.values()].filter(({ attempt }) => attempt.held.worker === lease.id);
     if (lost.length === 0) return;
     for (const { attempt } of lost) attempt.stop(new JobLostError(attempt.held.id));
-    const ids = lost.map(({ attempt }) => attempt.held.id);
-    await lease.leave(ids, this.closed);
+    const { writer, maxStalls } = this.#options;
+    // This ends the assignments, but returns no jobs yet. They would go to other workers of this node that have lost their leases, too.
+    await writer.run([{ type: 'delete', key: workerKey(lease.id) }], { signal: this.closed });
     await Promise.all(lost.map(({ ended }) => ended));
-    // A job that was started before may be the cause. It waits for the end of the lease, which counts towards `maxStalls`.
-    const { table } = this.#options.writer.store as JobStore;
+    const { table } = writer.store as JobStore;
     if (table.worker(lease.id) === undefined) return;
-    await lease.leave(
-      ids.filter((id) => table.job(id)?.starts !== 1),
-      this.closed,
-    );
+    // A job that was started before may be the cause. It waits for the end of the lease, which counts towards `maxStalls`.
+    const kept = lost
+      .map(({ attempt }) => attempt.held.id)
+      .filter((id) => maxStalls === 0 || table.job(id)?.starts !== 1);
+    await lease.leave(kept, this.closed);
   }
 
   /** Registers the worker, and again whenever it has lost its lease. */

@@ -1,0 +1,48 @@
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
+import { queue } from '../../src/index.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+const leaseMs = 3_000;
+
+/** Starts workers that have one job each, and disconnects their node. `returned` resolves when they have lost their leases and are back. */
+async function cutOff(world: World, { workers, maxStalls }: { workers: number; maxStalls: number }) {
+  const Jobs = queue<string, number>('jobs', { maxStalls });
+  const [near, far] = [await startNode(world, 'a'), await startNode(world, 'b')];
+  const jobs = await near.collections.open(Jobs, { consensus: { founders: 1 } });
+  const remote = await far.collections.open(Jobs, { consensus: { founders: 1, mayVote: false } });
+  let lost = 0;
+  for (let count = 0; count < workers; count++)
+    remote.work(
+      async ({ data }, { signal, attempt }) => {
+        if (data !== 'long' || attempt > 1) return attempt;
+        await new Promise((resolve) => signal.addEventListener('abort', resolve));
+        return ++lost;
+      },
+      { leaseMs, concurrency: 3 },
+    );
+  await world.sleep(500);
+  const long = await jobs.addAll(Array.from({ length: workers }, () => ({ data: 'long' })));
+  await world.until(() => jobs.counts.active === workers);
+  await world.sleep(100);
+  const cut = world.faults.isolate(far.host);
+  const returned = world.until(() => lost === workers).then(() => cut.heal());
+  return { jobs, long, returned };
+}
+
+describe('workers that return after they have lost their leases', () => {
+  it('do not pass their jobs to each other', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { jobs, returned } = await cutOff(world, { workers: 10, maxStalls: 10 });
+      const added = await jobs.addAll(Array.from({ length: 10 }, () => ({ data: 'short' })));
+      await returned;
+      const attempts = await Promise.all(added.map((job) => job.result()));
+      expect(Math.max(...attempts)).toBe(2);
+    }));
+
+  it('do not run a job again if maxStalls is 0', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { long } = await cutOff(world, { workers: 1, maxStalls: 0 });
+      await expect(long[0]?.result()).rejects.toThrow('stopped while they processed this job');
+    }));
+});

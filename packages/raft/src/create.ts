@@ -93,6 +93,7 @@ function snapshotAt(s: State, index: LogIndex): SnapshotMeta | undefined {
 }
 
 function reportUnreachable(s: State, member: MemberId): void {
+  if (s.lead?.transfer?.to === member) s.lead.transfer = undefined;
   const follower = s.lead && progressOf(s.lead, member);
   follower?.forgetProbe();
   if (follower?.state !== 'replicate') return;

@@ -51,6 +51,8 @@ export function isLeaderAlive(s: State): boolean {
 }
 
 export function handlePreVoteRequest(s: State, { from: to, term: asked, last }: PreVoteRequest): void {
+  // The leader has stepped down. A request from before its election would not ask for a later term.
+  if (to === s.leader && asked > s.term) s.leader = undefined;
   if (isLeaderAlive(s)) return;
   const isFit = isUpToDate(s, last);
   const granted = asked > s.term && isFit;

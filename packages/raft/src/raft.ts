@@ -357,7 +357,7 @@ export interface Raft {
   /** Accepts committed entries that the driver fetched from other members. Returns false if they do not follow the log. */
   catchUp(range: CommittedRange): boolean;
 
-  /** Reports that the connection to a member broke. Unacknowledged messages are sent again when the member answers. */
+  /** Reports that the connection to a member broke. A transfer to it is cancelled, and unacknowledged messages are sent again when it answers. */
   reportUnreachable(member: MemberId): void;
 
   /** Returns everything that has to be done since the last call. */

@@ -51,6 +51,28 @@ describe('pre-vote together with check-quorum', () => {
   });
 });
 
+describe('a leader that has stepped down while its followers were suspended', () => {
+  it('is elected again without waiting for their timeouts', () => {
+    const cluster = led('abc');
+    for (let tick = 0; tick < 100 && cluster.leaders().length > 0; tick++) cluster.tick('a');
+    cluster.timeout('a');
+    cluster.deliver();
+    expect(cluster.raft('a').status).toMatchObject({ role: 'leader', term: 2 });
+  });
+});
+
+describe('a transfer of leadership', () => {
+  it('ends when the connection to its target breaks', () => {
+    const cluster = led('abc');
+    cluster.separate('b', 'ac');
+    cluster.input('a', (raft) => raft.transferLeadership(id('b')));
+    cluster.input('a', (raft) => raft.reportUnreachable(id('b')));
+    cluster.input('a', (raft) => raft.transferLeadership(id('c')));
+    cluster.deliver();
+    expect(cluster.leaders()).toEqual(['c']);
+  });
+});
+
 describe('a pre-vote that was requested too early', () => {
   it('is requested again as soon as a member with a shorter log is a candidate', () => {
     const cluster = led('abc');

@@ -18,8 +18,8 @@ export interface PresetTimes {
 }
 
 /**
- * The timeouts of each profile. A crash is detected after about `silenceMs` or `probeIntervalMs + suspicionMs`, whichever is less. Shorter
- * times detect crashes earlier, and cause more false alarms.
+ * The timeouts of each profile. A crash is detected after about `silenceMs` or `probeIntervalMs + suspicionMs`, whichever is less. Links
+ * to the node end after 1 to 1.5 times `silenceMs`. Shorter times detect crashes earlier, and cause more false alarms.
  */
 export const presets: Readonly<Record<Preset, PresetTimes>> = {
   local: {

@@ -169,13 +169,14 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     const { writer, maxStalls } = this.#options;
     // This ends the assignments, but returns no jobs yet. They would go to other workers of this node that have lost their leases, too.
     await writer.run([{ type: 'delete', key: workerKey(lease.id) }], { signal: this.closed });
+    const ids = lost.map(({ attempt }) => attempt.held.id);
+    // The jobs that have not started do not wait for the handlers. With very many ids, this command is too large.
+    await lease.leave(ids, this.closed).catch(() => {});
     await Promise.all(lost.map(({ ended }) => ended));
     const { table } = writer.store as JobStore;
     if (table.worker(lease.id) === undefined) return;
     // A job that was started before may be the cause. It waits for the end of the lease, which counts towards `maxStalls`.
-    const kept = lost
-      .map(({ attempt }) => attempt.held.id)
-      .filter((id) => maxStalls === 0 || table.job(id)?.starts !== 1);
+    const kept = ids.filter((id) => maxStalls === 0 || table.job(id)?.starts !== 1);
     await lease.leave(kept, this.closed);
   }
 

@@ -5,8 +5,15 @@ import { inWorld, startNode } from '../support/cluster.ts';
 
 const leaseMs = 3_000;
 
+interface Setup {
+  readonly workers: number;
+  readonly maxStalls: number;
+  /** Time for which a handler continues after its signal. */
+  readonly stopsInMs?: number;
+}
+
 /** Starts workers that have one job each, and disconnects their node. `returned` resolves when they have lost their leases and are back. */
-async function cutOff(world: World, { workers, maxStalls }: { workers: number; maxStalls: number }) {
+async function cutOff(world: World, { workers, maxStalls, stopsInMs = 0 }: Setup) {
   const Jobs = queue<string, number>('jobs', { maxStalls });
   const [near, far] = [await startNode(world, 'a'), await startNode(world, 'b')];
   const jobs = await near.collections.open(Jobs, { consensus: { founders: 1 } });
@@ -17,7 +24,9 @@ async function cutOff(world: World, { workers, maxStalls }: { workers: number; m
       async ({ data }, { signal, attempt }) => {
         if (data !== 'long' || attempt > 1) return attempt;
         await new Promise((resolve) => signal.addEventListener('abort', resolve));
-        return ++lost;
+        lost++;
+        await world.sleep(stopsInMs);
+        return 0;
       },
       { leaseMs, concurrency: 3 },
     );
@@ -38,6 +47,12 @@ describe('workers that return after they have lost their leases', () => {
       await returned;
       const attempts = await Promise.all(added.map((job) => job.result()));
       expect(Math.max(...attempts)).toBe(2);
+    }));
+
+  it('return the jobs that they have not started, although a handler ignores its signal', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { jobs } = await cutOff(world, { workers: 1, maxStalls: 0, stopsInMs: 60_000 });
+      expect(await (await jobs.add('short')).result()).toBe(2);
     }));
 
   it('do not run a job again if maxStalls is 0', () =>

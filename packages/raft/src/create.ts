@@ -12,7 +12,7 @@ import { restartElectionTimer } from './roles.ts';
 import { createState, progressOf, type State, send } from './state.ts';
 import { LiveStatus } from './status.ts';
 import { step } from './step.ts';
-import { transferLeadership } from './transfer.ts';
+import { cancelTransfer, transferLeadership } from './transfer.ts';
 import type { LogIndex, MemberId, SnapshotMeta } from './types.ts';
 
 /**
@@ -44,6 +44,7 @@ export function createRaft(options: RaftOptions & TestOptions): Raft {
     },
     installSnapshot: (meta, term) => takeSnapshot(s, meta, term),
     catchUp: (range) => takeCommitted(s, range),
+    cancelTransfer: () => cancelTransfer(s),
     reportUnreachable: (member) => reportUnreachable(s, member),
     takeOutput: (options) => takeOutput(s, reported, options),
   };
@@ -93,7 +94,6 @@ function snapshotAt(s: State, index: LogIndex): SnapshotMeta | undefined {
 }
 
 function reportUnreachable(s: State, member: MemberId): void {
-  if (s.lead?.transfer?.to === member) s.lead.transfer = undefined;
   const follower = s.lead && progressOf(s.lead, member);
   follower?.forgetProbe();
   if (follower?.state !== 'replicate') return;

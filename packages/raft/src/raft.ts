@@ -330,6 +330,12 @@ export interface Raft {
    */
   transferLeadership(to: MemberId): TransferResult;
 
+  /**
+   * Ends a transfer at once. Call this only if its target has stopped. A live target may still depose the leader, and cannot win after the
+   * leader has appended further entries.
+   */
+  cancelTransfer(): void;
+
   /** Reports that all writes up to this token are durable. */
   persisted(token: WriteToken): void;
 
@@ -357,7 +363,7 @@ export interface Raft {
   /** Accepts committed entries that the driver fetched from other members. Returns false if they do not follow the log. */
   catchUp(range: CommittedRange): boolean;
 
-  /** Reports that the connection to a member broke. A transfer to it is cancelled, and unacknowledged messages are sent again when it answers. */
+  /** Reports that the connection to a member broke. Unacknowledged messages are sent again when the member answers. */
   reportUnreachable(member: MemberId): void;
 
   /** Returns everything that has to be done since the last call. */

@@ -29,6 +29,10 @@ export function continueTransfer(s: State, lead: Lead): void {
   send(s, { type: 'timeoutNow', from: s.id, to: transfer.to, term: s.term });
 }
 
+export function cancelTransfer({ lead }: State): void {
+  if (lead) lead.transfer = undefined;
+}
+
 /** Cancels a transfer that did not complete within an election timeout. The leader continues to lead. */
 export function tickTransfer(s: State, lead: Lead): void {
   if (lead.transfer && ++lead.transfer.ticks >= s.silenceTicks) lead.transfer = undefined;

@@ -62,11 +62,11 @@ describe('a leader that has stepped down while its followers were suspended', ()
 });
 
 describe('a transfer of leadership', () => {
-  it('ends when the connection to its target breaks', () => {
+  it('can go to another member as soon as it is cancelled', () => {
     const cluster = led('abc');
     cluster.separate('b', 'ac');
     cluster.input('a', (raft) => raft.transferLeadership(id('b')));
-    cluster.input('a', (raft) => raft.reportUnreachable(id('b')));
+    cluster.input('a', (raft) => raft.cancelTransfer());
     cluster.input('a', (raft) => raft.transferLeadership(id('c')));
     cluster.deliver();
     expect(cluster.leaders()).toEqual(['c']);

@@ -186,6 +186,10 @@ export class Replica {
     return this.#ask((raft) => raft.transferLeadership(to));
   }
 
+  cancelTransfer(): void {
+    this.#input((raft) => raft.cancelTransfer());
+  }
+
   /** Offers committed entries of other members. Returns false if they are not needed. */
   catchUp(range: CommittedRange): boolean {
     return this.#offer((raft) => raft.catchUp(range));

@@ -75,7 +75,7 @@ export class MembershipManager {
     }
     const { configuration, isCommitted } = status.configuration;
     this.#noteAbsence(configuration);
-    if (status.transferee !== undefined || !isCommitted) return true;
+    if (this.#isTransferring() || !isCommitted) return true;
     if (!this.#wantsToLead()) {
       this.transferLeadership();
       return true;
@@ -83,6 +83,16 @@ export class MembershipManager {
     if (this.#adjust(configuration) || this.#bridgePartition()) return true;
     this.#moveLeadership();
     return this.#isExpecting(configuration);
+  }
+
+  /** Whether a transfer is under way. One to a member that has left is cancelled, because commands wait for it. */
+  #isTransferring(): boolean {
+    const { replica, peers } = this.#options;
+    const { transferee } = replica.status;
+    if (transferee === undefined) return false;
+    if (peers.of(transferee) !== undefined || !peers.isLeaving(transferee)) return true;
+    replica.cancelTransfer();
+    return false;
   }
 
   /**

@@ -35,6 +35,28 @@ async function colourOf({ group }: Node, consistency: 'weak' | 'strong'): Promis
   return (await group.query({ get: 'colour' }, consistency)).result.entries[0]?.value;
 }
 
+it.for([1, 2, 3])(
+  'a closing leader chooses another successor if the first one has just closed (seed %i)',
+  (seed) =>
+    inWorld({ seed }, async (world) => {
+      const nodes: Node[] = [];
+      for (const name of ['n0', 'n1', 'n2', 'n3', 'n4']) {
+        const storage = simulated(createDisk(world.host(name), { runtime: world.runtime }));
+        nodes.push(await startNode(world, name, { bootstrap: name === 'n0' ? [] : ['sim://n0'], storage }));
+      }
+      await world.until(() => isFormed(nodes, 5), { withinMs: 10_000 });
+      const leader = leaderOf(nodes) as Node;
+      const [successor, other] = nodes.filter((node) => node !== leader) as [Node, Node];
+      await other.group.execute({ put: 'x', value: 1 });
+      const startedAtMs = world.now;
+      const transfer = leader.group.transferLeadership(successor.peer).catch(() => {});
+      const closed = Promise.all([successor.group.close(), leader.group.close()]);
+      await other.group.execute({ put: 'x', value: 2 });
+      expect(world.now - startedAtMs).toBeLessThan(300);
+      await Promise.all([transfer, closed]);
+    }),
+);
+
 describe('a member that is restarted in an idle group', () => {
   it('is dialled at once, although the attempts to reach its former process have failed', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -130,7 +130,7 @@ export class Overlay {
   spare(peer: PeerId): void {
     const { transport, scope, used, prune, count } = this.#options;
     const { size } = transport.connections.value;
-    // A peer that has dialled this node has its own purpose, and its first link may be on the way.
+    // A peer that has dialled this node may be about to open its first link.
     const isInbound = transport.connections.value.get(peer)?.direction === 'inbound';
     // A peer that has just returned is not in the catalog yet, but a small network wants connections to all of its nodes.
     const wanted = this.#wanted(Math.max(count(), size));

@@ -19,7 +19,7 @@ const GET_MS = 30_000;
 const RENEW_MIN_MS = 1_000;
 /** Interval at which the wall clock is checked, in ms. Timers do not count the time in which a computer sleeps. */
 const CLOCK_CHECK_MS = 10_000;
-/** Share of the time until a renewal by which it may be early. Nodes that started together would otherwise overload the issuer or the rules. */
+/** A renewal is early by up to this share of its delay. Nodes that started together would otherwise overload the issuer or the rules. */
 const RENEW_SPREAD = 0.1;
 const BACKOFF = { baseMs: 1_000, maxMs: 60_000 } as const;
 

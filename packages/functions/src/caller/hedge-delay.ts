@@ -4,8 +4,8 @@ const RECENT = 9;
 const SLOW_FACTOR = 2;
 
 /**
- * The time after which the calls of a caller are hedged. It grows while most calls are slow, because all handlers are then busy. Hedging
- * each call would add so much load that they never catch up.
+ * The time after which the calls of a caller are hedged. It grows while most calls are slow, because the handlers are then probably
+ * overloaded. Hedging each call would add so much load that they never catch up.
  */
 export class HedgeDelay {
   /** The option `hedgeAfterMs`. */

@@ -53,7 +53,7 @@ export class Search {
   #rounds = 0;
   #isAlone = true;
   /** Whether the current search has run out of time while it was dialling. */
-  #wasCutShort = false;
+  #ranOutOfTime = false;
   readonly #failed = new FailedAddresses();
   #next: Timer | undefined;
   #announcement: Disposable | undefined;
@@ -125,7 +125,7 @@ export class Search {
         this.#problem = await withTimeout(scope.runtime, limit, (signal) => this.#dialFound(signal));
       } catch (thrown) {
         this.#problem = toError(thrown).message;
-        this.#failed.endSearch(this.#wasCutShort);
+        this.#failed.endSearch(this.#ranOutOfTime);
       }
       if (this.#problem !== undefined) log('%s: %s', finder.name, this.#problem);
       if (scope.isClosing) return;
@@ -144,9 +144,9 @@ export class Search {
     const dials = new Set<Promise<void>>();
     const reached = new Set<PeerId>();
     let failure: string | undefined;
-    this.#wasCutShort = false;
+    this.#ranOutOfTime = false;
     signal.addEventListener('abort', () => {
-      this.#wasCutShort = dials.size > 0;
+      this.#ranOutOfTime = dials.size > 0;
     });
     for await (const address of finder.find(rendezvous, { runtime, signal })) {
       signal.throwIfAborted();

@@ -1,5 +1,5 @@
 /** Number of recent calls whose durations count. */
-const RECENT = 9;
+const RECENT_CALLS = 9;
 /** Factor by which a call must be slower than the median. */
 const SLOW_FACTOR = 2;
 
@@ -10,7 +10,7 @@ const SLOW_FACTOR = 2;
 export class HedgeDelay {
   /** The option `hedgeAfterMs`. */
   readonly minMs: number;
-  readonly #durationsMs = new Float64Array(RECENT);
+  readonly #durationsMs = new Float64Array(RECENT_CALLS);
   #next = 0;
 
   constructor(minMs: number) {
@@ -18,13 +18,13 @@ export class HedgeDelay {
   }
 
   get ms(): number {
-    const medianMs = this.#durationsMs.toSorted()[RECENT >> 1] as number;
+    const medianMs = this.#durationsMs.toSorted()[RECENT_CALLS >> 1] as number;
     return medianMs > this.minMs ? SLOW_FACTOR * medianMs : this.minMs;
   }
 
   /** Records a call that its first handler has answered. */
   answered(durationMs: number): void {
     this.#durationsMs[this.#next] = durationMs;
-    this.#next = (this.#next + 1) % RECENT;
+    this.#next = (this.#next + 1) % RECENT_CALLS;
   }
 }

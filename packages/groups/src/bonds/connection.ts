@@ -40,7 +40,7 @@ export class BondConnection {
   #reportedEntry: Uint8Array | undefined;
   #bulkLink: Link<Uint8Array> | undefined;
   #bulkQueue: BulkQueue | undefined;
-  readonly #attached = Promise.withResolvers<void>();
+  readonly #bulkLinkAttached = Promise.withResolvers<void>();
   #isEnded = false;
   #hasBonded = false;
   #bonds = 0;
@@ -113,7 +113,7 @@ export class BondConnection {
     bulkLink.setIdle(true);
     this.#host.scope.spawn('bulk link', () => this.#read(bulkLink, (bytes) => this.#onBulkFrame(bytes)));
     for (const session of this.sessions.all) session.establish();
-    this.#attached.resolve();
+    this.#bulkLinkAttached.resolve();
   }
 
   /** Sends the proof for a group, unless it was already sent. */
@@ -218,7 +218,9 @@ export class BondConnection {
     try {
       for await (const batch of link.batches()) {
         this.suspectedAtMs = undefined;
-        await (this.#bulkQueue === undefined ? this.#handleEarly(batch, handleAll) : handleAll(batch));
+        await (this.#bulkQueue === undefined
+          ? this.#handleBeforeBulkLink(batch, handleAll)
+          : handleAll(batch));
         if (this.#isEnded) return;
       }
     } catch (thrown) {
@@ -233,11 +235,14 @@ export class BondConnection {
   }
 
   /** The dialler's bonds begin when it has sent the token of the bulk link, so their first messages can overtake it. They wait for it here. */
-  async #handleEarly(batch: Uint8Array[], handleAll: (frames: Uint8Array[]) => Promise<void>): Promise<void> {
+  async #handleBeforeBulkLink(
+    batch: Uint8Array[],
+    handleAll: (frames: Uint8Array[]) => Promise<void>,
+  ): Promise<void> {
     const first = batch.findIndex((frame) => decodeBondMessage(frame).kind === 'message');
     if (first >= 0) {
       await handleAll(batch.splice(0, first));
-      if (this.sessions.areProven) await Promise.race([this.#attached.promise, this.link.ended]);
+      if (this.sessions.areProven) await Promise.race([this.#bulkLinkAttached.promise, this.link.ended]);
     }
     await handleAll(batch);
   }

@@ -39,6 +39,17 @@ function callsPerTurn(
   return counts;
 }
 
+/** Delays the bulk links of these sides by 500 ms. */
+function delayBulkLinks(world: World, roles: readonly BondConnection['role'][]): Disposable {
+  const attach = BondConnection.prototype.attachBulkLink;
+  return vi.spyOn(BondConnection.prototype, 'attachBulkLink').mockImplementation(function (
+    this: BondConnection,
+    link,
+  ) {
+    void world.sleep(roles.includes(this.role) ? 500 : 0).then(() => attach.call(this, link));
+  });
+}
+
 describe('the many groups of one connection', () => {
   it.for(['onSuspected', 'onEnded'] as const)('receive %s over several turns of the event loop', (method) =>
     inWorld({ seed: 1 }, async (world) => {
@@ -53,13 +64,7 @@ describe('the many groups of one connection', () => {
 
   it('are not all bonded in the turn in which a late bulk link opens', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const attach = BondConnection.prototype.attachBulkLink;
-      using _late = vi.spyOn(BondConnection.prototype, 'attachBulkLink').mockImplementation(function (
-        this: BondConnection,
-        link,
-      ) {
-        void world.sleep(500).then(() => attach.call(this, link));
-      });
+      using _late = delayBulkLinks(world, ['dialler', 'acceptor']);
       const { node, members } = await joinMany(world);
       const counts = callsPerTurn(node.host.runtime, members, 'onBonded');
       await world.until(() => areBonded(members));
@@ -68,13 +73,7 @@ describe('the many groups of one connection', () => {
 
   it('receive the messages that were sent before a late bulk link arrived', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const attach = BondConnection.prototype.attachBulkLink;
-      using _late = vi.spyOn(BondConnection.prototype, 'attachBulkLink').mockImplementation(function (
-        this: BondConnection,
-        link,
-      ) {
-        void world.sleep(this.role === 'acceptor' ? 500 : 0).then(() => attach.call(this, link));
-      });
+      using _late = delayBulkLinks(world, ['acceptor']);
       const { members, others } = await joinMany(world);
       const all = [...members, ...others];
       for (const member of all)

@@ -32,7 +32,7 @@ import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-tabl
 import { readHeader, writeHeader } from './snapshot-header.ts';
 import { asFormatError, StreamReader, writeStream } from './snapshot-stream.ts';
 import { AgreedHashes, hashOf } from './state-hash.ts';
-import { Applied, StoredError } from './stored-result.ts';
+import { AppliedOutcome, StoredError } from './stored-result.ts';
 import { type ApplierRules, safeApplierRules } from './test-overrides.ts';
 
 /**
@@ -315,7 +315,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
       let result: unknown = stored;
       if (stored instanceof Uint8Array) result = this.#machine.resultCodecAt(index).decode(stored);
       else if (!isScalar(stored)) result = stored.value();
-      return new Applied(index, sequence + place, result as Result);
+      return new AppliedOutcome(index, sequence + place, result as Result);
     } catch (thrown) {
       // The codec cannot decode its own output. The command was applied nevertheless.
       this.#observer.fault?.(index, toError(thrown));

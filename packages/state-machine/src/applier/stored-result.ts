@@ -34,7 +34,7 @@ export function bytesOf(result: StoredResult): Uint8Array {
 }
 
 /** The outcome of an applied command. After a burst, V8 would create a literal in its old generation, where it keeps the result. */
-export class Applied<Result> {
+export class AppliedOutcome<Result> {
   readonly kind = 'applied';
   readonly index: LogIndex;
   readonly sequence: number;

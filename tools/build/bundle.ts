@@ -1,4 +1,4 @@
-// Bundles the package in whose folder it runs. `dist` (or the folder given by `--out`) gets one file for each export.
+// Bundles the package in whose folder it runs. `dist` gets one file for each export.
 //
 // Each file in `publishConfig`, such as `./dist/sqlite/index.js`, is built from the source with the same path, `src/sqlite/index.ts`.
 // Programs that run as processes are passed as arguments (`node.ts`), as the module that starts them looks for them in its own folder.
@@ -47,7 +47,7 @@ const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDepend
   (name) => !BUNDLED.includes(name),
 );
 const { values, positionals: programs } = parseArgs({
-  options: { out: { type: 'string', default: OUTPUT }, 'whole-browser': { type: 'boolean', default: false } },
+  options: { 'whole-browser': { type: 'boolean', default: false } },
   allowPositionals: true,
 });
 
@@ -130,5 +130,5 @@ const withoutModuleUrl: Plugin = {
 const entries = Object.values(exports).filter((entry) => typeof entry !== 'string');
 const ofNode = [...entries.map((entry) => entry.default), ...Object.values(bin)];
 const ofBrowsers = entries.map((entry) => entry.browser);
-await bundle('node', values.out, [...sourcesOf(ofNode, OUTPUT), ...programs]);
-await bundle('browser', join(values.out, 'browser'), sourcesOf(ofBrowsers, join(OUTPUT, 'browser')));
+await bundle('node', OUTPUT, [...sourcesOf(ofNode, OUTPUT), ...programs]);
+await bundle('browser', join(OUTPUT, 'browser'), sourcesOf(ofBrowsers, join(OUTPUT, 'browser')));

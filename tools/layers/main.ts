@@ -7,7 +7,7 @@ import { lineOf } from './violation.ts';
 import type { Tree } from './workspace.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const ignored = new Set(['node_modules', 'dist', '.bundle', '.turbo', 'coverage']);
+const ignored = new Set(['node_modules', 'dist', '.turbo', 'coverage']);
 
 const violations = checkTree(readTree(['packages', 'apps']));
 for (const violation of violations) console.error(lineOf(violation));

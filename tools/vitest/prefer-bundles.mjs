@@ -17,6 +17,6 @@ function resolve(specifier, context, next) {
   const resolved = next(specifier, context);
   const source = specifier.startsWith('.') ? null : SOURCE.exec(resolved.url);
   if (source === null) return resolved;
-  const url = `${source[1]}/.bundle/${source[2]}.js`;
+  const url = `${source[1]}/dist/${source[2]}.js`;
   return existsSync(fileURLToPath(url)) ? { ...resolved, url, format: 'module' } : resolved;
 }

@@ -106,6 +106,8 @@ describe('the published packages', () => {
   let folder: string;
   let registry: Registry;
   let published: readonly string[];
+  /** A project into which `mosaik` is installed. */
+  let umbrella: string;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'mosaik-pack-'));
@@ -113,6 +115,7 @@ describe('the published packages', () => {
     await mkdir(tarballs);
     published = await packAll(tarballs);
     registry = await Registry.serve(tarballs);
+    umbrella = await projectWith('mosaik');
   }, 300_000);
 
   afterAll(async () => {
@@ -156,7 +159,7 @@ describe('the published packages', () => {
   it('`npm install mosaik` brings at most 40 packages and 30 MiB, runs the first example, has types and can be bundled', {
     timeout: 300_000,
   }, async () => {
-    const project = await projectWith('mosaik');
+    const project = umbrella;
     const { packages, bytes, floating } = await installedIn(project);
     console.log(`mosaik: ${packages} packages, ${(bytes / MIB).toFixed(1)} MiB`);
     expect(floating).toEqual([]);
@@ -186,7 +189,7 @@ describe('the published packages', () => {
     { timeout: 120_000 },
     async ({ name, isInstalled, runFile }, { skip }) => {
       skip(!isInstalled, `${name} is missing: run npm ci --prefix tools/pins/runtimes`);
-      const project = await projectWith('mosaik');
+      const project = await mkdtemp(join(umbrella, 'service-'));
       await writeFile(join(project, 'service.mjs'), SERVICE);
       expect(await runFile(project, 'service.mjs')).toBe('ERR_LOG_IN_USE 300 100\nclosed\n');
       expect(await runFile(project, 'service.mjs')).toBe('ERR_LOG_IN_USE 600 200\nclosed\n');

@@ -33,10 +33,7 @@ function publishedPackages(): Plugin {
   for (const path of globSync('*/package.json', { cwd: PACKAGES })) {
     const { name, publishConfig } = JSON.parse(readFileSync(join(PACKAGES, path), 'utf8')) as Manifest;
     for (const [entry, { browser, default: file }] of Object.entries(publishConfig?.exports ?? {}))
-      files.set(
-        join(name, entry),
-        join(PACKAGES, dirname(path), (browser ?? file).replace('/dist/', '/.bundle/')),
-      );
+      files.set(join(name, entry), join(PACKAGES, dirname(path), browser ?? file));
   }
   return { name: 'published-packages', resolveId: (id) => files.get(id) ?? null };
 }

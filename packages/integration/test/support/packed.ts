@@ -67,11 +67,10 @@ interface Manifest {
 }
 
 /**
- * Builds and packs all published packages into a folder, with their dependencies from other authors, as installed in this workspace.
- * Returns the names of the published packages.
+ * Packs all published packages into a folder, with their dependencies from other authors, as installed in this workspace. The tests have built
+ * them before (`tools/vitest/bundles.ts`). Returns the names of the published packages.
  */
 export async function packAll(folder: string): Promise<readonly string[]> {
-  await runNode(ROOT, [TASK, 'build']);
   const published: string[] = [];
   const foreign = new Map<string, string>();
   for await (const file of glob('{packages,apps}/*/package.json', { cwd: ROOT })) {

@@ -31,7 +31,7 @@ const simulations = [
   'packages/streams/test/sim',
   'packages/integration/test/cli',
   'packages/mosaik/test/sim',
-  'packages/store/test/replay/many-replays.test.ts',
+  'packages/store/test/replay/many-',
   'packages/store/test/sim',
   'packages/store/test/sqlite',
 ];

@@ -1,5 +1,6 @@
 import { equalBytes, type GroupId } from '@mosaik/primitives';
 import type { Entry, LogIndex, Term } from '@mosaik/raft';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EntryMemory } from '../src/entry-memory.ts';
@@ -101,5 +102,5 @@ it('reusing memory changes neither the entries of a log nor those that were read
     const changed = reads.filter(({ data, read }) => read === undefined || !equalBytes(read.data, data));
     expect(changed.map(({ index }) => index)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: isLongSimulation ? 20 : 6 });
 });

@@ -1,4 +1,5 @@
 import { workPerTurn } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { type HeldLock, lock, map, space } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
@@ -42,7 +43,7 @@ it.each(['a signal', 'closing'])('a thousand waiters that %s ends are rejected o
   }),
 );
 
-it(
+it.runIf(isLongSimulation)(
   'a node keeps its lock while its own writes to the same space wait for longer than the lease',
   () =>
     inWorld({ seed: 1, network: { latencyMs: 100 } }, async (world) => {

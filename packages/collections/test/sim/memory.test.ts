@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { lock, map } from '../../src/index.ts';
 import { CollectionsReplica } from '../../src/replica/replica.ts';
@@ -62,22 +63,25 @@ it('a closed handle keeps neither the log nor the recent changes in memory', () 
     expect(images.stats.entries).toBe(1);
   }));
 
-it('a dropped iterator of changes collects no further ones, but answers a pending read', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));
-    const overwrite = async (): Promise<number> => {
-      for (let count = 0; count < 500; count++) await images.set('key', new Uint8Array(100_000));
-      return await bufferBytes();
-    };
-    const before = await overwrite();
-    const first = images.changes().next();
-    await bufferBytes();
-    await images.set('first', new Uint8Array(1));
-    expect((await first).value).toMatchObject({ key: 'first' });
-    await bufferBytes();
-    await overwrite();
-    expect((await overwrite()) - before).toBeLessThan(30_000_000);
-  }));
+it.runIf(isLongSimulation)(
+  'a dropped iterator of changes collects no further ones, but answers a pending read',
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));
+      const overwrite = async (): Promise<number> => {
+        for (let count = 0; count < 500; count++) await images.set('key', new Uint8Array(100_000));
+        return await bufferBytes();
+      };
+      const before = await overwrite();
+      const first = images.changes().next();
+      await bufferBytes();
+      await images.set('first', new Uint8Array(1));
+      expect((await first).value).toMatchObject({ key: 'first' });
+      await bufferBytes();
+      await overwrite();
+      expect((await overwrite()) - before).toBeLessThan(30_000_000);
+    }),
+);
 
 it('aborted waits for a lock do not stay in memory while an earlier one waits', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -1,4 +1,5 @@
 import { setLogSink } from '@mosaik/primitives';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { lock, map } from '../../src/index.ts';
 import { inWorld, type Node, startNode } from '../support/cluster.ts';
@@ -82,24 +83,27 @@ it.each([
     }),
 );
 
-it('two writers in memory that close together pass their maps on to two newcomers', () =>
-  inWorld({ seed: 1, network: { latencyMs: 1, bytesPerSecond: 2_000_000 } }, async (world) => {
-    const originals = await openMaps(await startNode(world, 'a'), 20);
-    const replicas = await openMaps(await startNode(world, 'b'), 20);
-    await world.until(() => replicas.every(({ stats }) => stats.group.voters.length === 2));
-    for (const blobs of originals)
-      for (let key = 0; key < 10; key++) await blobs.set(`${key}`, new Uint8Array(100_000));
-    await world.sleep(2_000);
-    const newcomers = [await startNode(world, 'c'), await startNode(world, 'd')];
-    const opening = Promise.all(newcomers.map((node) => openMaps(node, 20)));
-    await world.sleep(1_000);
-    await Promise.all([...originals, ...replicas].map((blobs) => blobs.close()));
-    const [copies = []] = await opening;
-    await Promise.all(copies.map((copy) => copy.set('last', new Uint8Array(1))));
-    expect(copies.map(({ size }) => size)).toEqual(Array(20).fill(11));
-  }));
+it.runIf(isLongSimulation)(
+  'two writers in memory that close together pass their maps on to two newcomers',
+  () =>
+    inWorld({ seed: 1, network: { latencyMs: 1, bytesPerSecond: 2_000_000 } }, async (world) => {
+      const originals = await openMaps(await startNode(world, 'a'), 20);
+      const replicas = await openMaps(await startNode(world, 'b'), 20);
+      await world.until(() => replicas.every(({ stats }) => stats.group.voters.length === 2));
+      for (const blobs of originals)
+        for (let key = 0; key < 10; key++) await blobs.set(`${key}`, new Uint8Array(100_000));
+      await world.sleep(2_000);
+      const newcomers = [await startNode(world, 'c'), await startNode(world, 'd')];
+      const opening = Promise.all(newcomers.map((node) => openMaps(node, 20)));
+      await world.sleep(1_000);
+      await Promise.all([...originals, ...replicas].map((blobs) => blobs.close()));
+      const [copies = []] = await opening;
+      await Promise.all(copies.map((copy) => copy.set('last', new Uint8Array(1))));
+      expect(copies.map(({ size }) => size)).toEqual(Array(20).fill(11));
+    }),
+);
 
-it('a newcomer fetches more maps at once than the queue of a link holds', () =>
+it.runIf(isLongSimulation)('a newcomer fetches more maps at once than the queue of a link holds', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [old, next] = [await startNode(world, 'a'), await startNode(world, 'b')];
     for (const blobs of await openMaps(old, 50))
@@ -111,7 +115,8 @@ it('a newcomer fetches more maps at once than the queue of a link holds', () =>
     expect(copies.map(({ size }) => size)).toEqual(Array(50).fill(10));
     // The transfer takes 5 s.
     expect(world.now - sinceMs).toBeLessThan(7_000);
-  }));
+  }),
+);
 
 it('an update that always loses against another node causes an alert', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -143,12 +143,17 @@ describe('while the requests of a function fill a link', () => {
       handler.functions.handler(Busy, () => world.sleep(500 + ((calls++ * 37) % 1_000)));
       handler.functions.handler(Quiet, () => 0);
       const [busy, request] = [caller.functions.caller(Busy), new Uint8Array(MIB)];
-      const load = longestMsOf(world, { count: 80, forMs: 8_000 }, () => busy(request));
+      const endMs = world.now + 8_000;
+      let isSent = false;
+      const load = Array.from({ length: 80 }, async () => {
+        while (!isSent && world.now < endMs) await busy(request);
+      });
       await world.sleep(2_000);
       const startMs = world.now;
       await caller.functions.caller(definition)(new Uint8Array(bytes));
       expect(world.now - startMs).toBeLessThan(limitMs);
-      await load;
+      isSent = true;
+      await Promise.all(load);
     }),
   );
 });

@@ -1,5 +1,6 @@
 import { keyValue, SESSION_LIMITS } from '@mosaik/state-machine';
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it, vi } from 'vitest';
 import { Acknowledgements } from '../../src/member/integrity/acknowledgements.ts';
 import { inWorld } from '../support/world.ts';
@@ -60,18 +61,21 @@ describe('a group that wakes from a long rest', () => {
     }));
 });
 
-it('an idle follower keeps its session although its group never stays awake for a whole tick', () =>
-  inWorld({ seed: 1, network: { latencyMs: 1, jitterMs: 0 } }, async (world) => {
-    const nodes = await startCluster(world, 3, { tickMs: 100 });
-    await world.until(() => isFormed(nodes, 3));
-    const leader = leaderOf(nodes) as Node;
-    const [sender, idle] = nodes.filter((node) => node !== leader) as [Node, Node];
-    await idle.group.execute({ put: 'x', value: 0 });
-    // A group with such a short election timeout never rests. The leader's next tick is then always less than `tickMs` away.
-    const consensus = { founders: 1, heartbeatMs: 100, electionTimeoutMs: 300 };
-    await leader.groups.join({ key: 'awake', machine: keyValue<number>(), consensus });
-    // The period is fixed, like that of the renewals of a lock.
-    for (let ms = 0; ms < SESSION_LIMITS.idleMs + 60_000; ms += 3_000)
-      await Promise.all([sender.group.execute({ put: 'y', value: ms }), world.sleep(3_000)]);
-    expect((await idle.group.execute({ put: 'x', value: 1 })).result).toEqual({ done: true, before: 0 });
-  }));
+it.runIf(isLongSimulation)(
+  'an idle follower keeps its session although its group never stays awake for a whole tick',
+  () =>
+    inWorld({ seed: 1, network: { latencyMs: 1, jitterMs: 0 } }, async (world) => {
+      const nodes = await startCluster(world, 3, { tickMs: 100 });
+      await world.until(() => isFormed(nodes, 3));
+      const leader = leaderOf(nodes) as Node;
+      const [sender, idle] = nodes.filter((node) => node !== leader) as [Node, Node];
+      await idle.group.execute({ put: 'x', value: 0 });
+      // A group with such a short election timeout never rests. The leader's next tick is then always less than `tickMs` away.
+      const consensus = { founders: 1, heartbeatMs: 100, electionTimeoutMs: 300 };
+      await leader.groups.join({ key: 'awake', machine: keyValue<number>(), consensus });
+      // The period is fixed, like that of the renewals of a lock.
+      for (let ms = 0; ms < SESSION_LIMITS.idleMs + 60_000; ms += 3_000)
+        await Promise.all([sender.group.execute({ put: 'y', value: ms }), world.sleep(3_000)]);
+      expect((await idle.group.execute({ put: 'x', value: 1 })).result).toEqual({ done: true, before: 0 });
+    }),
+);

@@ -1,5 +1,5 @@
 import type { World } from '@mosaik/testing';
-import { eachSeed } from '@mosaik/testing/seeds';
+import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { safeQuiescenceRules } from '../../src/member/test-overrides.ts';
 import { voterTarget } from '../../src/membership/reconfiguration.ts';
@@ -55,12 +55,14 @@ async function highestRate(world: World, nodes: readonly Node[]): Promise<number
 }
 
 describe('the bonds of an idle group', () => {
-  it.each([3, 7, 25])('carry less than one message in two seconds to any of %d members', (count) =>
-    inWorld({ seed: count }, async (world) => {
-      const { leader, voters, learners } = await startIdleGroup(world, count);
-      expect(await highestRate(world, [leader])).toBeLessThan(0.5);
-      expect(await highestRate(world, [...voters, ...learners])).toBeLessThan(0.1);
-    }),
+  it.each(isLongSimulation ? [3, 7, 25] : [3, 7])(
+    'carry less than one message in two seconds to any of %d members',
+    (count) =>
+      inWorld({ seed: count }, async (world) => {
+        const { leader, voters, learners } = await startIdleGroup(world, count);
+        expect(await highestRate(world, [leader])).toBeLessThan(0.5);
+        expect(await highestRate(world, [...voters, ...learners])).toBeLessThan(0.1);
+      }),
   );
 });
 

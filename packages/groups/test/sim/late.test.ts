@@ -1,5 +1,5 @@
 import type { World } from '@mosaik/testing';
-import { eachSeed } from '@mosaik/testing/seeds';
+import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions } from '../../src/options.ts';
 import { inWorld } from '../support/world.ts';
@@ -107,7 +107,7 @@ describe('a late member', () => {
     60_000,
   );
 
-  it(
+  it.runIf(isLongSimulation)(
     'keeps its leases during a long restore, and does not fetch entries for which it has no room',
     () =>
       inWorld({ seed: 1 }, async (world) => {

@@ -118,7 +118,7 @@ it('restored members use no term twice, even after a start with clocks that were
   }));
 
 it('members that are restored from backups of different times reach the same state, and keep all later writes', () =>
-  eachSeed({ count: 20, long: 1_000 }, (seed) =>
+  eachSeed({ count: 8, long: 1_000 }, (seed) =>
     inWorld({ seed }, async (world) => {
       const below = (limit: number): number => Math.floor(world.runtime.random() * limit);
       const machines = new Machines(world);

@@ -1,3 +1,4 @@
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { type Node, startNode } from './cluster.ts';
@@ -43,17 +44,20 @@ it('an observer in memory is removed from the configuration as soon as it has le
     await world.until(() => group.configuration.learners.length === 0, { withinMs: 2_000 });
   }));
 
-it('a new member does not fetch the changes of all members that have come and gone', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { group } = await startNode(world, 'n0');
-    await group.execute({ put: 'x', value: 1 });
-    let fetched = 0;
-    for (let number = 0; number < 150; number++) {
-      const visitor = await startNode(world, `visitor${number}`, { bootstrap });
-      await visitor.group.execute({ put: 'x', value: number });
-      fetched = visitor.group.stats.snapshotsFetched;
-      await visitor.close();
-      await world.sleep(1_000);
-    }
-    expect([group.stats.snapshotsTaken, fetched]).toEqual([1, 1]);
-  }));
+it.runIf(isLongSimulation)(
+  'a new member does not fetch the changes of all members that have come and gone',
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group } = await startNode(world, 'n0');
+      await group.execute({ put: 'x', value: 1 });
+      let fetched = 0;
+      for (let number = 0; number < 150; number++) {
+        const visitor = await startNode(world, `visitor${number}`, { bootstrap });
+        await visitor.group.execute({ put: 'x', value: number });
+        fetched = visitor.group.stats.snapshotsFetched;
+        await visitor.close();
+        await world.sleep(1_000);
+      }
+      expect([group.stats.snapshotsTaken, fetched]).toEqual([1, 1]);
+    }),
+);

@@ -9,7 +9,7 @@ const MUTANT_SEEDS_MAX = 40;
 describe('a rolling upgrade of a state machine under load', () => {
   it('loses no command, and applies each by the same version on all members', async () => {
     const results: UpgradeResult[] = [];
-    await eachSeed({ count: 2, long: 10_000 }, async (seed) => {
+    await eachSeed({ count: 1, long: 10_000 }, async (seed) => {
       // The run of seed 1 takes three times as long as the next two together.
       results.push(await runUpgrade(seed + 1, { sliceMs: seed % 2 === 0 ? 0 : undefined }));
     });

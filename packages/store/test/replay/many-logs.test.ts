@@ -1,5 +1,6 @@
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Cursor, memory } from '../../src/index.ts';
 import { dataIn, inWorld, restart, startNodes, takeToMark, takeUntil } from '../support/cluster.ts';
@@ -34,23 +35,26 @@ function positionsOf(count: number, isOver: boolean): Cursor['positions'] {
 
 const cursorOf = (positions: Cursor['positions']): Cursor => ({ version: 1, stream: Numbers.id, positions });
 
-it('a replay that ignores a log is not caught up, and keeps its position in the cursor', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    onTestFinished(setLogSink(() => {}));
-    const { node } = await startNodes(world, 'node');
-    const storage = memory();
-    const positions = positionsOf(4_097, false);
-    for (const position of positions.slice(0, -1))
-      await (await storage.openMirror({ stream: Numbers.id, ...position })).close();
-    await node.store.retain(Numbers, { storage, mirror: true, own: false });
-    const replay = node.store.replay(Numbers, { from: cursorOf(positions) });
-    const records: unknown[] = [];
-    void takeToMark(replay).then((taken) => records.push(...taken));
-    await world.until(() => replay.why().facts['caughtUp'] === 4_096, { withinMs: 10_000, everyMs: 500 });
-    await world.sleep(100);
-    expect(records).toEqual([]);
-    expect(replay.cursor.positions).toHaveLength(4_097);
-  }));
+it.runIf(isLongSimulation)(
+  'a replay that ignores a log is not caught up, and keeps its position in the cursor',
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      onTestFinished(setLogSink(() => {}));
+      const { node } = await startNodes(world, 'node');
+      const storage = memory();
+      const positions = positionsOf(4_097, false);
+      for (const position of positions.slice(0, -1))
+        await (await storage.openMirror({ stream: Numbers.id, ...position })).close();
+      await node.store.retain(Numbers, { storage, mirror: true, own: false });
+      const replay = node.store.replay(Numbers, { from: cursorOf(positions) });
+      const records: unknown[] = [];
+      void takeToMark(replay).then((taken) => records.push(...taken));
+      await world.until(() => replay.why().facts['caughtUp'] === 4_096, { withinMs: 10_000, everyMs: 500 });
+      await world.sleep(100);
+      expect(records).toEqual([]);
+      expect(replay.cursor.positions).toHaveLength(4_097);
+    }),
+);
 
 it('a log that has ended makes room for the next log of its producer', () =>
   inWorld({ seed: 1 }, async (world) => {

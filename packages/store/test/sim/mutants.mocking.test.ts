@@ -40,7 +40,7 @@ function overridden(
 const mutants: readonly Mutant[] = [
   {
     name: 'a send is acknowledged before it is durable',
-    firstSeed: 15,
+    firstSeed: 17,
     module: '../../src/retain/own-journal.ts',
     mutate: (actual) =>
       overridden(

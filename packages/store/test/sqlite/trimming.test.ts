@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { StoreLog } from '../../src/index.ts';
 import { createPlace } from './place.ts';
@@ -42,7 +43,7 @@ describe('a log that is trimmed', () => {
     const log = await place.open({ checkpointBytes: 500_000 }).openOwn(STREAM, PRODUCER, newLog);
     await grow(log, 40);
     const { bytes } = log.extent;
-    for (let round = 0; round < 25; round++) {
+    for (let round = 0; round < (isLongSimulation ? 25 : 8); round++) {
       await grow(log, 40);
       await log.trim(log.extent.next - 40_000);
     }

@@ -294,8 +294,9 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const { leaves } = this.#member.options;
     if (leaves.spendItems() !== undefined) await leaves.admit();
     if (this.#member.session.length > 0) await untilAnswered(this.#member, this.#hurry.signal);
-    this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
+    const ended = this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
     await this.#member.leave(this.#hurry.signal, forGood);
+    await ended;
     this.#options.onClosed();
     this.#bonds.watch.close();
     this.#log.close();
@@ -320,7 +321,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   #refresh(): void {
     if (this.#member.failure !== undefined) {
       const { failure } = this.#member;
-      this.#commands.close((outcomes) => new GroupFailedError(failure, outcomes));
+      void this.#commands.close((outcomes) => new GroupFailedError(failure, outcomes));
     }
     if (this.#bonds.watch.isClosed) return;
     this.#bonds.refresh();

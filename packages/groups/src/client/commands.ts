@@ -3,9 +3,11 @@ import {
   copyingCodec,
   InFlightSet,
   onAbort,
+  PACED,
   type Runtime,
   rejectPaced,
   requireKnownOptions,
+  TurnBudget,
   toError,
 } from '@mosaik/primitives';
 import {
@@ -21,6 +23,8 @@ import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
 
 const EXECUTE_OPTIONS = { signal: true, isUrgent: true };
+/** Number of calls that closing rejects in one turn of the event loop. Each gets an error of its own. */
+const ENDS_PER_TURN = 512;
 
 interface CommandsOptions {
   readonly runtime: Runtime;
@@ -37,6 +41,7 @@ export class Commands {
   readonly #options: CommandsOptions;
   readonly #codec: Codec<unknown>;
   readonly #calls = new InFlightSet<ManyCall>();
+  #ended: Promise<unknown> | undefined;
 
   constructor(options: CommandsOptions) {
     this.#options = options;
@@ -84,11 +89,13 @@ export class Commands {
     return one.settled;
   }
 
-  /** Closes the session and rejects all pending calls with the outcomes of their commands. */
-  close(ending: Ending): void {
-    const left = this.#options.session.close();
-    for (const call of [...this.#calls]) call.end(ending);
-    for (const command of left) if (command instanceof SingleCall) command.end(ending);
+  /** Closes the session at once. Resolves when all pending calls are rejected with the outcomes of their commands. */
+  close(ending: Ending): Promise<unknown> {
+    if (this.#ended !== undefined) return this.#ended;
+    const { session, runtime } = this.#options;
+    const calls = [...this.#calls, ...session.close().filter((command) => command instanceof SingleCall)];
+    this.#ended = new TurnBudget(runtime, ENDS_PER_TURN, PACED).forEach(calls, (call) => call.end(ending));
+    return this.#ended;
   }
 
   /** Urgent commands have room of their own. */
@@ -113,7 +120,7 @@ export class Commands {
     const { session } = this.#options;
     const cancel = onAbort(signal, () => {
       call.giveUp(signal?.reason);
-      session.withdraw(call.pending);
+      if (this.#ended === undefined) session.withdraw(call.pending);
     });
     this.#calls.add(call);
     call.whenOver(() => {

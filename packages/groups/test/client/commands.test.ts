@@ -192,7 +192,7 @@ describe('a call that was aborted', () => {
       error: { code: 'ERR_SESSION_EXPIRED', command: 1 },
     });
     const closed = await givenUp(group);
-    group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
+    await group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
     expect(await closed.resolved()).toEqual(closed.outcomes);
   });
 
@@ -317,7 +317,7 @@ describe('waiting commands', () => {
     const refused = await errorOf(group.commands.runOne(1));
     expect(refused).toBeInstanceOf(GroupOverloadedError);
     expect(refused).toMatchObject({ unsent: [1], message: expect.stringMatching(/^\d+ bytes of commands/) });
-    group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
+    await group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
     expect(await Promise.all(taken)).toMatchObject(taken.map(() => ({ unsent: [large] })));
   });
 
@@ -328,7 +328,7 @@ describe('waiting commands', () => {
     const sent = errorOf(group.commands.runOne(7));
     const unsent = errorOf(group.commands.run(ones(200)));
     await group.offered();
-    group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
+    await group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
     expect(counts((await many).outcomes)).toEqual({ unknown: 4_000 });
     expect(await sent).toMatchObject({ unknown: [7], unsent: [], effect: 'unknown' });
     expect(counts((await unsent).outcomes)).toEqual({ unknown: 95, notApplied: 105 });

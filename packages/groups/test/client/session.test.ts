@@ -181,7 +181,7 @@ describe('a session', () => {
     group.session.moveOn();
     expect([group.session.number, group.session.isOwn(1)]).toEqual([undefined, false]);
     expect(group.session.isUnderWay(1, 1)).toBe(false);
-    group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
+    await group.commands.close((outcomes) => new GroupClosedError('closed', outcomes));
     expect(await call).toMatchObject({ unsent: [1], unknown: [] });
   });
 

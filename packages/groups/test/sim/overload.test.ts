@@ -1,4 +1,4 @@
-import type { World } from '@mosaik/testing';
+import { countPerTurn, type World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster } from './cluster.ts';
@@ -62,4 +62,20 @@ it('a member far from the leader sends many commands in each round trip', () =>
     const commands = Array.from({ length: 10_000 }, (_, value) => ({ put: 'x', value }));
     for (let round = 0; round < 3; round++)
       expect(await durationOf(world, () => group.executeMany(commands))).toBeLessThan(3_000);
+  }));
+
+it('closing rejects thousands of pending commands over several turns of the event loop, before it resolves', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [, { group, host }] = await startGroup(world);
+    world.faults.isolate(host);
+    const rejections = countPerTurn(host.runtime);
+    const codes: string[] = [];
+    for (let value = 0; value < 3_000; value++)
+      group.execute({ put: 'x', value }).catch(({ code }) => {
+        rejections.count();
+        codes.push(code);
+      });
+    await group.close();
+    expect(codes).toEqual(Array(3_000).fill('ERR_GROUP_CLOSED'));
+    expect(rejections.max).toBeLessThan(1_100);
   }));

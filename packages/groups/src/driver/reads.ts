@@ -1,5 +1,8 @@
 import { IndexedQueue } from '@mosaik/primitives';
 
+/** From this number of waiting reads on, cancelled ones are only removed when they are the majority. */
+const FEW_READS = 64;
+
 interface Waiter {
   /** Undefined when the read was answered or cancelled. A waiter in the old generation of the heap would otherwise keep its query alive. */
   ready: (() => void) | undefined;
@@ -51,7 +54,10 @@ export class Reads {
 
   /** Sends a request for the waiting reads, and for those whose request was refused or may have been lost. */
   flush(): void {
-    if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter(isPending);
+    const { length } = this.#waiting;
+    // Without a leader, thousands of reads may wait, and each new one causes a flush.
+    if (length > 0 && (length < FEW_READS || length > 2 * this.#count))
+      this.#waiting = this.#waiting.filter(isPending);
     if (this.#waiting.length === 0 && !(this.#isRepeatDue && this.#count > 0)) return;
     const context = ++this.#lastContext;
     if (!this.#options.ask(context)) return;

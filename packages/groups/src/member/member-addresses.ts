@@ -1,3 +1,4 @@
+import type { Catalog } from '@mosaik/discovery';
 import { type PeerId, type Timer, withTimeout } from '@mosaik/primitives';
 import { type Configuration, type LogIndex, type MemberId, membersOf } from '@mosaik/raft';
 import type { LogStorage } from '@mosaik/raft-log';
@@ -92,9 +93,7 @@ export class MemberAddresses {
   #dial(stored: readonly string[]): void {
     if (this.#isDialling || stored.length === 0) return;
     const { options, runtime } = this.#member;
-    const reached = new Set(
-      [...options.discovery.catalog].flatMap((peer) => peer.addresses.map(withoutPeerId)),
-    );
+    const reached = addressesIn(options.discovery.catalog);
     const addresses = stored.map((text) => text.split(' ') as [PeerId, string]);
     const unknown = addresses.filter(([, address]) => !reached.has(withoutPeerId(address)));
     this.#isDialling = true;
@@ -110,4 +109,15 @@ export class MemberAddresses {
       this.#isDialling = false;
     });
   }
+}
+
+/** All groups of a node that has restarted look at the same catalog. */
+const addressesByCatalog = new WeakMap<Catalog, ReadonlySet<string>>();
+
+function addressesIn(catalog: Catalog): ReadonlySet<string> {
+  const addresses =
+    addressesByCatalog.get(catalog) ??
+    new Set([...catalog].flatMap((peer) => peer.addresses.map(withoutPeerId)));
+  addressesByCatalog.set(catalog, addresses);
+  return addresses;
 }

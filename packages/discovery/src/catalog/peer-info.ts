@@ -5,6 +5,7 @@ import {
   type PeerId,
   type StoreId,
   type StreamId,
+  setNewest,
   type Tag,
   tag,
   type UniqueId,
@@ -130,7 +131,7 @@ class EntryInfo implements PeerInfo {
   }
 
   hasTag(wanted: Tag | string): boolean {
-    return this.#entry.tags.includes(tag(wanted));
+    return this.#entry.tags.includes(recentTag(wanted));
   }
 
   hasRole(role: string): boolean {
@@ -180,4 +181,16 @@ class EntryInfo implements PeerInfo {
   toJSON(): object {
     return { ...this.#entry, rttMs: this.rttMs };
   }
+}
+
+const RECENT_TAGS_MAX = 256;
+const recentTags = new Map<string, Tag>();
+
+/** Predicates ask for the same tags for each peer, and hashing a name takes much longer than the rest. */
+function recentTag(name: string): Tag {
+  const known = recentTags.get(name);
+  if (known !== undefined) return known;
+  const id = tag(name);
+  setNewest(recentTags, name, id, RECENT_TAGS_MAX);
+  return id;
 }

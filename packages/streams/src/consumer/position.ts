@@ -50,9 +50,14 @@ export class Position {
     return next > 0 ? [...gaps, this.#gap(epoch, 0, next)] : gaps;
   }
 
-  /** Like {@link Position.missedBefore} for a consumer that shares the data. Other members of the share receive what this one does not. */
+  /**
+   * Like {@link Position.missedBefore} for a consumer that shares the data. Other members of the share receive what this one does not. `next` is
+   * where the share began, and `lostFrom` is undefined if the producer knows no earlier share of that name.
+   */
   missedByShare({ epoch, next, lostFrom }: SubscriptionStart): Gap[] {
-    const gaps = this.#epoch === epoch ? [] : this.missedBefore({ epoch, next });
+    // The epoch of a retained stream survives a restart of its producer, but its shares do not.
+    const isForgotten = lostFrom === undefined && next > this.#next;
+    const gaps = this.#epoch !== epoch || isForgotten ? this.missedBefore({ epoch, next }) : [];
     return lostFrom === undefined || lostFrom >= next ? gaps : [...gaps, this.#gap(epoch, lostFrom, next)];
   }
 

@@ -97,7 +97,8 @@ export class Share {
     const { epoch, first, onChange } = this.#options;
     // A new link has room for this message.
     member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
-    this.#lostFrom = undefined;
+    // Later members get no gap, but learn that the producer has not forgotten the earlier share.
+    if (this.#lostFrom !== undefined) this.#lostFrom = first;
     this.members.add(member);
     // All producers would otherwise have the same order, and those that send together would choose the same member.
     const later = [...this.#idle].slice(randomInt(this.#options.scope.runtime, this.#idle.size + 1));

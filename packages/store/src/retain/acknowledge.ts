@@ -1,9 +1,10 @@
 import { AbortedError, type Runtime } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
+import { LogStorageError } from '../log/errors.ts';
 import { readBlocks } from '../serve/reading.ts';
 import type { ServedLog } from '../serve/served-log.ts';
-import { encodeStored } from '../wire/messages.ts';
+import { encodeStored, type StoredRun } from '../wire/messages.ts';
 
 export interface Acknowledging {
   /** This mirror's copy of the log. */
@@ -27,15 +28,30 @@ export async function acknowledge({ log, link, from, runtime }: Acknowledging): 
   let run = { from, next: from };
   try {
     while (!signal.aborted) {
-      const found = await readBlocks(log, run.next);
-      if ('first' in found) run = { from: found.next, next: found.next };
-      else for (const { first, next } of found) run = { from: first > run.next ? first : run.from, next };
+      run = await extended(run, log);
       await link.sendEncoded(encodeStored(run), { signal });
       await log.reaches(run.next, { signal });
       // One disk sync may store many blocks.
       await new Promise<void>((resolve) => runtime.yieldTo(resolve));
     }
   } catch (error) {
-    if (!(error instanceof LinkEndedError || error instanceof AbortedError)) throw error;
+    if (!isEnd(error)) throw error;
   }
+}
+
+/** Adds the next blocks to a run, or begins another one after a hole. */
+async function extended(before: StoredRun, log: ServedLog): Promise<StoredRun> {
+  const { first: kept } = log.extent;
+  // Retention may have removed data that was not reported yet.
+  let run = kept > before.next ? { from: kept, next: kept } : before;
+  const found = await readBlocks(log, run.next);
+  if ('first' in found) return { from: found.next, next: found.next };
+  for (const { first, next } of found) run = { from: first > run.next ? first : run.from, next };
+  return run;
+}
+
+/** Whether an error only means that the link or the copy was closed. */
+function isEnd(error: unknown): boolean {
+  if (error instanceof LogStorageError) return error.reason === 'closed';
+  return error instanceof LinkEndedError || error instanceof AbortedError;
 }

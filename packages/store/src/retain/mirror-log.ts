@@ -89,11 +89,10 @@ export class MirrorLog implements Sink {
     const pending = this.log.append(block);
     this.#options.onRetained(block);
     // The source has retained only a part of its first block.
-    if (isFirst) return Promise.resolve(pending).then(() => this.log.storage.trim(from));
-    if (pending === undefined) return undefined;
-    if (this.log.pendingBytes >= PENDING_BYTES_MAX) return pending;
-    pending.catch((thrown) => this.fail(toError(thrown)));
-    return undefined;
+    const stored = isFirst ? Promise.resolve(pending).then(() => this.log.storage.trim(from)) : pending;
+    // The source would blame its replica for the error, and continue after the block.
+    stored?.catch((thrown) => this.fail(toError(thrown)));
+    return isFirst || this.log.pendingBytes >= PENDING_BYTES_MAX ? stored : undefined;
   }
 
   gap(): undefined {

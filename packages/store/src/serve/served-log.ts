@@ -10,6 +10,7 @@ import {
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { OLD_COPY } from '../errors.ts';
+import { LogStorageError } from '../log/errors.ts';
 import type { LogExtent, LogIdentity, RetainedBlock, Retention, StoreLog } from '../log/log-storage.ts';
 import { FailedReads } from './failed-reads.ts';
 import type { Replication } from './replication.ts';
@@ -58,6 +59,7 @@ export class ServedLog {
   #takenNext: Sequence;
   #shownNext: Sequence;
   #failure: Error | undefined;
+  #isClosed = false;
   #contradiction = { text: '', untilMs: Number.NEGATIVE_INFINITY };
 
   constructor(storage: StoreLog, options: ServedLogOptions) {
@@ -173,8 +175,10 @@ export class ServedLog {
     this.#wake();
   }
 
-  /** Closes the storage, and frees the blocks in memory. */
+  /** Closes the storage, and frees the blocks in memory. Readers that wait for more data fail, and can then ask for a copy that was opened again. */
   async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#wake();
     await this.storage.close();
     this.#tail.clear();
   }
@@ -186,18 +190,24 @@ export class ServedLog {
     return this.#tail.read(first, maxBytes) ?? this.storage.read(first, maxBytes);
   }
 
-  /** Resolves when the log has data at or after `position`. */
+  /** Resolves when the log has data at or after `position`. @throws {LogStorageError} when the log is closed. */
   reaches(position: Sequence, options: WaitOptions): Promise<void> {
-    return waitFor<void>('waiting for a log to grow', options.signal, (resolve) =>
-      this.onReached(position, resolve),
+    return waitFor<void>('waiting for a log to grow', options.signal, (resolve, reject) =>
+      this.#watch(() => {
+        if (this.#isClosed) reject(new LogStorageError('closed', 'the log is closed'));
+        else if (this.#shownNext > position) resolve();
+      }),
     );
   }
 
   /** Calls `listener` when the log has data at or after `position`, and with all later data. Returns a function that ends this. */
   onReached(position: Sequence, listener: () => void): () => void {
-    const wake = (): void => {
+    return this.#watch(() => {
       if (this.#shownNext > position) listener();
-    };
+    });
+  }
+
+  #watch(wake: () => void): () => void {
     wake();
     this.#waiting.add(wake);
     return () => void this.#waiting.delete(wake);

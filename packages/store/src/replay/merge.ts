@@ -48,6 +48,8 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
   isOver = false;
   /** Whether the reader has reached the position at which the source was caught up. */
   isCaughtUp = false;
+  /** The end of the log according to all required replicas, until the reader has reached it. The source may have caught up with fewer. */
+  awaitedEnd: Sequence | undefined;
   /** Whether the reader must not get its items yet. */
   isHeld = false;
 
@@ -104,6 +106,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       if (this.#error !== undefined) throw this.#error;
       if (this.#advance()) return this.#cursor;
       if (this.source !== undefined) this.#options.onRead(this.source.identity);
+      if (this.#hasReachedEnd() && this.#options.takeMark()) return CAUGHT_UP;
       const item = this.next();
       const record = item === undefined ? this.#mark() : this.#enter(this.source as LogQueue, item);
       if (record !== undefined || item === undefined) return record;
@@ -163,6 +166,14 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     // An idle replay must not keep its last block in memory.
     this.#cursor = this.#item = undefined;
     return false;
+  }
+
+  /** Returns true once for each log, when the reader has passed its awaited end. Further data may keep arriving. */
+  #hasReachedEnd(): boolean {
+    const { source } = this;
+    if (source?.awaitedEnd === undefined || source.next < source.awaitedEnd) return false;
+    source.awaitedEnd = undefined;
+    return true;
   }
 
   #mark(): CaughtUp | undefined {

@@ -90,6 +90,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #misbehaved = 0;
   /** Whether a log is not followed because of {@link LOGS_MAX}. */
   #isFull = false;
+  /** Whether the queues have their awaited ends. */
+  #knowsEnds = false;
   #hasReportedFull = false;
 
   constructor(options: ReplayNodeOptions<Out>) {
@@ -168,10 +170,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     let lag = 0;
     for (const { queue, source } of this.#followed.values()) {
       waitingBytes += queue.queuedBytes;
-      const { producer, log } = queue.identity;
-      const offers = this.replicas.offersOf(producer, log).map(({ offer }) => offer);
-      const end = offers.length === 0 ? source.position : Math.max(endOf(offers), source.position);
-      lag += Math.max(0, end - queue.next);
+      lag += Math.max(0, Math.max(endOf(this.#offersOf(queue.identity)), source.position) - queue.next);
     }
     return { ...this.counts, waitingBytes, misbehaved: this.#misbehaved, lag };
   }
@@ -239,6 +238,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     }
     if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
     this.#orderAdded(known);
+    this.#awaitEnds();
     // The last replica may have answered without offering anything new.
     this.#merge.onArrival();
   }
@@ -335,8 +335,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         onMisbehaviour(peer, error);
       },
     });
-    const offers = this.replicas.offersOf(producer, log).map(({ offer }) => offer);
-    const isNew = this.#starts?.isLate === true && newFromOf(offers) <= start;
+    const isNew = this.#starts?.isLate === true && newFromOf(this.#offersOf(identity)) <= start;
     this.#followed.set(keyOf(producer, log), { queue, source, isNew });
   }
 
@@ -354,19 +353,31 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
   /** Returns true once: when the readers have read everything that was retained when the replay began. */
   #takeMark(): boolean {
-    if (this.#marks.value || this.#marks.isClosed || this.#starts === undefined || this.#isFull) return false;
-    const { minReplicas } = this.#options.settings;
-    if (this.replicas.answered < minReplicas) return false;
-    if (!this.replicas.isComplete(this.#starts.lateFromMs)) return false;
-    for (const { queue, isNew } of this.#followed.values())
-      if (!queue.isCaughtUp && !isNew && this.#awaits(queue)) return false;
+    if (this.#marks.value || this.#marks.isClosed || this.#isFull || !this.#haveAllAnswered()) return false;
+    for (const { queue, isNew } of this.#followed.values()) if (!isNew && this.#awaits(queue)) return false;
     this.#marks.set(true);
     return true;
   }
 
-  #awaits({ identity: { producer, log }, next }: LogQueue): boolean {
-    const offers = this.replicas.offersOf(producer, log);
-    return this.#awaitsUnoffered || offers.some(({ offer }) => offer.isOwn || offer.next >= next);
+  #haveAllAnswered(): boolean {
+    if (this.#starts === undefined || this.replicas.answered < this.#options.settings.minReplicas)
+      return false;
+    return this.replicas.isComplete(this.#starts.lateFromMs);
+  }
+
+  #awaitEnds(): void {
+    if (this.#knowsEnds || !this.#haveAllAnswered()) return;
+    this.#knowsEnds = true;
+    for (const { queue } of this.#followed.values()) queue.awaitedEnd = endOf(this.#offersOf(queue.identity));
+  }
+
+  #awaits({ identity, next, isCaughtUp, isOver, awaitedEnd = 0 }: LogQueue): boolean {
+    if (isCaughtUp) return !isOver && next < awaitedEnd && next < endOf(this.#offersOf(identity));
+    return this.#awaitsUnoffered || this.#offersOf(identity).some((one) => one.isOwn || one.next >= next);
+  }
+
+  #offersOf({ producer, log }: Pick<CursorPosition, 'producer' | 'log'>): LogOffer[] {
+    return this.replicas.offersOf(producer, log).map(({ offer }) => offer);
   }
 }
 

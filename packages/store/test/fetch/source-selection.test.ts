@@ -130,6 +130,9 @@ describe('a plan', () => {
   it('uses other sources for data that a mirror has missed', () => {
     const holed = { peer: one, next: 99, begins: 40 };
     expect(plan(5, absent, holed)).toEqual({ kind: 'gap', to: 40 });
-    expect(plan(5, absent, holed, { peer: two, next: 30 })).toEqual(follow(two, false));
+    expect(plan(5, absent, holed, { peer: two, next: 30 })).toEqual({
+      ...follow(two, false),
+      untilEnd: true,
+    });
   });
 });

@@ -335,7 +335,13 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {
-    this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
+    try {
+      this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
+    } catch (thrown) {
+      // No snapshot may begin while the replay closes.
+      this.#failure = toError(thrown);
+      throw thrown;
+    }
     this.#positions.set({ producer, log, next: offset + 1, isOver: false });
     this.#current = undefined;
     this.#stats.applied++;

@@ -57,6 +57,27 @@ it('a view whose apply has thrown makes no snapshot of its partly changed state'
   await expect(run).rejects.toThrow('node store/view sum/view: a bug in apply');
 });
 
+it('a view that is closed by its apply, which then throws, does not store its partly changed state', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).sendMany([1, 2]);
+    const disk = new LogDisk();
+    const view = node.store.view(Numbers, {
+      ...sum,
+      storage: disk.mount(node.host.runtime),
+      initial: () => ({ total: 0 }),
+      apply(state, n) {
+        state.total += n;
+        if (n === 1) return state;
+        void view.close();
+        throw new Error('a bug in apply');
+      },
+    });
+    await world.sleep(5_000);
+    expect([view.stats.applied, disk.snapshots.size]).toEqual([1, 0]);
+  }));
+
 it('return() ends the changes of a view while next() waits for one', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');

@@ -43,7 +43,8 @@ export interface LogReplicaOptions {
   readonly createdAtMs: number;
   readonly maxBusyMs: number;
   readonly ownTickets: () => readonly Ticket[];
-  readonly onChange: () => void;
+  /** `isRoutine` is true for an answer that no caller waits for, and in which only the bounds of the logs differ from the last one. */
+  readonly onChange: (isRoutine: boolean) => void;
 }
 
 /** A node that has logs of a stream, and the logs that it offers. */
@@ -160,7 +161,10 @@ export class LogReplica {
     const isCurrent = (token: number): boolean => this.#wanted === token && link.end === undefined;
     while (!signal.aborted && link.end === undefined) {
       const token = this.#wanted;
-      this.#offers = await this.#ask(link, signal);
+      const offers = await this.#ask(link, signal);
+      const isRoutine =
+        this.#state === 'answered' && token === this.#done && areOfSameLogs(offers, this.#offers);
+      this.#offers = offers;
       if (!Number.isFinite(this.firstAnswerAtMs)) this.firstAnswerAtMs = this.#options.scope.runtime.now();
       this.#state = 'answered';
       this.#error = undefined;
@@ -168,7 +172,7 @@ export class LogReplica {
       this.#busyAttempts = 0;
       this.#backoff.reset();
       this.#refusals.reset();
-      this.#answered(token);
+      this.#answered(token, isRoutine);
       isResting = true;
       if (isCurrent(token)) await this.#pause(ASK_AGAIN_MS, signal);
       isResting = false;
@@ -231,9 +235,9 @@ export class LogReplica {
     if (this.#busyMs >= BUSY_MS_MAX) onStillBusy(this.peer, error);
   }
 
-  #answered(token: number): void {
+  #answered(token: number, isRoutine = false): void {
     this.#done = token;
-    this.#options.onChange();
+    this.#options.onChange(isRoutine);
   }
 
   /**
@@ -254,6 +258,12 @@ export class LogReplica {
       };
     }).catch(() => {});
   }
+}
+
+function areOfSameLogs(a: readonly LogOffer[], b: readonly LogOffer[]): boolean {
+  return (
+    a.length === b.length && a.every(({ log, isOwn }, at) => log === b[at]?.log && isOwn === b[at].isOwn)
+  );
 }
 
 /** Classifies the error of a request. `isReached` is whether its link had opened. */

@@ -6,6 +6,7 @@ import {
   type StoreId,
   type StreamId,
   shortId,
+  type Timer,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -13,6 +14,10 @@ import type { Epoch, Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
 import { ATTEMPTS_BEFORE_ABSENT, LogReplica } from './replica.ts';
 import type { Reach } from './requests.ts';
+
+/** Number of replicas up to which each answer is reported at once. Otherwise a regular one waits 1 ms for each replica. */
+const FEW_REPLICAS = 16;
+const DELAY_MS_MAX = 500;
 
 export interface ReplicasOptions {
   readonly scope: Scope;
@@ -53,6 +58,7 @@ export class Replicas {
   readonly #createdAtMs: number;
   /** The offers by their log, until the next change. The source of each log looks up its own after each answer. */
   #byLog: Map<Epoch, Offered[]> | undefined;
+  #soon: Timer | undefined;
   #ticketRefusal: string | undefined;
   #isEvaluationDue = false;
   /** Whether this node has just started, and expects further replicas with the catalog. */
@@ -229,11 +235,21 @@ export class Replicas {
       createdAtMs: this.#createdAtMs,
       maxBusyMs,
       ownTickets: () => discovery.me.tickets,
-      onChange: () => this.#changed(),
+      onChange: (isRoutine) => (isRoutine ? this.#changedSoon() : this.#changed()),
     });
   }
 
+  /** Each change makes the sources of all logs look at their offers. With hundreds of producers, their regular answers therefore share one. */
+  #changedSoon(): void {
+    const { size } = this.#replicas;
+    this.#byLog = undefined;
+    if (size <= FEW_REPLICAS) this.#changed();
+    else this.#soon ??= this.#options.scope.after(Math.min(size, DELAY_MS_MAX), () => this.#changed());
+  }
+
   #changed(): void {
+    this.#soon?.cancel();
+    this.#soon = undefined;
     this.#byLog = undefined;
     if (!this.changes.isClosed) this.changes.update((count) => count + 1);
   }

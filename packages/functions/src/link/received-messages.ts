@@ -1,10 +1,9 @@
-import type { TimeSlices } from '@mosaik/primitives';
+import { IndexedQueue, type TimeSlices } from '@mosaik/primitives';
 
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
   readonly #slices: TimeSlices;
-  #messages: Uint8Array[] = [];
-  #next = 0;
+  readonly #messages = new IndexedQueue<Uint8Array>();
   #isEnded = false;
   #error: Error | Promise<Error> | undefined;
   #wake: (() => void) | undefined;
@@ -33,28 +32,21 @@ export class ReceivedMessages {
 
   /** Drops the unread messages, and ends the stream with an error unless all were read. */
   abort(error: Error): void {
-    if (this.#next < this.#messages.length) this.#isEnded = false;
-    this.#messages = [];
-    this.#next = 0;
+    if (this.#messages.drain().length > 0) this.#isEnded = false;
     this.fail(error);
   }
 
   /** Returns the next message, or undefined at the end. Throws the error of the stream after the messages before it. */
   async take(): Promise<Uint8Array | undefined> {
-    const pause = this.#next < this.#messages.length ? this.#slices.check() : undefined;
+    const pause = this.#messages.length > 0 ? this.#slices.check() : undefined;
     if (pause !== undefined) await pause;
-    while (this.#next === this.#messages.length) {
+    while (this.#messages.length === 0) {
       if (this.#isEnded) return undefined;
       if (this.#error !== undefined) throw await this.#error;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
     }
-    const message = this.#messages[this.#next++];
-    if (this.#next === this.#messages.length) {
-      this.#messages = [];
-      this.#next = 0;
-    }
-    return message;
+    return this.#messages.shift();
   }
 }

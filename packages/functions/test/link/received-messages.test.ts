@@ -1,0 +1,21 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { systemRuntime, TimeSlices, yieldNow } from '@mosaik/primitives';
+import { expect, it } from 'vitest';
+import { ReceivedMessages } from '../../src/link/received-messages.ts';
+
+it('a stream does not keep the messages that a slow reader has read', async () => {
+  const messages = new ReceivedMessages(new TimeSlices(systemRuntime));
+  const read: WeakRef<object>[] = [];
+  messages.add(new Uint8Array(1), false);
+  for (let count = 0; count < 100; count++) {
+    messages.add(new Uint8Array(1), false);
+    read.push(new WeakRef((await messages.take()) as object));
+  }
+  // A weak reference keeps its object until the current task has ended.
+  await yieldNow(systemRuntime);
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect(read.filter((message) => message.deref() !== undefined).length).toBeLessThan(5);
+  expect(await messages.take()).toHaveLength(1);
+});

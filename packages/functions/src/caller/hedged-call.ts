@@ -83,7 +83,8 @@ export class HedgedCall {
       this.#error = error;
     const reported = isResponse ? error : (this.#error as CallError);
     // The second call may still wait for another handler, which may not exist.
-    const isOnlyWaiting = this.#calls.at(-1)?.handler === undefined;
+    const last = this.#calls.at(-1);
+    const isOnlyWaiting = last?.handler === undefined || last.obstacle !== undefined;
     if (isResponse || this.#pending === 0 || isOnlyWaiting)
       this.#end(() => this.#options.output.onError(reported));
   }

@@ -95,6 +95,21 @@ describe('hedgeAfterMs', () => {
     });
   });
 
+  it('reports the error of the first handler at once if the second one cannot be reached', async () => {
+    await inWorld({ seed: 3 }, async (world) => {
+      const { caller, slow, other } = await startNodes(world, 'caller', 'slow', 'other');
+      slow.functions.handler(Read, () => world.sleep(2_000).then(() => Promise.reject(new Error('no data'))));
+      const sinceMs = world.now;
+      const value = caller.functions.caller(Read, { hedgeAfterMs: 1_000 })('key');
+      await world.until(() => slow.functions.handlers[0]?.stats.running === 1);
+      other.functions.handler(Read, (key) => key);
+      await world.sleep(500);
+      other.host.crash({ mode: 'kill' });
+      await expect(value).rejects.toMatchObject({ code: 'ERR_CALL_FAILED' });
+      expect(world.now - sinceMs).toBeLessThan(3_000);
+    });
+  });
+
   it('applies unchanged while most calls end shortly before it', async () => {
     await inWorld({ seed: 8 }, async (world) => {
       const { caller, first, second } = await startNodes(world, 'caller', 'first', 'second');

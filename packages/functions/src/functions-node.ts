@@ -37,6 +37,8 @@ import { FAILURES_PER_TURN, type Multiplexer } from './link/multiplexer.ts';
 import { callProtocol } from './link/protocol.ts';
 import { functionMetrics } from './metrics.ts';
 
+const WAKES_PER_TURN = 1_024;
+
 /** A peer needs two links. Further ones may open while the previous ones end. */
 const LIMITS = { maxLinks: 4 } as const;
 /** Maximum time for which a closing node waits until its callers have the last responses, in ms. */
@@ -56,6 +58,7 @@ export class FunctionsNode extends Closable implements Functions {
   readonly #pending = new InFlightSet<PendingCall>();
   readonly #served = new Set<Multiplexer>();
   readonly #aborts: TurnBudget;
+  readonly #wakes: TurnBudget;
   readonly #budgets: CallBudgets;
   /** Changes with the catalog, and with the entry and the handlers of this node. */
   readonly #changes = createWatch(0);
@@ -68,6 +71,7 @@ export class FunctionsNode extends Closable implements Functions {
     const { transport, discovery } = options;
     this.#options = options;
     this.#aborts = new TurnBudget(transport.runtime, FAILURES_PER_TURN);
+    this.#wakes = new TurnBudget(transport.runtime, WAKES_PER_TURN);
     this.#lines = createLines(transport.runtime);
     this.#budgets = createBudgets(transport.runtime);
     this.#scope = createScope({
@@ -175,6 +179,7 @@ export class FunctionsNode extends Closable implements Functions {
       changes: this.#changes,
       pending: this.#pending,
       aborts: this.#aborts,
+      wakes: this.#wakes,
       lines: this.#lines,
       pendingDiscovery: () => pendingDiscovery(this.#options.discovery),
       budgets: this.#budgets,

@@ -64,6 +64,7 @@ interface CallerNodeOptions {
   readonly pending: InFlightSet<PendingCall>;
   /** Shared by all callers of this node, see `CallRoute`. */
   readonly aborts: TurnBudget;
+  readonly wakes: TurnBudget;
   readonly lines: CallRoute['lines'];
   readonly pendingDiscovery: CallRoute['pendingDiscovery'];
 }
@@ -300,15 +301,21 @@ export class CallerNode {
       },
       linkTo: (peer) => links.to(peer),
       report: (peer, code, reason) => this.record.report(peer, code, reason),
-      refusalOf: tickets.isNeeded
-        ? (handler) => tickets.refusalOf(this.known.find(({ peer }) => peer === handler.peer) ?? handler)
-        : undefined,
+      refusalOf: tickets.isNeeded ? (handler) => this.#refusalOf(handler) : undefined,
       subscribe: (listener) => changes.subscribe(listener),
       pendingDiscovery: this.#options.pendingDiscovery,
       aborts,
+      wakes: this.#options.wakes,
       countFailure: (code) => metrics.failed(code),
       restore: (failure) => this.#restore(failure),
     };
+  }
+
+  /** Each pending call asks after each change. The tickets of the candidates were checked after it. */
+  #refusalOf(handler: PeerInfo): string | undefined {
+    const isSame = ({ peer }: PeerInfo): boolean => peer === handler.peer;
+    if (this.candidates.some(isSame)) return undefined;
+    return this.#options.tickets.refusalOf(this.known.find(isSame) ?? handler);
   }
 
   /** Returns a promise only if the schema of the request validates asynchronously. */

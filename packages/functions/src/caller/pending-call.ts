@@ -300,9 +300,14 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   #waitForHandler(): void {
     const { route } = this.#options;
-    this.#stopWaiting = route.subscribe(() => {
-      if (route.known() > 0) this.tryAgain();
+    const stop = route.subscribe(() => {
+      if (route.known() === 0) return;
+      // Thousands of calls may have waited for the restart of the only handler.
+      if (route.wakes.spendItems() === undefined) return this.tryAgain();
+      stop();
+      void route.wakes.admit().then(() => this.#stopWaiting === stop && !this.#isOver && this.tryAgain());
     });
+    this.#stopWaiting = stop;
   }
 
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */

@@ -40,6 +40,8 @@ export interface CallRoute {
   readonly pendingDiscovery: () => Promise<void> | undefined;
   /** Limits the aborted calls of this node that are reported in one turn of the event loop. */
   readonly aborts: TurnBudget;
+  /** Limits the calls of this node that go to a new handler in one turn. */
+  readonly wakes: TurnBudget;
   /** Counts a call without a result. */
   readonly countFailure: (code: CallErrorCode) => void;
   /** Restores an error that the function declares. */

@@ -139,9 +139,13 @@ export class HandlerNode extends Closable implements Handler {
   reviewCallers(): void {
     const { tickets, lookUp } = this.#options;
     if (!tickets.isNeeded) return;
+    const admitted = new Set<PeerId>();
     for (const [incoming, call] of [...this.#calls]) {
-      const caller = lookUp(call.received.peer) ?? call.caller;
+      const { peer } = call.received;
+      if (admitted.has(peer)) continue;
+      const caller = lookUp(peer) ?? call.caller;
       const reason = caller && tickets.refusalOf(caller);
+      if (reason === undefined && lookUp(peer) !== undefined) admitted.add(peer);
       if (reason === undefined) continue;
       if (this.#queue.delete(call)) {
         this.#drop(call, FunctionCode.NotAllowed, reason);

@@ -1,4 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { countPerTurn } from '@mosaik/testing';
+import { describe, expect, it, vi } from 'vitest';
+import { PendingCall } from '../../src/caller/pending-call.ts';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 
@@ -21,6 +23,30 @@ describe('thousands of calls that wait at their caller', () => {
       await world.sleep(10_000);
       spare.functions.handler(Work, () => {});
       expect((await calls).filter(({ status }) => status === 'rejected').length).toBeLessThan(10);
+    });
+  });
+
+  it('go to their first handler over several turns of the event loop, in their order', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      const work = caller.functions.caller(Work);
+      const sent = Array.from({ length: 4_000 }, (_, index) => index);
+      const calls = Promise.all(sent.map((index) => work(index)));
+      await world.sleep(1_000);
+      const attempts = countPerTurn(caller.host.runtime);
+      const { tryAgain } = PendingCall.prototype;
+      using _ = vi.spyOn(PendingCall.prototype, 'tryAgain').mockImplementation(function (
+        this: PendingCall,
+        isPoll,
+      ) {
+        attempts.count();
+        tryAgain.call(this, isPoll);
+      });
+      const received: number[] = [];
+      server.functions.handler(Work, (index) => void received.push(index), { maxQueued: 4_000 });
+      await calls;
+      expect(received).toEqual(sent);
+      expect(attempts.max).toBeLessThan(2_100);
     });
   });
 

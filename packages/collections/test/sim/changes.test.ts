@@ -42,6 +42,20 @@ async function take<T>(items: AsyncIterable<T>, count: number): Promise<T[]> {
 }
 
 describe('the changes of a collection', () => {
+  it('begin after a version that this node has not reached yet', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const ahead = await a.collections.open(Scores);
+      const behind = await b.collections.open(Scores, { consensus: { mayVote: false } });
+      world.faults.slow(a.host, b.host, { latencyMs: 100 });
+      await ahead.set('ann', 1);
+      const { version } = await ahead.set('bob', 2);
+      const changes = behind.changes({ from: version });
+      expect(behind.size).toBe(0);
+      await ahead.set('cleo', 3);
+      expect(await take(changes, 1)).toMatchObject([{ key: 'cleo' }]);
+    }));
+
   it('contain the values before and after each write, and end with their signal', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { collections } = await startNode(world, 'node');

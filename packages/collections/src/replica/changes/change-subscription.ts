@@ -65,6 +65,8 @@ export class ChangeSubscription {
   #ahead: SingleEvent | undefined;
   /** The command of the last event, and how many of its changes were returned. */
   #last = { at: -1, seen: 0 };
+  /** The version that the subscriber has, until a later change arrives. It may be ahead of this node. */
+  #from: VersionContent | undefined;
   /** Items that come before the queue. */
   #items: Iterator<FeedItem | typeof UNCHANGED> | undefined;
   /** Set when the queue is full: the state after the last queued event. No further events are queued then. */
@@ -85,12 +87,12 @@ export class ChangeSubscription {
   }
 
   /** Starts with the given earlier changes that follow `from`, or with all entries if they are undefined. */
-  begin(changes: readonly StateChange[] | undefined, { at, seen = 0 }: VersionContent): void {
+  begin(changes: readonly StateChange[] | undefined, from: VersionContent): void {
     if (changes !== undefined) {
       const own = changes.filter((change) => change.in === this.#name);
       const events = own.map((change) => ({ type: 'change', change }) as const);
       if (events.length > 0) this.receive({ events, bytes: 0, hasRemoval: false });
-      while (this.#last.seen < seen && this.#isNextOf(at)) this.#step();
+      this.#from = from;
       return;
     }
     this.#items = this.#resetTo({ before: undefined, after: this.#copyOfState() });
@@ -186,11 +188,15 @@ export class ChangeSubscription {
     }
   }
 
-  /** Adds how many changes of a command were returned, unless this is the last one. */
-  #counted(event: Extract<StateEvent, { type: 'change' }>): FeedItem {
+  /** Adds how many changes of a command were returned, unless this is the last one. Skips changes that the subscriber has. */
+  #counted(event: Extract<StateEvent, { type: 'change' }>): FeedItem | typeof UNCHANGED {
     const { at } = event.change;
     const seen = at === this.#last.at ? this.#last.seen + 1 : 1;
     this.#last = { at, seen };
+    const from = this.#from;
+    if (from !== undefined && (at < from.at || (at === from.at && seen <= (from.seen ?? seen))))
+      return UNCHANGED;
+    this.#from = undefined;
     return this.#isNextOf(at) ? { type: 'change', change: event.change, seen } : event;
   }
 
@@ -247,8 +253,10 @@ export class ChangeSubscription {
   }): Generator<FeedItem | typeof UNCHANGED, void, void> {
     const { after } = states;
     this.#last = { at: -1, seen: 0 };
-    // Values of different versions cannot be compared.
-    const before = states.before?.dataVersion === after.dataVersion ? states.before : undefined;
+    const isAhead = this.#from !== undefined && this.#from.at > (states.before?.at ?? 0);
+    this.#from = undefined;
+    // Values of different versions cannot be compared. Neither can the state of a subscriber that is ahead of this node.
+    const before = !isAhead && states.before?.dataVersion === after.dataVersion ? states.before : undefined;
     const isReverted = before !== undefined && before.lineage !== '' && before.lineage !== after.lineage;
     yield isReverted ? { type: 'reverted' } : { type: 'reset', includesAll: before === undefined };
     for (const change of differencesOf(this.#name, { before, after }))

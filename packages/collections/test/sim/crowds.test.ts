@@ -1,9 +1,10 @@
 import { yieldNow } from '@mosaik/primitives';
 import { countPerTurn } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
-import { lock, map, space } from '../../src/index.ts';
+import { lock, map, set, space } from '../../src/index.ts';
 import { LockClaim } from '../../src/kinds/lock-claim.ts';
 import { ChangeSubscription } from '../../src/replica/changes/change-subscription.ts';
+import { CollectionsReplica } from '../../src/replica/replica.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const COUNT = 200;
@@ -206,4 +207,17 @@ it('loops that write to many maps of a single member let other events run after 
     await yieldNow(host.runtime);
     expect(written).toBeLessThanOrEqual(128);
     await Promise.all(loops);
+  }));
+
+it('a node that closes ends the leases of all its handles together', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const Online = set<number>('online');
+    const online = await (await startNode(world, 'watcher')).collections.open(Online);
+    const { collections } = await startNode(world, 'server');
+    const handles = await Promise.all(times(COUNT, () => collections.open(Online)));
+    await Promise.all(handles.map((handle, id) => handle.add(id, { whileAlive: true })));
+    using executeEach = vi.spyOn(CollectionsReplica.prototype, 'executeEach');
+    await collections.close();
+    await world.until(() => online.size === 0, { withinMs: 100 });
+    expect(executeEach.mock.calls.map(([{ length }]) => length)).toEqual([COUNT]);
   }));

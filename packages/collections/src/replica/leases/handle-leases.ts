@@ -79,10 +79,9 @@ export class HandleLeases {
   }
 
   async endAll(): Promise<void> {
-    await Promise.all([
-      ...this.#endings,
-      ...[...this.#open.values()].map(({ process }) => this.end(process)),
-    ]);
+    const owners = [...this.#open.values()];
+    this.#open.clear();
+    await Promise.all([...this.#endings, this.#end(owners)]);
   }
 
   /**
@@ -92,23 +91,28 @@ export class HandleLeases {
   async end(process: Process): Promise<void> {
     const owner = this.#open.get(process[2]);
     this.#open.delete(process[2]);
-    // The closing node has already begun to end these leases.
-    if (owner === undefined) await Promise.all(this.#endings);
-    if (owner?.hasLeases !== true) return;
+    // Without an owner, the closing node has already begun to end these leases.
+    await (owner === undefined ? Promise.all(this.#endings) : this.#end([owner]));
+  }
+
+  /** Several handles share one search of all leases. */
+  async #end(closed: readonly LeaseOwner[]): Promise<void> {
+    const owners = closed.filter(({ hasLeases }) => hasLeases);
+    if (owners.length === 0) return;
     const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
-    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owner)).catch(() => {});
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owners)).catch(() => {});
     this.#endings.add(ending);
     await ending;
     this.#endings.delete(ending);
   }
 
   /** Tries until the leases have ended or the group is closed. The leader does not end them while this node is a member. */
-  async #endLeases(owner: LeaseOwner): Promise<void> {
+  async #endLeases(owners: readonly LeaseOwner[]): Promise<void> {
     const replica = this.#replica;
     while (true) {
       const { lineage } = replica.state;
       try {
-        await this.#sendEndings(owner);
+        await this.#sendEndings(owners);
         // The group ignores endings from another log lineage.
         if (replica.state.lineage === lineage) return;
       } catch (thrown) {
@@ -118,12 +122,13 @@ export class HandleLeases {
     }
   }
 
-  async #sendEndings({ process: [, id, handle], unconfirmed }: LeaseOwner): Promise<void> {
+  async #sendEndings(owners: readonly LeaseOwner[]): Promise<void> {
     const replica = this.#replica;
     // The commands of a member are applied in order, so the state shows all leases after an empty one.
-    if (unconfirmed > 0) await replica.execute({ if: [], do: [] });
+    if (owners.some(({ unconfirmed }) => unconfirmed > 0)) await replica.execute({ if: [], do: [] });
+    const ids = new Map(owners.map(({ process: [, id, handle] }) => [handle, id]));
     const isOwn = ({ by, process }: Lease): boolean =>
-      by === replica.by && process?.[1] === id && process[2] === handle;
+      by === replica.by && process !== undefined && ids.get(process[2]) === process[1];
     for (const operations of endingsOf(replica.state.leases.clone(), isOwn))
       await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
   }

@@ -303,7 +303,7 @@ class LiveSource implements Writer {
       return { version, failed: undefined, found: undefined, results: [{ changed: 0 }] };
     }
     const name = this.#name;
-    const command = {
+    let command: UnsentCommand = {
       if: conditions.map((condition) => ({ in: name, ...condition })),
       do: operations.map((operation) => ({ in: name, ...operation })),
     };
@@ -313,6 +313,8 @@ class LiveSource implements Writer {
         [command],
         this.#commandLimits.maxPendingCommands,
       );
+      // The positions in the conditions belong to this lineage, which may be replaced during the wait.
+      if (conditions.some(({ at }) => at !== undefined)) command = { ...command, lineage: this.lineage };
       try {
         await this.#ready(command, options, this.#waiting++ > 0);
       } finally {

@@ -1,4 +1,5 @@
 import type { Lineage } from '@mosaik/groups';
+import { createLog, type Sliced } from '@mosaik/primitives';
 import type { EncodedEntry } from '../state/change.ts';
 import type { CollectionKind, CommandCondition, CommandOperation, StoreOperation } from '../state/command.ts';
 import type { Element } from '../state/elements.ts';
@@ -8,8 +9,14 @@ import type { QueueEntry } from '../state/queue-store.ts';
 import { sameValueAs } from '../state/same-value.ts';
 import type { SortKey } from '../state/sort-key.ts';
 
+const SEARCHED_PER_SLICE = 1_000;
+
+const log = createLog('collections');
+
 /** The states of a discarded log lineage, and of the one that replaces it. */
 export interface DiscardedState {
+  /** Name of the group. */
+  readonly group: string;
   readonly discarded: GroupState;
   readonly surviving: GroupState;
   /** Position from which the two lineages differ. */
@@ -24,43 +31,58 @@ export interface WriteCommand {
   readonly do: readonly CommandOperation[];
 }
 
-/** Writes of a node in a discarded lineage. */
-export interface LostWrites {
-  /** Writes the entries again that the surviving state lacks. These commands replace nothing. */
-  readonly repeated: readonly WriteCommand[];
-  /** Keys of the entries for which the surviving state has other values. */
-  readonly lost: readonly SortKey[];
-}
-
-export function lostWritesOf(states: DiscardedState): LostWrites {
+/**
+ * Returns commands that write the entries of a node again that the surviving state lacks. They replace nothing, so an alert reports the entries
+ * that have other values there. Neither state may change meanwhile.
+ */
+export function* lostWritesOf(states: DiscardedState): Sliced<readonly WriteCommand[]> {
   const repeated: WriteCommand[] = [];
   const lost: SortKey[] = [];
-  for (const [name, collection] of states.discarded.collections) {
-    for (const own of ownEntries(collection, states)) {
-      const current = counterpartOf(own, states.surviving.collections.get(name));
-      const command = current === undefined ? repetitionOf(own, { ...states, in: name }) : undefined;
-      if (command !== undefined) repeated.push(command);
-      else if (current === undefined || !sameValueAs(own.entry.value)(current.value)) lost.push(own.key);
+  for (const own of ownEntries(states)) {
+    if (own === undefined) {
+      yield;
+      continue;
     }
+    const current = counterpartOf(own, states.surviving.collections.get(own.in));
+    const command = current === undefined ? repetitionOf(own, states) : undefined;
+    if (command !== undefined) repeated.push(command);
+    else if (current === undefined || !sameValueAs(own.entry.value)(current.value)) lost.push(own.key);
   }
-  return { repeated, lost };
+  if (lost.length > 0)
+    log.alert(
+      'this node was in a second group "%s" with the same key, which was discarded; %d of its entries are lost or have other values now, such as %s',
+      states.group,
+      lost.length,
+      JSON.stringify(lost[0]),
+    );
+  return repeated;
 }
 
 interface WrittenEntry {
+  /** Name of its collection. */
+  readonly in: string;
   readonly kind: CollectionKind;
   readonly key: SortKey;
   readonly entry: EncodedEntry;
 }
 
-function* ownEntries(
-  { kind, store }: StoredCollection,
-  { from, by }: DiscardedState,
-): Generator<WrittenEntry, void, void> {
+/** Yields undefined when other events should run. */
+function* ownEntries({
+  discarded,
+  from,
+  by,
+}: DiscardedState): Generator<WrittenEntry | undefined, void, void> {
+  let searched = 0;
   // A lock cannot be held in another lineage, as its token is a position.
-  if (kind === 'lock' || kind === 'leader') return;
-  for (const change of store.differencesFrom(undefined))
-    if (change?.after?.by === by && change.after.at >= from)
-      yield { kind, key: change.key, entry: change.after };
+  const collections = [...discarded.collections].filter(
+    ([, { kind }]) => kind !== 'lock' && kind !== 'leader',
+  );
+  for (const [name, { kind, store }] of collections)
+    for (const change of store.differencesFrom(undefined)) {
+      if (++searched % SEARCHED_PER_SLICE === 0) yield undefined;
+      if (change?.after?.by === by && change.after.at >= from)
+        yield { in: name, kind, key: change.key, entry: change.after };
+    }
 }
 
 /** The entry that the surviving state has for the same key. Elements of lists have none, because ids of different lineages can be the same. */
@@ -73,8 +95,8 @@ function counterpartOf(
 
 /** Returns a command that writes an entry again. Undefined if that is not possible. */
 function repetitionOf(
-  { kind, key, entry }: WrittenEntry,
-  { in: name, discarded, surviving, from }: DiscardedState & { readonly in: string },
+  { in: name, kind, key, entry }: WrittenEntry,
+  { discarded, surviving, from }: DiscardedState,
 ): WriteCommand | undefined {
   if (discarded.dataVersion !== surviving.dataVersion || kind === 'queue') return undefined;
   const { value } = entry;
@@ -88,7 +110,7 @@ function repetitionOf(
 
 /** Returns a command that adds an entry of a table or priority queue, if there is none with its key. */
 export function addAgain(
-  { key, entry }: Omit<WrittenEntry, 'kind'>,
+  { key, entry }: Pick<WrittenEntry, 'key' | 'entry'>,
   { in: name, lease }: { readonly in: string; readonly lease: Lease | undefined },
 ): WriteCommand {
   const terms = lease === undefined ? {} : { lease: termsOf(lease) };

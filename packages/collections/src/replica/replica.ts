@@ -3,12 +3,12 @@ import {
   ClosedError,
   type Condition,
   createCondition,
-  createLog,
   invariant,
   type Metrics,
   type PeerId,
   type Runtime,
   requireWaitOptions,
+  runInSlices,
   type Timer,
   untraced,
   type WaitOptions,
@@ -25,21 +25,19 @@ import { conditionEndingLater, rejectLater } from './end-later.ts';
 import { HandleLeases } from './leases/handle-leases.ts';
 import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
-import { lostWritesOf, rootOf } from './lost-writes.ts';
+import { lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { explainMigrationWait, reportIfSlow } from './slow-wait.ts';
 import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
-/** A command without its sender, which the replica adds. */
-export type UnsentCommand = Omit<Command, 'by' | 'lineage'>;
+/** A command without its sender, which the replica adds. It also adds the current lineage, if the command needs one and has none. */
+export type UnsentCommand = Omit<Command, 'by'>;
 
 function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
   return conditions.length > 0 || operations.some(({ type }) => type === 'endLease');
 }
-
-const log = createLog('collections');
 
 const LINEAGE_BYTES = 4;
 const EMPTY = new GroupState();
@@ -259,10 +257,15 @@ export class CollectionsReplica {
   }
 
   /** Writes lost or removed entries of this node again, except those that are tied to a closed handle. Never rejects. */
-  writeAgain(commands: readonly UnsentCommand[]): Promise<void> {
-    const execute = async (command: UnsentCommand): Promise<unknown> =>
-      this.handles.isForClosed(command) ? undefined : await this.execute(command);
-    return writeAgain(commands, { name: this.#name, execute });
+  writeAgain(
+    commands: readonly WriteCommand[],
+    isWanted?: (command: WriteCommand) => boolean,
+  ): Promise<void> {
+    const execute = async (command: WriteCommand): Promise<unknown> =>
+      this.handles.isForClosed(command) || isWanted?.(command) === false
+        ? undefined
+        : await this.execute(command);
+    return writeAgain(commands, { runtime: this.runtime, name: this.#name, execute });
   }
 
   /** Removes the entries that are tied to any handle of this process. */
@@ -377,15 +380,9 @@ export class CollectionsReplica {
     // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
     await sendInParts(wanted, (part) => this.create(part, {})).catch(() => {});
     const from = isRecovered ? this.state.lineageFrom : 0;
-    const { repeated, lost } = lostWritesOf({ discarded, surviving: this.state, from, by: this.by });
-    if (lost.length > 0)
-      log.alert(
-        'this node was in a second group "%s" with the same key, which was discarded; %d of its entries are lost or have other values now, such as %s',
-        this.#name,
-        lost.length,
-        JSON.stringify(lost[0]),
-      );
-    this.tied.trackRestore(this.writeAgain(repeated));
+    const states = { group: this.#name, discarded, surviving: this.state.clone(), from, by: this.by };
+    const repeated = runInSlices(this.runtime, lostWritesOf(states));
+    this.tied.trackRestore(repeated.then((commands) => this.writeAgain(commands)));
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

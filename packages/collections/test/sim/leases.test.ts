@@ -137,6 +137,23 @@ describe('an entry that is tied to its process', () => {
     });
   });
 
+  it('is added again although the node has too many pending commands, unless it is deleted meanwhile', () =>
+    inWorld({ seed: 6 }, async (world) => {
+      const [a, b] = await startThree(world);
+      const watcher = await a.collections.open(Online);
+      const own = await b.collections.open(Online, { consensus: { mayVote: false, maxPendingCommands: 5 } });
+      const keys = Array.from({ length: 30 }, (_, index) => `key ${10 + index}`);
+      for (const key of keys) await own.set(key, 'here', { whileAlive: true });
+      const cut = world.faults.isolate(b.host);
+      await world.until(() => watcher.size === 0, { withinMs: 60_000 });
+      cut.heal();
+      await world.until(() => watcher.size >= 10);
+      await world.sleep(50);
+      await own.delete(keys.pop() as string);
+      await world.sleep(5_000);
+      expect([...watcher.keys()]).toEqual(keys);
+    }));
+
   it('is removed when the process restarts, unless the new one has written it', () =>
     inWorld({ seed: 3 }, async (world) => {
       const [a, b, c] = await startThree(world);

@@ -53,6 +53,20 @@ it('writes entries again whose log was discarded, and reports those with other v
     await world.until(() => old.online.size === 0);
   }));
 
+it('writes more entries again than may be pending at once, in their order', () =>
+  inWorld({ seed: 61 }, async (world) => {
+    const old = await (await startNode(world, 'old')).collections.open(Shared);
+    await old.scores.set('ann', 1);
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(Shared, { consensus: { maxPendingCommands: 10 } });
+    const lines = Array.from({ length: 100 }, (_, index) => `line ${index}`);
+    await young.chat.pushAll(lines);
+    await discovery.dial('sim://old');
+    await world.until(() => old.chat.size === lines.length, { withinMs: 30_000 });
+    expect([...old.chat]).toEqual(lines);
+  }));
+
 it.each([10, 3_000])(
   'writes %i entries again whose log is discarded right after a restart from disk',
   (count) =>

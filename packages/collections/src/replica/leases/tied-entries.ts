@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups/definitions';
-import { InFlightSet, type Runtime, yieldNow } from '@mosaik/primitives';
+import { InFlightSet, type Runtime, sleep, toError, yieldNow } from '@mosaik/primitives';
 import type { EncodedEntry } from '../../state/change.ts';
 import type { CommandOperation, CommandResult } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
@@ -8,6 +8,7 @@ import type { StateEvent } from '../../state/machine.ts';
 import type { SortKey } from '../../state/sort-key.ts';
 import { createTree, type Tree } from '../../state/tree.ts';
 import { addAgain, type WriteCommand } from '../lost-writes.ts';
+import { isOverload, SEND_AGAIN_MS } from '../write-again.ts';
 import type { HandleLeases } from './handle-leases.ts';
 
 /** The parts of a replica that add entries again. */
@@ -17,7 +18,7 @@ interface TiedReplica {
   readonly state: GroupState;
   readonly handles: Pick<HandleLeases, 'isAlive' | 'hasLeases'>;
   execute(command: WriteCommand): Promise<unknown>;
-  writeAgain(commands: readonly WriteCommand[]): Promise<void>;
+  writeAgain(commands: readonly WriteCommand[], isWanted: (command: WriteCommand) => boolean): Promise<void>;
 }
 
 interface RemovedEntry {
@@ -85,7 +86,8 @@ export class TiedEntries {
     const replica = this.#replica;
     const skipped = this.#skipped;
     // The commands of a member are applied in order, so all earlier ones have their results after an empty one.
-    await replica.execute({ if: [], do: [] }).catch(() => {});
+    const outcome = await replica.execute({ if: [], do: [] }).catch(toError);
+    if (isOverload(outcome)) return await sleep(replica.runtime, SEND_AGAIN_MS);
     await yieldNow(replica.runtime);
     if (this.#skipped === skipped) this.#skipped = undefined;
   }
@@ -123,23 +125,21 @@ export class TiedEntries {
     const replica = this.#replica;
     // The determinism guard fails the member if `apply` schedules a callback.
     await Promise.resolve();
-    const entries = this.#removed.values().flatMap((removed) => Iterator.from(removed));
-    let written: Promise<void> | undefined;
-    for (let isDone = false; !isDone; ) {
+    const search = () => this.#removed.values().flatMap((removed) => Iterator.from(removed));
+    for (let entries = search(); this.#removed.length > 0; ) {
       await yieldNow(replica.runtime);
       while (this.#skipped !== undefined) await this.#receiveSkipped();
-      const commands: WriteCommand[] = [];
-      for (let count = 0; count < LEASES_AT_ONCE && !isDone; count++) {
-        const { done, value } = entries.next();
-        isDone = done === true;
-        if (value !== undefined && this.#isWanted(value, deletions)) commands.push(addAgain(value, value));
+      const { batch, isLast } = nextBatchOf(entries);
+      if (isLast) {
+        this.#removed.length = 0;
+        entries = search();
       }
-      written = replica.writeAgain(commands);
-      if (!isDone) await written;
+      // The program may delete an entry while its command waits for room.
+      const isWanted = (one: WriteCommand): boolean =>
+        this.#isWanted(batch.get(one) as RemovedEntry, deletions);
+      await replica.writeAgain([...batch.keys()], isWanted);
     }
-    this.#removed.length = 0;
     this.#deletions = undefined;
-    await written;
   }
 
   #isWanted(removed: RemovedEntry, deletions: Deletions): boolean {
@@ -187,6 +187,20 @@ class SkippedCommands {
       }
     }
   }
+}
+
+/** Returns the commands for the next entries, with these entries. */
+function nextBatchOf(entries: Iterator<RemovedEntry | undefined>): {
+  readonly batch: ReadonlyMap<WriteCommand, RemovedEntry>;
+  readonly isLast: boolean;
+} {
+  const batch = new Map<WriteCommand, RemovedEntry>();
+  for (let count = 0; count < LEASES_AT_ONCE; count++) {
+    const { done, value } = entries.next();
+    if (done === true) return { batch, isLast: true };
+    if (value !== undefined) batch.set(addAgain(value, value), value);
+  }
+  return { batch, isLast: false };
 }
 
 function isRelevant(operation: CommandOperation): boolean {

@@ -94,6 +94,8 @@ interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
 
 /** Delay before a worker registers again after a failure. */
 const JOIN_AGAIN_MS = 1_000;
+/** Delay before a worker tries again to give up a lease. */
+const SEND_AGAIN_MS = 100;
 /** Maximum time for which closing a worker waits until its jobs are given back. */
 const LEAVE_MS = 1_000;
 
@@ -167,8 +169,9 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     if (lost.length === 0) return;
     for (const { attempt } of lost) attempt.stop(new JobLostError(attempt.held.id));
     const { writer, maxStalls } = this.#options;
-    // This ends the assignments, but returns no jobs yet. They would go to other workers of this node that have lost their leases, too.
-    await writer.run([{ type: 'delete', key: workerKey(lease.id) }], { signal: this.closed });
+    // The function of a transaction may have called `requireLease`. No command can be sent until it has returned.
+    await Promise.resolve();
+    await this.#endAssignments(lease);
     const ids = lost.map(({ attempt }) => attempt.held.id);
     // The jobs that have not started do not wait for the handlers. With very many ids, this command is too large.
     await lease.leave(ids, this.closed).catch(() => {});
@@ -178,6 +181,21 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     // A job that was started before may be the cause. It waits for the end of the lease, which counts towards `maxStalls`.
     const kept = ids.filter((id) => maxStalls === 0 || table.job(id)?.starts !== 1);
     await lease.leave(kept, this.closed);
+  }
+
+  /** This returns no jobs yet. They would go to other workers of this node that have lost their leases, too. */
+  async #endAssignments({ id }: WorkerLease): Promise<void> {
+    const { writer } = this.#options;
+    const options = { signal: this.closed };
+    while ((writer.store as JobStore).table.worker(id) !== undefined) {
+      try {
+        await writer.run([{ type: 'delete', key: workerKey(id) }], options);
+        return;
+      } catch {
+        // For example because this node has too many pending commands, which may have cost the lease.
+        await sleep(writer.runtime, SEND_AGAIN_MS, options);
+      }
+    }
   }
 
   /** Registers the worker, and again whenever it has lost its lease. */
@@ -256,7 +274,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   #start(job: Job, options: AttemptOptions<Data, Result>): void {
     options.lease.begin();
     const attempt = new Attempt(job, options);
-    this.#running.set(keyOf(job), { attempt, ended: this.#process(attempt, options.lease) });
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    // Before the handler runs, because it may notice the end of the lease without an `await`.
+    this.#running.set(keyOf(job), { attempt, ended });
+    void this.#process(attempt, options.lease).then(resolve);
   }
 
   #durationsOf(outcome: AttemptLabel): BoundHistogram {

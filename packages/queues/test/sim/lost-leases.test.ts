@@ -1,7 +1,8 @@
-import type { World } from '@mosaik/testing';
+import { space } from '@mosaik/collections';
+import { type World, workPerTurn } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { queue } from '../../src/index.ts';
-import { inWorld, startNode } from '../support/cluster.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const leaseMs = 3_000;
 
@@ -59,5 +60,43 @@ describe('workers that return after they have lost their leases', () => {
     inWorld({ seed: 1 }, async (world) => {
       const { long } = await cutOff(world, { workers: 1, maxStalls: 0 });
       await expect(long[0]?.result()).rejects.toThrow('stopped while they processed this job');
+    }));
+});
+
+describe('a handler that computes for longer than its lease, and then calls requireLease', () => {
+  it('gets its signal, although it has not awaited anything', () =>
+    onNode(async ({ collections, host }, world) => {
+      const jobs = await collections.open(queue<string, void>('jobs'));
+      const signals: AbortSignal[] = [];
+      const compute = workPerTurn(host.runtime, 0.95 * leaseMs).count;
+      jobs.work(
+        (_, { signal, requireLease }) => {
+          if (signals.push(signal) === 1) compute();
+          requireLease();
+        },
+        { leaseMs },
+      );
+      await world.sleep(100);
+      await (await jobs.add('long')).result();
+      expect(signals.map(({ reason }) => reason?.code)).toEqual(['ERR_JOB_LOST', undefined]);
+    }));
+
+  it('in a transaction returns its job at once', () =>
+    onNode(async ({ collections, host }, world) => {
+      const shop = await collections.open(space('shop', { jobs: queue<string, number>('jobs') }));
+      const compute = workPerTurn(host.runtime, 0.95 * leaseMs).count;
+      shop.jobs.work(
+        async (_, { attempt, requireLease }) => {
+          await world.sleep(1);
+          if (attempt === 1) compute();
+          await shop.transact(() => requireLease());
+          return attempt;
+        },
+        { leaseMs },
+      );
+      await world.sleep(100);
+      const sinceMs = world.now;
+      expect(await (await shop.jobs.add('long')).result()).toBe(2);
+      expect(world.now - sinceMs).toBeLessThan(50);
     }));
 });

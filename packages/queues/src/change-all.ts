@@ -37,13 +37,16 @@ export async function drainAll({ writer, sender, signal }: ChangeAllOptions): Pr
   let expected: number | undefined;
   let max = batchOf(writer);
   let sum = 0;
+  let left = Number.POSITIVE_INFINITY;
   while (true) {
     const count = (await sender.run([{ type: 'drainJobs', max }], { signal })).results[0]?.changed ?? 0;
     sum += count;
     if (count < max) return sum;
-    expected ??= sum + waitingIn(writer);
-    // Other nodes may add more jobs during each command than it deletes.
-    if (sum > expected) max *= 2;
+    const before = left;
+    left = waitingIn(writer);
+    expected ??= sum + left;
+    // Other nodes may add jobs almost as fast as these commands delete them. Larger ones end the call, but pause all members for longer.
+    if (sum > expected && before - left < max / 2) max *= 2;
   }
 }
 

@@ -1,5 +1,6 @@
 import { space } from '@mosaik/collections';
-import { expect, it } from 'vitest';
+import { JobStore } from '@mosaik/collections/testing';
+import { expect, it, vi } from 'vitest';
 import { queue } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
@@ -73,6 +74,24 @@ it('a drain ends although another handle adds more jobs during each command than
     expect(isDrained).toBe(true);
     expect(tasks.get('old')).toBeUndefined();
     await drained;
+  }));
+
+it('a drain keeps its commands small while another handle adds fewer jobs than they delete', () =>
+  inWorld({ seed: 3 }, async (world) => {
+    const Tasks = queue('tasks');
+    const { queues } = await startNode(world, 'node');
+    const [tasks, other] = [await queues.open(Tasks), await queues.open(Tasks)];
+    await (await startNode(world, 'second')).queues.open(Tasks);
+    await world.until(() => tasks.stats.group.voters.length === 2);
+    for (let round = 0; round < 4; round++) await tasks.addAll(JOBS);
+    using apply = vi.spyOn(JobStore.prototype, 'apply');
+    let isDrained = false;
+    void tasks.drain().then(() => {
+      isDrained = true;
+    });
+    while (!isDrained) await other.addAll(JOBS.slice(0, 300));
+    const sizes = apply.mock.calls.flatMap(([one]) => (one.type === 'drainJobs' ? one.max : []));
+    expect(Math.max(...sizes)).toBe(1_000);
   }));
 
 it('a transaction that adds a job through the space itself fails, and adds none', () =>

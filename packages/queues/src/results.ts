@@ -2,9 +2,9 @@ import type { Job, JobStore, Live, StateEvent, Writer } from '@mosaik/collection
 import {
   ClosedError,
   InvalidArgumentError,
-  onAbort,
   PACED,
   TurnBudget,
+  toError,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
@@ -99,16 +99,19 @@ export class FinishedJobs {
     return (this.#writer.store as JobStore).table.job(id);
   }
 
-  /** Follows the changes of the queue until the handle is closed. */
+  /** Follows the changes of the queue until the handle is closed, or the member of its group has failed. */
   #follow(live: Live): void {
     this.#isFollowing = true;
     const unsubscribe = live.observe((events) => this.#onEvents(events));
-    onAbort(live.closed, () => {
-      unsubscribe();
-      const error = closedError();
-      for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
-      this.#listeners.clear();
-    });
+    this.#writer
+      .until('the jobs have finished', () => false, {})
+      .catch((thrown) => {
+        unsubscribe();
+        this.#isFollowing = false;
+        const error = live.closed.aborted ? closedError() : toError(thrown);
+        for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
+        this.#listeners.clear();
+      });
   }
 
   #onEvents(events: readonly StateEvent[]): void {

@@ -1,5 +1,6 @@
 import { JobStore } from '@mosaik/collections/testing';
-import { countPerTurn } from '@mosaik/testing';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { countPerTurn, createDisk } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { type ActiveJob, queue } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
@@ -94,4 +95,14 @@ it('calls of result() for many unknown jobs leave room for other commands', () =
     const codes = jobs(500).map(({ data }) => tasks.result(`${data}`).catch(({ code }) => code));
     await tasks.pause();
     expect(new Set(await Promise.all(codes))).toEqual(new Set(['ERR_JOB_UNKNOWN']));
+  }));
+
+it('result() rejects when the member of the queue has failed', () =>
+  onNode(async ({ queues, host }, world) => {
+    const disk = createDisk(host, { runtime: world.runtime });
+    const tasks = await queues.open(queue('tasks'), { storage: simulated(disk), consensus: { founders: 1 } });
+    const result = (await tasks.add('first')).result().catch(({ code }) => code);
+    disk.failSyncs();
+    await expect(tasks.add('second')).rejects.toMatchObject({ code: 'ERR_GROUP_FAILED' });
+    expect(await Promise.race([result, world.sleep(1_000)])).toBe('ERR_GROUP_FAILED');
   }));

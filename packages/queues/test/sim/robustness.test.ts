@@ -128,7 +128,10 @@ describe('a worker', () => {
       const writes = (writer: Writer) =>
         Tasks.kind.writes(
           new Proxy(writer, {
-            get: (target, name) => (name === 'run' ? run.bind(target) : Reflect.get(target, name, target)),
+            get(target, name) {
+              const value = name === 'run' ? run : Reflect.get(target, name, target);
+              return typeof value === 'function' ? value.bind(target) : value;
+            },
           }),
         );
       const tasks = await queues.open({ ...Tasks, kind: { ...Tasks.kind, writes } });

@@ -202,6 +202,8 @@ export class Attempt<Data, Result> {
   async #reportProgress(): Promise<void> {
     const { writer, lease, onProgressRefused } = this.#options;
     this.#isReporting = true;
+    // The function of a transaction may report progress. No command can be sent until it has returned.
+    await Promise.resolve();
     while (this.#progress !== undefined) {
       const progress = this.#progress;
       this.#progress = undefined;

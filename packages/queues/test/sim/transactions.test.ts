@@ -33,3 +33,21 @@ it('a transaction that adds a missing schedule does not overwrite that of anothe
     });
     expect(far.tasks.schedules.map(({ data }) => data)).toEqual(['near']);
   }));
+
+it('a handler may report its progress in the function of a transaction', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { near } = await startOffices(world);
+    near.tasks.work((_, { progress }) => near.transact(() => progress(50)).then(() => {}));
+    const job = await near.tasks.add('task');
+    await job.result();
+    expect(near.tasks.get(job.id)).toMatchObject({ attempt: 1, progress: 50 });
+  }));
+
+it('a transaction that uses the space itself does not affect the jobs that other callers add', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { near } = await startOffices(world);
+    const added = near.tasks.add('task');
+    const wrong = near.transact(() => void near.tasks.cancel('other').catch(() => {}));
+    await expect(wrong).rejects.toMatchObject({ code: 'ERR_INVALID_ARGUMENT' });
+    expect(near.tasks.get((await added).id)).toMatchObject({ data: 'task' });
+  }));

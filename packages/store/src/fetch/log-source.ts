@@ -301,16 +301,20 @@ export class LogSource {
         return this.#skipTo(piece.to, piece.isFirst && this.#offerOf(plan.peer)?.isOwn === true, signal);
       case 'reached':
         this.#isAtEndOfMirror = !plan.isLast && this.#arriving === Number.POSITIVE_INFINITY;
-        return plan.isLast ? this.#reachEnd(plan).then(() => plan.untilEnd) : plan.untilEnd;
+        return plan.isLast ? this.#reachEnd(plan) : plan.untilEnd;
     }
   }
 
-  /** For a replaced log, the source reports the final gap first, because many readers stop at `caughtUp`. `#wait` reports `caughtUp` if the gap is delayed. */
-  async #reachEnd({ untilEnd }: FollowPlan): Promise<void> {
+  /** Returns whether the link should be closed, for example because another mirror has more. */
+  async #reachEnd({ peer, untilEnd }: FollowPlan): Promise<boolean> {
     const { replicas, identity } = this.#options;
     this.#hasReachedEnd = true;
     const { kind } = replicas.producerStateOf(identity.producer, identity.log);
+    // For a replaced log, the final gap comes first, because many readers stop at `caughtUp`. `#wait` reports `caughtUp` if the gap is delayed.
     if (!untilEnd || kind !== 'writesAnother') await this.#delivery.caughtUp();
+    return (
+      untilEnd || (peer !== identity.producer && this.#offers.some(({ offer }) => offer.next > this.position))
+    );
   }
 
   /**

@@ -112,18 +112,11 @@ export function shouldLeave(present: FollowPlan, situation: Situation, minLead: 
 }
 
 function fromMirrors(mirrors: readonly SourceCandidate[], situation: Situation): Plan {
-  const { producer, candidates } = situation;
+  const { producer } = situation;
   const best = mirrors[0] as SourceCandidate;
   const isOwnerExpected = producer.kind === 'writes' || producer.kind === 'unanswered';
-  // A mirror with a shorter retention may lack the next data, but have more of the later data.
-  const isBehind = candidates.some(({ offer, isResting }) => !isResting && offer.next > best.offer.next);
   if (!isOwnerExpected)
-    return {
-      kind: 'follow',
-      peer: best.peer,
-      untilEnd: isBehind || producer.kind !== 'absent',
-      isLast: true,
-    };
+    return { kind: 'follow', peer: best.peer, untilEnd: producer.kind !== 'absent', isLast: true };
   const useful = mirrors.filter((mirror) => isUseful(mirror, situation));
   const { peer } = useful.sort(byRoundTrip)[0] ?? best;
   return { kind: 'follow', peer, untilEnd: true, isLast: false };

@@ -159,7 +159,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       producer: queue.identity.producer,
       log: queue.identity.log,
       next: source.position,
-      isCaughtUp: source.isCaughtUp,
+      isCaughtUp: source.isCaughtUp && (this.#marks.value || !this.#isBeforeEnd(queue, source.position)),
       from: source.from,
       state: source.why,
     }));
@@ -371,9 +371,15 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     for (const { queue } of this.#followed.values()) queue.awaitedEnd = endOf(this.#offersOf(queue.identity));
   }
 
-  #awaits({ identity, next, isCaughtUp, isOver, awaitedEnd = 0 }: LogQueue): boolean {
-    if (isCaughtUp) return !isOver && next < awaitedEnd && next < endOf(this.#offersOf(identity));
+  #awaits(queue: LogQueue): boolean {
+    const { identity, next, isCaughtUp } = queue;
+    if (isCaughtUp) return this.#isBeforeEnd(queue, next);
     return this.#awaitsUnoffered || this.#offersOf(identity).some((one) => one.isOwn || one.next >= next);
+  }
+
+  /** The replica that has offered the awaited end may have left since. */
+  #isBeforeEnd({ identity, isOver, awaitedEnd = 0 }: LogQueue, offset: Sequence): boolean {
+    return !isOver && offset < awaitedEnd && offset < endOf(this.#offersOf(identity));
   }
 
   #offersOf({ producer, log }: Pick<CursorPosition, 'producer' | 'log'>): LogOffer[] {

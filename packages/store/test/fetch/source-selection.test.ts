@@ -130,9 +130,6 @@ describe('a plan', () => {
   it('uses other sources for data that a mirror has missed', () => {
     const holed = { peer: one, next: 99, begins: 40 };
     expect(plan(5, absent, holed)).toEqual({ kind: 'gap', to: 40 });
-    expect(plan(5, absent, holed, { peer: two, next: 30 })).toEqual({
-      ...follow(two, false),
-      untilEnd: true,
-    });
+    expect(plan(5, absent, holed, { peer: two, next: 30 })).toEqual(follow(two, false));
   });
 });

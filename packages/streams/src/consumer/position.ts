@@ -13,6 +13,8 @@ export class Position {
   readonly #producer: PeerId;
   #epoch: Epoch | undefined;
   #next: Sequence = 0;
+  /** The highest value of `next` in this epoch. A member of a share may receive earlier data after later data. */
+  #furthest: Sequence = 0;
   /** Whether the producer has reported the end of this epoch. */
   #isFinished = false;
 
@@ -55,9 +57,11 @@ export class Position {
    * where the share began, and `lostFrom` is undefined if the producer knows no earlier share of that name.
    */
   missedByShare({ epoch, next, lostFrom }: SubscriptionStart): Gap[] {
+    const isSame = this.#epoch === epoch;
     // The epoch of a retained stream survives a restart of its producer, but its shares do not.
-    const isForgotten = lostFrom === undefined && next > this.#next;
-    const gaps = this.#epoch !== epoch || isForgotten ? this.missedBefore({ epoch, next }) : [];
+    if (isSame && lostFrom === undefined && next > this.#furthest)
+      return [this.#gap(epoch, this.#furthest, next)];
+    const gaps = isSame ? [] : this.missedBefore({ epoch, next });
     return lostFrom === undefined || lostFrom >= next ? gaps : [...gaps, this.#gap(epoch, lostFrom, next)];
   }
 
@@ -68,8 +72,9 @@ export class Position {
 
   /** Begins a subscription. Gaps before it must have been reported. */
   begin({ epoch, next }: SubscriptionStart): void {
+    if (epoch !== this.#epoch) this.#furthest = 0;
     this.#epoch = epoch;
-    this.#next = next;
+    this.advance(next);
     this.#isFinished = false;
   }
 
@@ -86,6 +91,7 @@ export class Position {
   /** Call this when everything below `next` is in the inbox or did not match the criteria. */
   advance(next: Sequence): void {
     this.#next = next;
+    this.#furthest = Math.max(this.#furthest, next);
   }
 
   /**

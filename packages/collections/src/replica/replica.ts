@@ -257,14 +257,9 @@ export class CollectionsReplica {
   }
 
   /** Writes lost or removed entries of this node again, except those that are tied to a closed handle. Never rejects. */
-  writeAgain(
-    commands: readonly WriteCommand[],
-    isWanted?: (command: WriteCommand) => boolean,
-  ): Promise<void> {
+  writeAgain(commands: readonly WriteCommand[], isWanted: (command: WriteCommand) => boolean): Promise<void> {
     const execute = async (command: WriteCommand): Promise<unknown> =>
-      this.handles.isForClosed(command) || isWanted?.(command) === false
-        ? undefined
-        : await this.execute(command);
+      this.handles.isForClosed(command) || !isWanted(command) ? undefined : await this.execute(command);
     return writeAgain(commands, { runtime: this.runtime, name: this.#name, execute });
   }
 
@@ -381,8 +376,10 @@ export class CollectionsReplica {
     await sendInParts(wanted, (part) => this.create(part, {})).catch(() => {});
     const from = isRecovered ? this.state.lineageFrom : 0;
     const states = { group: this.#name, discarded, surviving: this.state.clone(), from, by: this.by };
-    const repeated = runInSlices(this.runtime, lostWritesOf(states));
-    this.tied.trackRestore(repeated.then((commands) => this.writeAgain(commands)));
+    this.tied.restore(async (deletions) => {
+      const commands = await runInSlices(this.runtime, lostWritesOf(states));
+      await this.writeAgain(commands, ({ do: [write] }) => !deletions.has(write as CommandOperation));
+    });
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

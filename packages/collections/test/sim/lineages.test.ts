@@ -53,7 +53,7 @@ it('writes entries again whose log was discarded, and reports those with other v
     await world.until(() => old.online.size === 0);
   }));
 
-it('writes more entries again than may be pending at once, in their order', () =>
+it('writes more entries again than may be pending at once, in their order, except deleted ones', () =>
   inWorld({ seed: 61 }, async (world) => {
     const old = await (await startNode(world, 'old')).collections.open(Shared);
     await old.scores.set('ann', 1);
@@ -62,9 +62,14 @@ it('writes more entries again than may be pending at once, in their order', () =
     const young = await collections.open(Shared, { consensus: { maxPendingCommands: 10 } });
     const lines = Array.from({ length: 100 }, (_, index) => `line ${index}`);
     await young.chat.pushAll(lines);
+    await young.scores.setAll(lines.map((line) => [line, 0]));
     await discovery.dial('sim://old');
-    await world.until(() => old.chat.size === lines.length, { withinMs: 30_000 });
+    await world.until(() => old.chat.size + old.scores.size > 20, { withinMs: 30_000 });
+    await world.sleep(50);
+    await young.scores.delete('line 99');
+    await world.sleep(5_000);
     expect([...old.chat]).toEqual(lines);
+    expect([old.scores.size, old.scores.has('line 99')]).toEqual([100, false]);
   }));
 
 it.each([10, 3_000])(

@@ -36,13 +36,13 @@ export class TiedEntries {
   readonly #pending = new InFlightSet<readonly CommandOperation[]>();
   /** Entries to add again. Undefined stands for a lease that needs nothing, so that a search can let other events run. */
   readonly #removed: Iterable<RemovedEntry | undefined>[] = [];
-  /** Exists while entries are added again. */
-  #deletions: Deletions | undefined;
+  /** One for each restore that is in progress. */
+  readonly #deletions = new Set<Deletions>();
+  #isAdding = false;
   /** Exists from a snapshot until this node has the results of its commands that the snapshot may contain. */
   #skipped: SkippedCommands | undefined;
   /** Pending from the removal of entries until the group has added them again. Never rejects. */
   restoring: Promise<void> | undefined;
-  #pendingRestores = 0;
 
   constructor(replica: TiedReplica) {
     this.#replica = replica;
@@ -52,7 +52,7 @@ export class TiedEntries {
   sending(operations: readonly CommandOperation[]): void {
     if (!operations.some(isRelevant)) return;
     this.#pending.add(operations);
-    this.#deletions?.add(operations);
+    for (const deletions of this.#deletions) deletions.add(operations);
   }
 
   /** @param result undefined if the command was rejected, or its effect is unknown. */
@@ -61,9 +61,12 @@ export class TiedEntries {
     if (result !== undefined) this.#skipped?.apply(this.#replica.by, operations, result);
   }
 
-  /** Records that entries are being written again, until `written` resolves. */
-  trackRestore(written: Promise<void>): void {
-    this.restoring = this.#untilRestored(this.restoring, written);
+  /** Runs a function that writes entries again. It must leave out those that this node deletes meanwhile, and must not reject. */
+  restore(write: (deletions: Pick<Deletions, 'has'>) => Promise<void>): void {
+    const deletions = new Deletions();
+    for (const operations of this.#pending) deletions.add(operations);
+    this.#deletions.add(deletions);
+    this.restoring = this.#untilRestored([this.restoring, write(deletions)], deletions);
   }
 
   /** Runs inside `apply`, so it sends commands only later. */
@@ -108,20 +111,18 @@ export class TiedEntries {
 
   #add(entries: Iterable<RemovedEntry | undefined>): void {
     this.#removed.push(entries);
-    if (this.#deletions !== undefined) return;
-    this.#deletions = new Deletions();
-    for (const operations of this.#pending) this.#deletions.add(operations);
-    this.trackRestore(this.#addAll(this.#deletions));
+    if (this.#isAdding) return;
+    this.#isAdding = true;
+    this.restore((deletions) => this.#addAll(deletions));
   }
 
-  async #untilRestored(earlier: Promise<void> | undefined, written: Promise<void>): Promise<void> {
-    this.#pendingRestores++;
-    await earlier;
-    await written;
-    if (--this.#pendingRestores === 0) this.restoring = undefined;
+  async #untilRestored(all: readonly (Promise<void> | undefined)[], deletions: Deletions): Promise<void> {
+    for (const written of all) await written;
+    this.#deletions.delete(deletions);
+    if (this.#deletions.size === 0) this.restoring = undefined;
   }
 
-  async #addAll(deletions: Deletions): Promise<void> {
+  async #addAll(deletions: Pick<Deletions, 'has'>): Promise<void> {
     const replica = this.#replica;
     // The determinism guard fails the member if `apply` schedules a callback.
     await Promise.resolve();
@@ -139,10 +140,10 @@ export class TiedEntries {
         this.#isWanted(batch.get(one) as RemovedEntry, deletions);
       await replica.writeAgain([...batch.keys()], isWanted);
     }
-    this.#deletions = undefined;
+    this.#isAdding = false;
   }
 
-  #isWanted(removed: RemovedEntry, deletions: Deletions): boolean {
+  #isWanted(removed: RemovedEntry, deletions: Pick<Deletions, 'has'>): boolean {
     const { collections, dataVersion } = this.#replica.state;
     // A queue adds its workers again itself.
     if (collections.get(removed.in)?.kind === 'queue') return false;
@@ -223,8 +224,9 @@ class Deletions {
     }
   }
 
-  has(entry: { readonly in: string; readonly key: SortKey }): boolean {
-    const collection = this.#collections.get(entry.in);
-    return collection !== undefined && (collection.keys.get(entry.key) ?? collection.isCleared);
+  /** Without a key, returns whether the collection was cleared. */
+  has({ in: name, key }: { readonly in: string; readonly key?: SortKey | undefined }): boolean {
+    const collection = this.#collections.get(name);
+    return (key === undefined ? undefined : collection?.keys.get(key)) ?? collection?.isCleared ?? false;
   }
 }

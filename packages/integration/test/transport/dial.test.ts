@@ -30,6 +30,18 @@ async function startSilent() {
   };
 }
 
+describe('simultaneous dials of one peer', () => {
+  it.each(['does not answer', 'refuses'])('reach its second address if the first one %s', async (fault) => {
+    await using silent = await startSilent();
+    await using node = await startNode({ secretKey: 'dial' });
+    await using other = await startNode({ secretKey: 'other' });
+    if (fault === 'refuses') silent.server.close();
+    const good = addressOf(other);
+    node.connect(`${silent.address}${good.slice(good.indexOf('/p2p/'))}`).catch(() => {});
+    expect(await within('the dial succeeds', 3_000, node.connect(good))).toBe(other.local.peerId);
+  });
+});
+
 describe('a dial', () => {
   it('without an answer is given up after its timeout', async () => {
     await using silent = await startSilent();

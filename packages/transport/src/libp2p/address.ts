@@ -59,7 +59,10 @@ function handshakeErrorsOf(error: Error): Error[] {
 function reasonOf(cause: Error): UnreachableReason | undefined {
   const messages = messagesOf(cause);
   if (messages.some((message) => SELF.test(message))) return 'self';
-  return messages.every((message) => NOT_LISTENING.test(message)) ? 'refused' : undefined;
+  // Without a message, no address was dialled.
+  return messages.length > 0 && messages.every((message) => NOT_LISTENING.test(message))
+    ? 'refused'
+    : undefined;
 }
 
 /** Returns the message of an error, or those of all errors in an aggregate. */

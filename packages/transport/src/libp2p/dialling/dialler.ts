@@ -26,6 +26,7 @@ import { isAllowedFromStranger } from './claimed-addresses.ts';
 import { raceAddresses } from './race-addresses.ts';
 import type { OwnReachability } from './reachability.ts';
 import { hasHostName, NameResolver } from './resolve-names.ts';
+import { Stagger } from './stagger.ts';
 
 /** Number of unproven addresses of one peer that may be dialled. */
 const UNPROVEN_DIALS = { perSecond: 0.1, burst: 32 };
@@ -68,10 +69,12 @@ export class Dialler {
   /** The same for single addresses, such as in a check whether a process has ended. Attempts to reach that process use up the first limit. */
   readonly #unprovenSingle: TokenBuckets<AddressSource>;
   readonly #names: NameResolver;
+  readonly #stagger: Stagger;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
     this.#names = new NameResolver(options.scope.runtime);
+    this.#stagger = new Stagger(options.scope.runtime);
     this.#unproven = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
     this.#unprovenRelayed = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
     this.#unprovenSingle = new TokenBuckets(options.scope.runtime, UNPROVEN_DIALS);
@@ -94,7 +97,7 @@ export class Dialler {
     if (claimedBy === undefined) this.#names.trust(address);
     else this.#requireDialable(address, claimedBy);
     const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy };
-    const raw = await this.#dial(target, signal);
+    const raw = await this.#stagger.run(target.peer, signal, () => this.#dial(target, signal));
     const peer = peerOf(raw);
     // Remembers the host name in addition to the address that it resolved to.
     if (raw.direction === 'outbound') this.addresses.answered(peer, address);
@@ -161,15 +164,17 @@ export class Dialler {
     return this.#dial({ who, peer, addresses, claimedBy: peer, permitted }, signal);
   }
 
-  /** Dials, and waits until the liveness link is open. Simultaneous calls for a peer share one attempt. */
+  /** Dials, and waits until the liveness link is open. Simultaneous calls for a peer share one attempt, and so do those for an address. */
   async #dial(target: Target, signal: AbortSignal | undefined): Promise<Libp2pConnection> {
     const { scope, self, dialTimeoutMs } = this.#options;
     const { who, peer, addresses } = target;
     if (peer === self) throw new PeerUnreachableError(who, addresses, { reason: 'self' });
     const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
+    // The result of one address says nothing about another address of the same peer.
+    const key = target.permitted === undefined ? who : (peer as PeerId);
     // The attempt has its own timeout. Otherwise overlapping calls would keep one with outdated addresses running.
     const attempt = (wanted?: AbortSignal): Promise<Libp2pConnection> =>
-      this.#dials.run(peer ?? who, { signal: wanted }, (ending) =>
+      this.#dials.run(key, { signal: wanted }, (ending) =>
         withTimeout(scope.runtime, { ...limits, signal: ending }, (until) =>
           this.#join(target, until, () => {
             // Callers give up early, because a machine may be off. This one is on, so the attempt continues without them.

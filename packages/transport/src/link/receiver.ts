@@ -7,6 +7,7 @@ import {
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
+import { CloseCode } from '../codes.ts';
 import { LinkEndedError } from '../errors.ts';
 import type { ByteBudget } from './byte-budget.ts';
 import { isCleanEnd, type LinkEnd } from './close-reason.ts';
@@ -87,6 +88,9 @@ export class Receiver<M> {
     this.#inbox.clear();
     this.#isDiscarding = true;
     this.#options.onUndecodable(error);
+    // The other side may have closed the link before this message was read. Readers must not take the rest as complete.
+    if (this.#end !== undefined && isCleanEnd(this.#end))
+      this.#end = { kind: 'violation', code: CloseCode.Malformed, reason: error.message };
   }
 
   async receive(options?: WaitOptions): Promise<M | undefined> {

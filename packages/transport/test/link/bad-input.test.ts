@@ -307,3 +307,13 @@ describe('a link that receives', () => {
     );
   });
 });
+
+it('an undecodable message fails the reader, although the other side has already closed the link', async () => {
+  const { a, b } = linkPair(Bytes, Prices);
+  for (const message of [good, 'no price', good]) a.trySend(encodeCbor(message));
+  void a.close();
+  await settle();
+  expect(b.end?.kind).toBe('closed');
+  expect(await b.receive()).toEqual(good);
+  await expect(b.receive()).rejects.toMatchObject({ end: { kind: 'violation', code: CloseCode.Malformed } });
+});

@@ -102,7 +102,13 @@ function onDemand(
   let loading: Promise<ConnectionEncrypter> | undefined;
   let { pass } = credentials;
   const loaded = (): Promise<ConnectionEncrypter> => {
-    if (loading === undefined || pass !== credentials.pass) loading = load();
+    if (loading === undefined || pass !== credentials.pass) {
+      loading = load();
+      // A browser may fail to fetch the code, and the next connection then tries again.
+      loading.catch(() => {
+        loading = undefined;
+      });
+    }
     pass = credentials.pass;
     return loading;
   };

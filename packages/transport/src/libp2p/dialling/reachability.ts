@@ -180,19 +180,22 @@ export class OwnReachability {
     const { runtime } = this.#options.scope;
     for (const delayMs of CHECK_DELAYS_MS) {
       await sleep(runtime, jitter(runtime, delayMs), { signal });
-      const [view] = this.#views.values();
-      if (view === undefined || this.#natAddress !== undefined) return;
-      if (await this.#canBeReachedBy(view.peer, signal)) return;
+      const view = this.#views.values().find(({ peer }) => this.#requestTo(peer) !== undefined);
+      if (this.#natAddress !== undefined) return;
+      const isReachable = view && (await this.#canBeReachedBy(view.peer, signal));
+      // Without a result, the next connection begins another check.
+      if (isReachable === undefined) this.#isChecking = false;
+      if (isReachable !== false) return;
     }
     this.#isBlocked = true;
     this.#useRelays();
   }
 
-  /** Asks a peer to connect to this node. Resolves with false only if the peer reports that it cannot. */
-  async #canBeReachedBy(peer: PeerId, signal: AbortSignal): Promise<boolean> {
+  /** Asks a peer to connect to this node. Resolves with false only if the peer reports that it cannot, and with undefined if the request fails. */
+  async #canBeReachedBy(peer: PeerId, signal: AbortSignal): Promise<boolean | undefined> {
     const { scope, transport } = this.#options;
     const dialBack = this.#requestTo(peer);
-    if (dialBack === undefined) return true;
+    if (dialBack === undefined) return undefined;
     const limit = { what: 'a port check', timeoutMs: CONFIRM_TIMEOUT_MS, signal };
     try {
       return await withTimeout(scope.runtime, limit, async (until) => {
@@ -207,7 +210,7 @@ export class OwnReachability {
         }
       });
     } catch {
-      return true;
+      return undefined;
     }
   }
 

@@ -3,6 +3,7 @@ import {
   type PeerId,
   type Runtime,
   type Scope,
+  safeListener,
   type UniqueId,
   withTimeout,
   yieldNow,
@@ -249,6 +250,7 @@ function designatedOf(path: ReadonlyMap<Address, PeerId>, address: Address): Pee
 class OwnClaim implements Claim {
   readonly options: ClaimOptions;
   readonly #claimant: Claimant;
+  readonly #onChange: () => void;
   /** Whether this node has created what it keeps. */
   #wasGranted = false;
   mode: Mode = 'idle';
@@ -259,6 +261,7 @@ class OwnClaim implements Claim {
   constructor(options: ClaimOptions, claimant: Claimant) {
     this.options = options;
     this.#claimant = claimant;
+    this.#onChange = safeListener(options.onChange);
   }
 
   seek(isReady: boolean, isNew = false): void {
@@ -275,6 +278,8 @@ class OwnClaim implements Claim {
     if (this.mode === 'kept') return;
     this.#wasGranted = this.mode === 'granted';
     this.mode = 'kept';
+    // The right is used. If the log is lost later, the earlier answer must not permit a second founding.
+    this.state = { kind: 'asking' };
     this.#claimant.keep(this.options);
   }
 
@@ -300,7 +305,7 @@ class OwnClaim implements Claim {
       this.mode = 'granted';
     }
     this.state = state;
-    this.options.onChange();
+    this.#onChange();
   }
 
   [Symbol.dispose](): void {

@@ -345,3 +345,24 @@ describe('a claim', () => {
       expect(await race(world, [a, b, c], 10_000)).toHaveLength(1);
     }).then(() => {}));
 });
+
+it('a claim that was granted and kept has to ask again before a second founding', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const founder = await start(world, 'a', []);
+    expect(await race(world, [founder])).toEqual(['a']);
+    founder.claim.keep();
+    expect(founder.claim.state.kind).toBe('asking');
+    expect(await race(world, [founder])).toEqual(['a']);
+  }));
+
+it('a claim whose onChange throws does not affect later claims', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+    const node = await start(world, 'a', []);
+    const onChange = (): never => {
+      throw new Error('a bug');
+    };
+    node.discovery.claim({ key: uniqueId('another group'), isDurable: false, onChange }).seek(true);
+    await world.sleep(4_000);
+    expect(await race(world, [node])).toEqual(['a']);
+  }));

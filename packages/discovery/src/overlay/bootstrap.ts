@@ -341,6 +341,7 @@ export class Bootstrap {
   }
 
   #isSelf(address: Address): void {
+    this.#problems.delete(address);
     if (this.hasNames) this.#reflecting.add(address);
     if (this.#own.has(address)) return;
     this.#own.add(address);

@@ -1,4 +1,4 @@
-import { type PeerId, type Runtime, setNewest } from '@mosaik/primitives';
+import type { PeerId, Runtime } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 
 /** Maximum number of remembered peers. The one that was lost first is removed first. */
@@ -14,16 +14,20 @@ interface Contact {
 export class LostContacts {
   readonly #runtime: Runtime;
   readonly #isAlone: () => boolean;
+  readonly #onForgotten: (peer: PeerId) => void;
   readonly #contacts = new Map<PeerId, Contact>();
 
-  constructor(runtime: Runtime, isAlone: () => boolean) {
+  constructor(runtime: Runtime, isAlone: () => boolean, onForgotten: (peer: PeerId) => void) {
+    this.#onForgotten = onForgotten;
     this.#runtime = runtime;
     this.#isAlone = isAlone;
   }
 
   add(peer: PeerId, addresses: readonly Address[]): void {
     if (addresses.length === 0) return;
-    setNewest(this.#contacts, peer, { addresses, lostAtMs: this.#runtime.now() }, MAX_CONTACTS);
+    this.#contacts.delete(peer);
+    this.#contacts.set(peer, { addresses, lostAtMs: this.#runtime.now() });
+    if (this.#contacts.size > MAX_CONTACTS) this.#forget(this.#contacts.keys().next().value as PeerId);
   }
 
   delete(peer: PeerId): void {
@@ -39,8 +43,13 @@ export class LostContacts {
     const beforeMs = this.#runtime.now() - REMEMBERED_MS;
     for (const [peer, { lostAtMs }] of this.#contacts) {
       if (lostAtMs >= beforeMs || this.#isAlone()) break;
-      this.#contacts.delete(peer);
+      this.#forget(peer);
     }
     return [...this.#contacts.keys()];
+  }
+
+  #forget(peer: PeerId): void {
+    this.#contacts.delete(peer);
+    this.#onForgotten(peer);
   }
 }

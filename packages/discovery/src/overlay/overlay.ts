@@ -83,7 +83,13 @@ export class Overlay {
 
   constructor(options: OverlayOptions) {
     this.#options = options;
-    this.#lost = new LostContacts(options.scope.runtime, () => options.count() === 0);
+    this.#lost = new LostContacts(
+      options.scope.runtime,
+      () => options.count() === 0,
+      (peer) => {
+        if (!options.isKnown(peer)) options.transport.setAddresses(peer, []);
+      },
+    );
     this.#bootstrap = options.bootstrap;
   }
 

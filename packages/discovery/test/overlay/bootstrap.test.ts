@@ -108,6 +108,18 @@ describe('the address of this node is removed from the bootstrap addresses, and 
 });
 
 describe('an address where no node answers', () => {
+  it('is no problem any more once it leads to this node', async () => {
+    room = new Room();
+    const seeds = room.seeds(['sim://a']);
+    seeds.wake();
+    await settled();
+    expect(seeds.problems.size).toBe(1);
+    room.selves.add('sim://a');
+    room.pause();
+    await settled();
+    expect(seeds.problems.size).toBe(0);
+  });
+
   it('is dialled again and again at the same interval, until a node answers', async () => {
     room = new Room();
     room.seeds(['sim://a', 'sim://b']).wake();

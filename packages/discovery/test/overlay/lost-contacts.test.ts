@@ -8,7 +8,11 @@ let nowMs = 0;
 const runtime: Runtime = { ...systemRuntime, now: () => nowMs };
 
 function contactsOf(count: number): LostContacts {
-  const contacts = new LostContacts(runtime, () => false);
+  const contacts = new LostContacts(
+    runtime,
+    () => false,
+    () => {},
+  );
   for (let index = 0; index < count; index++) contacts.add(peerId(index), [`sim://n${index}`]);
   return contacts;
 }
@@ -23,7 +27,11 @@ describe('lost contacts', () => {
   });
 
   it('are forgotten if they have no address', () => {
-    const contacts = new LostContacts(runtime, () => false);
+    const contacts = new LostContacts(
+      runtime,
+      () => false,
+      () => {},
+    );
     contacts.add(peerId('a'), []);
     expect(contacts.peers()).toEqual([]);
   });
@@ -36,12 +44,18 @@ describe('lost contacts', () => {
 
   it('are remembered for longer than a day while the node is alone', () => {
     let isAlone = true;
-    const contacts = new LostContacts(runtime, () => isAlone);
+    const forgotten: unknown[] = [];
+    const contacts = new LostContacts(
+      runtime,
+      () => isAlone,
+      (peer) => forgotten.push(peer),
+    );
     contacts.add(peerId('a'), ['sim://a']);
     nowMs += 100 * HOUR_MS;
     expect(contacts.peers()).toEqual([peerId('a')]);
     isAlone = false;
     expect(contacts.peers()).toEqual([]);
+    expect(forgotten).toEqual([peerId('a')]);
   });
 
   it('are forgotten after a day', () => {

@@ -7,8 +7,9 @@ export function requireVersion(member: MemberContext): void {
   const { machine, works, peers } = member;
   const newest = versionOf(machine);
   const isNew = works === undefined;
+  // A reader is not trusted, and could otherwise stop all members.
   const ahead = peers
-    .all()
+    .writers()
     .find(({ status }) => status.activeVersion > newest && (isNew || member.isOurs(status.member)));
   if (ahead === undefined) return;
   const versions = { version: ahead.status.activeVersion, oldest: oldestVersionOf(machine), newest };

@@ -1,7 +1,9 @@
 import { hexToBytes } from '@noble/hashes/utils.js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { GroupKey, groupKey, writeKey } from '../../src/bonds/key.ts';
 import { WriterKeys } from '../../src/bonds/writer-keys.ts';
+import { Member } from '../../src/member/member.ts';
+import { decodeStatus, encodeStatus } from '../../src/wire/status.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -58,6 +60,20 @@ describe('a member with a read key', () => {
       const startedAtMs = world.now;
       await reader.close();
       expect(world.now - startedAtMs).toBeLessThan(1_000);
+    }));
+
+  it('cannot stop the writers by claiming that the group applies a later version', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { status } = Member.prototype;
+      using _ = vi.spyOn(Member.prototype, 'status').mockImplementation(function (this: Member) {
+        const bytes = status.call(this);
+        if (bytes.length === 0 || decodeStatus(bytes).preference !== 'observer') return bytes;
+        return encodeStatus({ ...decodeStatus(bytes), version: 99, activeVersion: 99 });
+      });
+      const [writer] = await startAll(world, [KEY, groupKey(KEY.readKey.reveal())]);
+      await world.sleep(5_000);
+      await writer!.group.execute({ put: 'a', value: 1 });
+      expect(writer!.group.why().code).toBe('ok');
     }));
 
   it('cannot write, vote or lead with a modified program', () =>

@@ -60,6 +60,12 @@ export class MembershipManager {
     this.#leaveIndex = this.#options.replica.status.lastIndex + 1;
   }
 
+  /** Forgets who was absent or leaving. Only a leader keeps this up to date, so call it when the leadership changes. */
+  reset(): void {
+    this.#absentSinceMs.clear();
+    this.#leavingSinceMs.clear();
+  }
+
   responded(id: MemberId): void {
     this.#unconfirmed.delete(id);
   }
@@ -68,11 +74,7 @@ export class MembershipManager {
   review(): boolean {
     const { replica } = this.#options;
     const { status } = replica;
-    if (status.role !== 'leader' || !status.isEstablished) {
-      this.#absentSinceMs.clear();
-      this.#leavingSinceMs.clear();
-      return true;
-    }
+    if (status.role !== 'leader' || !status.isEstablished) return true;
     const { configuration, isCommitted } = status.configuration;
     this.#noteAbsence(configuration);
     if (this.#isTransferring() || !isCommitted) return true;

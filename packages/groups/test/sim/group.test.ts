@@ -378,6 +378,23 @@ describe('leadership', () => {
 });
 
 describe('voters', () => {
+  it('are not removed because of an absence during an earlier term of the leader', () =>
+    inWorld({ seed: 10 }, async (world) => {
+      const nodes = await formed(world, 3, { consensus: { forgetAfterMs: 30_000 } });
+      const { leader } = split(nodes);
+      const [second, third] = nodes.filter((node) => node !== leader) as [Node, Node];
+      const cut = world.faults.isolate(third.host);
+      await world.sleep(10_000);
+      await leader.group.transferLeadership(second.peer);
+      cut.heal();
+      await world.sleep(40_000);
+      world.faults.isolate(third.host);
+      await world.sleep(10_000);
+      await second.group.transferLeadership(leader.peer);
+      await world.sleep(5_000);
+      expect(leader.group.stats.voters).toHaveLength(3);
+    }));
+
   it('that are unreachable are demoted, removed and replaced', () =>
     inWorld({ seed: 10 }, async (world) => {
       const nodes = await formed(world, 4, { consensus: { forgetAfterMs: 10_000 } });

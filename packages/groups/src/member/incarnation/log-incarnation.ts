@@ -350,6 +350,7 @@ export class LogIncarnation {
   }
 
   #onLeadership(leadership: Leadership): void {
+    this.#works?.manager.reset();
     if (leadership.role === 'leader') this.#works?.placement.begin();
     else this.#works?.proposals.clear();
     this.#host.onLeadership(leadership);

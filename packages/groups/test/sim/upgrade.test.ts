@@ -106,6 +106,19 @@ describe('an upgrade of a state machine', () => {
       for (const group of sites.groups) expect(await itemsOf(group)).toEqual(['1:1', '1:2', '2:3!']);
     }));
 
+  it('takes effect in a group that has never had a command', () =>
+    inWorld({ seed: 2 }, async (world) => {
+      const sites = await Sites.formed(world, [1, 2, 2]);
+      await world.sleep(2_000);
+      const leader = sites.groups.findIndex(({ stats }) => stats.role === 'leader');
+      if (leader === 0) await sites.group(0).transferLeadership(sites.peer(1));
+      await world.sleep(2_000);
+      await sites.restart(0, 2);
+      await world.until(() => sites.groups.every((group) => group.when().upgraded().isMet), {
+        withinMs: 30_000,
+      });
+    }));
+
   it('takes effect in an idle group', () =>
     inWorld({ seed: 2 }, async (world) => {
       const sites = await Sites.formed(world, V1_EVERYWHERE);

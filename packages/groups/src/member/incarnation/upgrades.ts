@@ -98,8 +98,11 @@ export class Upgrades {
   review(): void {
     const { applier, replica } = this.#options;
     this.#isReviewDue = applier.isMidEntry;
-    if (applier.version === this.#newest || applier.isUnused || applier.isMidEntry) return;
-    if (this.#isTrying) return;
+    if (applier.version === this.#newest || applier.isMidEntry || this.#isTrying) return;
+    if (applier.isUnused) {
+      this.#switchUnused();
+      return;
+    }
     const version = this.#failure === undefined ? this.#next() : undefined;
     this.#hold(version !== undefined);
     if (replica.isBusyWithSnapshot) return;
@@ -107,6 +110,14 @@ export class Upgrades {
       if (this.#needsTrial) void this.#try(this.#newest).then(() => this.#options.onReady());
     } else if (replica.applied < replica.status.lastIndex) this.#isReviewDue = true;
     else void this.#switch(version);
+  }
+
+  /** The last member with an earlier version may leave before the group has had a command. There is no state to migrate then. */
+  #switchUnused(): void {
+    const { applied, status } = this.#options.replica;
+    const isDue = this.#proposed?.term === status.term && applied === status.lastIndex;
+    const version = isDue ? this.#next() : undefined;
+    if (version !== undefined) this.#propose(version);
   }
 
   /** Must be called between entries. With slow commands, few of the regular reviews happen there. */

@@ -57,7 +57,8 @@ export class Commands {
       return await rejectPaced(this.#options.runtime, thrown);
     }
     if (commands.length === 0) return [];
-    return await this.#start(new ManyCall(commands, encoded, options.isUrgent), options.signal);
+    // The caller may reuse its array, and the outcomes of an error are derived from it.
+    return await this.#start(new ManyCall([...commands], encoded, options.isUrgent), options.signal);
   }
 
   /** Throws unless all commands can be sent. */

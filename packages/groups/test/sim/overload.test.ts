@@ -79,3 +79,14 @@ it('closing rejects thousands of pending commands over several turns of the even
     expect(codes).toEqual(Array(3_000).fill('ERR_GROUP_CLOSED'));
     expect(rejections.max).toBeLessThan(1_100);
   }));
+
+it('an error of executeMany has the outcomes of all commands, although the caller has emptied its array', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [{ group }] = await startGroup(world);
+    const commands = [{ put: 'x', value: 1 }];
+    const stop = new AbortController();
+    const executed = group.executeMany(commands, { signal: stop.signal });
+    commands.length = 0;
+    stop.abort();
+    await expect(executed).rejects.toMatchObject({ outcomes: [{ command: { put: 'x' } }] });
+  }));

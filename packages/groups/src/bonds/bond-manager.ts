@@ -138,6 +138,8 @@ export class BondManager implements ConnectionHost<BondConnection> {
       channel,
       bonds,
       statusChanged: () => {
+        // The bonds of the group may belong to a member that has joined since.
+        if (this.#members.get(group.id) !== member) return;
         for (const connection of this.#connections.inForce) connection.reportStatus(member.group);
       },
       leave: (reason) => this.#leave(member, reason),

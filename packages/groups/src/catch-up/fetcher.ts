@@ -1,6 +1,6 @@
 import { createLog, type Runtime, toError } from '@mosaik/primitives';
 import type { CatchUpNeed, LogIndex, MemberId } from '@mosaik/raft';
-import { type LogStorage, StorageFailedError } from '@mosaik/raft-log';
+import { type LogStorage, StorageDamagedError, StorageFailedError } from '@mosaik/raft-log';
 import type { Replica } from '../driver/replica.ts';
 import type { GroupMessage } from '../wire/messages.ts';
 import { EntriesFetch, type FetchOptions, type LogHolder } from './entries-fetch.ts';
@@ -72,7 +72,8 @@ export class Fetcher {
       await this.#fetch(need);
     } catch (thrown) {
       // The log accepts no further writes, and this member would wait for ever.
-      if (thrown instanceof StorageFailedError) this.#options.replica.fail(thrown);
+      if (thrown instanceof StorageFailedError || thrown instanceof StorageDamagedError)
+        this.#options.replica.fail(thrown);
       log('from %d to %d: %s', need.from, need.to, toError(thrown).message);
     } finally {
       this.#client.cancel();

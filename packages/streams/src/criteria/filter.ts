@@ -43,11 +43,20 @@ export interface Equality {
 export function selectorOf(stream: StreamId, criteria: unknown): Selector {
   const isWanted = compileCriteria(criteria);
   return {
-    id: deriveId(stream, encodeCbor(criteria)),
+    id: deriveId(stream, encodeCbor(withSortedKeys(criteria))),
     cost: costOf(criteria),
     isWanted,
     requirements: requirementsOf(criteria as object),
   };
+}
+
+/** The order of keys has no meaning, and must not split a share. The canonical encoding would also treat `5n` and `5` as equal. */
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
+    return value;
+  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withSortedKeys(inner)]));
 }
 
 /** Returns the equalities and ranges that valid criteria require. */

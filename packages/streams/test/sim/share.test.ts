@@ -105,6 +105,25 @@ describe('consumers that share a stream', () => {
     });
   });
 
+  it('may write the keys of their criteria in another order', async () => {
+    await inWorld({ seed: 2 }, async (world) => {
+      const { producer, node } = await startNodes(world, 'producer', 'node');
+      const items = producer.streams.producer(Items);
+      let count = 0;
+      for (const n of [
+        { $gte: 0, $lt: 10 },
+        { $lt: 10, $gte: 0 },
+      ])
+        void (async () => {
+          for await (const _ of node.streams.consumer(Items, { share: 'a', criteria: { n } })) count++;
+        })();
+      await items.when().subscribed().minimumOf(2);
+      await sendItems(items, 100);
+      await world.sleep(1_000);
+      expect(count).toBe(10);
+    });
+  });
+
   it('do not affect consumers without a share, or with another one', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producer, node } = await startNodes(world, 'producer', 'node');

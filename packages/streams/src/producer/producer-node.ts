@@ -238,7 +238,7 @@ export class ProducerNode<In> {
       onUndelivered: this.#undelivered?.add,
       onHeld: () => this.sendQueue.update(),
       onTooSlow: () => this.#onTooSlow(),
-      onJournalFailed: (error) => this.#onJournalFailed(error),
+      onJournalFailed: (error) => void (this.journal === journal && this.#onJournalFailed(error)),
     });
   }
 

@@ -184,7 +184,12 @@ export class Subscriber implements LimitedSender {
 
   /** Queues a block, or only its matching data if the subscription has criteria. */
   offer(shared: Block): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      // Until this subscription is removed, it counts as a holder of each block.
+      this.#offeredTo = shared.next;
+      this.#release(shared.next);
+      return;
+    }
     if (this.#offeredTo === this.#doneTo && this.isIdle) this.#movedAtMs = this.#options.runtime.now();
     const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.seal(shared.next);
     this.#offeredTo = shared.next;

@@ -123,7 +123,7 @@ class DatabaseContent implements StoreContent {
       trimmed: () => {
         const [oldest] = log.read(log.extent.first, 0);
         const end = (oldest?.first ?? log.extent.next) - 1;
-        return write({
+        const changes: RecordChanges = {
           remove: [
             [
               [BLOCK, number],
@@ -131,7 +131,9 @@ class DatabaseContent implements StoreContent {
             ],
           ],
           put: [recordOf(number, log)],
-        });
+        };
+        // A writer refuses everything after a failure. If the quota was the cause, only trimming can make room.
+        return writer.write(changes).catch(() => this.#write(changes));
       },
       settled: () => writer.settled(),
     };

@@ -1,9 +1,11 @@
 import 'fake-indexeddb/auto';
 import { IndexedDatabase } from '@mosaik/primitives/indexed-db';
-import { expect, it } from 'vitest';
+import { IDBObjectStore } from 'fake-indexeddb';
+import { expect, it, vi } from 'vitest';
 import type { LogStore } from '../../src/index.ts';
 import { indexedDb } from '../../src/indexed-db.ts';
 import { logStoreCompliance } from '../compliance/index.ts';
+import { blockAt, newLog, PRODUCER, STREAM } from '../sqlite/programs/ledger.ts';
 
 let databases = 0;
 
@@ -31,4 +33,19 @@ it('upgrades a database of the previous format, which older releases then refuse
   expect(await store.loadSnapshot('a')).toEqual(Uint8Array.of(7));
   await store.close();
   await expect(openAsBefore()).rejects.toThrow('a newer release');
+});
+
+it('removes trimmed data from the database after an append has exceeded the quota', async () => {
+  const store = indexedDb('full');
+  const log = await store.openOwn(STREAM, PRODUCER, newLog);
+  await log.append(blockAt(0, 10));
+  using _ = vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementationOnce(() => {
+    throw new DOMException('the quota is exceeded', 'QuotaExceededError');
+  });
+  await expect(log.append(blockAt(10, 20))).rejects.toThrow('quota');
+  await log.trim(10);
+  await store.close();
+  const again = indexedDb('full');
+  expect((await again.openOwn(STREAM, PRODUCER, newLog)).extent).toMatchObject({ first: 10, next: 10 });
+  await again.close();
 });

@@ -162,8 +162,8 @@ export class StoreWriter {
     try {
       return this.#database().sweep();
     } catch (thrown) {
-      // No caller waits for this, and retained data is not affected.
-      this.#database().stopSweeping();
+      // No caller waits for this, and retained data is not affected. On a full disk, the next sweep has to free the space.
+      if (failureOf(thrown).kind !== 'full') this.#database().stopSweeping();
       throw thrown;
     }
   }

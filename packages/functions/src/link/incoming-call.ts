@@ -130,7 +130,10 @@ export class IncomingCall extends CallSide {
 
   #onTooManyRequests(): void {
     const code = this.#stream === undefined ? FunctionCode.Overloaded : FunctionCode.Interrupted;
-    this.fail({ code, message: 'this node has received too many large requests' });
+    const message = 'this node has received too many large requests';
+    this.fail({ code, message });
+    // The handler of a stream is already running.
+    if (this.#stream !== undefined) this.#listener.onCancelled(this, message);
   }
 
   #countRequest(bytes: number): void {

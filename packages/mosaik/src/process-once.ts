@@ -10,6 +10,8 @@ import {
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
 
 const DEFAULT_MAX_RECORDS = 64;
+/** Number of successful transactions after which batches that had to shrink are doubled again. */
+const TRANSACTIONS_BEFORE_GROWTH = 64;
 
 /** Options of {@link processOnce}. */
 export interface ProcessOnceOptions extends WaitOptions {
@@ -61,15 +63,15 @@ async function applyRecords<Out>(
   options: ProcessOnceOptions,
 ): Promise<void> {
   const { signal } = options;
-  let maxRecords = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
+  const limit = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
+  let maxRecords = limit;
   while (signal?.aborted !== true) {
-    if (progress.why().code === 'closed') throw new ClosedError('the space is closed');
-    await progress.fresh({ signal });
-    const saved = progress.cursor.entry();
+    const saved = await savedCursorOf(progress, signal);
     await using records = replay(saved?.value ?? 'start');
     if (saved?.value !== undefined) requireSameStart(records.cursor, saved.value);
     using _watch = closeWithSpace(records, progress);
     let position = saved?.version;
+    let transactions = 0;
     for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
       const applied = await progress
         .transact(
@@ -92,8 +94,18 @@ async function applyRecords<Out>(
       // Continue with smaller transactions, or after the data that another process has applied.
       if (applied?.value !== true) break;
       position = applied.version;
+      // A few large records must not limit the rate for ever.
+      if (maxRecords === limit || ++transactions < TRANSACTIONS_BEFORE_GROWTH) continue;
+      maxRecords = Math.min(limit, 2 * maxRecords);
+      break;
     }
   }
+}
+
+async function savedCursorOf(progress: ProgressSpace, signal: AbortSignal | undefined) {
+  if (progress.why().code === 'closed') throw new ClosedError('the space is closed');
+  await progress.fresh({ signal });
+  return progress.cursor.entry();
 }
 
 /** @throws {InvalidArgumentError} when a replay would deliver data before the saved cursor. */

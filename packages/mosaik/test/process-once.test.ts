@@ -106,6 +106,30 @@ describe('processOnce', () => {
     });
   });
 
+  it('returns to large transactions after a few large records', async () => {
+    const Sizes = stream<number>('sizes');
+    const Copies = space('copies', { texts: map<string, number>('texts'), cursor: cell<Cursor>('cursor') });
+    const world = createWorld({ seed: 2, networkName: 'demo' });
+    await world.run(async () => {
+      const host = world.host('node');
+      const { streams, store, collections } = await Network.create('demo', { transport: host.transport() });
+      await store.retain(Sizes, { storage: new LogDisk().mount(host.runtime) });
+      await streams.producer(Sizes).sendMany([600_000, 600_000, ...Array(2_000).fill(1)]);
+      const copies = await collections.open(Copies);
+      const transactions = new Set<unknown>();
+      const processing = processOnce(
+        (from) => store.replay(Sizes, { from }),
+        copies,
+        (record, transaction) => {
+          transactions.add(transaction);
+          if (record.type === 'datum') transaction.texts.set(record.offset, 'x'.repeat(record.datum));
+        },
+      );
+      await Promise.race([processing, world.until(() => copies.texts.size === 2_002, { withinMs: 10_000 })]);
+      expect(transactions.size).toBeLessThan(400);
+    });
+  });
+
   it('resolves if its signal is aborted during a transaction, and a further call applies the rest', async () => {
     const Numbers = stream<number>('numbers');
     const Sums = space('sums', { sum: cell<number>('sum'), cursor: cell<Cursor>('cursor') });

@@ -67,7 +67,8 @@ function configurationCommitted(s: State, lead: Lead): void {
     const { round } = lead;
     send(s, { type: 'heartbeat', from: s.id, to, term: s.term, commit: s.commit, match, round });
     // A heartbeat commits only what the member has acknowledged. If the leader is the only voter left, it commits the removal before that.
-    if (match < s.commit && follower.state === 'replicate' && s.options.rules.sendsRemoval)
+    const isInLog = follower.state === 'replicate' && follower.next > s.log.base.index;
+    if (match < s.commit && isInLog && s.options.rules.sendsRemoval)
       sendAppend(s, follower, follower.next, s.options.appendBytesMax);
   }
   lead.followers = lead.followers.filter(({ id }) => members.includes(id));

@@ -16,6 +16,9 @@ import { isOfReader } from './message-kinds.ts';
 
 const log = createLog('groups:router');
 
+/** A reader sends only requests and acknowledgements. Decoding a large message of another kind would block this node. */
+const READER_BYTES_MAX = 16 * 1024;
+
 interface RouterParts {
   readonly quiescence: Quiescence;
   readonly acknowledgements: Acknowledgements;
@@ -57,6 +60,10 @@ export class Router {
     const from = this.#member.peers.get(bond.peer)?.status.member;
     const to = this.#member.incarnation?.member;
     if (from === undefined || to === undefined) return;
+    if (!bond.isWriter && payload.length > READER_BYTES_MAX) {
+      this.#parts.onMalformed();
+      return;
+    }
     try {
       const message = decodeGroupMessage(payload, { from, to });
       if (message === undefined) return;

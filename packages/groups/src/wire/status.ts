@@ -107,7 +107,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
   const [, member, lineage, flags, preference, ...rest] = fields as unknown[];
   const [version = 1, activeVersion = 1, acknowledged = [], ends = [], maxVoters = 0, reach = 0] = rest;
   if (!Number.isSafeInteger(flags)) throw new DecodeError('schema', 'flags must be a number');
-  const wants = PREFERENCES[preference as number];
+  const wants = typeof preference === 'number' ? PREFERENCES[preference] : undefined;
   if (wants === undefined) throw new DecodeError('schema', 'an unknown preference');
   return {
     member: readMember(member),

@@ -1,3 +1,6 @@
+import { encodeCbor } from '@mosaik/primitives';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk } from '@mosaik/testing';
 import { hexToBytes } from '@noble/hashes/utils.js';
 import { describe, expect, it, vi } from 'vitest';
 import { GroupKey, groupKey, writeKey } from '../../src/bonds/key.ts';
@@ -61,6 +64,31 @@ describe('a member with a read key', () => {
       await reader.close();
       expect(world.now - startedAtMs).toBeLessThan(1_000);
     }));
+
+  it('continues with its log after a restart with another key of its node', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [writer] = await startAll(world, [KEY]);
+      const host = world.host('reader');
+      const storage = simulated(createDisk(host, { runtime: world.runtime }));
+      for (const value of [1, 2]) {
+        await writer!.group.execute({ put: 'a', value });
+        const join = { key: groupKey(KEY.readKey.reveal()) };
+        const reader = await startNode(world, 'reader', {
+          bootstrap: ['sim://n0'],
+          secretKey: `start ${value}`,
+          storage,
+          join,
+        });
+        const read = await Promise.race([reader.group.query({ get: 'a' }, 'strong'), world.sleep(10_000)]);
+        expect(read?.result.entries[0]?.value).toBe(value);
+        host.crash({ mode: 'kill' });
+        host.restart();
+      }
+    }));
+
+  it.each([{ toString: 0 }, 'length'])('cannot fail the writers with the preference %o', (preference) => {
+    expect(() => decodeStatus(encodeCbor([2, null, null, 0, preference]))).toThrow('an unknown preference');
+  });
 
   it('cannot stop the writers by claiming that the group applies a later version', () =>
     inWorld({ seed: 1 }, async (world) => {

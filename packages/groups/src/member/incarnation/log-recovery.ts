@@ -59,6 +59,8 @@ interface LogRecoveryOptions {
   readonly group: GroupId;
   readonly peer: PeerId;
   readonly runtime: Runtime;
+  /** Whether the node has only the read key. The others then accept no id from an earlier key of this node. Default false. */
+  readonly isReader?: boolean;
 }
 
 /**
@@ -73,6 +75,7 @@ export async function openLog({
   group,
   peer,
   runtime,
+  isReader = false,
 }: LogRecoveryOptions): Promise<{ readonly opened: OpenedLog; readonly stored: StoredState }> {
   const opened = await storage.open({ group, peer, runtime });
   try {
@@ -83,7 +86,9 @@ export async function openLog({
     const isFounded = snapshot !== undefined && snapshot.configuration.voters.length > 0;
     const stored: StoredState = { hardState, entries, commit, ...(isFounded ? { snapshot } : {}) };
     const configurations = [snapshot?.configuration, ...configurationsIn(entries)];
-    const member = memberIn(configurations, opened.incarnation) ?? (await firstId(opened, peer));
+    const member = isReader
+      ? memberId(peer, opened.incarnation)
+      : (memberIn(configurations, opened.incarnation) ?? (await firstId(opened, peer)));
     return { opened: { log: opened, member, lineage, isEstablished: commit > 0 }, stored };
   } catch (thrown) {
     await opened.close();

@@ -57,7 +57,14 @@ async function openOnce(
   { storage, preference, damaged }: IncarnationStart,
 ): Promise<LogIncarnation> {
   const { id, self } = options;
-  const { opened, stored } = await openLog({ storage, group: id, peer: self, runtime: host.runtime });
+  const isReader = options.writers.keys?.maySign === false;
+  const { opened, stored } = await openLog({
+    storage,
+    group: id,
+    peer: self,
+    runtime: host.runtime,
+    isReader,
+  });
   const incarnation = new LogIncarnation(host, opened, { preference, damaged });
   onBegun(incarnation);
   try {

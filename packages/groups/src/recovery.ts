@@ -205,7 +205,8 @@ async function copy({ survivor, snapshot, next, lineage, configuration, skipped 
   await using stage = await next.stageSnapshot(meta);
   await stage.write(encodeLineage(lineage));
   for (let place = 1; place < snapshot.manifest.chunkHashes.length; place++)
-    await stage.write(await snapshot.read(place));
+    // A log may take the memory of a chunk, and a log in memory returns its own.
+    await stage.write((await snapshot.read(place)).slice());
   await stage.commit();
   for (let from = meta.index + 1; from <= last.index; ) {
     const entries = await survivor.read({ from: from as LogIndex, to: last.index, maxBytes: READ_BYTES });

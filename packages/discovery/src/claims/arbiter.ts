@@ -268,7 +268,9 @@ export class Arbiter {
       const hasEnded = (address: Address): Promise<boolean | undefined> =>
         transport
           .connect(address, { signal, claimedBy: peer })
-          .then((answering) => answering !== peer, isProofOfEnd);
+          .then((answering) => answering !== peer, isProofOfEnd)
+          // At such an address, only the relay may have ended.
+          .then((proof) => proof && !address.includes('/p2p-circuit'));
       const ended = (await Promise.all(addresses.map(hasEnded))).filter((proof) => proof !== undefined);
       if (ended.length > 0 && ended.every((proof) => proof)) holders.ended(peer);
       this.#checking.delete(peer);

@@ -45,7 +45,7 @@ const log = createLog('network');
 export async function createNetwork(nameOrInvite: string, given: NetworkOptions = {}): Promise<Network> {
   requireNetworkOptions(given);
   const closers: Closers = [];
-  const options = withSignals(given, closers);
+  const options = withSignals(withOwnSecrets(given), closers);
   try {
     const access = accessOf(nameOrInvite, options);
     const times = presetOf(options);
@@ -124,6 +124,17 @@ function assemble(parts: {
     why: () => explainNode(transport, discovery),
     when: () => ({ joined: () => joining.joined }),
     ...closable(closers, { runtime, groups }, options.signal),
+  };
+}
+
+/** The secrets are read after an `await`. A caller that erases its bytes meanwhile would get a node whose key consists of zeros. */
+function withOwnSecrets(options: NetworkOptions): NetworkOptions {
+  const copy = <T>(value: T): T => (value instanceof Uint8Array ? (new Uint8Array(value) as T) : value);
+  const { secretKey, secrets } = options;
+  return {
+    ...options,
+    ...(secretKey !== undefined && { secretKey: copy(secretKey) }),
+    ...(secrets !== undefined && { secrets: Array.isArray(secrets) ? secrets.map(copy) : copy(secrets) }),
   };
 }
 

@@ -64,7 +64,9 @@ export class RevocationSpreader {
    * @returns the number of members that have confirmed it. A revoked node does not count, because it cannot pass the revocation on.
    * @throws {InvalidArgumentError} when no authority of the network has signed it.
    */
-  async revoke(revocation: Uint8Array): Promise<number> {
+  async revoke(given: Uint8Array): Promise<number> {
+    // The caller may reuse its memory.
+    const revocation = given instanceof Uint8Array ? new Uint8Array(given) : given;
     const { scope, transport } = this.#options;
     const outcome = await transport.membership.revoke(revocation);
     if (outcome === 'invalid' || outcome === 'foreign')

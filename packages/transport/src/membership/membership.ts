@@ -233,7 +233,7 @@ export class Membership {
   /** Adds a revocation. The revoked peer is disconnected within a second. */
   async revoke(bytes: Uint8Array): Promise<RevocationOutcome> {
     const { network, verify } = this.#options;
-    const read = readOrUndefined(() => readRevocation(bytes));
+    const read = readOrUndefined(() => readRevocation(ownCopy(bytes)));
     if (read === undefined) return 'invalid';
     const { revocation, isSignedBy } = read;
     if (revocation.network !== network || !this.authorities.includes(revocation.authority)) return 'foreign';

@@ -195,11 +195,14 @@ export class CallerNode {
   /** Makes a call with a stream of responses. */
   stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
     const responses = new ReceivedMessages(this.#options.budgets.messages);
-    return interruptible(this.#stream(request, options, responses), () => responses.add(undefined, true));
+    // The call begins with the first read, but sends the request as it is now.
+    const prepared = (async () => await this.#prepare(request))();
+    prepared.catch(() => {});
+    return interruptible(this.#stream(prepared, options, responses), () => responses.add(undefined, true));
   }
 
   async *#stream(
-    request: unknown,
+    prepared: Promise<Uint8Array | RequestSender>,
     options: CallOptions,
     responses: ReceivedMessages,
   ): AsyncGenerator<unknown, void, void> {
@@ -207,7 +210,7 @@ export class CallerNode {
     let call: PendingCall | undefined;
     let error: unknown;
     try {
-      const payload = await this.#prepare(request);
+      const payload = await prepared;
       const output = { onResponse: responses.add, onError: responses.fail };
       const trace = span?.context;
       call = this.#start(payload, { options, defaultMs: Number.POSITIVE_INFINITY, output, trace });
@@ -323,7 +326,7 @@ export class CallerNode {
     const { encode } = this.definition.request;
     try {
       if (isStreamed(this.definition, 'request')) {
-        const requests = requireIterable(request);
+        const requests = requireIterable(Array.isArray(request) ? [...request] : request);
         return (handler) => handler.sendAll(requests, encode);
       }
       const encoded = encode(request);

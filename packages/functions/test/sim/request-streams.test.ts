@@ -234,3 +234,20 @@ describe('a stream of requests', () => {
     });
   });
 });
+
+it('streamed calls send their requests as they were at the call', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const Echo = fn<{ n: number }, number, 'response'>('echo', { stream: 'response' });
+    const Count = fn<number, number, 'request'>('count', { stream: 'request' });
+    node.functions.handler(Echo, async function* ({ n }) {
+      yield n;
+    });
+    node.functions.handler(Count, async (rows) => (await Array.fromAsync(rows)).length);
+    const [request, rows] = [{ n: 1 }, [1, 2, 3]];
+    const [echoed, counted] = [node.functions.caller(Echo)(request), node.functions.caller(Count)(rows)];
+    request.n = 2;
+    rows.length = 0;
+    expect([await Array.fromAsync(echoed), await counted]).toEqual([[1], 3]);
+  });
+});

@@ -1,4 +1,4 @@
-import { Buffer } from 'node:buffer';
+import { Buffer, isUtf8 } from 'node:buffer';
 import { createPrivateKey, createPublicKey, createSecretKey, type JsonWebKey, KeyObject } from 'node:crypto';
 import { InvalidArgumentError, toError } from '@mosaik/primitives';
 import { algorithmNames, fits, type JwtAlgorithm } from './algorithms.ts';
@@ -90,7 +90,8 @@ function keyObjectOf(name: string, material: JwtKeyMaterial, use: 'sign' | 'veri
 function contentOf(bytes: Uint8Array): string | Jwk | KeyObject | undefined {
   const text = Buffer.from(bytes).toString('latin1');
   if (text.includes('-----BEGIN ')) return text;
-  if (/^\s*\{/.test(text)) return JSON.parse(text) as Jwk;
+  // One in 256 random secrets begins with a brace, too.
+  if (/^\s*\{/.test(text) && isUtf8(bytes)) return JSON.parse(text) as Jwk;
   try {
     return createPublicKey({ key: Buffer.from(bytes), format: 'der', type: 'spki' });
   } catch {

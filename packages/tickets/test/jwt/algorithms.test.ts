@@ -98,3 +98,8 @@ it.each([
   expect(verifyBytes(usable, Buffer.from(`${signed}A`), bytes)).toBe(false);
   expect(verifyBytes(usable, Buffer.from(signed), bytes.subarray(1))).toBe(false);
 });
+
+it('a random secret may begin with a brace', () => {
+  const key = Uint8Array.from({ length: 32 }, (_, index) => (index === 0 ? 0x7b : 0xff - index));
+  expect(() => jwtIssuer({ key, alg: 'HS256', issuer: 'ops', network: NETWORK })).not.toThrow();
+});

@@ -175,6 +175,7 @@ class Encoder implements FieldEncoder {
   }
 
   #instance(value: object, depth: number): void {
+    if (this.#rules.isLossless && isOfSubclass(value)) requirePlain(value);
     if (value instanceof Map) {
       this.#map(value, depth);
     } else if (value instanceof Set) {
@@ -388,6 +389,12 @@ function protoError(): EncodeError {
 function requireUnchanged(before: number, after: number): void {
   if (before !== after)
     throw new EncodeError('cannot be encoded: a Map, Set or object that changes meanwhile');
+}
+
+/** Whether the class of an object extends `Map` or `Set`. */
+function isOfSubclass(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype instanceof Map || prototype instanceof Set;
 }
 
 /** @throws {EncodeError} when the object is an instance of a class. */

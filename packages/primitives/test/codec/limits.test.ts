@@ -135,6 +135,7 @@ describe('a lossless encoder', () => {
 
   it.each<[string, unknown, string]>([
     ['an instance of a class', { price: new Money() }, 'an instance of Money'],
+    ['an instance of a subclass of Map', new (class Cart extends Map {})(), 'an instance of Cart'],
     ['a boxed number', [Object(5)], 'an instance of Number'],
     ['an object that inherits fields', Object.create({ a: 1 }), 'an instance of Object'],
     ['an empty slot', { list: [1, 2, 3].concat(new Array(1)) }, 'an empty array slot'],

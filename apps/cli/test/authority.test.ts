@@ -195,3 +195,13 @@ it('a node with --no-require-passes connects to nodes without a pass, and to tho
   node.interrupt();
   await node.code;
 });
+
+it('passes that are issued at the same time are all recorded', { timeout: 60_000 }, async () => {
+  const shop = new Shop();
+  using terminal = shop.terminal;
+  const bootstrap = await shop.start();
+  await Promise.all(['a', 'b', 'c'].map((digit) => shop.issue(digit, [digit.repeat(64)])));
+  expect(JSON.parse((await terminal.run(['authority', 'list', '--json'])).stdout)).toHaveLength(4);
+  bootstrap.interrupt();
+  expect(await bootstrap.code).toBe(0);
+});

@@ -19,6 +19,7 @@ import {
   signerOf,
   writeAuthority,
 } from '../settings/authority.ts';
+import { lockFile } from '../settings/file-lock.ts';
 import { readInviteFile, writeInvite } from '../settings/invite.ts';
 import { replaceFile } from '../settings/secret.ts';
 
@@ -100,6 +101,11 @@ export interface IssueOptions extends AuthorityOptions {
 
 /** Creates a pass for a node, and writes it to a file or to standard output. A pass is not a secret. */
 export async function issue(context: Context, options: IssueOptions): Promise<void> {
+  using _lock = await lock(context, options);
+  await writePass(context, options);
+}
+
+async function writePass(context: Context, options: IssueOptions): Promise<void> {
   const file = options.out && resolve(context.io.folder, options.out);
   if (file !== undefined && existsSync(file) && !isPass(readFileSync(file, 'utf8').trim()))
     throw usage(`${file} exists and contains no pass`, 'choose another file with --out FILE');
@@ -133,10 +139,11 @@ export async function issue(context: Context, options: IssueOptions): Promise<vo
 
 /** Creates a new pass with the same roles for a node that has a valid or expired one. */
 export async function renew(context: Context, options: Omit<IssueOptions, 'roles'>): Promise<void> {
+  using _lock = await lock(context, options);
   const { authority } = open(context, options);
   const peer = peerOf(options.peer, authority);
   const known = authority.peers.find((each) => each.peer === peer);
-  if (known !== undefined && !isRevoked(known)) return issue(context, options);
+  if (known !== undefined && !isRevoked(known)) return await writePass(context, options);
   const state = known === undefined ? 'has no pass' : 'is revoked';
   throw new Failure(ExitCode.Failed, `${shortId(peer)} ${state}`, {
     hint: `to make it a member: mosaik authority issue ${peer}`,
@@ -148,6 +155,18 @@ export async function revoke(
   context: Context,
   options: AuthorityOptions & { readonly peer: string },
 ): Promise<void> {
+  const { peer, saved } = await saveRevocation(context, options);
+  const confirmed = await spread(context, saved, peer);
+  await context.console.show({ peer, confirmed }, () =>
+    [
+      `the pass of ${shortId(peer)} is revoked, and ${plural(confirmed, 'node')} confirmed it`,
+      'all other nodes receive the revocation within seconds, or when they are online again',
+    ].join('\n'),
+  );
+}
+
+async function saveRevocation(context: Context, options: AuthorityOptions & { readonly peer: string }) {
+  using _lock = await lock(context, options);
   const { path, authority } = open(context, options);
   if (authority.network !== context.settings.network)
     throw usage(`${path} is for the network "${authority.network}"`, 'give its invite with --invite FILE');
@@ -159,14 +178,7 @@ export async function revoke(
   const lastEndMs = Math.floor(nowMs + MAX_DAYS * DAY_MS);
   const expiresAtMs = known !== undefined && known.expiresAtMs > nowMs ? known.expiresAtMs : lastEndMs;
   const revoked = { roles: [], ...known, peer, serial, expiresAtMs, revokedUpTo: serial };
-  const saved = save(path, authority, revoked);
-  const confirmed = await spread(context, saved, peer);
-  await context.console.show({ peer, confirmed }, () =>
-    [
-      `the pass of ${shortId(peer)} is revoked, and ${plural(confirmed, 'node')} confirmed it`,
-      'all other nodes receive the revocation within seconds, or when they are online again',
-    ].join('\n'),
-  );
+  return { peer, saved: save(path, authority, revoked) };
 }
 
 /**
@@ -247,6 +259,10 @@ export async function listPasses(context: Context, options: AuthorityOptions): P
       passes.map(({ peer, roles, expiresAt, state }) => [peer, rolesText(roles), expiresAt, state]),
     ),
   );
+}
+
+function lock({ io, settings }: Context, { authority }: AuthorityOptions): Promise<Disposable> {
+  return lockFile(findAuthority(authority, io), { timeoutMs: settings.timeoutMs, signal: io.interrupted });
 }
 
 function open(

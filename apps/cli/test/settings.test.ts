@@ -122,6 +122,14 @@ describe('settings', () => {
     expect(() => settings(terminal)).not.toThrow('hunter2');
   });
 
+  it('prefer a secret from the environment to an open network in the file', () => {
+    using terminal = new Terminal();
+    writeFileSync(join(terminal.folder, 'mosaik.json'), '{ "open": true }');
+    expect(settings(terminal).settings.isOpen).toBe(true);
+    terminal.env = { MOSAIK_SECRET: KEY };
+    expect(settings(terminal).settings).toMatchObject({ isOpen: false, secrets: [expect.anything()] });
+  });
+
   it('refuse an invite that is damaged or given on the command line, without printing it', () => {
     using terminal = new Terminal();
     const text = formatInvite({ name: 'shop', addresses: [], secrets: [networkSecret(KEY)] });

@@ -76,7 +76,7 @@ export function settingsOf(flags: CommonFlags, io: ProcessIo, warn: (text: strin
   const textOf = (name: 'network' | 'invite' | 'preset' | 'metrics'): string | undefined =>
     flags[name] ?? given(env[`MOSAIK_${name.toUpperCase()}`]) ?? file[name];
   const network = textOf('network');
-  const isOpen = flags.open ?? file.open ?? false;
+  const isOpen = isOpenBy(flags, env, file.open);
   const inviteFile = textOf('invite');
   const secrets = isOpen || flags.invite !== undefined ? undefined : secretsIn(env);
   const invite = isOpen || secrets ? undefined : readInvite(inviteFile, { network, io, warn });
@@ -99,6 +99,12 @@ export function settingsOf(flags: CommonFlags, io: ProcessIo, warn: (text: strin
     metrics: textOf('metrics'),
     timeoutMs: timeoutIn(flags.timeout ?? given(env['MOSAIK_TIMEOUT']) ?? DEFAULT_TIMEOUT),
   };
+}
+
+/** An invite or a secret has priority over the file. Otherwise such a command would send its data to an open network. */
+function isOpenBy({ open, invite }: CommonFlags, env: ProcessIo['env'], inFile = false): boolean {
+  const access = invite ?? given(env['MOSAIK_INVITE']) ?? given(env['MOSAIK_SECRET']);
+  return open ?? (inFile && access === undefined);
 }
 
 /** Reads the secrets of the network from the environment. There is no such option, because other users can see the command line. */

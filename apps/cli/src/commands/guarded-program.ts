@@ -47,7 +47,7 @@ export async function runGuarded(
     env: { ...env, [marker]: '1' },
     stdio: ['inherit', 'pipe', 'inherit'],
   });
-  child.stdout.on('data', (bytes: Uint8Array) => void io.stdout.write(bytes));
+  child.stdout.pipe(io.stdout, { end: false });
   let killing: Timer | undefined;
   const killAfter = (delayMs: number): void => {
     killing?.cancel();

@@ -2,6 +2,7 @@ import { lock } from 'mosaik';
 import { shortId } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-code.ts';
+import { interruptedCode } from '../failure.ts';
 import { type CollectionFlags, withCollection } from './collections.ts';
 import { runGuarded } from './guarded-program.ts';
 
@@ -26,5 +27,7 @@ export async function lockRun(
     if (held.signal.aborted) console.warn(`the lock ${name} was lost, so ${program[0]} was stopped`);
     return exitCode;
   });
+  // The program does not notice if its output cannot be written, for example to a full disk.
+  if (io.interrupted.aborted) interruptedCode(io);
   return code ?? undefined;
 }

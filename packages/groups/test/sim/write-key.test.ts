@@ -86,6 +86,36 @@ describe('a member with a read key', () => {
       }
     }));
 
+  it.each([
+    ['k1', 'k2'],
+    ['k2', 'k1'],
+  ])('keeps a vote that it got after its node has changed from key %s to %s', (first, second) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const consensus = { snapshotEvery: 50, retainEntries: 1, retainBytes: 1 };
+      const options = { bootstrap: ['sim://n0'], consensus, join: { key: KEY } };
+      const { group } = await startNode(world, 'n0', { ...options, bootstrap: [] });
+      const other = await startNode(world, 'n1', options);
+      const host = world.host('reader');
+      const storage = simulated(createDisk(host, { runtime: world.runtime }));
+      const readKey = groupKey(KEY.readKey.reveal());
+      const run = async (secretKey: string, key: GroupKey): Promise<void> => {
+        await startNode(world, 'reader', { ...options, secretKey, storage, join: { key } });
+        await world.sleep(5_000);
+        host.crash({ mode: 'kill' });
+        host.restart();
+      };
+      await run(first, readKey);
+      await run(second, readKey);
+      for (let value = 0; value < 120; value++) await group.execute({ put: 'a', value });
+      await run(second, KEY);
+      other.host.crash({ mode: 'kill' });
+      const voter = await startNode(world, 'reader', { ...options, secretKey: second, storage });
+      await world.until(() => voter.group.stats.voters.some((id) => id === voter.group.stats.member), {
+        withinMs: 10_000,
+      });
+    }),
+  );
+
   it.each([{ toString: 0 }, 'length'])('cannot fail the writers with the preference %o', (preference) => {
     expect(() => decodeStatus(encodeCbor([2, null, null, 0, preference]))).toThrow('an unknown preference');
   });

@@ -19,13 +19,7 @@ import {
   type StoredState,
   type Term,
 } from '@mosaik/raft';
-import {
-  type Incarnation,
-  type LogStorage,
-  type SnapshotReader,
-  type Storage,
-  StorageDamagedError,
-} from '@mosaik/raft-log';
+import { type LogStorage, type SnapshotReader, type Storage, StorageDamagedError } from '@mosaik/raft-log';
 import type { Applier } from '@mosaik/state-machine/applier';
 import { decodeLineage, encodeLineage, type Lineage } from '../../wire/lineage.ts';
 import { incarnationOf, memberId } from '../../wire/member.ts';
@@ -88,7 +82,7 @@ export async function openLog({
     const configurations = [snapshot?.configuration, ...configurationsIn(entries)];
     const member = isReader
       ? memberId(peer, opened.incarnation)
-      : (memberIn(configurations, opened.incarnation) ?? (await firstId(opened, peer)));
+      : (memberIn(configurations, memberId(peer, opened.incarnation)) ?? (await firstId(opened, peer)));
     return { opened: { log: opened, member, lineage, isEstablished: commit > 0 }, stored };
   } catch (thrown) {
     await opened.close();
@@ -117,14 +111,17 @@ export function requireComplete(log: LogStorage, where: string): void {
 /**
  * Returns the id under which the configurations in this log list its member. The member keeps this id when its node gets another key.
  * Otherwise the group would lose its vote, and a group whose nodes all got new keys would have no voters left.
+ *
+ * A former reader may be listed under several ids. The one with a vote counts, and otherwise `current`, which has the present key of the node.
  */
 function memberIn(
   configurations: readonly (Configuration | undefined)[],
-  incarnation: Incarnation,
+  current: MemberId,
 ): MemberId | undefined {
-  return configurations
-    .flatMap((each) => (each === undefined ? [] : membersOf(each)))
-    .find((id) => incarnationOf(id) === incarnation);
+  const isOwn = (id: MemberId): boolean => incarnationOf(id) === incarnationOf(current);
+  const last = configurations.findLast((each) => each !== undefined && membersOf(each).some(isOwn));
+  if (last === undefined) return undefined;
+  return last.voters.find(isOwn) ?? (last.learners.includes(current) ? current : last.learners.find(isOwn));
 }
 
 /**

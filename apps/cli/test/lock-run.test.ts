@@ -76,4 +76,18 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     const results = await Promise.all([1, 2, 3].map(() => terminal.run([...started.run, ...script])));
     expect(results.map(({ code }) => code)).toEqual([0, 0, 0]);
   });
+
+  it('lets its program clean up and fail after the reader has closed the output', async () => {
+    const started = await startNode();
+    await using _ = started.node;
+    const main = new URL('../src/main.ts', import.meta.url).pathname;
+    const script = ['sh', '-c', 'trap "seq 200000; exit 7" TERM; while :; do echo line; sleep 0.1; done'];
+    const command = spawn(process.execPath, [...process.execArgv, main, ...started.run, ...script], {
+      timeout: 30_000,
+      killSignal: 'SIGKILL',
+    });
+    await once(command.stdout, 'data');
+    command.stdout.destroy();
+    expect(await once(command, 'exit')).toEqual([7, null]);
+  });
 });

@@ -48,6 +48,10 @@ export async function runGuarded(
     stdio: ['inherit', 'pipe', 'inherit'],
   });
   child.stdout.pipe(io.stdout, { end: false });
+  // A failed output ends the pipe. The program must not block then, because it may print while it cleans up.
+  const discard = (): void => void child.stdout.resume();
+  io.stdout.once('error', discard);
+  using _discard = { [Symbol.dispose]: () => void io.stdout.off('error', discard) };
   let killing: Timer | undefined;
   const killAfter = (delayMs: number): void => {
     killing?.cancel();

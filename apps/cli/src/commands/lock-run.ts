@@ -3,6 +3,7 @@ import { shortId } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { interruptedCode } from '../failure.ts';
+import { isOutputClosed } from '../output/console.ts';
 import { type CollectionFlags, withCollection } from './collections.ts';
 import { runGuarded } from './guarded-program.ts';
 
@@ -28,6 +29,6 @@ export async function lockRun(
     return exitCode;
   });
   // The program does not notice if its output cannot be written, for example to a full disk.
-  if (io.interrupted.aborted) interruptedCode(io);
+  if (io.interrupted.aborted && !isOutputClosed(io)) interruptedCode(io);
   return code ?? undefined;
 }

@@ -261,7 +261,7 @@ export async function listPasses(context: Context, options: AuthorityOptions): P
   );
 }
 
-function lock({ io, settings }: Context, { authority }: AuthorityOptions): Promise<Disposable> {
+function lock({ io, settings }: Context, { authority }: AuthorityOptions): Promise<Disposable | undefined> {
   return lockFile(findAuthority(authority, io), { timeoutMs: settings.timeoutMs, signal: io.interrupted });
 }
 

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { sleep, systemRuntime } from 'mosaik/primitives';
 import { ExitCode } from '../exit-code.ts';
 import { Failure } from '../failure.ts';
@@ -7,14 +7,16 @@ const RETRY_MS = 20;
 
 /**
  * Keeps other commands from changing a file, until disposed. Each of them reads and replaces the whole file, so their changes would get lost.
+ * Returns undefined if the file does not exist.
  *
  * @throws {Failure} when another command does not finish in time.
  */
 export async function lockFile(
   path: string,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
-): Promise<Disposable> {
-  const lock = `${path}.lock`;
+): Promise<Disposable | undefined> {
+  if (!existsSync(path)) return undefined;
+  const lock = `${realpathSync(path)}.lock`;
   const untilMs = systemRuntime.now() + timeoutMs;
   while (!tryCreate(lock)) {
     if (systemRuntime.now() > untilMs)

@@ -205,7 +205,7 @@ async function copy({ survivor, snapshot, next, lineage, configuration, skipped 
   await using stage = await next.stageSnapshot(meta);
   await stage.write(encodeLineage(lineage));
   for (let place = 1; place < snapshot.manifest.chunkHashes.length; place++)
-    // A log may take the memory of a chunk, and a log in memory returns its own.
+    // The chunk is copied, because SQLite detaches its buffer, and a source log in memory still needs it.
     await stage.write((await snapshot.read(place)).slice());
   await stage.commit();
   for (let from = meta.index + 1; from <= last.index; ) {

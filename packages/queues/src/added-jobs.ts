@@ -49,7 +49,7 @@ export class AddedJobs {
 
   /** Sends the jobs that were added in this turn. */
   flush(): void {
-    // They belong to other callers, which must not fail because of a mistake in a transaction.
+    // The batched jobs belong to other callers, which must not fail because of a mistake in a transaction.
     this.#writer.live?.requireOutsideTransaction();
     this.#batch.flush();
   }

@@ -269,7 +269,7 @@ export class Arbiter {
         transport
           .connect(address, { signal, claimedBy: peer })
           .then((answering) => answering !== peer, isProofOfEnd)
-          // At such an address, only the relay may have ended.
+          // A refusal at a relayed address can come from the relay, so it does not prove that the peer has ended.
           .then((proof) => proof && !address.includes('/p2p-circuit'));
       const ended = (await Promise.all(addresses.map(hasEnded))).filter((proof) => proof !== undefined);
       if (ended.length > 0 && ended.every((proof) => proof)) holders.ended(peer);

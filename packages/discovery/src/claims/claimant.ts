@@ -278,7 +278,7 @@ class OwnClaim implements Claim {
     if (this.mode === 'kept') return;
     this.#wasGranted = this.mode === 'granted';
     this.mode = 'kept';
-    // The right is used. If the log is lost later, the earlier answer must not permit a second founding.
+    // The grant is consumed. If the log is lost later, the earlier answer must not permit a second founding.
     this.state = { kind: 'asking' };
     this.#claimant.keep(this.options);
   }

@@ -195,7 +195,7 @@ export class CallerNode {
   /** Makes a call with a stream of responses. */
   stream(request: unknown, options: CallOptions = {}): AsyncGenerator<unknown, void, void> {
     const responses = new ReceivedMessages(this.#options.budgets.messages);
-    // The call begins with the first read, but sends the request as it is now.
+    // The call starts at the first read. The request is encoded here, so later changes by the caller have no effect.
     const prepared = (async () => await this.#prepare(request))();
     prepared.catch(() => {});
     return interruptible(this.#stream(prepared, options, responses), () => responses.add(undefined, true));
@@ -314,7 +314,7 @@ export class CallerNode {
     };
   }
 
-  /** Each pending call asks after each change. The tickets of the candidates were checked after it. */
+  /** Runs for each pending call after each catalog change. Candidates are skipped, because their tickets are already checked. */
   #refusalOf(handler: PeerInfo): string | undefined {
     const isSame = ({ peer }: PeerInfo): boolean => peer === handler.peer;
     if (this.candidates.some(isSame)) return undefined;

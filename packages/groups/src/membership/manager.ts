@@ -60,7 +60,7 @@ export class MembershipManager {
     this.#leaveIndex = this.#options.replica.status.lastIndex + 1;
   }
 
-  /** Forgets who was absent or leaving. Only a leader keeps this up to date, so call it when the leadership changes. */
+  /** Clears the times of absent and leaving members. Only a leader updates them, so call it when the leadership changes. */
   reset(): void {
     this.#absentSinceMs.clear();
     this.#leavingSinceMs.clear();

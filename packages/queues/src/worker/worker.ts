@@ -183,7 +183,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     await lease.leave(kept, this.closed);
   }
 
-  /** This returns no jobs yet. They would go to other workers of this node that have lost their leases, too. */
+  /** Stops new assignments, but returns no jobs yet. Otherwise they would go to other workers of this node that have lost their leases, too. */
   async #endAssignments({ id }: WorkerLease): Promise<void> {
     const { writer } = this.#options;
     const options = { signal: this.closed };
@@ -275,7 +275,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     options.lease.begin();
     const attempt = new Attempt(job, options);
     const { promise: ended, resolve } = Promise.withResolvers<void>();
-    // Before the handler runs, because it may notice the end of the lease without an `await`.
+    // The attempt is registered first, because the handler may detect a lost lease synchronously.
     this.#running.set(keyOf(job), { attempt, ended });
     void this.#process(attempt, options.lease).then(resolve);
   }

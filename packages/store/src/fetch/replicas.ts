@@ -239,7 +239,7 @@ export class Replicas {
     });
   }
 
-  /** Each change makes the sources of all logs look at their offers. With hundreds of producers, their regular answers therefore share one. */
+  /** Combines the routine answers of many replicas into one notification, because each notification makes all log sources plan again. */
   #changedSoon(): void {
     const { size } = this.#replicas;
     this.#byLog = undefined;

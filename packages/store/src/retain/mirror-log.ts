@@ -90,7 +90,7 @@ export class MirrorLog implements Sink {
     this.#options.onRetained(block);
     // The source has retained only a part of its first block.
     const stored = isFirst ? Promise.resolve(pending).then(() => this.log.storage.trim(from)) : pending;
-    // The source would blame its replica for the error, and continue after the block.
+    // A write error fails the copy. Otherwise the source would count it against its replica, and skip the block.
     stored?.catch((thrown) => this.fail(toError(thrown)));
     return isFirst || this.log.pendingBytes >= PENDING_BYTES_MAX ? stored : undefined;
   }

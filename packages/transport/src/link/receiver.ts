@@ -88,7 +88,7 @@ export class Receiver<M> {
     this.#inbox.clear();
     this.#isDiscarding = true;
     this.#options.onUndecodable(error);
-    // The other side may have closed the link before this message was read. Readers must not take the rest as complete.
+    // The other side may have closed the link before this message was read. Readers must get an error instead of a clean end.
     if (this.#end !== undefined && isCleanEnd(this.#end))
       this.#end = { kind: 'violation', code: CloseCode.Malformed, reason: error.message };
   }

@@ -36,7 +36,7 @@ export class TiedEntries {
   readonly #pending = new InFlightSet<readonly CommandOperation[]>();
   /** Entries to add again. Undefined stands for a lease that needs nothing, so that a search can let other events run. */
   readonly #removed: Iterable<RemovedEntry | undefined>[] = [];
-  /** One for each restore that is in progress. */
+  /** Deletions by this node, tracked separately for each running restore. */
   readonly #deletions = new Set<Deletions>();
   #isAdding = false;
   /** Exists from a snapshot until this node has the results of its commands that the snapshot may contain. */
@@ -190,7 +190,7 @@ class SkippedCommands {
   }
 }
 
-/** Returns the commands for the next entries, with these entries. */
+/** Returns the next batch of commands, each mapped to the entry that it restores. */
 function nextBatchOf(entries: Iterator<RemovedEntry | undefined>): {
   readonly batch: ReadonlyMap<WriteCommand, RemovedEntry>;
   readonly isLast: boolean;

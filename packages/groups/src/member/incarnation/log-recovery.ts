@@ -112,7 +112,7 @@ export function requireComplete(log: LogStorage, where: string): void {
  * Returns the id under which the configurations in this log list its member. The member keeps this id when its node gets another key.
  * Otherwise the group would lose its vote, and a group whose nodes all got new keys would have no voters left.
  *
- * A former reader may be listed under several ids. The one with a vote counts, and otherwise `current`, which has the present key of the node.
+ * A former reader may be listed under several ids. The id of a voter has priority, followed by `current`, which contains the node's current key.
  */
 function memberIn(
   configurations: readonly (Configuration | undefined)[],

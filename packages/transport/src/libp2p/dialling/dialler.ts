@@ -170,7 +170,7 @@ export class Dialler {
     const { who, peer, addresses } = target;
     if (peer === self) throw new PeerUnreachableError(who, addresses, { reason: 'self' });
     const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
-    // The result of one address says nothing about another address of the same peer.
+    // Each explicit address gets its own attempt, because other addresses of the same peer can have other results.
     const key = target.permitted === undefined ? who : (peer as PeerId);
     // The attempt has its own timeout. Otherwise overlapping calls would keep one with outdated addresses running.
     const attempt = (wanted?: AbortSignal): Promise<Libp2pConnection> =>

@@ -4,7 +4,7 @@ import { type Runtime, type Timer, toError, waitFor } from '@mosaik/primitives';
  * Delay between the starts of two attempts, in ms. RFC 8305 §5 recommends 250 and allows 100. With 150, a peer with ten unresponsive
  * addresses before the right one is still reached within the 3 s that discovery allows.
  */
-const STAGGER_MS = 150;
+export const STAGGER_MS = 150;
 
 interface RaceOptions<Candidate, Result> {
   readonly runtime: Runtime;

@@ -1,7 +1,5 @@
 import { abortable, type PeerId, type Runtime, type Timer } from '@mosaik/primitives';
-
-/** Time that an address has before the next one is dialled, as in RFC 8305. */
-const HEAD_START_MS = 250;
+import { STAGGER_MS } from '../../adapter/staggered-race.ts';
 
 /**
  * Begins simultaneous dials of one peer one after the other. A program often passes all addresses of a peer for bootstrapping, and would
@@ -29,7 +27,7 @@ export class Stagger {
     let timer: Timer | undefined;
     try {
       if (earlier !== undefined) await abortable(earlier, 'waiting for another dial', { signal });
-      timer = this.#runtime.setTimer(HEAD_START_MS, resolve);
+      timer = this.#runtime.setTimer(STAGGER_MS, resolve);
       return await dial();
     } finally {
       timer?.cancel();

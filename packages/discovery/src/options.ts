@@ -1,4 +1,9 @@
-import { requireKnownOptions, requirePositive } from '@mosaik/primitives';
+import {
+  InvalidArgumentError,
+  requireKnownOptions,
+  requirePositive,
+  requireSwitches,
+} from '@mosaik/primitives';
 import type { Address, Transport } from '@mosaik/transport';
 import type { ClaimRecord } from './claims/record.ts';
 import type { DetectorOptions } from './detector/contract.ts';
@@ -85,6 +90,16 @@ interface Finders {
 
 export function findersOf({ bootstrap = [], find = [] }: DiscoveryOptions): Finders {
   const authoritative = find.filter((finder) => finder.isAuthoritative);
+  const announcing = authoritative.find((finder) => finder.announce !== undefined);
+  if (announcing !== undefined)
+    throw new InvalidArgumentError(
+      'find',
+      'must not contain an authoritative finder that announces',
+      announcing.name,
+      {
+        remedy: 'Remove isAuthoritative, or register the addresses of the nodes in another way',
+      },
+    );
   const strangers = find.filter((finder) => !finder.isAuthoritative);
   const isSearching = strangers.length > 0 && bootstrap.length + authoritative.length === 0;
   return { authoritative, strangers, isSearching };
@@ -131,5 +146,6 @@ export function settingsOf(options: DiscoveryOptions): Settings {
   const { transport, bootstrap, find, tags, mayArbitrate, isNewNetwork, claimRecord, detector } = options;
   const others = { transport, bootstrap, find, tags, mayArbitrate, isNewNetwork, claimRecord, detector };
   requireKnownOptions(options, { ...settings, ...others }, 'discovery');
+  requireSwitches({ mayArbitrate, isNewNetwork });
   return settings;
 }

@@ -3,6 +3,7 @@ import {
   InvalidArgumentError,
   requireKnownOptions,
   requirePositive,
+  requireSwitches,
 } from '@mosaik/primitives';
 import type { NetworkOptions } from './network.ts';
 
@@ -29,6 +30,8 @@ const NETWORK_OPTIONS: AllOptions<NetworkOptions> = {
   handleSignals: true,
 };
 
+const ACCESS_OPTIONS = ['secrets', 'authorities', 'pass'];
+
 const GROUPS_OPTIONS: AllOptions<NonNullable<NetworkOptions['groups']>> = {
   tickMs: true,
   heartbeatMs: true,
@@ -44,6 +47,8 @@ const GROUPS_OPTIONS: AllOptions<NonNullable<NetworkOptions['groups']>> = {
 export function requireNetworkOptions(options: NetworkOptions): void {
   requireKnownOptions(options, NETWORK_OPTIONS);
   requireKnownOptions(options.groups ?? {}, GROUPS_OPTIONS, 'groups');
+  const { open, mdns, requirePasses, handleSignals } = options;
+  requireSwitches({ open, mdns, requirePasses, handleSignals });
   const { listen, bootstrap, find, tags, authorities, joinTimeoutMs, signal } = options;
   for (const [name, value] of Object.entries({ listen, bootstrap, tags, authorities })) {
     if (value !== undefined && !isListOfStrings(value))
@@ -57,6 +62,15 @@ export function requireNetworkOptions(options: NetworkOptions): void {
   if (joinTimeoutMs !== undefined) requirePositive('joinTimeoutMs', joinTimeoutMs);
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw new InvalidArgumentError('signal', 'must be an AbortSignal', signal);
+}
+
+/** @throws {InvalidArgumentError} when the options of the transport say who may join. Those of the node would replace them. */
+export function requireNoAccessOptions(transport: object): void {
+  for (const [name, value] of Object.entries(transport))
+    if (ACCESS_OPTIONS.includes(name) && value !== undefined)
+      throw new InvalidArgumentError(`transport.${name}`, 'must not be given', 'a value', {
+        remedy: `Give ${name} as an option of the node`,
+      });
 }
 
 function isListOfStrings(value: unknown): boolean {

@@ -16,8 +16,9 @@ import { createStore } from '@mosaik/store';
 import { createStreams } from '@mosaik/streams';
 import type { Transport } from '@mosaik/transport';
 import type { StateFile } from '@mosaik/transport/libp2p';
+import { rendezvousIds } from '@mosaik/transport/link';
 import { type Access, accessOf, listenAddresses } from './access.ts';
-import { requireNetworkOptions } from './check-options.ts';
+import { requireNetworkOptions, requireNoAccessOptions } from './check-options.ts';
 import { ignoreClosedErrors } from './closed-errors.ts';
 import { createReplication, replicationModule } from './deferred-replication.ts';
 import { serveInspection } from './inspection/serve.ts';
@@ -190,8 +191,10 @@ async function openTransport(
           remedy: 'Create the transport with the name of this network',
         },
       );
-    const hasSecret = secrets.length === 0 || !given.local.isOpen;
-    if (hasSecret && authorities.every((key) => given.membership.authorities.includes(key))) return given;
+    const { network, rendezvous } = given.local;
+    const hasSecrets =
+      secrets.length === 0 || rendezvousIds(network, secrets).every((id) => rendezvous.includes(id));
+    if (hasSecrets && authorities.every((key) => given.membership.authorities.includes(key))) return given;
     throw new InvalidArgumentError(
       'transport',
       'must be created with the secrets and authorities of the network',
@@ -202,7 +205,8 @@ async function openTransport(
   const { createLibp2pTransport, LOOPBACK, parseAddress, parseListenAddress } = await import(
     '@mosaik/transport/libp2p'
   );
-  const transportOptions = { listen, ...given };
+  requireNoAccessOptions(given ?? {});
+  const transportOptions = { ...given, listen: given?.listen ?? listen };
   const reach = {
     ...transportOptions,
     listen: transportOptions.listen?.map(parseListenAddress),

@@ -72,7 +72,7 @@ export interface NetworkOptions {
   readonly stateFile?: string | undefined;
   /** Timeout profile: `local` (one machine), `lan` or `wan`. All nodes of a network should use the same one. Default `lan`. */
   readonly preset?: Preset | undefined;
-  /** Options of the libp2p transport, or an existing transport. `close()` does not close an existing transport. */
+  /** Options of the libp2p transport, or an existing transport. An existing one keeps its addresses, key and pass, and `close()` does not close it. */
   readonly transport?:
     | Partial<Omit<Libp2pTransportOptions, 'network' | 'secrets' | 'authorities' | 'pass'>>
     | Transport

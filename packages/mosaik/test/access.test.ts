@@ -70,12 +70,29 @@ describe('a network with a secret', () => {
     await second.discovery.watch().until(({ size }) => size === 1, { signal: AbortSignal.timeout(20_000) });
   });
 
-  it('accepts an existing transport only if that has a secret as well', async () => {
+  it('accepts an existing transport only if that has the secret as well', async () => {
     const options = { network: 'shop', secretKey: 'own', listen: ['/ip4/127.0.0.1/tcp/0'] };
     await using open = await createLibp2pTransport(options);
     await expect(Network.create(invite, { transport: open })).rejects.toBeInstanceOf(InvalidArgumentError);
+    await using outdated = await createLibp2pTransport({ ...options, secrets: ['0f'.repeat(32)] });
+    await expect(Network.create(invite, { transport: outdated })).rejects.toThrow('with the secrets');
     await using transport = await createLibp2pTransport({ ...options, secrets: [SECRET] });
     await using node = await Network.create(invite, { transport });
     expect(node.name).toBe('shop');
   });
+});
+
+it.each<[string, object]>([
+  ['open must be true or false', { open: 'false' }],
+  ['mdns must be true or false', { mdns: 'false' }],
+  ['mayArbitrate must be true or false', { discovery: { mayArbitrate: 'no' } }],
+  ['transport.secrets must not be given', { transport: { secrets: [SECRET] } }],
+])('refuses an option that would admit more nodes than intended: %s', async (text, options) => {
+  await expect(Network.create('shop', options)).rejects.toThrow(text);
+});
+
+it('listens on the given address if the options of the transport have none', async () => {
+  const options: object = { secrets: [SECRET], listen: ['127.0.0.1:0'], transport: { listen: undefined } };
+  await using node = await Network.create('shop', options);
+  expect(node.local.addresses.value).toEqual([expect.stringContaining('/127.0.0.1/')]);
 });

@@ -61,6 +61,7 @@ export {
   requireKnownOptions,
   requireObject,
   requirePositive,
+  requireSwitches,
   requireWaitOptions,
 } from './options.ts';
 export { OverloadOrder } from './overload-order.ts';

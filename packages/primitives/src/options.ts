@@ -101,6 +101,17 @@ export function checkedPredicate<T>(
   return (value) => requireBoolean(name, predicate(value));
 }
 
+/**
+ * Checks options that are switches. A string such as `'false'` from an environment variable would otherwise turn them on.
+ *
+ * @throws {InvalidArgumentError} when a value is neither a boolean nor undefined.
+ */
+export function requireSwitches(switches: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(switches))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw new InvalidArgumentError(name, 'must be true or false', value);
+}
+
 /** Returns the result of a function that the user provided. @throws {InvalidArgumentError} when it is not a boolean. */
 export function requireBoolean(name: string, result: unknown): boolean {
   if (typeof result === 'boolean') return result;

@@ -24,7 +24,7 @@ export interface Finder {
   readonly isAuthoritative?: boolean;
   /** Searches once, and yields addresses at which nodes of the network may be. */
   find(rendezvous: UniqueId, options: FindOptions): AsyncIterable<Address>;
-  /** Publishes the addresses of this node until disposed. */
+  /** Publishes the addresses of this node until disposed. An authoritative finder must not have this method. */
   announce?(
     rendezvous: UniqueId,
     addresses: Watch<readonly Address[]>,

@@ -11,6 +11,7 @@ import {
   requireKnownOptions,
   requireObject,
   requirePositive,
+  requireSwitches,
   shortId,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
@@ -118,6 +119,10 @@ function policyOf(options: TdxRulesOptions): Policy {
     );
   const { SWHardeningNeeded, ConfigurationNeeded, OutOfDate } = accept;
   requireKnownOptions(accept, { SWHardeningNeeded, ConfigurationNeeded, OutOfDate }, 'accept');
+  requireSwitches({
+    'accept.SWHardeningNeeded': SWHardeningNeeded,
+    'accept.ConfigurationNeeded': ConfigurationNeeded,
+  });
   if (OutOfDate !== undefined && !Number.isFinite(OutOfDate))
     throw new InvalidArgumentError(
       'accept.OutOfDate',

@@ -132,6 +132,14 @@ describe('the ticket of a guest', () => {
     expect(stepOf({ policy: { collateral: own('2025-11-30') } })).toBeUndefined();
   });
 
+  it('is refused by a later evaluation of this node, although that of the peer was issued afterwards', () => {
+    const plan = validPlan();
+    Object.assign(plan.tcbInfo, { issueDate: '2025-11-30T00:00:00Z', tcbEvaluationDataNumber: 20 });
+    for (const level of plan.tcbInfo.tcbLevels) level.tcbStatus = 'OutOfDate';
+    const { collateral } = build(plan);
+    expect(stepOf({ policy: { collateral: () => collateral } })).toBe('status');
+  });
+
   it('is checked with the collateral of this node if the peer has sent none', () => {
     const { collateral } = build(validPlan());
     expect(stepOf({ withoutCollateral: true, policy: { collateral: () => collateral } })).toBeUndefined();
@@ -143,6 +151,7 @@ describe('tdxRules', () => {
 
   it.each<[RegExp, object]>([
     [/signature must be a string/, { signature: '' }],
+    [/ConfigurationNeeded must be true or false/, { accept: { ConfigurationNeeded: null } }],
     [/measurements must be a list/, { measurements: [] }],
     [
       /must contain mrtd, rtmr1, rtmr2, got none for rtmr2/,

@@ -6,6 +6,8 @@ import { Fields } from './fields.ts';
 interface Issue {
   readonly subject: string;
   readonly issuedAtMs: number;
+  /** Intel's `tcbEvaluationDataNumber`, or 0. Intel keeps issuing earlier evaluations, which accept older firmware. */
+  readonly evaluation: number;
 }
 
 /** The parts of a collateral that Intel signs separately. */
@@ -34,7 +36,8 @@ const PARTS: readonly {
 export function newestCollateral(sent: Collateral, own: Collateral): Collateral {
   const newer = PARTS.filter(({ issueOf }) => {
     const [theirs, ours] = [issueOf(sent), issueOf(own)];
-    return ours.subject === theirs.subject && ours.issuedAtMs > theirs.issuedAtMs;
+    const lead = ours.evaluation - theirs.evaluation || ours.issuedAtMs - theirs.issuedAtMs;
+    return ours.subject === theirs.subject && lead > 0;
   });
   const replaced = newer.flatMap(({ fields }) => fields.map((name) => [name, own[name]]));
   return { ...sent, ...Object.fromEntries(replaced) };
@@ -42,10 +45,11 @@ export function newestCollateral(sent: Collateral, own: Collateral): Collateral 
 
 function listIssue(crl: string): Issue {
   const { issuer, issuedAtMs } = readRevocationList(Buffer.from(crl, 'hex'));
-  return { subject: Buffer.from(issuer).toString('hex'), issuedAtMs };
+  return { subject: Buffer.from(issuer).toString('hex'), issuedAtMs, evaluation: 0 };
 }
 
 function textIssue(text: string, subject: string): Issue {
   const fields = new Fields(JSON.parse(text));
-  return { subject: fields.string(subject), issuedAtMs: fields.date('issueDate') };
+  const evaluation = fields.has('tcbEvaluationDataNumber') ? fields.integer('tcbEvaluationDataNumber') : 0;
+  return { subject: fields.string(subject), issuedAtMs: fields.date('issueDate'), evaluation };
 }

@@ -21,6 +21,8 @@ export interface DiscoveryStats {
   readonly connected: number;
   /** Peers that this node suspects to have failed, in ascending order of their ids. */
   readonly suspects: readonly PeerId[];
+  /** Whether this node may be the first of its network: no bootstrap address leads to another node, and it may arbitrate. */
+  readonly mayBeFirst: boolean;
   /** Bootstrap addresses whose last dial failed, with the reason. */
   readonly bootstrapProblems: ReadonlyMap<Address, string>;
   /** Finders whose last search found no node or failed, with the reason. */

@@ -25,10 +25,10 @@ export interface NodeReason {
 /** Maximum number of peers with a wrong clock that are listed. */
 const CLOCKS_MAX = 3;
 
-/** Whether a node has no problem. The first node of a network is alone, but has no bootstrap address that could fail. */
+/** Whether a node has no problem. The first node of a network is alone, but does not look for another one that it has to join. */
 export function isHealthy(transport: Transport, discovery: Discovery): boolean {
   const { code } = explainNode(transport, discovery);
-  return code === 'ok' || (code === 'alone' && discovery.stats.bootstrapProblems.size === 0);
+  return code === 'ok' || (code === 'alone' && discovery.stats.mayBeFirst);
 }
 
 /** Returns the first problem of a node, or `ok`. */

@@ -3,7 +3,7 @@ import { createWorld } from '@mosaik/testing';
 import { withoutPeerId } from '@mosaik/transport';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../src/groups.ts';
-import { Counter, Network } from '../src/index.ts';
+import { Counter, Network, type NetworkOptions } from '../src/index.ts';
 import { problemsOf } from '../src/prometheus/readiness.ts';
 
 it('two nodes with one key report it in their logs, and by why() of node and groups', async () => {
@@ -171,4 +171,19 @@ it('a bootstrap node and a node with a copy of its key both report it', async ()
     reason: 'self',
   });
   expect(alone.why().code).toBe('alone');
+});
+
+it('a node that is alone is ready only if it does not look for a network', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const start = (name: string, options: NetworkOptions): Promise<Network> =>
+      Network.create('demo', { transport: world.host(name).transport(), ...options });
+    await using first = await start('first', { bootstrap: ['sim://first'] });
+    await using dialling = await start('dialling', { bootstrap: ['sim://absent'] });
+    await using searching = await start('searching', { find: [{ name: 'empty', async *find() {} }] });
+    const counts = (): number[] => [dialling, searching].map((node) => problemsOf(node).length);
+    expect(counts()).toEqual([1, 1]);
+    await world.sleep(5_000);
+    expect([problemsOf(first).length, ...counts()]).toEqual([0, 1, 1]);
+  });
 });

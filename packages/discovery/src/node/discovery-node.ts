@@ -82,6 +82,7 @@ export class DiscoveryNode extends Closable implements Discovery {
       known: this.#parts.state.size,
       connected: this.#parts.transport.connections.value.size,
       suspects: this.#parts.detector.suspects,
+      mayBeFirst: this.#parts.mayBeFirst(),
       bootstrapProblems: this.#parts.overlay.bootstrapProblems,
       finderProblems: this.#parts.searches.problems,
       health: this.#parts.detector.health,

@@ -67,6 +67,7 @@ export class DiscoveryWiring {
   readonly releases: PlannedDisconnects;
   readonly bootstrap: Bootstrap;
   readonly firstSync: FirstSync;
+  readonly mayBeFirst: () => boolean;
   readonly searches: Searches;
   readonly claims: ClaimRegistry;
   readonly revocations: RevocationSpreader;
@@ -102,11 +103,12 @@ export class DiscoveryWiring {
     });
     this.firstSync = new FirstSync(this.scope, this.bootstrap);
     this.searches = new Searches(strangers, { scope: this.scope, transport, state: this.state, onReached });
+    this.mayBeFirst = () => mayArbitrate && this.bootstrap.others.length === 0;
     this.own = new OwnEntry({
       network: transport.local.network,
       peer: transport.local.peerId,
       process: createProcessNumber(transport.runtime),
-      isOrigin: () => mayArbitrate && this.bootstrap.others.length === 0,
+      isOrigin: this.mayBeFirst,
     });
     this.own.addTags(options.tags ?? []);
     this.me = createWatch(this.own.buildDeparture({ start: 0, update: 0 }), { equals: haveSameContent });

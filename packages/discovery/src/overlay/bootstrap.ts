@@ -179,6 +179,7 @@ export class Bootstrap {
       try {
         const { nodes, isComplete = true } = await lookup;
         this.#lookups.set(address, { addresses: this.#choose(nodes), isComplete, atMs: scope.runtime.now() });
+        if (!this.#addresses.includes(address)) this.#problems.delete(address);
       } catch (thrown) {
         if (!scope.isClosing) this.#problems.set(address, toError(thrown).message);
       }

@@ -23,6 +23,8 @@ export async function openMulticastSocket(
   const udp = createUdpSocket({ type: 'udp4', reuseAddr: true });
   const socket = createSocket({ socket: udp });
   const send = onAllInterfaces(udp);
+  // An error without a listener would end the process. A failed bind is reported twice, and a network interface can be lost later.
+  socket.on('error', () => {});
   await new Promise<void>((resolve, reject) => {
     socket.once('ready', resolve);
     socket.once('error', (error) => {
@@ -30,8 +32,6 @@ export async function openMulticastSocket(
       reject(error);
     });
   });
-  // Without a listener, a later error such as a lost network interface would end the process.
-  socket.on('error', () => {});
   socket.on('query', ({ questions = [] }) => {
     for (const { name, type } of questions) if (type === 'PTR') onMessage({ kind: 'query', service: name });
   });

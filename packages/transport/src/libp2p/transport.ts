@@ -61,7 +61,7 @@ import {
   type TransportLimits,
 } from './options.ts';
 import { hasOnlyFreePorts, hasOnlyLoopback, parseAddress } from './parse-address.ts';
-import { RelayedConnections } from './relay/relayed-connections.ts';
+import { RelayedConnections, type RelayedConnectionsOptions } from './relay/relayed-connections.ts';
 import { stopNode } from './stop.ts';
 
 /** Maximum time for closing the links of a connection before it is closed. */
@@ -81,6 +81,7 @@ const log = createLog('transport');
 export async function createLibp2pTransport(options: Libp2pTransportOptions): Promise<Transport> {
   requireSupportedRuntime();
   const limits = limitsOf(options);
+  const relaying = { limits: relayLimitsOf(options), iceServers: iceServersOf(options) };
   const identity = await identityOf(options.secretKey);
   // Nodes in one process share an OpenTelemetry meter. Without these attributes, they would overwrite each other's values.
   const attributes = { network: options.network, peer: shortId(identity.peerId) };
@@ -102,7 +103,16 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
     self: identity.peerId,
     isOpen,
   });
-  const transport = new Libp2pTransport({ options, metrics, limits, identity, membership, isOpen, node });
+  const transport = new Libp2pTransport({
+    options,
+    metrics,
+    limits,
+    relaying,
+    identity,
+    membership,
+    isOpen,
+    node,
+  });
   await transport.start(opened);
   return transport;
 }
@@ -111,6 +121,7 @@ interface Parts {
   readonly options: Libp2pTransportOptions;
   readonly metrics: Metrics;
   readonly limits: TransportLimits;
+  readonly relaying: Pick<RelayedConnectionsOptions, 'limits' | 'iceServers'>;
   readonly identity: Identity;
   readonly membership: Membership;
   readonly isOpen: boolean;
@@ -134,7 +145,7 @@ class Libp2pTransport extends Closable implements Transport {
   readonly #relayed: RelayedConnections;
   readonly #reachability: OwnReachability;
 
-  constructor({ options, metrics, limits, identity, membership, isOpen, node }: Parts) {
+  constructor({ options, metrics, limits, relaying, identity, membership, isOpen, node }: Parts) {
     super();
     const network = networkId(options.network);
     const self = identity.peerId;
@@ -187,8 +198,7 @@ class Libp2pTransport extends Closable implements Transport {
       links: this.#links,
       dialDirectly: (peer, signal) => this.#dialler.dialDirectly(peer, signal),
       mayDial: (peer, address) => this.#dialler.mayDial(peer, address),
-      limits: relayLimitsOf(options),
-      iceServers: iceServersOf(options),
+      ...relaying,
     });
     this.#dialler = new Dialler({ ...parts, joins, self, relayed: this.#relayed });
   }

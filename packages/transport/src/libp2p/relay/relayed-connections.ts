@@ -31,7 +31,7 @@ const DIRECT_TIMEOUT_MS = 1_500;
 const DIAL_BACK_TIMEOUT_MS = 5_000;
 const NONE = new Uint8Array();
 
-interface RelayedConnectionsOptions {
+export interface RelayedConnectionsOptions {
   readonly transport: Transport;
   readonly node: Libp2pNode;
   readonly scope: Scope;

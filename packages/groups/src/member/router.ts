@@ -143,7 +143,10 @@ export class Router {
 
   #onRaft(works: Components, from: MemberId, message: Message): void {
     if (this.#parts.quiescence.ignores(message)) return;
-    if (message.type === 'readRequest') works.placement.requested(from);
+    if (message.type === 'readRequest') {
+      works.placement.requested(from);
+      this.#parts.quiescence.changed();
+    }
     works.manager.responded(from);
     works.replica.step(message);
     if (!('commit' in message)) return;

@@ -158,9 +158,10 @@ export class Quiescence {
     for (const other of others) this.#send(other, { kind: 'awake' });
   }
 
-  /** Wakes the group for at least a second, because its members, their bonds or its leader have changed. */
+  /** Wakes the group for at least a second, because its members, their bonds or its leader have changed, or a follower reads. */
   changed(): void {
     this.wake();
+    this.#idleChecks = 0;
     this.#restedAtIndex = Number.POSITIVE_INFINITY;
   }
 

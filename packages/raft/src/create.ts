@@ -1,5 +1,5 @@
 import { advanceCommit } from './commit.ts';
-import { tickElection } from './election.ts';
+import { hastenElection, tickElection } from './election.ts';
 import { takeCommitted, takeSnapshot } from './follower.ts';
 import { invariant } from './invariant.ts';
 import { tickLead } from './leader.ts';
@@ -29,6 +29,7 @@ export function createRaft(options: RaftOptions & TestOptions): Raft {
     status: new LiveStatus(s),
     step: (message) => step(s, message),
     tick: () => tick(s),
+    hastenElection: () => hastenElection(s),
     propose: (commands) => propose(s, commands),
     proposeConfiguration: (configuration) => proposeConfiguration(s, configuration),
     requestRead: (context) => requestRead(s, context),

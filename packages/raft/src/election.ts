@@ -41,6 +41,11 @@ export function tickElection(s: State): void {
   else becomeFollower(s, s.term, undefined);
 }
 
+/** Processes a tick in which no time has passed. A candidate that waits for its disk has not asked the voters yet. */
+export function hastenElection(s: State): void {
+  if (s.role === 'follower' || (s.role === 'candidate' && s.writes.isHardStateDurable)) tickElection(s);
+}
+
 /**
  * Whether a message from a leader arrived within the minimum election timeout. If so, requests for votes are ignored: their
  * sender has lost its connection to the leader, or was removed from the group (dissertation §4.2.3). A leader considers

@@ -309,6 +309,9 @@ export interface Raft {
   /** Advances time by one tick. Call it at a fixed interval, which the driver chooses. */
   tick(): void;
 
+  /** Advances only the election timer by one tick, for a driver that knows that there is no leader. Pending writes do not look slower. */
+  hastenElection(): void;
+
   /** Appends commands to the log if this member leads. The data is not copied, so do not modify it afterwards. */
   propose(commands: readonly Uint8Array[]): ProposeResult;
 

@@ -223,3 +223,15 @@ it('a candidate whose disk was blocked for a long time campaigns again soon', ()
   cluster.deliver();
   expect(cluster.leaders()).toEqual(['a']);
 });
+
+describe('an election that the driver hastens', () => {
+  it('begins although a write is pending, because no time has passed', () => {
+    const cluster = led('abc');
+    cluster.hold('b');
+    cluster.input('a', (raft) => raft.propose([bytes('x')]));
+    cluster.deliver();
+    for (let tick = 0; tick < 100 && cluster.raft('b').status.role === 'follower'; tick++)
+      cluster.input('b', (raft) => raft.hastenElection());
+    expect(cluster.raft('b').status.role).toBe('preCandidate');
+  });
+});

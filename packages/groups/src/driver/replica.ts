@@ -154,12 +154,12 @@ export class Replica {
     this.#input((raft) => raft.step(message));
   }
 
-  tick(): void {
+  tick(kind: 'tick' | 'hastenElection' = 'tick'): void {
     const { raft } = this.#options;
     if (this.#isOver) return;
     const { role, leader } = raft.status;
     try {
-      raft.tick();
+      raft[kind]();
     } catch (thrown) {
       this.fail(toError(thrown));
     }

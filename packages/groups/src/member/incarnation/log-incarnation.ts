@@ -157,7 +157,7 @@ export class LogIncarnation {
   }
 
   /**
-   * Starts an election without waiting for the election timeout, by advancing the core's clock. Used when there is certainly no leader: in
+   * Starts an election without waiting for the election timeout, by advancing the core's timer. Used when there is certainly no leader: in
    * a newly founded group, after the leader's process has ended, and after a split vote. This is safe, because members that still receive
    * messages from a leader reject the pre-votes.
    */
@@ -166,7 +166,8 @@ export class LogIncarnation {
     const replica = this.#works?.replica;
     const before = replica?.status.role;
     if (before !== 'follower' && before !== 'candidate') return;
-    for (let tick = 0; tick < ticksMax && replica?.status.role === before; tick++) replica.tick();
+    for (let tick = 0; tick < ticksMax && replica?.status.role === before; tick++)
+      replica.tick('hastenElection');
   }
 
   async #work(lineage: Lineage, stored: StoredState): Promise<void> {

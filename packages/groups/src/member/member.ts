@@ -199,7 +199,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.#acknowledgements.report();
     this.#partition.review();
     if (incarnation.damaged !== undefined) this.damage.resolve(incarnation, works);
-    else if (this.state === 'running') this.lineages.consider(incarnation);
+    if (this.state === 'running') this.lineages.consider(incarnation);
   }
 
   /** Notifies listeners of a change and schedules a review of the voters. */

@@ -4,6 +4,7 @@ import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions } from '../../src/options.ts';
+import { recoverGroup } from '../../src/recovery.ts';
 import { inWorld } from '../support/world.ts';
 import { describe as describeNodes, isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -119,6 +120,27 @@ describe('a damaged log', () => {
       expect(back.group.stats.damagedLog).toBe('log.damaged-1');
       expect(back.group.stats.member).not.toBe(member);
       expect(await readX(back)).toBe(89);
+    }));
+
+  it('does not keep its node in a lineage that an operator replaces by a recovery', () =>
+    inWorld({ seed: 8 }, async (world) => {
+      const cluster = new Cluster(world, ENTRIES);
+      const nodes = (await cluster.startAll(3)) as [Node, Node, Node];
+      for (let value = 0; value < 30; value++) await nodes[0].group.execute({ put: 'x', value });
+      await world.sleep(1_000);
+      for (const { host } of nodes) host.crash({ mode: 'kill' });
+      cluster.damage(1, isEntries);
+      for (const { host } of nodes.slice(0, 2)) host.restart();
+      const [survivor, damaged] = [await cluster.start(0), await cluster.start(1)];
+      await world.sleep(10_000);
+      survivor.host.crash({ mode: 'kill' });
+      survivor.host.restart();
+      const disk = cluster.disks[0] as Disk;
+      const storage = simulated(disk, { name: 'recovered' });
+      await recoverGroup({ from: simulated(disk), to: storage, runtime: world.runtime });
+      await startNode(world, 'n0', { bootstrap: ['sim://n1'], storage, consensus: ENTRIES });
+      await world.until(() => damaged.group.stats.damagedLog === 'log.damaged-1', { withinMs: 30_000 });
+      expect(await readX(damaged)).toBe(29);
     }));
 
   it('is kept until the other members have a leader', () =>

@@ -1,5 +1,5 @@
 import { setLogSink } from '@mosaik/primitives';
-import { StorageFailedError } from '@mosaik/raft-log';
+import { type Storage, StorageFailedError } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
@@ -279,3 +279,31 @@ describe.each([700, 1_500])('a group whose disks all take %i ms for a sync', (sl
 function isLeading({ group }: Node): boolean {
   return group.stats.role === 'leader';
 }
+
+it('a member closes its log although its disk has filled up during a snapshot', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const inner = simulated(createDisk(world.host('n0'), { runtime: world.runtime }));
+    const closed = Promise.withResolvers<never>();
+    let isFull = false;
+    const storage: Storage = {
+      description: inner.description,
+      durability: inner.durability,
+      quarantine: (reason) => inner.quarantine(reason),
+      open: async (options) => {
+        const log = await inner.open(options);
+        const [close, stage] = [log.close.bind(log), log.stageSnapshot.bind(log)];
+        log.stageSnapshot = (meta, ...rest) => {
+          isFull = meta.index >= 5;
+          return isFull ? closed.promise : stage(meta, ...rest);
+        };
+        log.close = () => close().finally(() => closed.reject(new Error('the disk is full')));
+        return Object.defineProperty(log, 'fullForMs', { get: () => (isFull ? 1 : undefined) });
+      },
+    };
+    const consensus = { founders: 1, snapshotEvery: 5 };
+    const { group } = await startNode(world, 'n0', { bootstrap: ['sim://n0'], storage, consensus });
+    while (!isFull) await group.execute({ put: 'x', value: 1 });
+    const closingAtMs = world.now;
+    await group.close();
+    expect(world.now - closingAtMs).toBeLessThan(1_000);
+  }));

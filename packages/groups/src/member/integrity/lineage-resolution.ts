@@ -180,7 +180,7 @@ export class LineageResolution {
     if ((incarnation.works?.replica.applied ?? 0) < incarnation.opened.log.recovered.commit) return;
     const winner = this.#oldestOther(own);
     if (winner === undefined) {
-      if (this.#isStranded(incarnation)) this.#abandon(incarnation);
+      if (incarnation.damaged === undefined && this.#isStranded(incarnation)) this.#abandon(incarnation);
     } else if (this.#loses(incarnation, own, winner)) this.#revert(incarnation, own, winner);
   }
 
@@ -323,7 +323,8 @@ export class LineageResolution {
     const { voters = [] } = works?.replica.status.configuration.configuration ?? {};
     const wasOnlyVoter = voters.length === 1 && voters[0] === incarnation.member;
     await incarnation.close();
-    const where = await options.storage.quarantine('reverted');
+    // A damaged log stays in place until `Corruption.resolve` replaces it. This incarnation has not used it.
+    const where = incarnation.damaged === undefined ? await options.storage.quarantine('reverted') : undefined;
     return { lost, kept, commands, upTo, wasOnlyVoter, where };
   }
 }

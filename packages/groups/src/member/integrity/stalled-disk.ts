@@ -26,6 +26,8 @@ export function closeUnlessStalled(member: MemberContext): Promise<void> {
   return waitFor<void>('closing the log', undefined, (resolve, reject) => {
     let timer: Timer;
     const check = (checks: number): void => {
+      // A snapshot that waits for room on the disk ends only when its log is closed.
+      if (incarnation?.opened.log.fullForMs !== undefined) incarnation.opened.log.close().catch(() => {});
       // The disk must be stalled at two successive checks, because the process may have been suspended.
       const hasChanged = reviewDisk(member);
       if (checks < CHECKS_MAX && (checks === 0 || hasChanged || !member.isDiskStalled)) {

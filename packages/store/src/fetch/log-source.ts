@@ -312,9 +312,8 @@ export class LogSource {
     const { kind } = replicas.producerStateOf(identity.producer, identity.log);
     // For a replaced log, the final gap comes first, because many readers stop at `caughtUp`. `#wait` reports `caughtUp` if the gap is delayed.
     if (!untilEnd || kind !== 'writesAnother') await this.#delivery.caughtUp();
-    return (
-      untilEnd || (peer !== identity.producer && this.#offers.some(({ offer }) => offer.next > this.position))
-    );
+    if (untilEnd || peer === identity.producer) return untilEnd;
+    return this.#offers.some((other) => other.peer !== peer && other.offer.next > this.position);
   }
 
   /**

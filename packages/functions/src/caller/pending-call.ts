@@ -389,6 +389,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     this.#isOver = true;
     this.#timer?.cancel();
     this.#stopWaiting?.();
+    this.#stopWaiting = undefined;
     this.#endReview?.();
     this.#ignoreSignal?.();
     pending.delete(this);

@@ -39,6 +39,18 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     await vi.waitUntil(() => !isRunning(pid));
   });
 
+  it('passes on all that its program prints while it stops, although the reader is slow', async () => {
+    const stdout = new PassThrough({ encoding: 'utf8' });
+    const interrupt = new AbortController();
+    const io = { ...processIo(interrupt.signal), stdout };
+    const script = ['sh', '-c', 'trap "seq 100000; exit 7" TERM; echo started; while :; do sleep 0.05; done'];
+    const code = runGuarded(script, { io, env: process.env, lost: new AbortController().signal });
+    await once(stdout, 'readable');
+    interrupt.abort();
+    expect(await code).toBe(7);
+    expect((await stdout.end().toArray()).join('').slice(-8)).toBe('\n100000\n');
+  });
+
   it('takes no vote beside a program with the lock on disk, and its program ends when it is killed', async () => {
     const started = await startNode();
     await using node = started.node;

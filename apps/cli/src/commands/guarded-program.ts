@@ -52,6 +52,12 @@ export async function runGuarded(
   const discard = (): void => void child.stdout.resume();
   io.stdout.once('error', discard);
   using _discard = { [Symbol.dispose]: () => void io.stdout.off('error', discard) };
+  // A program that has to stop must not wait for a slow reader, and its last lines must not stay in the pipe.
+  const drain = (): void => {
+    child.stdout.unpipe(io.stdout);
+    child.stdout.on('data', (bytes) => void (io.stdout.writable && io.stdout.write(bytes))).resume();
+  };
+  using _drain = { [Symbol.dispose]: onAbort(stopped, drain) };
   let killing: Timer | undefined;
   const killAfter = (delayMs: number): void => {
     killing?.cancel();

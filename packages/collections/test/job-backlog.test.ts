@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
+import { nextDueMs } from '../src/state/jobs/due-work.ts';
 import type { JobRules } from '../src/state/jobs/job.ts';
 import type { JobStore } from '../src/state/jobs/job-store.ts';
 
@@ -28,7 +29,7 @@ function createQueue() {
     );
   /** Sends the commands that the `JobKeeper` would send. */
   const advance = (nowMs: number): void => {
-    while (store.nextDueMs(RULES, nowMs) <= nowMs) apply({ in: 'q', type: 'advanceJobs' }, nowMs);
+    while (nextDueMs(store.table, RULES, nowMs) <= nowMs) apply({ in: 'q', type: 'advanceJobs' }, nowMs);
   };
   return { table: store.table, apply, join, advance };
 }

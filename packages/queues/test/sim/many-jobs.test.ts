@@ -102,3 +102,18 @@ it('a transaction that adds a job through the space itself fails, and adds none'
     await shop.tasks.add('once');
     expect(shop.tasks.size).toBe(1);
   }));
+
+it('jobs of many queues in a space that are due together start in several commands', () =>
+  onNode(async ({ collections }, world) => {
+    const parts = Object.fromEntries(JOBS.slice(0, 12).map((_, index) => [`q${index}`, queue(`q${index}`)]));
+    const shop = await collections.open(space('shop', parts));
+    const queues = Object.keys(parts).flatMap((name) => shop[name] ?? []);
+    const jobs = JOBS.slice(0, 100).map(({ data }) => ({ data, delayMs: 5_000 }));
+    await shop.transact((inside) => {
+      for (const name of Object.keys(parts)) inside[name]?.addAll(jobs);
+    });
+    using apply = vi.spyOn(JobStore.prototype, 'apply');
+    await world.until(() => queues.every(({ counts }) => counts.waiting === 100), { withinMs: 5_500 });
+    const commands = Map.groupBy(apply.mock.calls, ([, { at }]) => at);
+    expect(Array.from(commands.values(), ({ length }) => length)).toEqual([3, 3, 3, 3]);
+  }));

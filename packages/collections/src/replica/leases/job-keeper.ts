@@ -1,8 +1,10 @@
 import type { Discovery } from '@mosaik/discovery';
-import type { Runtime, Timer } from '@mosaik/primitives';
+import { type Runtime, type Timer, yieldNow } from '@mosaik/primitives';
 import type { CommandOperation } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
+import { dueCount, nextDueMs } from '../../state/jobs/due-work.ts';
 import type { JobRules } from '../../state/jobs/job.ts';
+import { ADVANCE_MAX } from '../../state/jobs/job-changes.ts';
 import { JobStore } from '../../state/jobs/job-store.ts';
 import { jobRulesForTests } from '../../state/jobs/test-overrides.ts';
 import type { CollectionsReplica } from '../replica.ts';
@@ -90,12 +92,12 @@ export class JobKeeper {
       if (covered?.operations === store.operations && covered.rules === rules) continue;
       this.#covered.set(store, { operations: store.operations, rules });
       const wallNow = this.#discovery.wallNow();
-      const dueInMs = store.nextDueMs(rules, wallNow) - wallNow;
+      const dueInMs = nextDueMs(store.table, rules, wallNow) - wallNow;
       if (dueInMs < Number.POSITIVE_INFINITY)
         delayMs = Math.min(
           delayMs,
           CLOCK_CHECK_MS,
-          Math.max(dueInMs, this.#isLeader ? ADVANCE_MS : CHECK_MS),
+          Math.max(dueInMs, this.#isLeader && !this.#isSending ? ADVANCE_MS : CHECK_MS),
         );
       if (store.table.count('active') > 0) delayMs = Math.min(delayMs, leaseCheckMs);
     }
@@ -118,9 +120,32 @@ export class JobKeeper {
     // If this fails, the next check tries again.
     const ended = (): void => {
       this.#isSending = false;
+      this.#covered = new WeakMap();
       this.#schedule();
     };
-    this.#replica.executeEach(operations).then(ended, ended);
+    this.#sendInSlices(operations).then(ended, ended);
+  }
+
+  /** Members apply a command in one step, so each contains a limited number of jobs. */
+  async #sendInSlices(operations: readonly CommandOperation[]): Promise<void> {
+    let [first, items] = [0, 0];
+    for (const [index, operation] of operations.entries()) {
+      const isLast = index === operations.length - 1;
+      if (!isLast) items += this.#itemsOf(operation);
+      if (!isLast && items < ADVANCE_MAX) continue;
+      await this.#replica.executeEach(operations.slice(first, index + 1));
+      if (isLast || this.#isClosed || !this.#isLeader) return;
+      [first, items] = [index + 1, 0];
+      // A single member applies commands in microtasks.
+      await yieldNow(this.#runtime);
+    }
+  }
+
+  #itemsOf(operation: CommandOperation): number {
+    const { store, limits } = this.#replica.state.collections.get(operation.in) ?? {};
+    if (!(store instanceof JobStore) || limits?.jobs === undefined) return 1;
+    if (operation.type === 'expireWorker') return 1 + (store.table.worker(operation.worker)?.active ?? 0);
+    return 1 + dueCount(store.table, limits.jobs, this.#discovery.wallNow());
   }
 
   /** Returns the operations that are due, and the time until the first lease ends. */
@@ -131,7 +156,7 @@ export class JobKeeper {
     const due: CommandOperation[] = [];
     let leftMs = LEASE_CHECK_MS;
     for (const { name, store, rules } of this.#queues()) {
-      if (store.nextDueMs(rules, wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
+      if (nextDueMs(store.table, rules, wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
       for (const { id, active, leasedAt, leaseMs } of store.table.workers()) {
         if (active === 0) continue;
         const before = this.#known.get(id);

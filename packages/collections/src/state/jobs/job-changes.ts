@@ -6,7 +6,7 @@ import { type JobTable, sizeOfNew } from './job-table.ts';
 import type { NewJob } from './operations.ts';
 
 /** Maximum number of due items that one log entry processes. Each takes up to 30 µs in a large queue. The next entry continues. */
-const ADVANCE_MAX = 250;
+export const ADVANCE_MAX = 250;
 
 /** Context of an operation on a job queue, which always has rules. */
 export type JobOperationContext = OperationContext & { readonly rules: JobRules };

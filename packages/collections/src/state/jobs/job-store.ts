@@ -9,7 +9,7 @@ import {
   type Row,
 } from '../store.ts';
 import { fullError } from '../table.ts';
-import { type Job, type JobRules, type StoredJobState, type Worker, workerKey } from './job.ts';
+import { type Job, type StoredJobState, type Worker, workerKey } from './job.ts';
 import { JobChanges } from './job-changes.ts';
 import { JobTable, sizeOfNew } from './job-table.ts';
 import type { HeldJob, JobOperation, NewJob } from './operations.ts';
@@ -17,8 +17,6 @@ import { restoreRow, rowsOf } from './rows.ts';
 import { jobRulesForTests } from './test-overrides.ts';
 
 const NO_VALUE = new Uint8Array(0);
-/** If the clock of the leader is behind the last command by more than this, the time of the next command goes back, see `nextTime` of the groups. */
-const CLOCK_SKEW_MS = 10_000;
 /** Maximum number of schedules. */
 const SCHEDULES_MAX = 10_000;
 
@@ -105,23 +103,6 @@ export class JobStore implements EntryStore {
 
   restore(row: Row): void {
     restoreRow(this, row);
-  }
-
-  /** Earliest time at which a command has to advance the queue. */
-  nextDueMs({ keepCompleted, keepCompletedMs, keepFailed, keepFailedMs }: JobRules, nowMs: number): number {
-    if (nowMs < this.table.nowMs - CLOCK_SKEW_MS) return nowMs;
-    if (this.table.count('completed') > keepCompleted || this.table.count('failed') > keepFailed)
-      return nowMs;
-    const due = (state: StoredJobState, afterMs = 0): number =>
-      (this.table.firstJob(state)?.sinceMs ?? Number.POSITIVE_INFINITY) + afterMs;
-    return Math.min(
-      due('delayed'),
-      due('retrying'),
-      this.table.firstLimited()?.endsAtMs ?? Number.POSITIVE_INFINITY,
-      this.table.firstScheduled()?.nextMs ?? Number.POSITIVE_INFINITY,
-      due('completed', keepCompletedMs),
-      due('failed', keepFailedMs),
-    );
   }
 
   #run(

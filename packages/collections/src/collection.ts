@@ -92,7 +92,11 @@ export interface Collection<Reads, Change> extends AsyncDisposable {
    * @throws {AbortedError} when `signal` fires first.
    */
   fresh(options?: WaitOptions): Promise<void>;
-  /** Yields all further changes in order. Ends when the handle is closed or `signal` fires. */
+  /**
+   * Yields all further changes in order. Ends when the handle is closed or `signal` fires.
+   *
+   * @throws {GroupFailedError} after the last change, when this node's member has failed.
+   */
   changes(options?: ChangesOptions): AsyncIterableIterator<Change | Notice, undefined>;
   when(): CollectionConditions;
   /** Explains whether the collection works, and if not, why. */

@@ -137,7 +137,9 @@ function changesOf<Change>(
     from: from === undefined ? undefined : positionOf(from),
     signals: [signal, closed],
   });
-  return userChanges(kind, subscription, replica.runtime);
+  if (replica.failure !== undefined) subscription.end();
+  const failure = (): Error | undefined => (signal?.aborted || closed.aborted ? undefined : replica.failure);
+  return userChanges(kind, subscription, { runtime: replica.runtime, failure });
 }
 
 /** Ends the subscription of an iterator that was dropped without `return`. Otherwise it would collect changes until the handle is closed. */
@@ -147,12 +149,13 @@ const abandoned = new FinalizationRegistry<ChangeSubscription>((subscription) =>
 function userChanges<Change>(
   kind: Kind<unknown, unknown, Change>,
   subscription: ChangeSubscription,
-  runtime: Runtime,
+  { runtime, failure }: { readonly runtime: Runtime; readonly failure: () => Error | undefined },
 ): AsyncIterableIterator<Change | Notice, undefined> {
   // A pending `next` keeps this object alive, also if the caller has dropped the iterator.
-  const reader = { subscription };
+  const reader = { subscription, isFinished: false };
   abandoned.register(reader, subscription);
   const finish = async (): Promise<IteratorReturnResult<undefined>> => {
+    reader.isFinished = true;
     reader.subscription.end();
     return { done: true, value: undefined };
   };
@@ -161,7 +164,10 @@ function userChanges<Change>(
       const item = await subscription.next();
       if (item === undefined) {
         await endLater(runtime);
-        return await finish();
+        const error = reader.isFinished ? undefined : failure();
+        const result = await finish();
+        if (error !== undefined) throw error;
+        return result;
       }
       if (item.type !== 'change') return { done: false, value: item };
       const { lineage, at } = item.change;

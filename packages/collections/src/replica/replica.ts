@@ -116,6 +116,12 @@ export class CollectionsReplica {
     return this.#isSuspended;
   }
 
+  /** The error with which this node's member has stopped for good. */
+  get failure(): Error | undefined {
+    const when = this.#isSuspended ? undefined : this.#group?.when();
+    return when?.failed().isMet === true ? when.online().ended : undefined;
+  }
+
   /** The state that reads show. Empty until a state has been received. */
   get state(): GroupState {
     return this.#shown?.state ?? EMPTY;
@@ -196,6 +202,7 @@ export class CollectionsReplica {
       .failed()
       .subscribe(() => {
         options.onFailed();
+        if (this.failure !== undefined) this.feed.endAll();
         this.notify();
       });
     void this.#showNewest().catch(() => {});

@@ -106,3 +106,19 @@ it('result() rejects when the member of the queue has failed', () =>
     await expect(tasks.add('second')).rejects.toMatchObject({ code: 'ERR_GROUP_FAILED' });
     expect(await Promise.race([result, world.sleep(1_000)])).toBe('ERR_GROUP_FAILED');
   }));
+
+it('changes() returns the remaining changes, and then rejects when the member of the queue has failed', () =>
+  onNode(async ({ queues, host }, world) => {
+    const disk = createDisk(host, { runtime: world.runtime });
+    const tasks = await queues.open(queue('tasks'), { storage: simulated(disk), consensus: { founders: 1 } });
+    const [late, waiting] = [tasks.changes(), Array.fromAsync(tasks.changes()).catch(({ code }) => code)];
+    await tasks.add('first');
+    disk.failSyncs();
+    await expect(tasks.add('second')).rejects.toMatchObject({ code: 'ERR_GROUP_FAILED' });
+    expect(await Promise.race([waiting, world.sleep(1_000)])).toBe('ERR_GROUP_FAILED');
+    expect((await late.next()).value).toMatchObject({ type: 'added' });
+    for (const changes of [late, tasks.changes()]) {
+      await expect(changes.next()).rejects.toMatchObject({ code: 'ERR_GROUP_FAILED' });
+      expect((await changes.next()).done).toBe(true);
+    }
+  }));

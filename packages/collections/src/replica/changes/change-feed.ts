@@ -167,9 +167,14 @@ export class ChangeFeed {
 
   close(): void {
     this.#isClosed = true;
-    this.flush();
+    this.endAll();
     // The program may keep its closed handle.
     this.#restart({ at: Number.POSITIVE_INFINITY });
+  }
+
+  /** Ends the current subscriptions after their remaining changes. */
+  endAll(): void {
+    this.flush();
     for (const { subscribers } of this.#topics.values())
       for (const subscriber of subscribers) subscriber.end();
   }

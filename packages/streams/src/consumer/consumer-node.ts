@@ -137,6 +137,13 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     return this.subscriptions.map((subscription) => subscription.view());
   }
 
+  get interrupted(): readonly PeerId[] {
+    const isLive = (peer: PeerId): boolean => this.#subscriptions.get(peer)?.state === 'live';
+    return [...this.#known].flatMap(([peer, { position }]) =>
+      position.isInterrupted && !isLive(peer) ? [peer] : [],
+    );
+  }
+
   get stats(): ConsumerStats {
     const { subscriptions } = this;
     const received = subscriptions.reduce((sum, subscription) => sum + subscription.datums, this.#datums);

@@ -125,6 +125,11 @@ export interface Consumer<Out> extends AsyncIterable<Out>, AsyncDisposable {
   readonly invalid: EventStream<InvalidDatum>;
   /** The producers that this consumer is subscribed to or tries to subscribe to. */
   readonly producers: readonly ChannelView[];
+  /**
+   * Producers from which the end of the stream has not arrived, and to which this consumer is no longer subscribed. Their last data may be missing.
+   * A gap only reports this if they return.
+   */
+  readonly interrupted: readonly PeerId[];
   readonly stats: ConsumerStats;
   /** Returns conditions that can be awaited, such as `when().subscribed()`. */
   when(): When;

@@ -47,3 +47,18 @@ describe('a producer that is opened again and again', () => {
     });
   });
 });
+
+it('a consumer lists the producers that have ended without closing as interrupted', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { reader, closing, crashing } = await startNodes(world, 'reader', 'closing', 'crashing');
+    const consumer = reader.streams.consumer(Items);
+    const producer = closing.streams.producer(Items);
+    await Promise.all([sendItems(producer, 3), sendItems(crashing.streams.producer(Items), 3)]);
+    await world.sleep(1_000);
+    expect(consumer.interrupted).toEqual([]);
+    await producer.close();
+    crashing.host.crash({ mode: 'kill' });
+    await world.until(() => consumer.producers.length === 0);
+    expect(consumer.interrupted).toEqual([crashing.transport.local.peerId]);
+  });
+});

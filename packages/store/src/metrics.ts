@@ -66,7 +66,7 @@ const VIEWS: Described<ViewStats> = {
 };
 
 /** Adds statistics to the metrics, which read them on request. Returns a function that ends this. */
-export type Observe<Stats> = (read: () => Readonly<Record<keyof Stats, number>>) => () => void;
+export type Observe<Stats> = (read: (field: keyof Stats) => number) => () => void;
 
 /** Looks up the metrics that all replays of a stream share. */
 export function replayObserver(metrics: Metrics, stream: string): Observe<Omit<ReplayStats, 'misbehaved'>> {
@@ -75,7 +75,7 @@ export function replayObserver(metrics: Metrics, stream: string): Observe<Omit<R
 
 /** Adds the statistics of a view to the metrics, which read them on request. Returns a function that ends this. */
 export function observeView(metrics: Metrics, view: string, read: () => ViewStats): () => void {
-  return observerOf(metrics, VIEWS, { view })(read);
+  return observerOf(metrics, VIEWS, { view })((field) => read()[field]);
 }
 
 function observerOf<Stats>(metrics: Metrics, described: Described<Stats>, labels: Labels): Observe<Stats> {
@@ -85,7 +85,7 @@ function observerOf<Stats>(metrics: Metrics, described: Described<Stats>, labels
     return { field, series: metrics[kind](name, { ...unit, description }).with(labels) };
   });
   return (read) => {
-    const observed = all.map(({ field, series }) => series.observe(() => read()[field]));
+    const observed = all.map(({ field, series }) => series.observe(() => read(field)));
     return () => {
       for (const one of observed) one[Symbol.dispose]();
     };

@@ -222,7 +222,7 @@ export class StoreNode extends Closable implements Store {
         this.#replays.delete(replay as ReplayNode<unknown>);
       },
     });
-    scope.onClose(observe(() => replay.stats));
+    scope.onClose(observe((field) => replay.stat(field)));
     const onAbort = (): void => void replay.close();
     this.#replays.add(replay as ReplayNode<unknown>);
     options.signal?.addEventListener('abort', onAbort, { once: true });

@@ -2,6 +2,7 @@ import { invariant, type PeerId, type WaitOptions } from '@mosaik/primitives';
 import { BlockCursor, type Epoch, FairQueue, type Sequence, SourceQueue } from '@mosaik/streams';
 import type { Sink } from '../fetch/sink.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
+import type { CursorPosition } from './cursor.ts';
 import type { CaughtUp, ReplayGap } from './replay.ts';
 
 interface BlockItem {
@@ -200,4 +201,10 @@ function skip(source: LogQueue, from: Sequence, to: Sequence | undefined): Repla
   source.lastMs = undefined;
   const { producer, log } = source.identity;
   return { type: 'gap', producer, log, from, to };
+}
+
+/** Returns the position of a log in a cursor. */
+export function positionOf({ identity: { producer, log }, next, isOver, lastMs }: LogQueue): CursorPosition {
+  if (lastMs !== undefined) return { producer, log, next, last: [next - 1, lastMs] };
+  return isOver ? { producer, log, next, isOver } : { producer, log, next };
 }

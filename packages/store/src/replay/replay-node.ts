@@ -24,7 +24,7 @@ import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
 import { type Followed, LogOrder } from './log-order.ts';
 import { LogStarts } from './log-starts.ts';
-import { LogQueue, Merge, type ReplayPlace } from './merge.ts';
+import { LogQueue, Merge, positionOf, type ReplayPlace } from './merge.ts';
 import type {
   CaughtUp,
   Replay,
@@ -166,13 +166,19 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   }
 
   get stats(): ReplayStats {
-    let waitingBytes = 0;
-    let lag = 0;
-    for (const { queue, source } of this.#followed.values()) {
-      waitingBytes += queue.queuedBytes;
-      lag += Math.max(0, Math.max(endOf(this.#offersOf(queue.identity)), source.position) - queue.next);
-    }
+    const [waitingBytes, lag] = [this.stat('waitingBytes'), this.stat('lag')];
     return { ...this.counts, waitingBytes, misbehaved: this.#misbehaved, lag };
+  }
+
+  /** Returns one field of `stats`. The metrics read each of them separately, for thousands of replays. */
+  stat(field: Exclude<keyof ReplayStats, 'misbehaved'>): number {
+    if (field !== 'waitingBytes' && field !== 'lag') return this.counts[field];
+    let sum = 0;
+    for (const { queue, source } of this.#followed.values()) {
+      if (field === 'waitingBytes') sum += queue.queuedBytes;
+      else sum += Math.max(0, Math.max(endOf(this.#offersOf(queue.identity)), source.position) - queue.next);
+    }
+    return sum;
   }
 
   recordBatches(
@@ -389,9 +395,4 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
 
 function keyOf(producer: PeerId, log: Epoch): string {
   return `${producer} ${log}`;
-}
-
-function positionOf({ identity: { producer, log }, next, isOver, lastMs }: LogQueue): CursorPosition {
-  if (lastMs !== undefined) return { producer, log, next, last: [next - 1, lastMs] };
-  return isOver ? { producer, log, next, isOver } : { producer, log, next };
 }

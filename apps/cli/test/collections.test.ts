@@ -1,5 +1,8 @@
 import { leader, list, lock, map, Network, queue, space } from 'mosaik';
 import { describe, expect, it } from 'vitest';
+import { untilWritten } from '../src/commands/collections.ts';
+import type { Context } from '../src/context.ts';
+import { ExitCode } from '../src/exit-code.ts';
 import { Terminal } from './support/terminal.ts';
 
 describe('the commands for collections', () => {
@@ -142,4 +145,18 @@ it('watch does not keep a program with a map in memory from starting again, and 
   await watching.until('stdout', 'set\tkey=b\tafter=new\n');
   watching.interrupt();
   expect(await watching.code).toBe(0);
+});
+
+it.each([
+  [ExitCode.TimedOut, 100],
+  [ExitCode.Interrupted, 60_000],
+])('a write without a quorum ends with exit code %d', async (code, timeoutMs) => {
+  await using node = await Network.create('cli writes', { listen: ['127.0.0.1:0'] });
+  const options = { consensus: { founders: 3 }, waitForState: false };
+  const scores = await node.collections.open(map<number>('scores'), options);
+  const interrupt = new AbortController();
+  const context = { settings: { timeoutMs }, io: { interrupted: interrupt.signal } } as Context;
+  const written = untilWritten(context, scores, async () => void (await scores.set('ann', 1)));
+  if (code === ExitCode.Interrupted) interrupt.abort();
+  await expect(written).rejects.toMatchObject({ exitCode: code });
 });

@@ -10,7 +10,7 @@ import {
   TimeoutError,
   writeKey,
 } from 'mosaik';
-import { withTimeout } from 'mosaik/primitives';
+import { onAbort, withTimeout } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
 import { Failure, usage } from '../failure.ts';
@@ -80,6 +80,36 @@ export async function withCollection<Reads, Writes, Change>(
       : thrown;
   }
   return await body(collection as Collection<Reads, Change> & Reads & Writes, open);
+}
+
+/**
+ * Runs a write, and closes its collection on Ctrl-C or if that is offline at the timeout. Closing lets a value that was removed still be printed.
+ *
+ * @throws {Failure} when the write has no result then.
+ */
+export async function untilWritten(
+  { settings, io }: Context,
+  collection: Collection<unknown, unknown>,
+  write: () => Promise<Outcome>,
+): Promise<Outcome> {
+  let failure: Failure | undefined;
+  const giveUp = (code: ExitCode, text: string): void => {
+    failure ??= new Failure(code, text, { hint: 'the write may still take effect' });
+    collection.close().catch(() => {});
+  };
+  const checking = setInterval(() => {
+    if (collection.when().online().isMet) return;
+    giveUp(ExitCode.TimedOut, `${collection.name} cannot be written: ${collection.why().text}`);
+  }, settings.timeoutMs);
+  const stop = onAbort(io.interrupted, () => giveUp(ExitCode.Interrupted, 'the write was interrupted'));
+  try {
+    return await write();
+  } catch (thrown) {
+    throw failure ?? thrown;
+  } finally {
+    clearInterval(checking);
+    stop();
+  }
 }
 
 /**

@@ -148,23 +148,10 @@ const LOOK_EVERY_MS = 50;
 
 /** Ends reading when all producers have closed and all received data is printed. */
 async function endWithProducers(consumer: Consumer<unknown>, reading: Reading): Promise<void> {
-  const { network, signal, end } = reading;
-  void reportCrashes(consumer, reading);
+  const { network, printer, signal, end } = reading;
   await unlessAborted(signal, untilOver(consumer, reading, network.runtime));
+  if (!signal.aborted) for (const producer of consumer.interrupted) printer.interruption(producer);
   end();
-}
-
-/** Reports each producer that disappears without closing. A consumer reports a gap only if the producer returns. */
-async function reportCrashes(
-  consumer: Consumer<unknown>,
-  { network, options, printer, signal }: Reading,
-): Promise<void> {
-  for await (const event of network.discovery.events().subscribe({ signal })) {
-    if (event.type !== 'departed' || event.reason === 'left') continue;
-    const { peer } = event;
-    if (peer.streams.includes(consumer.id) && (options.withTag === undefined || peer.hasTag(options.withTag)))
-      printer.crash(peer.peer);
-  }
 }
 
 async function untilOver(

@@ -1,7 +1,13 @@
 import type { Command, Option } from 'commander';
 import { type Collection, type CollectionDefinition, list, map, priorityQueue, set } from 'mosaik';
 import type { MapChange, MapReads, MapWrites } from 'mosaik/collections';
-import { type CollectionFlags, type Outcome, parseValue, withCollection } from '../commands/collections.ts';
+import {
+  type CollectionFlags,
+  type Outcome,
+  parseValue,
+  untilWritten,
+  withCollection,
+} from '../commands/collections.ts';
 import { watch } from '../commands/watch.ts';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -241,7 +247,10 @@ export function addActions<Reads, Writes, Change>(
           context,
           kind.define(collection),
           { ...flags, isReader },
-          (opened, open) => act(opened, words, context, { ...flags, value, open }),
+          (opened, open) => {
+            const work = () => act(opened, words, context, { ...flags, value, open });
+            return isReader === true ? work() : untilWritten(context, opened, work);
+          },
         );
       });
     });

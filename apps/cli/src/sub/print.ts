@@ -40,10 +40,10 @@ export class DatumPrinter {
     this.#console.warn(gapText(gap));
   }
 
-  crash(producer: PeerId): void {
+  interruption(producer: PeerId): void {
     this.gaps++;
     this.#console.warn(
-      `the producer ${shortId(producer)} has disappeared without closing, so its last data may be missing`,
+      `the producer ${shortId(producer)} has disappeared before its end was received, so its last data may be missing`,
     );
   }
 

@@ -106,7 +106,7 @@ it.concurrent('sub --until-end reports a producer that was killed', async () => 
   await once(reading.stdout, 'data');
   publishing.signal('SIGKILL');
   expect(await within('it has ended', 30_000, reading.code)).toBe(5);
-  expect(reading.stderr).toContain('has disappeared without closing');
+  expect(reading.stderr).toContain('has disappeared before its end was received');
 });
 
 it.concurrent('Ctrl-C ends every running command cleanly and at once', async () => {

@@ -324,7 +324,8 @@ export class LineageResolution {
     const wasOnlyVoter = voters.length === 1 && voters[0] === incarnation.member;
     await incarnation.close();
     // A damaged log stays in place until `Corruption.resolve` replaces it. This incarnation has not used it.
-    const where = incarnation.damaged === undefined ? await options.storage.quarantine('reverted') : undefined;
+    const where =
+      incarnation.damaged === undefined ? await options.storage.quarantine('reverted') : undefined;
     return { lost, kept, commands, upTo, wasOnlyVoter, where };
   }
 }

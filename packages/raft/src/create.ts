@@ -47,6 +47,10 @@ export function createRaft(options: RaftOptions & TestOptions): Raft {
     catchUp: (range) => takeCommitted(s, range),
     cancelTransfer: () => cancelTransfer(s),
     reportUnreachable: (member) => reportUnreachable(s, member),
+    reportReachable(member) {
+      const follower = s.lead && progressOf(s.lead, member);
+      if (follower !== undefined) follower.isHeartbeatDue = true;
+    },
     takeOutput: (options) => takeOutput(s, reported, options),
   };
 }

@@ -39,7 +39,10 @@ export function handleAppendResponse(s: State, lead: Lead, message: AppendRespon
   const follower = progressOf(lead, message.from);
   if (!follower) return;
   follower.silentTicks = 0;
+  const { match } = follower;
   acknowledge(s, follower, message.match);
+  // It may have finished a snapshot, and fetches the following entries only on request.
+  follower.isHeartbeatDue ||= follower.state === 'catchingUp' && follower.match > match;
   if (message.rejection) rejected(s, follower, message.rejection);
   else if (follower.state === 'probe' && follower.match + 1 >= follower.next) follower.becomeReplicate();
   advanceCommit(s);
@@ -67,7 +70,8 @@ export function handleHeartbeatResponse(s: State, lead: Lead, message: Heartbeat
 export function replicate(s: State, lead: Lead, withholdsCommit: boolean): void {
   assignRound(lead);
   for (const follower of lead.followers) {
-    if (lead.isHeartbeatDue) sendHeartbeat(s, lead, follower);
+    if (lead.isHeartbeatDue || follower.isHeartbeatDue) sendHeartbeat(s, lead, follower);
+    follower.isHeartbeatDue = false;
     sendEntries(s, follower, withholdsCommit);
   }
   lead.isHeartbeatDue = false;

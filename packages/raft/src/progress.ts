@@ -29,6 +29,8 @@ export class Progress {
   next: LogIndex;
   /** A probe was sent. No other append is sent until it is answered or considered lost. */
   isPaused = false;
+  /** Whether this follower gets a heartbeat with the next output, before the regular one. */
+  isHeartbeatDue = false;
   /** Ticks for which the last probe may still be in transit because of its size. It is not considered lost before. */
   transitTicks = 0;
   /** Last index of a large probe that is not known to be lost. It may wait in a queue for much longer than its size suggests. */

@@ -369,6 +369,9 @@ export interface Raft {
   /** Reports that the connection to a member broke. Unacknowledged messages are sent again when the member answers. */
   reportUnreachable(member: MemberId): void;
 
+  /** Reports a new connection to a member. A leader sends it a heartbeat at once. */
+  reportReachable(member: MemberId): void;
+
   /** Returns everything that has to be done since the last call. */
   takeOutput(options?: OutputOptions): Output;
 }

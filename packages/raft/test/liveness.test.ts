@@ -235,3 +235,16 @@ describe('an election that the driver hastens', () => {
     expect(cluster.raft('b').status.role).toBe('preCandidate');
   });
 });
+
+it('a follower that is reachable again gets the missing entries before the next heartbeat', () => {
+  const cluster = led('abc');
+  cluster.input('a', (raft) => raft.propose([bytes('x')]));
+  cluster.drop(({ to }) => to === id('c'));
+  cluster.input('a', (raft) => raft.reportUnreachable(id('c')));
+  cluster.deliver();
+  const { lastIndex } = cluster.raft('a').status;
+  expect(cluster.raft('c').status.lastIndex).toBeLessThan(lastIndex);
+  cluster.input('a', (raft) => raft.reportReachable(id('c')));
+  cluster.deliver();
+  expect(cluster.raft('c').status.lastIndex).toBe(lastIndex);
+});

@@ -104,6 +104,8 @@ describe('a new version of a definition', () => {
       const tool = await startNode(world, 'tool');
       const opened = await tool.collections.open(map<string>('names'), { mustExist: true });
       expect(opened.get('ann')).toBe('Ann');
+      // The next leader only knows that it is a tool if they had a bond.
+      await world.until(() => now.stats.group.bonds === 2);
       await tool.collections.close();
       tool.host.crash({ mode: 'kill' });
 

@@ -3,7 +3,6 @@ import type {
   CommittedRange,
   Configuration,
   ConfigurationResult,
-  ConfirmedRead,
   Entry,
   LogIndex,
   MemberId,
@@ -19,6 +18,7 @@ import type {
 } from '@mosaik/raft';
 import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 import { type Applier, isSwitch } from '@mosaik/state-machine/applier';
+import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
 import { BYTES_PER_TURN, nextRun, weightOf } from './runs.ts';
@@ -67,8 +67,7 @@ export class Replica {
   readonly #writer: LogWriter;
   /** Committed entries that are not applied yet, because a snapshot is being restored or other events are processed first. */
   #backlog: Entry[] = [];
-  #reads: ConfirmedRead[] = [];
-  #hasConfirmedReads = false;
+  readonly #reads = new ConfirmedReads();
   #isTurnDue = false;
   /** Counts outputs. */
   readonly #budget: TurnBudget;
@@ -117,7 +116,7 @@ export class Replica {
 
   /** Whether a read has been confirmed. A majority of the voters has then answered the leader since this replica was created. */
   get hasConfirmedReads(): boolean {
-    return this.#hasConfirmedReads;
+    return this.#reads.hasReceivedAny;
   }
 
   /** Size of the entries that were applied since the log was opened, in bytes. */
@@ -211,6 +210,10 @@ export class Replica {
     this.#input((raft) => raft.compacted(upTo));
   }
 
+  reportReachable(member: MemberId): void {
+    this.#input((raft) => raft.reportReachable(member));
+  }
+
   reportUnreachable(member: MemberId): void {
     this.#input((raft) => raft.reportUnreachable(member));
   }
@@ -281,7 +284,8 @@ export class Replica {
       // applying entries.
       if (output.messages.length > 0 || output.persist !== undefined) this.#yield();
       this.#apply();
-      this.#answerReads();
+      const contexts = this.#reads.takeUpTo(this.#applied);
+      if (contexts !== undefined) this.#options.observer.onReads(contexts);
       if (output.isCommitWithheld) this.#reportCommitSoon();
     } catch (thrown) {
       this.fail(toError(thrown));
@@ -299,8 +303,7 @@ export class Replica {
     if (output.leadership !== undefined) observer.onLeadership(output.leadership);
     if (output.configuration !== undefined) observer.onConfiguration(output.configuration);
     if (output.catchUp !== undefined) observer.onCatchUp(output.catchUp);
-    for (const read of output.reads) this.#reads.push(read);
-    if (output.reads.length > 0) this.#hasConfirmedReads = true;
+    for (const read of output.reads) this.#reads.add(read);
     if (output.refusedReads.length > 0) observer.onRefusedReads(output.refusedReads);
   }
 
@@ -388,13 +391,5 @@ export class Replica {
     this.#input((raft) => raft.appliedTo(meta.index));
     this.#options.observer.onRestored(meta.index);
     this.#options.observer.onApplied(meta.index);
-  }
-
-  #answerReads(): void {
-    if (this.#reads.length === 0) return;
-    const ready = this.#reads.filter(({ index }) => index <= this.#applied);
-    if (ready.length === 0) return;
-    this.#reads = this.#reads.filter(({ index }) => index > this.#applied);
-    this.#options.observer.onReads(ready.map(({ context }) => context));
   }
 }

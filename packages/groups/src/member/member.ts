@@ -369,6 +369,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
         this.#disconnected(before.status.member, { isGone: true });
       if (now.status.member === this.leader && before === undefined) this.#resend();
       this.#router.statusReported();
+      this.works?.manager.reported(now.status.member, { isFirst: before === undefined });
     } catch (thrown) {
       if (!(thrown instanceof DecodeError)) throw thrown;
       this.#malformed.add(1);

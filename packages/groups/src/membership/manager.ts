@@ -110,6 +110,18 @@ export class MembershipManager {
     if (configuration.learners.some((id) => this.#mayLead(id))) this.#adjust(configuration);
   }
 
+  /** Handles the status of a member. One that has connected again gets a heartbeat, and a new one is added without waiting for a review. */
+  reported(id: MemberId, { isFirst }: { readonly isFirst: boolean }): void {
+    const { replica, isOurs } = this.#options;
+    const { status } = replica;
+    if (!status.isEstablished || !isOurs(id)) return;
+    const { configuration, isCommitted } = status.configuration;
+    if (configuration.voters.includes(id) || configuration.learners.includes(id)) {
+      if (isFirst) replica.reportReachable(id);
+    } else if (isCommitted && status.transferee === undefined && !this.#isToLeave(id))
+      this.#adjust(configuration);
+  }
+
   /** Whether a leader has no change to make, and none will become due without a further event or before `forgetsInMs`. */
   get isSettled(): boolean {
     const { status } = this.#options.replica;

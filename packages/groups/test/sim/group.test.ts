@@ -524,7 +524,9 @@ describe('founding', () => {
       await old.discovery.dial('sim://n2');
       const nodes = [old, young, third];
       await untilTrue(world, nodes, () => isFormed(nodes, 3), 30_000);
-      expect(third.group.reverted()).toMatchObject([{ commands: [], upTo }]);
+      // It has fetched the entries after the snapshot meanwhile.
+      const commands = Array.from({ length: 10 }, (_, at) => ({ command: { put: 'young', value: 40 + at } }));
+      expect(third.group.reverted()).toMatchObject([{ commands, upTo }]);
       expect(await valueAt(third, 'young')).toBeUndefined();
     }));
 });

@@ -1,6 +1,7 @@
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it, vi } from 'vitest';
+import type { ConsensusOptions } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startCluster, startNode } from './cluster.ts';
 
@@ -100,3 +101,20 @@ it('a stall that has inflated the measured round trips does not delay the failov
       expect(world.now - sinceMs).toBeLessThan(750);
     }),
   ));
+
+it.each<[string, ConsensusOptions]>([
+  ['entries', {}],
+  ['a snapshot', { snapshotEvery: 20, retainEntries: 1, retainFetchedEntries: 0, retainBytes: 1 }],
+])('a new member that needs %s joins a resting group without waiting for a timer', (_, consensus) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startCluster(world, 3, { consensus });
+    await world.until(() => isFormed(nodes, 3), { withinMs: 30_000 });
+    for (let value = 0; value < 50; value++) await nodes[0]?.group.execute({ put: 'x', value });
+    await world.until(() => nodes.every(({ group }) => group.stats.isResting));
+    const { group } = await startNode(world, 'late', { bootstrap: ['sim://n0'], consensus });
+    await world.until(() => group.stats.bonds > 0, { everyMs: 1 });
+    const bondedAtMs = world.now;
+    await group.execute({ put: 'x', value: 50 });
+    expect(world.now - bondedAtMs).toBeLessThan(50);
+  }),
+);

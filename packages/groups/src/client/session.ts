@@ -120,6 +120,8 @@ export class CommandSession {
       this.#timed = command;
       this.#timedSinceMs = this.#options.runtime.now();
     }
+    // The time without commands does not show that one is lost.
+    if (this.length === 0) this.#progressAtMs = this.#options.runtime.now();
     this.#waiting.push(command);
     this.flushSoon();
   }

@@ -17,6 +17,7 @@ import {
   MosaikError,
   onAbort,
   requireKnownOptions,
+  requireSwitches,
   TurnBudget,
   throwIfAborted,
   type WaitOptions,
@@ -204,10 +205,7 @@ class CollectionsNode implements Collections {
     parts: readonly { readonly in: string; readonly definition: AnyCollection }[],
     options: OpenCollectionOptions,
   ): Promise<Omit<CollectionHandleOptions, 'in'>> {
-    requireKnownOptions(options, OPEN_OPTIONS);
-    const { role = 'writer' } = options;
-    if (!ROLES.includes(role)) throw new InvalidArgumentError('role', `must be ${ROLES.join(' or ')}`, role);
-    const isWriter = role === 'writer';
+    const isWriter = checkedRole(options) === 'writer';
     const forReaders = parts.find(({ definition }) => definition.isForReaders);
     if (isWriter && forReaders !== undefined)
       throw new ReadOnlyError(
@@ -268,6 +266,7 @@ class CollectionsNode implements Collections {
       why: () => whyClosed(closing.signal) ?? group.why(),
       recover: (writeKey) => group.recover(writeKey),
       async close(how) {
+        requireSwitches({ forGood: how?.forGood });
         if (!isClosed) group.closesWith(how);
         await workers.closeBefore(close);
       },
@@ -384,4 +383,13 @@ function versionErrorOr(thrown: unknown, version: number): unknown {
   return new InvalidArgumentError('version', 'must be that of the other nodes', version, {
     remedy: `Update the definition of the collection in this program: ${cause.message}`,
   });
+}
+
+/** Checks the options of `open`, and returns the role that they give. */
+function checkedRole(options: OpenCollectionOptions): string {
+  requireKnownOptions(options, OPEN_OPTIONS);
+  const { role = 'writer', mustExist, waitForState } = options;
+  requireSwitches({ mustExist, waitForState });
+  if (!ROLES.includes(role)) throw new InvalidArgumentError('role', `must be ${ROLES.join(' or ')}`, role);
+  return role;
 }

@@ -4,6 +4,7 @@ import {
   type FunctionId,
   InvalidArgumentError,
   requireKnownOptions,
+  requireSwitches,
   uniqueId,
 } from '@mosaik/primitives';
 import type {
@@ -47,6 +48,7 @@ export function fn(
   const handlersNeed = listTicketRules('handlersNeed', options.handlersNeed);
   const settings = { request, response, errors: schemas, stream, idempotent, callersNeed, handlersNeed };
   requireKnownOptions(options, settings);
+  requireSwitches({ idempotent });
   if (!SIDES.includes(stream))
     throw new InvalidArgumentError('stream', `must be one of ${SIDES.join(', ')}`, stream);
   const errors = Object.entries(schemas).map(([reason, schema]) => [

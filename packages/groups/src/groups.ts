@@ -15,6 +15,7 @@ import {
   inTurns,
   requireKnownOptions,
   requirePositive,
+  requireSwitches,
   type Scope,
   shortId,
   TurnBudget,
@@ -99,7 +100,10 @@ function requireJoinOptions<Command, Result, Query, Answer>(
   options: JoinOptions<Command, Result, Query, Answer>,
 ): void {
   requireKnownOptions(options, JOIN_OPTIONS);
-  const { machine, storage } = options;
+  const { machine, storage, found = 'auto', waitUntilCaughtUp } = options;
+  requireSwitches({ waitUntilCaughtUp });
+  if (!['auto', 'never', 'anew'].includes(found))
+    throw new InvalidArgumentError('found', 'must be auto, never or anew', found);
   if (typeof machine?.signature !== 'string')
     throw new InvalidArgumentError('machine', 'must be a state machine', machine ?? 'nothing', {
       remedy: 'Create one with machine()',

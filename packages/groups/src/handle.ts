@@ -4,6 +4,7 @@ import {
   type GroupId,
   type PeerId,
   requireKnownOptions,
+  requireSwitches,
   requireWaitOptions,
   type SpanOptions,
   shortId,
@@ -275,6 +276,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   async close(options: CloseOptions = {}): Promise<void> {
     const { signal, forGood } = options;
     requireKnownOptions(options, { signal, forGood });
+    requireSwitches({ forGood });
     const onAbort = (): void => this.#hurry.abort();
     if (signal?.aborted === true) onAbort();
     signal?.addEventListener('abort', onAbort, { once: true });

@@ -4,7 +4,16 @@
  * wherever they run.
  */
 import type { Finder, FindOptions } from '@mosaik/discovery';
-import { jitter, Queue, type Timer, type UniqueId, type Watch } from '@mosaik/primitives';
+import {
+  InvalidArgumentError,
+  jitter,
+  Queue,
+  requireKnownOptions,
+  requireSwitches,
+  type Timer,
+  type UniqueId,
+  type Watch,
+} from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 import DHT from 'bittorrent-dht';
 import { readNodes, writeNodes } from './nodes-file.ts';
@@ -45,8 +54,15 @@ export interface MainlineOptions {
 /**
  * Finds nodes in the BitTorrent DHT, by BEP 5. The topic follows from the name of the network and its secret. The nodes of the DHT see the IP
  * address and port of this node.
+ *
+ * @throws {InvalidArgumentError} when an option does not exist or has another type than documented.
  */
 export function mainline(options: MainlineOptions = {}): Finder {
+  const { bootstrap = [], port, nodesFile, announce, allowPrivate } = options;
+  requireKnownOptions(options, { bootstrap, port, nodesFile, announce, allowPrivate });
+  requireSwitches({ announce, allowPrivate });
+  if (!Array.isArray(bootstrap))
+    throw new InvalidArgumentError('bootstrap', 'must be a list of strings', bootstrap);
   return new Mainline(options);
 }
 

@@ -25,7 +25,7 @@ import { serveInspection } from './inspection/serve.ts';
 import { Joining, untilJoined } from './joining.ts';
 import type { Network, NetworkOptions } from './network.ts';
 import { observeNode } from './node-metrics.ts';
-import { type PresetTimes, presets } from './presets.ts';
+import { type PresetTimes, presets, withPreset } from './presets.ts';
 import { handleSignals } from './signals.ts';
 import { explainNode } from './why.ts';
 
@@ -85,7 +85,7 @@ function assemble(parts: {
     () => streams.close(),
     () => store.close(),
   );
-  const groupOptions = { ...times.groups, ...options.groups, transport, discovery };
+  const groupOptions = { ...withPreset(times.groups, options.groups), transport, discovery };
   const { groups, collections, queues } = createReplication(groupOptions);
   closers.unshift((waiting) => groups.close(waiting));
   closers.unshift((waiting) => collections.close(waiting));
@@ -222,8 +222,8 @@ async function openTransport(
   if (secrets.length + authorities.length === 0)
     log('network "%s" is open: anyone who reaches a port can join', name);
   const transport = await createLibp2pTransport({
-    silenceMs: times.silenceMs,
     ...transportOptions,
+    silenceMs: transportOptions.silenceMs ?? times.silenceMs,
     listen: addresses,
     network: name,
     secrets,
@@ -243,7 +243,7 @@ async function openDiscovery(
   return createDiscovery({
     ...(stateFile === undefined ? {} : { claimRecord: await openState(stateFile) }),
     ...discovery,
-    detector: { ...times.detector, ...discovery.detector },
+    detector: withPreset(times.detector, discovery.detector),
     transport,
     bootstrap,
     find: findersOf(options),

@@ -48,3 +48,9 @@ export const presets: Readonly<Record<Preset, PresetTimes>> = {
     },
   },
 };
+
+/** Combines the times of a preset with options. An option that is undefined keeps the time of the preset. */
+export function withPreset<Options extends object>(times: Options, given: Options | undefined): Options {
+  const defined = Object.entries(given ?? {}).filter(([, value]) => value !== undefined);
+  return { ...times, ...Object.fromEntries(defined) };
+}

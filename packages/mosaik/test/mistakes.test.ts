@@ -1,10 +1,23 @@
 /** Mistakes of a program that would lose or change stored data without an error. */
 import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
+import { sqlite } from '@mosaik/raft-log/sqlite';
 import { LogDisk } from '@mosaik/store/simulated';
 import { createDisk, createWorld, type World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Cursor, cell, machine, Network, processOnce, space, stream } from '../src/index.ts';
+import {
+  type Cursor,
+  cell,
+  fn,
+  machine,
+  map,
+  Network,
+  processOnce,
+  queue,
+  space,
+  stream,
+} from '../src/index.ts';
+import { memory } from '../src/store.ts';
 
 interface Count {
   count: number;
@@ -184,4 +197,26 @@ it.each(['the start', 'an old cursor'])('processOnce refuses a replay that alway
     await expect(add()).rejects.toMatchObject({ argument: 'replay' });
     expect(sums.sum.get()).toBe(1);
   }),
+);
+
+/** A value as it comes from an environment variable. */
+const FALSE = 'false' as never;
+
+it.each<[string, (node: Network) => unknown]>([
+  ['mirror', (node) => node.store.retain(Numbers, { storage: memory(), mirror: FALSE })],
+  ['isMoved', () => sqlite('log.db', { isMoved: FALSE })],
+  ['idempotent', () => fn('pay', { idempotent: FALSE })],
+  ['disconnectLagging', (node) => node.streams.producer(Numbers, { disconnectLagging: FALSE })],
+  ['found', (node) => node.groups.join({ key: 'count', machine: machine(plain), found: FALSE })],
+  ['mustExist', (node) => node.collections.open(map('scores'), { mustExist: FALSE })],
+  ['forGood', async (node) => (await node.collections.open(map('scores'))).close({ forGood: FALSE })],
+  [
+    'whileAlive',
+    async (node) => (await node.collections.open(map('scores'))).set('a', 1, { whileAlive: FALSE }),
+  ],
+  ['ifAbsent', async (node) => (await node.collections.open(map('scores'))).set('a', 1, { ifAbsent: FALSE })],
+  ['reverse', async (node) => (await node.collections.open(map('scores'))).entries({ reverse: FALSE })],
+  ['state', async (node) => (await node.queues.open(queue('tasks'))).jobs({ state: FALSE })],
+])("the option %s refuses the string 'false'", (argument, use) =>
+  run(({ node }) => expect((async () => use(node))()).rejects.toMatchObject({ argument })),
 );

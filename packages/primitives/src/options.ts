@@ -107,9 +107,11 @@ export function checkedPredicate<T>(
  * @throws {InvalidArgumentError} when a value is neither a boolean nor undefined.
  */
 export function requireSwitches(switches: Readonly<Record<string, unknown>>): void {
-  for (const [name, value] of Object.entries(switches))
+  for (const name in switches) {
+    const value = switches[name];
     if (value !== undefined && typeof value !== 'boolean')
       throw new InvalidArgumentError(name, 'must be true or false', value);
+  }
 }
 
 /** Returns the result of a function that the user provided. @throws {InvalidArgumentError} when it is not a boolean. */

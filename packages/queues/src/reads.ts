@@ -1,5 +1,5 @@
 import { JOB_STATES, type JobStore, type Source } from '@mosaik/collections/extension';
-import type { PeerId } from '@mosaik/primitives';
+import { InvalidArgumentError, type PeerId, requireKnownOptions } from '@mosaik/primitives';
 import { type JobInfo, type JobState, type JobValues, jobInfo } from './job.ts';
 
 /** Selects jobs. */
@@ -76,7 +76,15 @@ export function jobReads<Data, Result>(
       const job = store().table.job(id);
       return job && jobInfo(job, values);
     },
-    jobs({ state, limit = Number.POSITIVE_INFINITY } = {}) {
+    jobs(options = {}) {
+      const { state, limit = Number.POSITIVE_INFINITY } = options;
+      requireKnownOptions(options, { state, limit });
+      if (state !== undefined && !Object.hasOwn(JOB_STATES, state))
+        throw new InvalidArgumentError(
+          'state',
+          `must be one of ${Object.keys(JOB_STATES).join(', ')}`,
+          state,
+        );
       const { table } = store().clone();
       const states = state === undefined ? Object.values(JOB_STATES).flat() : JOB_STATES[state];
       return Iterator.from(states)

@@ -3,6 +3,7 @@ import {
   encodeCbor,
   InvalidArgumentError,
   requireInteger,
+  requireSwitches,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Writer } from '../definition.ts';
@@ -39,6 +40,7 @@ export function leaseOf(
   key: SortKey,
   { whileAlive = false, graceMs, forMs }: LeaseOptions,
 ): { readonly lease?: LeaseTerms } {
+  requireSwitches({ whileAlive });
   if (forMs !== undefined) requireInteger('forMs', 1, forMs);
   if (graceMs !== undefined) requireInteger('graceMs', 1, graceMs);
   if (!whileAlive && forMs === undefined) return {};

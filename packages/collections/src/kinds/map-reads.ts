@@ -1,4 +1,4 @@
-import { type AllOptions, requireAtLeast, requireKnownOptions } from '@mosaik/primitives';
+import { type AllOptions, requireAtLeast, requireKnownOptions, requireSwitches } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
 import { ValueRefusedError } from '../errors.ts';
 import type { EncodedEntry } from '../state/change.ts';
@@ -91,6 +91,7 @@ export function mapReads<Key extends CollectionKey, Value>(
   const readNext = (key: SortKey, entry: EncodedEntry): Value => read(key, entry, ITERATION_REMEDY);
   const entries = (range: MapRange<Key> = {}): IteratorObject<[SortKey, EncodedEntry], undefined> => {
     requireKnownOptions(range, RANGE, 'range');
+    requireSwitches({ reverse: range.reverse });
     return tableOf(source).entries(rangeOf(range, keys)).take(limitOf(range));
   };
   return {

@@ -1,4 +1,4 @@
-import { type AllOptions, InvalidArgumentError, type WaitOptions } from '@mosaik/primitives';
+import { type AllOptions, InvalidArgumentError, requireSwitches, type WaitOptions } from '@mosaik/primitives';
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
@@ -87,6 +87,7 @@ export function mapWrites<Key extends CollectionKey, Value>(
         return entryWritten(true, writer.put(key, values.encode(value)), values);
       const ifVersion = ifVersionOf(key, options, SET_OPTIONS);
       const { signal, ifAbsent } = options;
+      requireSwitches({ ifAbsent });
       const operation = {
         type: 'put',
         key,

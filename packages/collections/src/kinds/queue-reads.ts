@@ -1,4 +1,4 @@
-import { requireKnownOptions } from '@mosaik/primitives';
+import { requireKnownOptions, requireSwitches } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
@@ -64,6 +64,7 @@ export function queueReads<Value, Key, Priority>(
   const entries: PriorityQueueReads<Value, Key, Priority>['entries'] = (options = {}) => {
     const { from, until, reverse, limit } = options;
     requireKnownOptions(options, { from, until, reverse, limit }, 'range');
+    requireSwitches({ reverse });
     const range = {
       from: from === undefined ? undefined : priorities(from),
       until: until === undefined ? undefined : priorities(until),

@@ -42,7 +42,7 @@ export function resolveDetectorOptions(options: Partial<DetectorOptions> = {}): 
 
 function required(name: keyof DetectorOptions, value: number): number {
   if (name === 'indirectProbes') return requireInteger(name, 0, value);
-  if (value > 0 && value < Number.POSITIVE_INFINITY) return value;
+  if (Number.isFinite(value) && value > 0) return value;
   throw new InvalidArgumentError(name, 'must be a finite number above 0', value);
 }
 

@@ -7,6 +7,7 @@ import {
   type Runtime,
   rejectPaced,
   requireKnownOptions,
+  requireSwitches,
   TurnBudget,
   toError,
 } from '@mosaik/primitives';
@@ -65,6 +66,7 @@ export class Commands {
   #encodeAll(commands: readonly unknown[], options: ExecuteOptions): Uint8Array[] {
     requireKnownOptions(options, EXECUTE_OPTIONS);
     const { signal, isUrgent } = options;
+    requireSwitches({ isUrgent });
     if (signal?.aborted === true)
       throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
     this.#options.requireOpen(commands);

@@ -3,7 +3,7 @@
  * a loss of power. See {@link sqlite}.
  */
 import { resolve } from 'node:path';
-import { requireInteger, requireKnownOptions } from '@mosaik/primitives';
+import { requireInteger, requireKnownOptions, requireSwitches } from '@mosaik/primitives';
 import { createIncarnation } from '../incarnation.ts';
 import type { LogStorage, OpenOptions, Storage } from '../storage.ts';
 import type { LogKillFailpoint, LogPauseFailpoint } from './failpoints.ts';
@@ -47,6 +47,7 @@ export interface SqliteTestOptions {
 export function sqlite(path: string, options: SqliteOptions & SqliteTestOptions = {}): Storage {
   const { isMoved, maxThreads, killAt, pauseAt } = options;
   requireKnownOptions(options, { isMoved, maxThreads, killAt, pauseAt });
+  requireSwitches({ isMoved });
   if (maxThreads !== undefined) requireInteger('maxThreads', 1, maxThreads);
   const where = resolve(path);
   return {

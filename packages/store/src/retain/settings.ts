@@ -4,6 +4,7 @@ import {
   InvalidArgumentError,
   requireInteger,
   requireKnownOptions,
+  requireSwitches,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { LogStore, Retention } from '../log/log-storage.ts';
@@ -23,6 +24,7 @@ export function retainSettings(
   options: RetainOptions,
 ): RetainSettings {
   const { storage, retention = {}, acceptIf, mirror = false } = options;
+  requireSwitches({ mirror, own: options.own });
   const isOwn = options.own ?? !mirror;
   if (typeof storage?.openOwn !== 'function')
     throw new InvalidArgumentError('storage', 'must be a storage for streams', storage ?? 'nothing', {

@@ -43,6 +43,8 @@ export function viewSettings<State, Out>(
   const [initial, apply] = [options.initial.bind(options), options.apply.bind(options)];
   if (typeof name !== 'string') throw new InvalidArgumentError('name', 'must be a string', name);
   if (name === '') throw new InvalidArgumentError('name', 'must not be an empty string', '""');
+  if (typeof version !== 'number' && typeof version !== 'string')
+    throw new InvalidArgumentError('version', 'must be a number or a string', version ?? 'nothing');
   if (!(snapshotEvery >= 1))
     throw new InvalidArgumentError('snapshotEvery', 'must be 1 or more', snapshotEvery);
   const settings = {

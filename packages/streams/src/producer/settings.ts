@@ -1,5 +1,5 @@
 import { listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discovery';
-import { checkedPredicate, requireKnownOptions, requirePositive } from '@mosaik/primitives';
+import { checkedPredicate, requireKnownOptions, requirePositive, requireSwitches } from '@mosaik/primitives';
 import type { OnlineWhen } from '../conditions/when.ts';
 import type { ProducerOptions } from './producer.ts';
 import type { SubscriberLimits } from './subscribers/subscriber.ts';
@@ -24,6 +24,7 @@ const MIB = 1024 * 1024;
  * @throws {InvalidArgumentError} when an option is out of range or does not exist.
  */
 export function producerSettings<In>(options: ProducerOptions<In>): ProducerSettings<In> {
+  requireSwitches({ disconnectLagging: options.disconnectLagging });
   const bytes = requirePositive('bufferBytes', options.bufferBytes ?? 8 * MIB);
   const settings = {
     acceptIf: checkedPredicate('acceptIf', options.acceptIf) ?? (() => true),

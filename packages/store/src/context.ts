@@ -1,5 +1,5 @@
 import type { Discovery, PeerInfo } from '@mosaik/discovery';
-import type { Log, PeerId } from '@mosaik/primitives';
+import type { Log, PeerId, WatchSource } from '@mosaik/primitives';
 import type { Streams } from '@mosaik/streams';
 import type { LimitedAlert } from './alerts.ts';
 import type { Reach } from './fetch/requests.ts';
@@ -11,6 +11,8 @@ export interface StoreContext {
   readonly reach: Reach;
   readonly discovery: Discovery;
   readonly streams: Streams;
+  /** Changes when this node has begun to retain a stream, which its catalog does not report. */
+  readonly retains: WatchSource<number>;
   readonly tails: TailBudget;
   readonly metrics: StoreMetrics;
   readonly log: Log;

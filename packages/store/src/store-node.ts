@@ -4,6 +4,7 @@ import {
   ClosedError,
   createLog,
   createScope,
+  createWatch,
   InvalidArgumentError,
   inTurns,
   type Log,
@@ -110,6 +111,7 @@ export class StoreNode extends Closable implements Store {
     });
     this.#context = {
       reach: this.#reachOver(links, log),
+      retains: createWatch(0),
       tails: new TailBudget(),
       discovery,
       streams,
@@ -185,6 +187,7 @@ export class StoreNode extends Closable implements Store {
     }
     this.#retained.set(id, retained);
     this.#evaluateReplays(id);
+    this.#context.retains.update((count) => count + 1);
     return retained;
   }
 

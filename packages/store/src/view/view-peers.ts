@@ -1,5 +1,5 @@
 import type { TicketCheck } from '@mosaik/discovery';
-import { abortable, type PeerId, type Scope, sample } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, sample, waitFor } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
 import type { StoreContext } from '../context.ts';
 import { storeIdOf } from '../wire/protocol.ts';
@@ -38,10 +38,19 @@ export class ViewPeers {
     const pendingCatalog = this.#options.pendingCatalog();
     if (pendingCatalog !== undefined) await abortable(pendingCatalog, 'receiving the catalog', { signal });
     if (isRetainedHere()) return;
+    const { discovery, retains } = context;
     const ids = [storeIdOf(definition.id), view];
-    await context.discovery
-      .watch()
-      .until((catalog) => isRetainedHere() || ids.some((id) => catalog.offering(id).length > 0), { signal });
+    const isKnown = (): boolean =>
+      isRetainedHere() || ids.some((id) => discovery.catalog.offering(id).length > 0);
+    if (isKnown()) return;
+    await waitFor<void>('waiting for a replica', signal, (resolve) => {
+      const stops = [discovery.watch(), retains].map((watch) =>
+        watch.subscribe(() => isKnown() && resolve()),
+      );
+      return () => {
+        for (const stop of stops) stop();
+      };
+    });
   }
 
   /** Restores the best snapshot of another node, if one is ahead of the positions. */

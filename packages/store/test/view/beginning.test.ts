@@ -45,3 +45,14 @@ it('views that have not begun when their store closes do not fail', () =>
         reason: { message: expect.stringMatching(/the view sum \d+ is closed/) },
       });
   }));
+
+it('a view begins when its own node starts to retain the stream', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const view = node.store.view(Numbers, sum);
+    await world.sleep(15_000);
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).sendMany([1, 2]);
+    await world.until(() => view.state === 3, { withinMs: 100 });
+  });
+});

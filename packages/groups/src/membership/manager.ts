@@ -9,6 +9,8 @@ const log = createLog('groups:membership');
 
 /** Minimum time between two transfers because of a partial partition, in ms. Commands wait during a transfer, also during one that fails. */
 const PARTITION_TRANSFER_INTERVAL_MS = 10_000;
+/** Minimum time between two members that are added without a review, in ms. */
+const ADMISSION_INTERVAL_MS = 100;
 
 interface ManagerOptions {
   readonly runtime: Pick<Runtime, 'now'>;
@@ -42,6 +44,7 @@ export class MembershipManager {
   #leaveIndex = 0;
   /** Monotonic time of the last transfer because of a partial partition, in ms. */
   #partitionTransferAtMs = Number.NEGATIVE_INFINITY;
+  #admittedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ManagerOptions) {
     this.#options = options;
@@ -112,14 +115,18 @@ export class MembershipManager {
 
   /** Handles the status of a member. One that has connected again gets a heartbeat, and a new one is added without waiting for a review. */
   reported(id: MemberId, { isFirst }: { readonly isFirst: boolean }): void {
-    const { replica, isOurs } = this.#options;
+    const { replica, isOurs, runtime } = this.#options;
     const { status } = replica;
     if (!status.isEstablished || !isOurs(id)) return;
     const { configuration, isCommitted } = status.configuration;
     if (configuration.voters.includes(id) || configuration.learners.includes(id)) {
       if (isFirst) replica.reportReachable(id);
-    } else if (isCommitted && status.transferee === undefined && !this.#isToLeave(id))
-      this.#adjust(configuration);
+      return;
+    }
+    // Each configuration lists all members, so those that follow closely are added together by the next review.
+    const isEarly = runtime.now() - this.#admittedAtMs < ADMISSION_INTERVAL_MS;
+    if (isEarly || !isCommitted || status.transferee !== undefined || this.#isToLeave(id)) return;
+    if (this.#adjust(configuration)) this.#admittedAtMs = runtime.now();
   }
 
   /** Whether a leader has no change to make, and none will become due without a further event or before `forgetsInMs`. */

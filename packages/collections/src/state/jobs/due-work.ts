@@ -29,7 +29,10 @@ export function nextDueMs(
 export function dueCount(table: JobTable, rules: JobRules, nowMs: number): number {
   const isDue = (atMs: number | null | undefined): boolean => (atMs ?? Number.POSITIVE_INFINITY) <= nowMs;
   let count = isDue(table.firstScheduled()?.nextMs) ? table.scheduleCount : 0;
-  if (isDue(table.firstLimited()?.endsAtMs)) count += table.size;
+  for (const { endsAtMs } of table.limitedKeys()) {
+    if (!isDue(endsAtMs) || count >= ADVANCE_MAX) break;
+    count += 1 + Math.min(rules.keyStarts, table.count('blocked'));
+  }
   count += Math.max(0, table.count('completed') - rules.keepCompleted);
   count += Math.max(0, table.count('failed') - rules.keepFailed);
   const delays = { delayed: 0, retrying: 0, completed: rules.keepCompletedMs, failed: rules.keepFailedMs };

@@ -166,6 +166,11 @@ export class JobTable {
     return this.#content.limited.first();
   }
 
+  /** Returns the keys with a current period, by its end. */
+  limitedKeys(): Iterable<KeyUsage> {
+    return this.#content.limited.items();
+  }
+
   /** Returns the schedule that adds the next job. */
   firstScheduled(): Schedule | undefined {
     return this.#content.scheduled.firstFrom({ nextMs: 0, id: '' } as Schedule);

@@ -166,12 +166,15 @@ function endOfLog(cursor: Cursor, error: LogReplacedError): Batch<never> {
   };
 }
 
-/** Closes a replay when the space is closed. Otherwise only the next record would reveal that. */
+/** Closes a replay when the space is closed or its member has failed. Otherwise only the next record would reveal that. */
 function closeWithSpace(records: AsyncDisposable, { cursor }: ProgressSpace): Disposable {
   const changes = cursor.changes();
   const follow = async (): Promise<void> => {
-    while ((await changes.next()).done !== true);
-    await records[Symbol.asyncDispose]();
+    try {
+      while ((await changes.next()).done !== true);
+    } finally {
+      await records[Symbol.asyncDispose]();
+    }
   };
   // The caller also closes the replay, and receives its error.
   follow().catch(() => {});

@@ -248,3 +248,21 @@ it('maxRecords sets the number of records in a transaction', async () => {
     await processing;
   });
 });
+
+it('processOnce rejects when the member of its space fails while the stream is idle', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const host = world.host('a');
+    const disk = createDisk(host, { runtime: world.runtime });
+    await using node = await Network.create('demo', { transport: host.transport() });
+    await node.store.retain(Payments, { storage: memory() });
+    const options = { storage: simulated(disk), consensus: { founders: 1 } };
+    const accounts = await node.collections.open(Accounts, options);
+    const replay = (from: ReplayFrom) => node.store.replay(Payments, { from });
+    const code = processOnce(replay, accounts, () => {}).catch((error) => error.code);
+    await world.sleep(1_000);
+    disk.failSyncs();
+    await expect(accounts.balances.set('a', 1)).rejects.toThrow();
+    expect(await Promise.race([code, world.sleep(1_000)])).toBe('ERR_GROUP_FAILED');
+  });
+});

@@ -137,9 +137,8 @@ function changesOf<Change>(
     from: from === undefined ? undefined : positionOf(from),
     signals: [signal, closed],
   });
-  if (replica.failure !== undefined) subscription.end();
-  const failure = (): Error | undefined => (signal?.aborted || closed.aborted ? undefined : replica.failure);
-  return userChanges(kind, subscription, { runtime: replica.runtime, failure });
+  if (replica.failure !== undefined) subscription.end(replica.failure);
+  return userChanges(kind, subscription, replica.runtime);
 }
 
 /** Ends the subscription of an iterator that was dropped without `return`. Otherwise it would collect changes until the handle is closed. */
@@ -149,14 +148,14 @@ const abandoned = new FinalizationRegistry<ChangeSubscription>((subscription) =>
 function userChanges<Change>(
   kind: Kind<unknown, unknown, Change>,
   subscription: ChangeSubscription,
-  { runtime, failure }: { readonly runtime: Runtime; readonly failure: () => Error | undefined },
+  runtime: Runtime,
 ): AsyncIterableIterator<Change | Notice, undefined> {
   // A pending `next` keeps this object alive, also if the caller has dropped the iterator.
-  const reader = { subscription, isFinished: false };
+  const reader = { subscription };
   abandoned.register(reader, subscription);
   const finish = async (): Promise<IteratorReturnResult<undefined>> => {
-    reader.isFinished = true;
     reader.subscription.end();
+    reader.subscription.takeFailure();
     return { done: true, value: undefined };
   };
   const iterator: AsyncIterableIterator<Change | Notice, undefined> = {
@@ -164,10 +163,9 @@ function userChanges<Change>(
       const item = await subscription.next();
       if (item === undefined) {
         await endLater(runtime);
-        const error = reader.isFinished ? undefined : failure();
-        const result = await finish();
-        if (error !== undefined) throw error;
-        return result;
+        const failure = subscription.takeFailure();
+        if (failure !== undefined) throw failure;
+        return await finish();
       }
       if (item.type !== 'change') return { done: false, value: item };
       const { lineage, at } = item.change;

@@ -202,7 +202,7 @@ export class CollectionsReplica {
       .failed()
       .subscribe(() => {
         options.onFailed();
-        if (this.failure !== undefined) this.feed.endAll();
+        if (this.failure !== undefined) this.feed.endAll(this.failure);
         this.notify();
       });
     void this.#showNewest().catch(() => {});

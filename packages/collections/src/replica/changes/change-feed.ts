@@ -173,9 +173,9 @@ export class ChangeFeed {
   }
 
   /** Ends the current subscriptions after their remaining changes. */
-  endAll(): void {
+  endAll(failure?: Error): void {
     this.flush();
     for (const { subscribers } of this.#topics.values())
-      for (const subscriber of subscribers) subscriber.end();
+      for (const subscriber of subscribers) subscriber.end(failure);
   }
 }

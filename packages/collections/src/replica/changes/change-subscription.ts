@@ -74,6 +74,7 @@ export class ChangeSubscription {
   /** Whether a part of the backlog is due to other subscribers. */
   #hasWaitedForOthers = false;
   #isEnded = false;
+  #failure: Error | undefined;
   #signals: readonly (AbortSignal | undefined)[] = [];
   #stopListening: readonly (() => void)[] = [];
   readonly #budget: TurnBudget;
@@ -263,7 +264,15 @@ export class ChangeSubscription {
       yield change === undefined ? UNCHANGED : { type: 'change', change, seen: 0 };
   }
 
-  end(): void {
+  /** Returns the error with which the subscription has ended, once. Undefined if it was cancelled. */
+  takeFailure(): Error | undefined {
+    const failure = this.#isCancelled ? undefined : this.#failure;
+    this.#failure = undefined;
+    return failure;
+  }
+
+  end(failure?: Error): void {
+    this.#failure ??= failure;
     this.#isEnded = true;
     for (const stop of this.#stopListening) stop();
     this.#options.onEnd();

@@ -84,7 +84,7 @@ it('a node that returns after a long outage receives the catalog once, without n
   });
 });
 
-it('two nodes that return together after a long outage receive the catalog about once each', async () => {
+it.runIf(isLongSimulation)('two nodes that return together after a long outage receive the catalog about once each', async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, newcomer } = await joinSlowly(world, 100_000);
     const site = [newcomer, await startNode(world.host('second'), { bootstrap: ['sim://n0'] })];

@@ -1,3 +1,4 @@
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { type CallError, fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -10,7 +11,7 @@ it.each([
 ])(
   'a node that closes under load fails no call and runs none twice: %o',
   async ({ responseBytes, callers }) => {
-    for (let seed = 1; seed <= 5; seed++) {
+    for (let seed = 1; seed <= (isLongSimulation ? 5 : 2); seed++) {
       await inWorld({ seed }, async (world) => {
         const { closing, other, client } = await startNodes(world, 'closing', 'other', 'client');
         const runs: number[] = [];

@@ -1,4 +1,5 @@
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -131,7 +132,7 @@ describe('calls that wait for a full handler', () => {
 });
 
 describe('while the requests of a function fill a link', () => {
-  it.each([
+  it.runIf(isLongSimulation).each([
     ['another function', 4 * MIB, Quiet, 100],
     ['the same function', 4 * MIB, Busy, 3_500],
     ['the same function', 100_000, Busy, 1_550],

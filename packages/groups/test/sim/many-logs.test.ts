@@ -1,6 +1,7 @@
 import type { LogIndex } from '@mosaik/raft';
 import { LogPrunedError, type LogStorage, type Storage } from '@mosaik/raft-log';
 import { keyValue } from '@mosaik/state-machine';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
@@ -11,7 +12,7 @@ const GROUPS = 10;
 /** Too few for a snapshot of a single group. */
 const WRITES = 30;
 
-it('the logs in memory of a process have a common limit, and a new member receives their states', () =>
+it.runIf(isLongSimulation)('the logs in memory of a process have a common limit, and a new member receives their states', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [first, second] = (await startCluster(world, 2)) as [Node, Node];
     const join = ({ groups }: Node, index: number) =>

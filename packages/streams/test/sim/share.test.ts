@@ -1,6 +1,6 @@
 import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
-import { eachSeed } from '@mosaik/testing/seeds';
+import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { type Epoch, type Gap, stream } from '../../src/index.ts';
@@ -382,7 +382,7 @@ it('a producer alerts if a share without members loses data because its stream b
 });
 
 describe('a share that has lost data, after more than two thousand others have ended', () => {
-  it.each([
+  it.runIf(isLongSimulation).each([
     ['receives its gap if they had processed all data', 0, 'gap', 0],
     ['causes an alert if they have lost data, too', 1, 'datum', 1],
   ])('%s', async (_, unread, type, alerts) => {

@@ -1,6 +1,7 @@
 import type { PeerInfo, TicketRules } from '@mosaik/discovery';
 import {
   Closable,
+  createWatch,
   plural,
   type Runtime,
   type Scope,
@@ -201,7 +202,10 @@ export class RetainedNode extends Closable implements Retained, Served {
 
   #replicate({ next }: LogExtent): Replication {
     const { discovery, machineOf } = this.#context;
-    const tickets = discovery.checkTickets(this.definition.producersNeed, () => {});
+    const verdicts = createWatch(0);
+    const tickets = discovery.checkTickets(this.definition.producersNeed, () =>
+      verdicts.update((count) => count + 1),
+    );
     this.#scope.onClose(() => tickets[Symbol.dispose]());
     return new Replication({
       scope: this.#scope,
@@ -212,6 +216,12 @@ export class RetainedNode extends Closable implements Retained, Served {
         // Replays would not read from a mirror without the tickets.
         const isUsed = mirror !== undefined && tickets.refusalOf(mirror) === undefined;
         return isUsed ? machineOf(mirror) : undefined;
+      },
+      watch: (peer, listener) => {
+        const ends = [verdicts.subscribe(listener), discovery.watchPeers(peer, listener)];
+        return () => {
+          for (const end of ends) end();
+        };
       },
     });
   }

@@ -16,6 +16,8 @@ interface ReplicationOptions {
   readonly next: Sequence;
   /** Returns the machine of a mirror, or undefined if the mirror does not count. */
   readonly machineOf: (mirror: PeerId) => string | undefined;
+  /** Calls a listener when the result of `machineOf` may have changed. Returns a function that ends this. */
+  readonly watch: (mirror: PeerId, listener: () => void) => () => void;
 }
 
 /** The log that is replicated. */
@@ -89,6 +91,16 @@ export class Replication {
   async listen(link: Link<Uint8Array>, log: ReplicatedLog, signal: AbortSignal): Promise<void> {
     const { peer } = link;
     let mirror: ConnectedMirror | undefined;
+    let unwatch: (() => void) | undefined;
+    const count = (run: StoredRun): void => {
+      mirror = { ...run, machine: this.#options.machineOf(peer) };
+      this.#mirrors.set(peer, mirror);
+      this.#update(log);
+    };
+    // A mirror reports again only when its log grows, which may wait for this confirmation.
+    const countAgain = (): void => {
+      if (mirror !== undefined && this.#mirrors.get(peer) === mirror) count(mirror);
+    };
     try {
       for (;;) {
         const message = await link.receive({ signal });
@@ -98,11 +110,11 @@ export class Replication {
         const run = decodeStored(message);
         if (run.next > log.extent.next)
           throw new DecodeError('malformed', 'a mirror claims to have more than was sent');
-        mirror = { ...run, machine: this.#options.machineOf(peer) };
-        this.#mirrors.set(peer, mirror);
-        this.#update(log);
+        unwatch ??= this.#options.watch(peer, countAgain);
+        count(run);
       }
     } finally {
+      unwatch?.();
       if (this.#mirrors.get(peer) === mirror && this.#mirrors.delete(peer)) this.#update(log);
     }
   }

@@ -1,4 +1,4 @@
-import { type PeerId, setLogSink } from '@mosaik/primitives';
+import { type PeerId, setLogSink, uniqueId } from '@mosaik/primitives';
 import { type Producer, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -327,3 +327,20 @@ it('a mirror fetches its first datum once, although that takes longer than a min
     const mirror = await mirroring.store.retain(Blobs, { storage: memory(), mirror: true });
     await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 105_000, everyMs: 1_000 });
   }));
+
+it('a send resolves when the mirror that has stored its datum gets the ticket of the stream', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+    const ticket = { class: uniqueId('role'), data: new Uint8Array() };
+    const producersNeed = { class: ticket.class, signature: 'any', isValid: () => true };
+    const Guarded = stream<number>('guarded', { producersNeed });
+    const disks = (node: Node) => ({ storage: new LogDisk().mount(node.host.runtime) });
+    producing.discovery.addTicket(ticket);
+    await producing.store.retain(Guarded, { ...disks(producing), replicas: 2 });
+    await mirroring.store.retain(Guarded, { ...disks(mirroring), mirror: true });
+    const sent = producing.streams.producer(Guarded).send(1);
+    expect(await isPending(world, sent)).toBe(true);
+    mirroring.discovery.addTicket(ticket);
+    expect(await isPending(world, sent)).toBe(false);
+  });
+});

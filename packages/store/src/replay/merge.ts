@@ -87,6 +87,7 @@ interface MergeOptions {
   readonly takeMark: () => boolean;
   /** Called with the log of the last item, before the next one is taken. */
   readonly onRead: (log: LogIdentity) => void;
+  readonly onFailed?: () => void;
 }
 
 /** The received data of all logs of a replay. */
@@ -145,6 +146,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
 
   fail(error: Error): void {
     this.#error ??= error;
+    this.#options.onFailed?.();
     this.onArrival();
   }
 

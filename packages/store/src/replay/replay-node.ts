@@ -82,7 +82,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   readonly #resumed = new Map<string, CursorPosition>();
   readonly #order: LogOrder;
   readonly #ended = new EndedLogs();
-  readonly #marks: WatchSource<boolean> = createWatch(false);
+  readonly #marks: WatchSource<boolean> = createWatch(false, { equals: () => false });
   #answeredAtMs: number | undefined;
   /** Undefined until the replay has begun. */
   #starts: LogStarts | undefined;
@@ -99,6 +99,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     const { begin } = settings;
     const merge = new Merge({
       takeMark: () => this.#takeMark(),
+      onFailed: () => this.#marks.isClosed || this.#marks.set(this.#marks.value),
       onRead: ({ producer }) => this.#order.advance(producer),
     });
     super({ definition, queue: merge, budget, release: () => this.#release() });
@@ -114,6 +115,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       check: () => this.#marks.value,
       description: `the replay of ${definition.name} is caught up`,
       closed: `the replay of ${definition.name} is closed`,
+      failure: () => merge.error,
     });
     const createdMs = begin.kind === 'end' ? Math.max(0, Math.floor(discovery.wallNow())) : undefined;
     this.replicas = new Replicas({

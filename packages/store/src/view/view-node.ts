@@ -145,7 +145,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
-    return mapGenerator(this.#versions.values(options), () => this.#state);
+    return mapGenerator(this.#versions.values(options), () => {
+      if (this.#failure !== undefined) throw this.#failure;
+      return this.#state;
+    });
   }
 
   when(): ViewWhen {

@@ -114,8 +114,10 @@ describe('a replay does not', () => {
       const producer = producerNode.streams.producer(Numbers);
       for (const n of range(0, 10)) await producer.send(n);
       const replay = consumerNode.store.replay(Numbers, { from: { offset: 11 } });
+      const caughtUp = expect(replay.when().caughtUp().wait()).rejects.toBeInstanceOf(OffsetAheadError);
       const refused = takeData(replay, 1);
       await expect(refused).rejects.toBeInstanceOf(OffsetAheadError);
+      await caughtUp;
       await expect(refused).rejects.toMatchObject({ code: 'ERR_OFFSET_AHEAD', offset: 11 });
       const atEnd = consumerNode.store.replay(Numbers, { from: { offset: 10 } });
       expect(dataIn(await takeToMark(atEnd))).toEqual([]);

@@ -2,7 +2,7 @@ import { stream } from '@mosaik/streams';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
-import { inWorld, startNodes } from '../support/cluster.ts';
+import { inWorld, startNodes, takeErrors } from '../support/cluster.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = { name: 'sum', version: 1, initial: () => 0, apply: (state: number, n: number) => state + n };
@@ -87,3 +87,19 @@ it('return() ends the changes of a view while next() waits for one', () =>
     await changes.return();
     expect(await waiting).toEqual({ done: true, value: undefined });
   }));
+
+it('the changes of a view reject when apply has thrown', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    const apply = (): number => {
+      throw new Error('a bug');
+    };
+    const view = node.store.view(Numbers, { ...sum, apply });
+    const ended = expect(Array.fromAsync(view.changes())).rejects.toThrow('a bug');
+    await node.streams.producer(Numbers).send(1);
+    await ended;
+    await view.close();
+    expect(takeErrors()).toHaveLength(1);
+  });
+});

@@ -1,4 +1,4 @@
-import { type Condition, createCondition } from '@mosaik/primitives';
+import type { Condition } from '@mosaik/primitives';
 import type { PeerCondition } from './peer-condition.ts';
 
 /** Conditions of a producer or consumer that can be awaited. */
@@ -19,12 +19,7 @@ export type OnlineWhen = (subscribed: PeerCondition) => Condition;
 /** Creates the conditions of a producer or consumer. `onlineWhen` is called once. */
 export function createWhen(subscribed: PeerCondition, onlineWhen: OnlineWhen | undefined): When {
   const online = onlineWhen?.(subscribed) ?? subscribed;
-  const none = createCondition({
-    check: () => !subscribed.isMet,
-    subscribe: (listener) => subscribed.subscribe(listener),
-    ended: () => subscribed.ended,
-    description: `no ${subscribed.description.replace('at least 1 ', '')}`,
-  });
+  const none = subscribed.unmet();
   return {
     online: () => online,
     offline: () => online.unmet(),

@@ -91,6 +91,8 @@ export interface Live {
   readonly isLeader: boolean;
   /** Increases with each recovery of the group. */
   readonly epoch: number;
+  /** The error with which this node's member has stopped. Subscribers are notified when it is set. */
+  readonly failure: Error | undefined;
   /** The option `maxCommandBytes` of the group. Undefined if it has the default. */
   readonly maxCommandBytes: number | undefined;
   /** The option `maxPendingCommands` of the group. Undefined if it has the default. */

@@ -6,4 +6,10 @@ export { memory } from '@mosaik/raft-log';
 export * from '@mosaik/state-machine';
 export { GroupKey, groupKey, writeKey } from './bonds/key.ts';
 export { requireRoom } from './client/limits.ts';
-export { CommandAbortedError, GroupClosedError, GroupOverloadedError, ReadOnlyError } from './errors.ts';
+export {
+  CommandAbortedError,
+  GroupClosedError,
+  GroupFailedError,
+  GroupOverloadedError,
+  ReadOnlyError,
+} from './errors.ts';

@@ -328,6 +328,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     if (this.#bonds.watch.isClosed) return;
     this.#bonds.refresh();
     this.#log.set(this.#logView());
+    if (this.#member.failure !== undefined) for (const watch of [this.#bonds.watch, this.#log]) watch.close();
   }
 
   #logView(): LogView {

@@ -17,7 +17,7 @@ import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
 import type { ChangeSubscription } from './changes/change-subscription.ts';
 import { areCurrent } from './check-reads.ts';
-import { conditionEndingLater, endLater, rejectLater, withPacedErrors } from './end-later.ts';
+import { endLater, rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
@@ -103,17 +103,20 @@ function common<Reads, Change>({
     changes: (from) => changesOf(kind, options, from),
     when: () => {
       const changedAt = source.changedAt;
+      const ended = (): Error | undefined => source.end();
+      // The member changes when the group is joined again.
+      const isOnline = (): boolean => replica.group.when().online().isMet;
       return {
-        online: () => conditionEndingLater(replica.runtime, replica.group.when().online()),
-        offline: () => conditionEndingLater(replica.runtime, replica.group.when().offline()),
+        online: () => replica.condition(`${name} is online`, isOnline, ended),
+        offline: () => replica.condition(`${name} is offline`, () => !isOnline(), ended),
         changed: (since) => {
           const isChanged = (): boolean =>
             since === undefined
               ? source.changedAt !== changedAt
               : source.changedAt > positionIn(source.lineage, since);
-          return replica.condition(`${name} has changed`, isChanged);
+          return replica.condition(`${name} has changed`, isChanged, ended);
         },
-        reaches: (version) => replica.reaches(version),
+        reaches: (version) => replica.reaches(version, ended),
       };
     },
     why() {
@@ -229,6 +232,9 @@ class LiveSource implements Writer {
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },
+      get failure() {
+        return replica.failure;
+      },
       get epoch() {
         return replica.group.stats.epoch;
       },
@@ -279,7 +285,7 @@ class LiveSource implements Writer {
 
   until(description: string, check: (store: EntryStore) => boolean, options: WaitOptions): Promise<void> {
     const isMet = (): boolean => check(this.store);
-    return this.#replica.condition(description, isMet, () => this.#end()).wait(options);
+    return this.#replica.condition(description, isMet, () => this.end()).wait(options);
   }
 
   run(
@@ -343,7 +349,7 @@ class LiveSource implements Writer {
   async #ready(command: UnsentCommand, options: WaitOptions, isBehind: boolean): Promise<void> {
     await this.until('the collection exists', () => this.#exists(), { signal: options.signal });
     const mustFollow = isBehind && this.#kind.convert !== undefined && !this.#replica.isMigrationStuck;
-    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, () => this.#end());
+    if (mustFollow || this.#mustMigrate(command)) await this.#replica.migrated(options, () => this.end());
   }
 
   /** Whether a command contains values that the group cannot store yet. */
@@ -358,7 +364,7 @@ class LiveSource implements Writer {
     return this.#collection !== undefined;
   }
 
-  #end(): ClosedError | undefined {
+  end(): ClosedError | undefined {
     return this.#isClosed() ? closedError('the collection', this.#closed) : undefined;
   }
 }

@@ -266,7 +266,7 @@ export class OpenGroup {
       () => this.#join(next),
       () => this.#join(terms),
     );
-    this.#joining = joining;
+    this.#awaitJoining(joining);
     await joining;
     // Throws if the old group was joined again.
     await recovered;
@@ -293,13 +293,18 @@ export class OpenGroup {
     const joining = this.#joining;
     this.#terms = terms;
     this.replica.suspend();
-    this.#joining = (async () => {
+    const rejoin = async (): Promise<CollectionsGroup> => {
       const group = await joining?.catch(() => undefined);
       this.replica.suspend();
       await group?.close();
       return await this.#join(terms);
-    })();
-    this.#joining.catch(() => {});
+    };
+    this.#awaitJoining(rejoin());
+  }
+
+  #awaitJoining(joining: Promise<CollectionsGroup>): void {
+    this.#joining = joining;
+    joining.catch((error: Error) => this.#joining === joining && this.replica.fail(error));
   }
 
   #machineOf({ isWriter, mustExist, activeVersion }: JoinTerms): CollectionsMachine {
@@ -329,8 +334,6 @@ export class OpenGroup {
       if (mustExist) this.#followVersion(group, terms);
     };
     this.replica.joined(group, { hasAnyVersion: mustExist, onFailed });
-    // It may have failed before.
-    onFailed();
     this.#endKeepers();
     if (isWriter && this.#closing === undefined) {
       const leases = new LeaseKeeper(this.replica, discovery, ticketRules);

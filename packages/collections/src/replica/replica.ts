@@ -1,4 +1,5 @@
 import type { Group, GroupReason } from '@mosaik/groups';
+import { GroupFailedError } from '@mosaik/groups/definitions';
 import {
   ClosedError,
   type Condition,
@@ -27,7 +28,7 @@ import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
 import { lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
-import { explainMigrationWait, reportIfSlow } from './slow-wait.ts';
+import { explainMigrationWait, reportIfSlow, SlowWaits } from './slow-wait.ts';
 import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
@@ -60,6 +61,8 @@ export class CollectionsReplica {
   /** Version of the definition that this node has, if it has a migration. Otherwise 1. */
   readonly dataVersion: number;
   readonly tied: TiedEntries = new TiedEntries(this);
+  /** The error with which this node's member has stopped, or could not join again. */
+  failure: Error | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #name: string;
   readonly #closed = new AbortController();
@@ -73,13 +76,9 @@ export class CollectionsReplica {
   #confirming: Promise<void> | undefined;
   /** Number of reports on discarded log lineages that were handled. */
   #reversions = 0;
-  #pendingWrites = 0;
-  /** Number of writes that wait for a migration. */
-  #migrationWaits = 0;
-  /** Reports if they wait for a long time. */
-  #slowMigration: Timer | undefined;
-  /** Reports if the pending writes wait for a long time. */
-  #slowWrites: Timer | undefined;
+  readonly #writes = new SlowWaits(() => this.#reportIfSlow('wait'));
+  /** Writes that wait for a migration. */
+  readonly #migrations = new SlowWaits(() => this.#reportIfSlow(`wait until ${this.#migrationGoal}`));
   #newest: CollectionsInstance | undefined;
   #shown: CollectionsInstance | undefined;
   /** The state from the disk, if its log was replaced before reads could show it. */
@@ -116,12 +115,6 @@ export class CollectionsReplica {
     return this.#isSuspended;
   }
 
-  /** The error with which this node's member has stopped for good. */
-  get failure(): Error | undefined {
-    const when = this.#isSuspended ? undefined : this.#group?.when();
-    return when?.failed().isMet === true ? when.online().ended : undefined;
-  }
-
   /** The state that reads show. Empty until a state has been received. */
   get state(): GroupState {
     return this.#shown?.state ?? EMPTY;
@@ -140,7 +133,7 @@ export class CollectionsReplica {
   /** Explains whether the group works. With the state in memory, a remaining copy can replace a lost majority. */
   why(): GroupReason {
     const reason = this.group.why();
-    if (reason.code === 'ok' && this.#migrationWaits > 0 && !this.isMigrated)
+    if (reason.code === 'ok' && this.#migrations.count > 0 && !this.isMigrated)
       return { ...reason, ...explainMigrationWait(this.group.stats) };
     if (reason.code !== 'noQuorum' || this.group.durability !== 'memory') return reason;
     const remedy =
@@ -160,21 +153,17 @@ export class CollectionsReplica {
 
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
   async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
-    const description = `all nodes have version ${this.dataVersion} of the definition`;
-    this.#migrationWaits++;
-    this.#slowMigration ??= reportIfSlow(
-      this.runtime,
-      `writes to "${this.#name}" wait until ${description}`,
-      () => this.why(),
-    );
-    try {
-      await this.condition(description, () => this.isMigrated, ended).wait({ signal: options.signal });
-    } finally {
-      if (--this.#migrationWaits === 0) {
-        this.#slowMigration.cancel();
-        this.#slowMigration = undefined;
-      }
-    }
+    this.#migrations.begin();
+    const migrated = this.condition(this.#migrationGoal, () => this.isMigrated, ended);
+    await migrated.wait({ signal: options.signal }).finally(() => this.#migrations.end());
+  }
+
+  get #migrationGoal(): string {
+    return `all nodes have version ${this.dataVersion} of the definition`;
+  }
+
+  #reportIfSlow(wait: string): Timer {
+    return reportIfSlow(this.runtime, `writes to "${this.#name}" ${wait}`, () => this.why());
   }
 
   /** Must be called by the state machine for each new instance. */
@@ -186,7 +175,7 @@ export class CollectionsReplica {
 
   /**
    * @param options.hasAnyVersion Whether this node has no definition, and uses values as they are stored.
-   * @param options.onFailed Called when the member has failed, before waits end with its error.
+   * @param options.onFailed Called when the member may have failed, before waits end with its error.
    */
   joined(
     group: CollectionsGroup,
@@ -195,16 +184,19 @@ export class CollectionsReplica {
     this.#group = group;
     this.#hasAnyVersion = options.hasAnyVersion;
     this.#isSuspended = false;
+    this.failure = undefined;
     group.log().subscribe(() => this.#flush());
-    // Also called when the group is closed.
-    group
-      .when()
-      .failed()
-      .subscribe(() => {
-        options.onFailed();
-        if (this.failure !== undefined) this.feed.endAll(this.failure);
-        this.notify();
-      });
+    const when = group.when();
+    const review = (): void => {
+      options.onFailed();
+      const { ended } = when.online();
+      if (ended instanceof GroupFailedError && !this.#isSuspended) this.fail(ended);
+      else this.notify();
+    };
+    // `failed` is also met when the group is closed.
+    for (const condition of [when.failed(), when.online()]) condition.subscribe(review);
+    // It may have failed before.
+    review();
     void this.#showNewest().catch(() => {});
   }
 
@@ -237,8 +229,7 @@ export class CollectionsReplica {
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
     const owner = this.handles.sending(request);
     this.tied.sending(request.do);
-    this.#pendingWrites++;
-    this.#slowWrites ??= reportIfSlow(this.runtime, `writes to "${this.#name}" wait`, () => this.why());
+    this.#writes.begin();
     let result: CommandResult | undefined;
     try {
       const command = { by: this.by, ...lineage, ...request };
@@ -251,10 +242,7 @@ export class CollectionsReplica {
       return result;
     } finally {
       this.tied.settled(request.do, result);
-      if (--this.#pendingWrites === 0) {
-        this.#slowWrites.cancel();
-        this.#slowWrites = undefined;
-      }
+      this.#writes.end();
     }
   }
 
@@ -300,19 +288,23 @@ export class CollectionsReplica {
       check,
       subscribe: (listener) => this.subscribe(listener),
       ended: () =>
-        ended?.() ?? this.#closedError ?? (this.#isSuspended ? undefined : this.group.when().online().ended),
+        ended?.() ??
+        this.#closedError ??
+        this.failure ??
+        (this.#isSuspended ? undefined : this.group.when().online().ended),
     });
     return conditionEndingLater(this.runtime, condition);
   }
 
   /** Met once reads show a version. */
-  reaches(version: Version): Condition {
+  reaches(version: Version, ended: () => Error | undefined): Condition {
     const { lineage, at } = positionOf(version);
     const isOurs = (): boolean => this.state.lineage === lineage;
     return this.condition(
       `version ${version} is reached`,
       () => isOurs() && this.state.at >= at,
-      () => (isOurs() || !this.#isLineageConfirmed() ? undefined : new VersionRevertedError(version)),
+      () =>
+        ended() ?? (isOurs() || !this.#isLineageConfirmed() ? undefined : new VersionRevertedError(version)),
     );
   }
 
@@ -336,6 +328,15 @@ export class CollectionsReplica {
   /** Must be called before the group is closed to be founded again. Waits then continue with the next group. */
   suspend(): void {
     this.#isSuspended = true;
+    this.failure = undefined;
+  }
+
+  /** Ends all waits and subscriptions with an error. */
+  fail(error: Error): void {
+    this.#isSuspended = false;
+    this.failure = error;
+    this.feed.endAll(error);
+    this.notify();
   }
 
   close(): void {

@@ -33,6 +33,26 @@ export function reportIfSlow(
   return { cancel: () => timer.cancel() };
 }
 
+/** Counts waits of one kind, and reports if there are some for a long time. */
+export class SlowWaits {
+  count = 0;
+  readonly #start: () => Timer;
+  #timer: Timer | undefined;
+
+  /** @param start calls {@link reportIfSlow}. */
+  constructor(start: () => Timer) {
+    this.#start = start;
+  }
+
+  begin(): void {
+    if (this.count++ === 0) this.#timer = this.#start();
+  }
+
+  end(): void {
+    if (--this.count === 0) this.#timer?.cancel();
+  }
+}
+
 /** Counts a report. Returns the number of reports in the current period. */
 function countReport(runtime: Pick<Runtime, 'now'>): number {
   const nowMs = runtime.now();

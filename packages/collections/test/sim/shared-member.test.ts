@@ -1,5 +1,5 @@
 import { memory } from '@mosaik/groups';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { list, lock, map } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
@@ -148,5 +148,39 @@ describe('a lock', () => {
       expect(door.why().text).toContain(transport.local.peerId.slice(0, 4));
       await held.release();
       await (await next).release();
+    }));
+});
+
+describe('the waits of a handle', () => {
+  it('end when it closes, although another handle keeps the member', () =>
+    onNode(async ({ collections }) => {
+      const [closing] = [await collections.open(Scores), await collections.open(Scores)];
+      const changed = expect(closing.when().changed().wait()).rejects.toMatchObject({ code: 'ERR_CLOSED' });
+      await closing.close();
+      await changed;
+    }));
+
+  it('continue with the member that a recovery starts', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const scores = await a.collections.open(Scores);
+      await b.collections.open(Scores);
+      await world.until(() => scores.stats.group.voters.length === 2, { withinMs: 20_000 });
+      b.host.crash({ mode: 'powerLoss' });
+      await scores.when().offline();
+      await Promise.all([scores.when().online(), scores.recover()]);
+    }));
+
+  it('reject when another handle cannot join the group again', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      await a.collections.open(Scores);
+      const storage = memory();
+      const reader = await b.collections.open(Scores, { role: 'reader', storage });
+      const waits = Promise.allSettled([reader.when().changed(), reader.changes().next()]);
+      const reason = new Error('the disk has failed');
+      vi.spyOn(storage, 'open').mockRejectedValue(reason);
+      await expect(b.collections.open(Scores, { storage })).rejects.toBe(reason);
+      expect(await waits).toEqual(Array(2).fill({ status: 'rejected', reason }));
     }));
 });

@@ -57,6 +57,8 @@ export class Assignments {
 
   /** Commands that concern many workers have used up this turn of the event loop. */
   #onApplied(): void {
+    if (this.#live.failure !== undefined)
+      for (const worker of this.#listeners.keys()) this.#changed.set(worker, undefined);
     if (this.#changed.size <= ITEMS_PER_TURN) this.#notify();
     else this.#runtime.yieldTo(() => this.#notify());
   }

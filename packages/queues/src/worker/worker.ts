@@ -32,7 +32,7 @@ import { UnreadableJobs } from './unreadable-jobs.ts';
 export interface QueueWorker extends AsyncDisposable {
   /** Number of jobs that it processes now. */
   readonly active: number;
-  /** Fires when the worker is closed. */
+  /** Fires when the worker is closed. If the member of its queue has failed, that error is the reason. */
   readonly closed: AbortSignal;
   /**
    * Stops the worker. Running handlers may finish for `closeTimeoutMs`. Then their signals fire, and their jobs go to other workers.
@@ -210,6 +210,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         this.#update();
         await aborted(lease.signal);
       } catch (thrown) {
+        this.#endIfFailed();
         if (this.#isOver) return;
         log('a worker could not register: %s', thrown);
         await sleep(writer.runtime, JOIN_AGAIN_MS, { signal: this.#cancelled.signal }).catch(() => {});
@@ -220,6 +221,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   /** Starts the jobs that the worker has received, and stops those that were cancelled. Without `changed`, examines all of its jobs. */
   #update(changed?: readonly Job[]): void {
     const lease = this.#lease;
+    this.#endIfFailed();
     if (this.#isOver || lease.signal.aborted) return;
     const { table } = this.#options.writer.store as JobStore;
     const worker = table.worker(lease.id);
@@ -333,8 +335,13 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     limit.abort();
   }
 
-  #end(): void {
-    this.#cancelled.abort(this.#options.closedError);
+  #endIfFailed(): void {
+    const failure = this.#options.writer.live?.failure;
+    if (failure !== undefined) this.#end(failure);
+  }
+
+  #end(reason: Error = this.#options.closedError): void {
+    this.#cancelled.abort(reason);
     this.#options.writer.live?.workers.delete(this);
     this.#stopListening();
     this.#lease.lose(this.closed.reason);

@@ -122,3 +122,19 @@ it('changes() returns the remaining changes, and then rejects when the member of
       expect((await changes.next()).done).toBe(true);
     }
   }));
+
+it('workers end with the error of their failed member', () =>
+  onNode(async ({ queues, host }, world) => {
+    const disk = createDisk(host, { runtime: world.runtime });
+    const tasks = await queues.open(queue('tasks'), { storage: simulated(disk), consensus: { founders: 1 } });
+    const earlier = tasks.work(() => {});
+    await (await tasks.add('first')).result();
+    disk.failSyncs();
+    await expect(tasks.add('second')).rejects.toMatchObject({ code: 'ERR_GROUP_FAILED' });
+    const workers = [earlier, tasks.work(() => {})];
+    await world.sleep(100);
+    expect(workers.map(({ closed }) => closed.reason?.code)).toEqual([
+      'ERR_GROUP_FAILED',
+      'ERR_GROUP_FAILED',
+    ]);
+  }));

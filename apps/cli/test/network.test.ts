@@ -257,6 +257,16 @@ describe('a network on the command line', () => {
     await end(terminal, reading, copying, publishing, bootstrap);
   });
 
+  it('pub waits for a consumer although its input is empty, so that sub --until-end ends', async () => {
+    const { terminal, bootstrap } = await network('cli empty');
+    const results = await Promise.all([
+      terminal.run(['pub', 'log']),
+      terminal.run(['sub', 'log', '--until-end']),
+    ]);
+    expect(results).toMatchObject([{ code: 0 }, { code: 0, stdout: '' }]);
+    await end(terminal, bootstrap);
+  });
+
   it('doctor prints the reason of a predicate that refuses a consumer', async () => {
     const { terminal, bootstrap } = await network('cli doctor');
     const subscribing = terminal.start(['sub', 'log', '--with-tag', 'gold']);

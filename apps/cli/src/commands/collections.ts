@@ -73,10 +73,14 @@ export async function withCollection<Reads, Writes, Change>(
   } catch (thrown) {
     const { text, remedy } = collection.why();
     throw thrown instanceof TimeoutError
-      ? new Failure(ExitCode.TimedOut, `${definition.name} cannot be read: ${text}`, {
-          hint: remedy,
-          cause: thrown,
-        })
+      ? new Failure(
+          ExitCode.TimedOut,
+          `${definition.name} cannot be read${use.isReader === true ? '' : ', and was not changed'}: ${text}`,
+          {
+            hint: remedy,
+            cause: thrown,
+          },
+        )
       : thrown;
   }
   return await body(collection as Collection<Reads, Change> & Reads & Writes, open);

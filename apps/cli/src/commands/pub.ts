@@ -144,6 +144,8 @@ async function sendAll(context: Context, options: PubOptions, sending: Sending):
         );
       }
     }
+    // Consumers that wait for the end of this producer must also see an empty input.
+    if (report.lines === 0 && options.retain === undefined) await producer.when().online().wait({ signal });
     await producer.flushed({ signal });
   } catch (thrown) {
     if (!signal.aborted) throw thrown;

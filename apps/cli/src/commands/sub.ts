@@ -120,14 +120,20 @@ async function readReplay(replay: Replay<unknown>, reading: Reading): Promise<vo
   }
 }
 
-/** @throws {Failure} when no node with the retained data is found in time, so that its end would never be reached. */
+/** @throws {Failure} when no node has the retained data for the time of the timeout, so that its end would never be reached. */
 async function requireReplica(
   replay: Replay<unknown>,
-  { context, network, printer, signal }: Reading,
+  { context, network: { runtime }, signal }: Reading,
 ): Promise<void> {
-  await unlessAborted(signal, sleep(network.runtime, context.settings.timeoutMs, { signal }));
-  if (signal.aborted || printer.count > 0 || replay.sources.length > 0 || replay.why().isOnline) return;
-  throw new Failure(ExitCode.NotFound, replay.why().text, {
+  for (let seenAtMs = runtime.now(); runtime.now() - seenAtMs < context.settings.timeoutMs; ) {
+    await sleep(runtime, LOOK_EVERY_MS, { signal });
+    const hasData = replay.stats.waitingBytes > 0 || replay.when().caughtUp().isMet;
+    if (hasData || replay.why().facts['answered'] !== 0) seenAtMs = runtime.now();
+  }
+  const { text } = replay.why();
+  if (replay.sources.length > 0 || replay.stats.datums > 0)
+    throw new Failure(ExitCode.TimedOut, `the end of the retained data was not reached: ${text}`);
+  throw new Failure(ExitCode.NotFound, text, {
     hint: 'retain the stream, for example with: mosaik pub --retain FILE',
   });
 }

@@ -109,6 +109,20 @@ it.concurrent('sub --until-end reports a producer that was killed', async () => 
   expect(reading.stderr).toContain('has disappeared before its end was received');
 });
 
+it.concurrent('sub --from start --until-end ends when the only replica was killed', async () => {
+  await using network = new CliNetwork('lost replica');
+  await network.bootstrap();
+  const publishing = network.start('pub', 'access-log', '--retain', 'memory', '--stay');
+  publishing.stdin.end(`${'x'.repeat(100_000)}\n`.repeat(300));
+  await publishing.untilStderr('lines are stored');
+  const reading = network.start('sub', 'access-log', '--from', 'start', '--until-end', '--timeout', '4');
+  await once(reading.stdout, 'readable');
+  publishing.signal('SIGKILL');
+  reading.stdout.resume();
+  expect(await within('it has ended', 30_000, reading.code)).toBe(4);
+  expect(reading.stderr).toContain('the end of the retained data was not reached');
+});
+
 it.concurrent('Ctrl-C ends every running command cleanly and at once', async () => {
   await using network = new CliNetwork('interrupt');
   const node = await network.bootstrap();

@@ -137,7 +137,7 @@ export class CollectionsReplica {
       return { ...reason, ...explainMigrationWait(this.group.stats) };
     if (reason.code !== 'noQuorum' || this.group.durability !== 'memory') return reason;
     const remedy =
-      'restore the connection, or start these processes again if they store the collection on disk. Only if they had it in memory, call recover() in one that still has it open: it keeps its data, and the others join it';
+      'restore the connection, or start these processes again if they store the collection on disk. Only if they had it in memory, call recover() in one that still has it open: it keeps its data, and the others join it. To start empty instead, close it in all processes, also in readers';
     return { ...reason, remedy };
   }
 

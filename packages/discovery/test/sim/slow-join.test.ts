@@ -84,25 +84,28 @@ it('a node that returns after a long outage receives the catalog once, without n
   });
 });
 
-it.runIf(isLongSimulation)('two nodes that return together after a long outage receive the catalog about once each', async () => {
-  await inWorld({ seed: 1 }, async (world) => {
-    const { nodes, newcomer } = await joinSlowly(world, 100_000);
-    const site = [newcomer, await startNode(world.host('second'), { bootstrap: ['sim://n0'] })];
-    await world.until(() => knowEachOther([...site, ...nodes]), { withinMs: 20_000, everyMs: 100 });
-    const [inside, outside] = [site.map(({ host }) => host), nodes.map(({ host }) => host)];
-    await newcomer.discovery.dial('sim://second');
-    world.faults.slow(inside, outside, { bytesPerSecond: 100_000, latencyMs: 50 });
-    const cut = world.faults.partition(inside, outside);
-    await world.until(() => site.every(({ discovery }) => discovery.catalog.size === 1), {
-      withinMs: 120_000,
-      everyMs: 100,
+it.runIf(isLongSimulation)(
+  'two nodes that return together after a long outage receive the catalog about once each',
+  async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { nodes, newcomer } = await joinSlowly(world, 100_000);
+      const site = [newcomer, await startNode(world.host('second'), { bootstrap: ['sim://n0'] })];
+      await world.until(() => knowEachOther([...site, ...nodes]), { withinMs: 20_000, everyMs: 100 });
+      const [inside, outside] = [site.map(({ host }) => host), nodes.map(({ host }) => host)];
+      await newcomer.discovery.dial('sim://second');
+      world.faults.slow(inside, outside, { bytesPerSecond: 100_000, latencyMs: 50 });
+      const cut = world.faults.partition(inside, outside);
+      await world.until(() => site.every(({ discovery }) => discovery.catalog.size === 1), {
+        withinMs: 120_000,
+        everyMs: 100,
+      });
+      const bytesBefore = world.stats.bytes;
+      cut.heal();
+      await world.until(() => knowEachOther([...site, ...nodes]), { withinMs: 40_000, everyMs: 100 });
+      expect(world.stats.bytes - bytesBefore).toBeLessThan(6 * CATALOG_BYTES);
     });
-    const bytesBefore = world.stats.bytes;
-    cut.heal();
-    await world.until(() => knowEachOther([...site, ...nodes]), { withinMs: 40_000, everyMs: 100 });
-    expect(world.stats.bytes - bytesBefore).toBeLessThan(6 * CATALOG_BYTES);
-  });
-});
+  },
+);
 
 it('a node that returns at a round trip of 2.2 s connects again, although each dial exceeds its time limit', async () => {
   await inWorld({ seed: 1 }, async (world) => {

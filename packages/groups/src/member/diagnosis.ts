@@ -282,7 +282,8 @@ function describeNewGroup(member: Member): string {
 function explainCutOffPeer(member: Member): Cause | undefined {
   const peer = member.peers.all().find(({ cutOffSinceMs }) => cutOffSinceMs !== undefined);
   if (peer?.cutOffSinceMs === undefined) return undefined;
-  const text = `${shortId(peer.bond.peer)} cannot reach a majority of the voters`;
+  const role = peer.status.preference === 'observer' ? ' has a copy of the state but no vote, and' : '';
+  const text = `${shortId(peer.bond.peer)}${role} cannot reach a majority of the voters`;
   const remedy = quorumRemedy(member, { isInMemory: peer.status.isEphemeral });
   return { code: 'noQuorum', text, remedy, sinceMs: peer.cutOffSinceMs };
 }

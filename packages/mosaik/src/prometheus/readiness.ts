@@ -15,8 +15,9 @@ export function problemsOf(node: Network): readonly string[] {
   const problems = code === 'clock' || isHealthy(node.transport, node.discovery) ? [] : [text];
   for (const [id, group] of node.groups.joined) {
     const reason = group.why();
-    if (!WORKING.has(reason.code)) problems.push(`group ${shortId(id)}: ${reason.text}`);
-    else if (!group.when().caughtUp().isMet) problems.push(`group ${shortId(id)}: still catching up`);
+    const name = node.discovery.me.names[id] ?? shortId(id);
+    if (!WORKING.has(reason.code)) problems.push(`group ${name}: ${reason.text}`);
+    else if (!group.when().caughtUp().isMet) problems.push(`group ${name}: still catching up`);
   }
   return problems;
 }

@@ -204,7 +204,9 @@ describe('a node that restarts', () => {
       const disk = createDisk(world.host('a'), { runtime: world.runtime });
       const open = async () =>
         await (await startNode(world, 'a')).collections.open(Scores, { storage: simulated(disk) });
-      const [a, b] = [await open(), await (await startNode(world, 'b')).collections.open(Scores)];
+      const a = await open();
+      const storage = simulated(createDisk(world.host('b'), { runtime: world.runtime }));
+      const b = await (await startNode(world, 'b')).collections.open(Scores, { storage });
       await a.set('ann', 1);
       await b.set('bob', 2);
       await world.until(() => a.stats.group.voters.length === 2, { withinMs: 10_000 });

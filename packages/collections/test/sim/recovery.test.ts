@@ -142,7 +142,8 @@ it('a collection whose recovery is interrupted by a crash is found again, and ca
       const open = async () =>
         await (await startNode(world, 'a')).collections.open(Scores, { storage: simulated(disk) });
       const survivor = await open();
-      const other = await (await startNode(world, 'b')).collections.open(Scores);
+      const storage = simulated(createDisk(world.host('b'), { runtime: world.runtime }));
+      const other = await (await startNode(world, 'b')).collections.open(Scores, { storage });
       await world.until(() => survivor.stats.group.voters.length === 2);
       const { version } = await other.set('ann', 1);
       await survivor.when().reaches(version);

@@ -9,7 +9,7 @@ const log = createLog('groups:membership');
 
 /** Minimum time between two transfers because of a partial partition, in ms. Commands wait during a transfer, also during one that fails. */
 const PARTITION_TRANSFER_INTERVAL_MS = 10_000;
-/** Minimum time between two members that are added without a review, in ms. */
+/** Time after a new member in which further ones wait for a review, in ms. */
 const ADMISSION_INTERVAL_MS = 100;
 
 interface ManagerOptions {
@@ -85,6 +85,8 @@ export class MembershipManager {
       this.transferLeadership();
       return true;
     }
+    // A second voter that ends at once, such as a script, would stop the group.
+    if (configuration.voters.length === 1 && this.#hasJustAdmitted) return true;
     if (this.#adjust(configuration) || this.#bridgePartition()) return true;
     this.#moveLeadership();
     return this.#isExpecting(configuration);
@@ -115,7 +117,7 @@ export class MembershipManager {
 
   /** Handles the status of a member. One that has connected again gets a heartbeat, and a new one is added without waiting for a review. */
   reported(id: MemberId, { isFirst }: { readonly isFirst: boolean }): void {
-    const { replica, isOurs, runtime } = this.#options;
+    const { replica, isOurs } = this.#options;
     const { status } = replica;
     if (!status.isEstablished || !isOurs(id)) return;
     const { configuration, isCommitted } = status.configuration;
@@ -124,9 +126,13 @@ export class MembershipManager {
       return;
     }
     // Each configuration lists all members, so those that follow closely are added together by the next review.
-    const isEarly = runtime.now() - this.#admittedAtMs < ADMISSION_INTERVAL_MS;
-    if (isEarly || !isCommitted || status.transferee !== undefined || this.#isToLeave(id)) return;
-    if (this.#adjust(configuration)) this.#admittedAtMs = runtime.now();
+    if (this.#hasJustAdmitted || !isCommitted || status.transferee !== undefined || this.#isToLeave(id))
+      return;
+    this.#adjust(configuration);
+  }
+
+  get #hasJustAdmitted(): boolean {
+    return this.#options.runtime.now() - this.#admittedAtMs < ADMISSION_INTERVAL_MS;
   }
 
   /** Whether a leader has no change to make, and none will become due without a further event or before `forgetsInMs`. */
@@ -271,6 +277,8 @@ export class MembershipManager {
     const next = this.#plan(configuration, members);
     if (next === undefined) return false;
     const result = this.#options.replica.proposeConfiguration(next);
+    const known = new Set([...configuration.voters, ...configuration.learners]);
+    if (next.learners.some((id) => !known.has(id))) this.#admittedAtMs = this.#options.runtime.now();
     log('voters %j, learners %j: %s', next.voters, next.learners, result.ok ? 'proposed' : result.reason);
     return true;
   }

@@ -159,14 +159,23 @@ function planPromotion(view: MembershipView, rules: MembershipRules): Configurat
   const isGrowing =
     voters.length < rules.maxVoters &&
     voters.every((id) => isResponding(view, id, rules)) &&
-    !(voters.length === 1 && best.isEphemeral && willReturn(memberOf(view, view.self))) &&
-    (!isOdd || voters.length === 1 || promotable.length > 1);
+    (voters.length === 1 ? takesSecondVoter(view, promotable) : !isOdd || promotable.length > 1);
   const isReplacing =
     (isOdd && otherVoters(view).some((member) => !isWell(view, member, rules))) ||
     succeedsOnlyVoter(view, best);
   const isSpreading = isOdd && spreadsVoters(view, best, rules);
   if (!isGrowing && !isReplacing && !isSpreading && !hasVacancy(configuration, rules)) return [];
   return [withSeats(promote(configuration, best.id), configuration.seats ?? 0)];
+}
+
+/**
+ * Whether the only voter promotes a learner. A voter on disk promotes one in memory only on the way to three voters. Otherwise a crash of that
+ * learner would stop the group for good, although the disk has everything.
+ */
+function takesSecondVoter(view: MembershipView, promotable: readonly MemberView[]): boolean {
+  const self = memberOf(view, view.self);
+  if (promotable[0]?.isEphemeral !== true || self?.isEphemeral === true) return true;
+  return promotable.length > 1 && !willReturn(self);
 }
 
 /** Whether a learner can take over from a leaving leader that is the only voter. A log in memory does not replace one that returns. */

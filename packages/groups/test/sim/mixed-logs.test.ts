@@ -22,6 +22,12 @@ async function startGroup(world: World, count: number, leaderLog: 'on disk' | 'i
     nodes.push(await start(name));
     await nodes.at(-1)?.group.execute({ put: name, value: 1 });
   }
+  if (count === 2 && leaderLog === 'on disk') {
+    // A voter on disk promotes a member in memory only together with another one.
+    const third = await start('third');
+    await world.until(() => isFormed([...nodes, third], 3), { withinMs: 10_000 });
+    await third.close();
+  }
   await world.until(() => isFormed(nodes, count), { withinMs: 10_000 });
   const [onDisk, ...inMemory] = (leaderLog === 'on disk' ? nodes : nodes.toReversed()) as [Node, ...Node[]];
   return { onDisk, inMemory, restart: (known?: string) => start('disk', known) };
@@ -65,7 +71,7 @@ it.each([
     ),
 );
 
-it('a member in memory votes again when the voter on disk has restarted', () =>
+it('a member in memory continues as a learner when the voter on disk has restarted', () =>
   eachSeed(SEEDS, (seed) =>
     inWorld({ seed }, async (world) => {
       const { onDisk, inMemory, restart } = await startGroup(world, 2, 'on disk');
@@ -73,7 +79,7 @@ it('a member in memory votes again when the voter on disk has restarted', () =>
       const waiting = inMemory[0]?.group.execute({ put: 'later', value: 1 });
       const restarted = await restart();
       await waiting;
-      await world.until(() => isFormed([restarted, ...inMemory], 2), { withinMs: 5_000 });
+      await world.until(() => isFormed([restarted, ...inMemory], 1), { withinMs: 5_000 });
       await expectState(world, restarted, 3);
     }),
   ));
@@ -128,3 +134,32 @@ it('a voter on disk explains how to recover if a voter in memory has left during
     await world.until(() => onDisk.group.why().code === 'noQuorum', { everyMs: 100 });
     expect(onDisk.group.why().remedy).toMatch(/in memory.*mosaik group recover/);
   }));
+
+it('the only voter on disk continues after a crash of its only other member, which is in memory', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const storage = simulated(createDisk(world.host('disk'), { runtime: world.runtime }));
+    const { group } = await startNode(world, 'disk', { storage, bootstrap: ['sim://disk'] });
+    const client = await startNode(world, 'client', { bootstrap: ['sim://disk'] });
+    await client.group.execute({ put: 'x', value: 1 });
+    await world.sleep(5_000);
+    expect(group.stats.isResting).toBe(true);
+    client.host.crash({ mode: 'kill' });
+    const written = group.execute({ put: 'x', value: 2 });
+    expect(await Promise.race([written, world.sleep(100)])).toMatchObject({ result: { before: 1 } });
+  }));
+
+it.each([0, 20, 40, 60, 80])(
+  'the only voter in memory survives a script that starts after %d ms and ends without closing',
+  (delayMs) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { group } = await startNode(world, 'first', { bootstrap: ['sim://first'] });
+      await group.execute({ put: 'x', value: 0 });
+      await world.sleep(delayMs);
+      const script = await startNode(world, 'script', { bootstrap: ['sim://first'] });
+      await script.group.execute({ put: 'x', value: 1 });
+      await world.sleep(60);
+      script.host.crash({ mode: 'kill' });
+      const written = group.execute({ put: 'x', value: 2 });
+      expect(await Promise.race([written, world.sleep(100)])).toMatchObject({ result: { before: 1 } });
+    }),
+);

@@ -128,10 +128,12 @@ export class Nodes {
     this.look();
     const { live, voters: target } = this;
     if (live.length < this.size || leaderOf(live) === undefined) return false;
+    // A voter on disk does not promote a single member in memory.
+    const mayHaveOne = target === 2 && this.plan.isDurable && this.#inMemory.size > 0;
     return live.every(({ group }) => {
       const { voters, learners, bonds } = group.stats;
       const isAll = voters.length + learners.length === live.length && bonds === live.length - 1;
-      return isAll && voters.length === target;
+      return isAll && (voters.length === target || (voters.length === 1 && mayHaveOne));
     });
   }
 

@@ -29,7 +29,7 @@ export interface RestoreOptions extends FetchViewOptions {
   /** Whether the view needs the current state of another node, because it is new or has met a gap. */
   readonly wantsFresh: boolean;
   /** Returns the peers to ask. */
-  readonly peers: () => readonly PeerId[];
+  readonly peers: () => Promise<readonly PeerId[]>;
   /** Whether a peer is in the catalog. */
   readonly isListed: (peer: PeerId) => boolean;
   /** Resolves when a node with the stream or a snapshot is known. */
@@ -67,7 +67,7 @@ function usefulOf({ positions }: RestoreOptions, held: readonly HeldViewSnapshot
 
 /** Asks for the heads of snapshots. If fresh ones are wanted, and none arrives or some lack data, asks all nodes for a fresh one. */
 async function askForBest(options: Restore): Promise<HeldViewSnapshot[]> {
-  const peers = options.peers();
+  const peers = await options.peers();
   const isFirst = options.wantsFresh && options.download === undefined;
   const held = await askHeads(options, peers, isFirst ? FRESH_PEERS : 0);
   const lacksData = held.some(({ head }) => lackedIn(head.positions) > 0);

@@ -58,7 +58,7 @@ export class ViewPeers {
     return restoreFromPeers({
       ...this.#fetching(options.signal),
       ...options,
-      peers: () => this.#sample(JOIN_PEERS),
+      peers: () => this.#checkedSample(options.signal),
       isListed: (peer) => this.#options.context.discovery.catalog.get(peer) !== undefined,
       untilReplicaKnown: () => this.untilReplicaKnown(options.signal),
     });
@@ -67,6 +67,16 @@ export class ViewPeers {
   /** Returns the heads of the newest snapshots of a few nodes. */
   headsToCompare(signal: AbortSignal): Promise<HeldViewSnapshot[]> {
     return askHeads(this.#fetching(signal), this.#sample(COMPARE_PEERS));
+  }
+
+  /** Waits for pending checks of tickets, because the view would otherwise continue as if no snapshot existed. */
+  async #checkedSample(signal: AbortSignal): Promise<PeerId[]> {
+    const { context, view } = this.#options;
+    if (this.#tickets.isNeeded) {
+      const checks = context.discovery.catalog.offering(view).map(({ peer }) => this.#tickets.settled(peer));
+      await abortable(Promise.all(checks), 'checking tickets', { signal });
+    }
+    return this.#sample(JOIN_PEERS);
   }
 
   #sample(count: number): PeerId[] {

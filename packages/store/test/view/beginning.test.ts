@@ -1,4 +1,4 @@
-import { yieldNow } from '@mosaik/primitives';
+import { uniqueId, yieldNow } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
@@ -54,5 +54,24 @@ it('a view begins when its own node starts to retain the stream', async () => {
     await node.store.retain(Numbers, { storage: memory() });
     await node.streams.producer(Numbers).sendMany([1, 2]);
     await world.until(() => view.state === 3, { withinMs: 100 });
+  });
+});
+
+it('a new view waits for the slow ticket check of the only node that has a snapshot', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producing, viewing, late } = await startNodes(world, 'producing', 'viewing', 'late');
+    const ticket = { class: uniqueId('role'), data: new Uint8Array() };
+    const isValid = (): Promise<boolean> => world.sleep(500).then(() => true);
+    const Guarded = stream<number>('guarded', {
+      producersNeed: { class: ticket.class, signature: 'any', isValid },
+    });
+    for (const { discovery } of [producing, viewing]) discovery.addTicket(ticket);
+    await producing.store.retain(Guarded, { storage: memory() });
+    await producing.streams.producer(Guarded).sendMany([1, 2]);
+    await viewing.store.view(Guarded, sum).when().reaches(2);
+    await producing.store.close();
+    await world.sleep(1_000);
+    const view = late.store.view(Guarded, sum);
+    await world.until(() => view.state === 3, { withinMs: 5_000 });
   });
 });

@@ -176,6 +176,7 @@ export class Mirror {
       this.#options.log.error('a copy of %s cannot be removed: %o', identity.producer, error);
     }
     this.#copies.delete(key);
+    if (!this.#options.scope.isClosing) this.#evaluate();
   }
 
   async #begin({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>): Promise<void> {

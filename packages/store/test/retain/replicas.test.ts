@@ -344,3 +344,15 @@ it('a send resolves when the mirror that has stored its datum gets the ticket of
     expect(await isPending(world, sent)).toBe(false);
   });
 });
+
+it('flushed() rejects when the producer closes while its data waits for a mirror', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producer } = await produce((await startNodes(world, 'producing')).producing, 2);
+    const outcomes = Promise.allSettled([producer.send(1), world.sleep(10).then(() => producer.flushed())]);
+    await world.sleep(100);
+    await producer.close();
+    expect(await Promise.race([outcomes, world.sleep(1_000)])).toMatchObject(
+      Array(2).fill({ status: 'rejected' }),
+    );
+  });
+});

@@ -54,7 +54,7 @@ export class JournalWriter {
     return this.#open;
   }
 
-  /** Resolves when all blocks so far are persisted or have failed. */
+  /** Resolves when all blocks so far are persisted. Rejects if the last one has failed or was abandoned. */
   settled(): Promise<void> {
     return this.#last;
   }
@@ -71,7 +71,8 @@ export class JournalWriter {
     this.#writing.add(open);
     const bytes = block.bytes.length + copiedBytes + BLOCK_OVERHEAD_BYTES;
     this.#add(bytes);
-    this.#last = pending.then(
+    this.#last = open.promise;
+    void pending.then(
       () => {
         this.#add(-bytes);
         this.#onPersisted(block, open);

@@ -39,6 +39,8 @@ export class TicketChecks {
   readonly #alarm: Alarm;
   /** Earliest time at which the result of a check may change, by the wall clock. */
   #wakesAtMs = Number.POSITIVE_INFINITY;
+  /** Last reading of the wall clock, to notice that it was set back. */
+  #latestMs = 0;
 
   constructor(options: TicketChecksOptions) {
     this.#options = options;
@@ -83,12 +85,15 @@ export class TicketChecks {
 
   #wakeAt(atMs: number): void {
     if (atMs >= this.#wakesAtMs) return;
+    this.#latestMs = Math.max(this.#latestMs, this.#options.wallNow());
     this.#wakesAtMs = atMs;
     this.#alarm.runBy(this.#nextLookMs(this.#options.scope.runtime.now()));
   }
 
   #onAlarm(nowMs: number): number {
     const wallMs = this.#options.wallNow();
+    if (wallMs < this.#latestMs) for (const check of this.#checks) check.changed();
+    this.#latestMs = wallMs;
     if (this.#wakesAtMs <= wallMs) {
       this.#wakesAtMs = Number.POSITIVE_INFINITY;
       for (const check of this.#checks) check.woken(wallMs);

@@ -181,8 +181,8 @@ export class OwnReachability {
     for (const delayMs of CHECK_DELAYS_MS) {
       await sleep(runtime, jitter(runtime, delayMs), { signal });
       const view = this.#views.values().find(({ peer }) => this.#requestTo(peer) !== undefined);
-      if (this.#natAddress !== undefined) return;
-      const isReachable = view && (await this.#canBeReachedBy(view.peer, signal));
+      const isReachable =
+        view && this.#natAddress === undefined ? await this.#canBeReachedBy(view.peer, signal) : undefined;
       // Without a result, the next connection begins another check.
       if (isReachable === undefined) this.#isChecking = false;
       if (isReachable !== false) return;
@@ -240,7 +240,9 @@ export class OwnReachability {
       if (this.#views.size === 0) return;
       this.#natAddress = undefined;
       this.#publicAddress = undefined;
-      this.#stopRelays();
+      // A firewall does not depend on the peers that saw a NAT.
+      if (this.#isBlocked) this.#options.onChange();
+      else this.#stopRelays();
     });
   }
 

@@ -245,9 +245,9 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
   query(query: Query, consistency: Consistency, options?: WaitOptions): Promise<Queried<Answer>>;
   /** Returns conditions to wait for, such as `when().online()`. */
   when(): GroupConditions;
-  /** The members that this node has a bond with. */
+  /** The members that this node has a bond with. Ends when this member closes or fails. */
   bonds(): Watch<readonly BondView[]>;
-  /** The positions in this member's log, updated after each change. */
+  /** The positions in this member's log, updated after each change. Ends when this member closes or fails. */
   log(): Watch<LogView>;
   /** Explains why the group does not work normally. The code is `ok` if it does. */
   why(): GroupReason;

@@ -25,6 +25,8 @@ export async function match(node: Network, config: NodeConfig, journal: Journal)
   const publisher = new Publisher({ node, group, journal, next: nextIn(join(folder, `${name}.ndjson`)) });
   const leaving = new AbortController();
   const publishing = publisher.run(leaving.signal);
+  // `stop` reports the error of a failed member.
+  publishing.catch(() => {});
   return {
     status: () => ({ executed: publisher.next, fills: publisher.fills, group: groupView(group) }),
     async stop() {

@@ -15,9 +15,9 @@ import { type GroupState, lastWriteOf, type StoredCollection } from '../state/gr
 import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
-import type { ChangeSubscription } from './changes/change-subscription.ts';
+import { userChanges } from './changes/user-changes.ts';
 import { areCurrent } from './check-reads.ts';
-import { endLater, rejectLater, withPacedErrors } from './end-later.ts';
+import { rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
@@ -105,7 +105,8 @@ function common<Reads, Change>({
       const changedAt = source.changedAt;
       const ended = (): Error | undefined => source.end();
       // The member changes when the group is joined again.
-      const isOnline = (): boolean => replica.group.when().online().isMet;
+      const isOnline = (): boolean =>
+        !options.isClosed() && !replica.closed.aborted && replica.group.when().online().isMet;
       return {
         online: () => replica.condition(`${name} is online`, isOnline, ended),
         offline: () => replica.condition(`${name} is offline`, () => !isOnline(), ended),
@@ -144,47 +145,6 @@ function changesOf<Change>(
   return userChanges(kind, subscription, replica.runtime);
 }
 
-/** Ends the subscription of an iterator that was dropped without `return`. Otherwise it would collect changes until the handle is closed. */
-const abandoned = new FinalizationRegistry<ChangeSubscription>((subscription) => subscription.end());
-
-/** Not a generator function, because the subscription must start before the first call of `next`. */
-function userChanges<Change>(
-  kind: Kind<unknown, unknown, Change>,
-  subscription: ChangeSubscription,
-  runtime: Runtime,
-): AsyncIterableIterator<Change | Notice, undefined> {
-  // A pending `next` keeps this object alive, also if the caller has dropped the iterator.
-  const reader = { subscription };
-  abandoned.register(reader, subscription);
-  const finish = async (): Promise<IteratorReturnResult<undefined>> => {
-    reader.subscription.end();
-    reader.subscription.takeFailure();
-    return { done: true, value: undefined };
-  };
-  const iterator: AsyncIterableIterator<Change | Notice, undefined> = {
-    async next() {
-      const item = await subscription.next();
-      if (item === undefined) {
-        await endLater(runtime);
-        const failure = subscription.takeFailure();
-        if (failure !== undefined) throw failure;
-        return await finish();
-      }
-      if (item.type !== 'change') return { done: false, value: item };
-      const { lineage, at } = item.change;
-      const version = versionOf({ lineage, at, seen: item.seen });
-      try {
-        return { done: false, value: kind.change(item.change, version) };
-      } catch (thrown) {
-        return { done: false, value: { type: 'invalid', error: thrown as Error, version } };
-      }
-    },
-    return: finish,
-    [Symbol.asyncIterator]: () => iterator,
-  };
-  return iterator;
-}
-
 /** The newest state of one collection on this node. */
 class LiveSource implements Writer {
   readonly #replica: CollectionsReplica;
@@ -203,6 +163,7 @@ class LiveSource implements Writer {
   readonly process: Writer['process'];
   readonly runtime: Runtime;
   #live: Live | undefined;
+  #endError: ClosedError | undefined;
   /** Number of writes that wait before they are sent. Later ones must not overtake them. */
   #waiting = 0;
 
@@ -365,7 +326,8 @@ class LiveSource implements Writer {
   }
 
   end(): ClosedError | undefined {
-    return this.#isClosed() ? closedError('the collection', this.#closed) : undefined;
+    if (this.#isClosed()) this.#endError ??= closedError('the collection', this.#closed);
+    return this.#endError;
   }
 }
 

@@ -1,21 +1,18 @@
 import type { Discovery, TicketRules } from '@mosaik/discovery';
 import {
-  type ConsensusOptions,
   continueGroup,
   type GroupKey,
   type Groups,
   groupKey,
-  type JoinOptions,
   MachineVersionError,
   memory,
   RecoveryError,
-  type Storage,
 } from '@mosaik/groups';
-import { InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
+import { ClosedError, InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CloseCollectionOptions, CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
-import type { CollectionKind, Command, CommandResult, Limits } from '../state/command.ts';
+import type { CollectionKind, Limits } from '../state/command.ts';
 import type { Conversions } from '../state/conversion.ts';
 import { LEASE_AGES } from '../state/lease.ts';
 import {
@@ -24,6 +21,7 @@ import {
   collectionsMachine,
   machineOfAnyVersion,
 } from '../state/machine.ts';
+import { type JoinGroupOptions, type JoinTerms, needsMore, requireSameOptions } from './join-terms.ts';
 import { JobKeeper } from './leases/job-keeper.ts';
 import { LeaseKeeper } from './leases/lease-keeper.ts';
 import { labelOf, nameConflict } from './name-conflict.ts';
@@ -56,22 +54,6 @@ export interface OpenGroupOptions {
   /** Called when the member has left the group. */
   readonly onClosed: () => void;
 }
-
-/** Options with which a handle joins the group. */
-export type JoinGroupOptions = {
-  readonly isWriter: boolean;
-  /** The key as given to this handle. Another handle of this node may have the read key. */
-  readonly key: GroupKey;
-  /** Whether to join an existing group only. */
-  readonly mustExist?: boolean | undefined;
-  readonly consensus?: ConsensusOptions | undefined;
-} & Pick<JoinOptions<Command, CommandResult, null, null>, 'storage' | 'acceptIf'>;
-
-type JoinTerms = JoinGroupOptions & {
-  readonly storage: Storage;
-  /** With `mustExist`, the version that the group applies. */
-  readonly activeVersion?: number | undefined;
-};
 
 /** A collection to open, as described by its definition. */
 export interface WantedCollection {
@@ -236,6 +218,7 @@ export class OpenGroup {
   async recover(given?: GroupKey | Uint8Array | string): Promise<void> {
     const { name, key: known } = this.#options;
     const terms = this.#terms;
+    this.#requireOpen();
     const key = groupKey(given ?? terms?.key ?? known);
     if (key.isReadOnly || key.derive('') !== known.derive(''))
       throw new InvalidArgumentError('key', `must be the write key of "${name}"`, 'another key');
@@ -252,6 +235,7 @@ export class OpenGroup {
     const { runtime } = this.#options.transport;
     replica.suspend();
     await replica.group.close({ signal: AbortSignal.abort() });
+    this.#requireOpen();
     // This member is the only voter at first.
     const consensus = { ...terms.consensus, mayVote: true };
     const next = { ...terms, consensus, key, isWriter: true, mustExist: false };
@@ -275,6 +259,11 @@ export class OpenGroup {
     // Begins a new lineage, because positions of lost writes are used again.
     for (const [part, { kind, limits }] of replica.state.collections.entries().take(1))
       await replica.create([{ in: part, kind, limits }], {});
+  }
+
+  /** A closed member is offline, too. Its recovery would replace a group that works. */
+  #requireOpen(): void {
+    if (this.#closing !== undefined) throw new ClosedError('the collection is closed');
   }
 
   /** Records the options with which a handle closes. They apply when this node leaves the group. */
@@ -364,35 +353,5 @@ export class OpenGroup {
     await group?.close({ ...options, forGood: this.#leavesForGood });
     // Frees the log, because the program may keep its closed handle.
     if (this.#hasDefaultStorage) await this.#terms?.storage.quarantine('reverted').catch(() => {});
-  }
-}
-
-/** Whether a handle needs rights that this node's member does not have yet. */
-function needsMore(terms: JoinTerms, { isWriter, mustExist }: JoinGroupOptions): boolean {
-  return (isWriter && !terms.isWriter) || (terms.mustExist === true && mustExist !== true);
-}
-
-/** Refuses options that would have no effect, because the handles of a node share one member. */
-function requireSameOptions(
-  name: string,
-  { present, given }: { readonly present: JoinTerms; readonly given: JoinGroupOptions },
-): void {
-  const isSame: Readonly<Record<string, boolean>> = {
-    storage: given.storage === undefined || given.storage.description === present.storage.description,
-    acceptIf: given.acceptIf === undefined || given.acceptIf === present.acceptIf,
-    consensus: Object.entries(given.consensus ?? {}).every(
-      ([option, value]) => present.consensus?.[option as keyof ConsensusOptions] === value,
-    ),
-  };
-  for (const [option, matches] of Object.entries(isSame)) {
-    if (matches) continue;
-    throw new InvalidArgumentError(
-      option,
-      'must be the same for all handles of a collection on a node',
-      'another one',
-      {
-        remedy: `Close the other handles of "${name}" first, or leave out the option to share their replica`,
-      },
-    );
   }
 }

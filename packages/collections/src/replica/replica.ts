@@ -193,7 +193,6 @@ export class CollectionsReplica {
       if (ended instanceof GroupFailedError && !this.#isSuspended) this.fail(ended);
       else this.notify();
     };
-    // `failed` is also met when the group is closed.
     for (const condition of [when.failed(), when.online()]) condition.subscribe(review);
     // It may have failed before.
     review();

@@ -180,3 +180,11 @@ it('writers on disk that close for good give up their votes, so that the last on
     await last?.set('ann', 1);
     expect(last?.stats.group.voters).toHaveLength(1);
   }));
+
+it('a closed collection is offline, and cannot be recovered', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const storage = simulated(createDisk(world.host('a'), { runtime: world.runtime }));
+    const scores = await (await startNode(world, 'a')).collections.open(Scores, { storage });
+    await Promise.all([scores.when().offline().wait(), scores.close()]);
+    await expect(scores.recover()).rejects.toMatchObject({ code: 'ERR_CLOSED' });
+  }));

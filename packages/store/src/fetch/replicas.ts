@@ -1,4 +1,4 @@
-import type { Discovery, TicketCheck, TicketRules } from '@mosaik/discovery';
+import { type Discovery, TICKET_PENDING, type TicketCheck, type TicketRules } from '@mosaik/discovery';
 import {
   createWatch,
   type PeerId,
@@ -63,6 +63,10 @@ export class Replicas {
   #isEvaluationDue = false;
   /** Whether this node has just started, and expects further replicas with the catalog. */
   #isJoining = false;
+  /** Peers whose tickets are being checked. They count as replicas that have not answered. */
+  #unchecked: ReadonlySet<PeerId> = new Set();
+  /** For each peer without access, whether its first check is still awaited. A peer could keep starting further ones. */
+  readonly #firstChecks = new Map<PeerId, boolean>();
   readonly changes: WatchSource<number> = createWatch(0);
 
   constructor(options: ReplicasOptions) {
@@ -119,6 +123,7 @@ export class Replicas {
 
   /** Later replicas count only until their first answer. While short-lived nodes come and go, one of them has always failed since. */
   #areAll(atMs: number, isDone: (replica: LogReplica) => boolean): boolean {
+    if (this.#unchecked.size > 0) return false;
     return (
       this.answered > 0 && this.all.every((replica) => replica.firstAnswerAtMs > atMs || isDone(replica))
     );
@@ -152,6 +157,7 @@ export class Replicas {
   }
 
   producerStateOf(producer: PeerId, log: Epoch): ProducerState {
+    if (this.#unchecked.has(producer)) return { kind: 'unanswered' };
     const replica = this.#replicas.get(producer);
     if (replica === undefined)
       return { kind: this.#options.discovery.catalog.get(producer) === undefined ? 'gone' : 'absent' };
@@ -208,7 +214,9 @@ export class Replicas {
     const peers = known.filter((_, index) => refusals[index] === undefined).map(({ peer }) => peer);
     const wanted = new Set(peers);
     if (includesSelf()) wanted.add(reach.self);
-    let isChanged = wasJoining !== this.#isJoining;
+    const unchecked = this.#awaitChecks(new Map(known.map(({ peer }, index) => [peer, refusals[index]])));
+    let isChanged = wasJoining !== this.#isJoining || unchecked.symmetricDifference(this.#unchecked).size > 0;
+    this.#unchecked = unchecked;
     for (const [peer, replica] of this.#replicas) {
       if (wanted.has(peer)) continue;
       this.#replicas.delete(peer);
@@ -222,6 +230,21 @@ export class Replicas {
     }
     for (const info of known) this.#replicas.get(info.peer)?.update(info);
     if (isChanged) this.#changed();
+  }
+
+  /** Returns the peers whose first check is pending, and evaluates again when it has ended. */
+  #awaitChecks(refusals: ReadonlyMap<PeerId, string | undefined>): Set<PeerId> {
+    const checks = this.#firstChecks;
+    for (const peer of checks.keys()) if (refusals.get(peer) === undefined) checks.delete(peer);
+    const pending = [...refusals.keys()].filter((peer) => refusals.get(peer) === TICKET_PENDING);
+    for (const peer of pending.filter((one) => !checks.has(one))) {
+      checks.set(peer, true);
+      void this.#tickets.settled(peer).then(() => {
+        if (checks.has(peer)) checks.set(peer, false);
+        this.evaluate();
+      });
+    }
+    return new Set(pending.filter((peer) => checks.get(peer)));
   }
 
   #begin(peer: PeerId): LogReplica {

@@ -75,3 +75,23 @@ it('a new view waits for the slow ticket check of the only node that has a snaps
     await world.until(() => view.state === 3, { withinMs: 5_000 });
   });
 });
+
+it('a view has not caught up while the ticket of another producer is being checked', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { reading, other } = await startNodes(world, 'reading', 'other');
+    const ticket = { class: uniqueId('role'), data: new Uint8Array() };
+    const isValid = (): Promise<boolean> => world.sleep(3_000).then(() => true);
+    const Guarded = stream<number>('guarded', {
+      producersNeed: { class: ticket.class, signature: 'any', isValid },
+    });
+    for (const { discovery, store, streams } of [reading, other]) {
+      discovery.addTicket(ticket);
+      await store.retain(Guarded, { storage: memory() });
+      await streams.producer(Guarded).send(1);
+    }
+    await world.sleep(1_000);
+    const view = reading.store.view(Guarded, sum);
+    await view.when().caughtUp();
+    expect(view.state).toBe(2);
+  });
+});

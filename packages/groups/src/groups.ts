@@ -2,6 +2,7 @@ import {
   type PeerEntry,
   type PeerInfo,
   peerInfo,
+  TICKET_PENDING,
   type TicketCheck,
   type TicketRules,
 } from '@mosaik/discovery';
@@ -247,6 +248,8 @@ class GroupsNode implements Groups {
       name: options.name || undefined,
       proofKey: proofKeyOf(key),
       writers: { keys: key.writers, hasTicket },
+      isUnchecked: (peer) =>
+        [tickets, writerTickets].some((check) => check.refusalOf(peer) === TICKET_PENDING),
       mayWrite: () => !key.isReadOnly && isAllowed(writerTickets),
       self: transport.local.peerId,
       scope,
@@ -298,6 +301,9 @@ class GroupsNode implements Groups {
     const { transport, discovery } = this.#options;
     const check = discovery.checkTickets(rules, () => this.#manager.ticketsChanged());
     scope.onClose(() => check[Symbol.dispose]());
+    // The first write after a renewal would otherwise start the check of the new ticket, and fail.
+    if (check.isNeeded)
+      scope.onClose(discovery.watchMe().subscribe((me) => check.refusalOf(peerInfo(me, undefined))));
     await check.settled(transport.local.peerId);
     return check;
   }

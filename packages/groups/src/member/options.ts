@@ -1,4 +1,4 @@
-import type { Claim, Discovery } from '@mosaik/discovery';
+import type { Claim, Discovery, PeerInfo } from '@mosaik/discovery';
 import type { GroupId, Metrics, PeerId, Scope, TurnBudget } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
@@ -18,6 +18,8 @@ export interface MemberOptions {
   readonly writers: Writers;
   /** Whether this member may write now. Otherwise it sends no commands. */
   readonly mayWrite: () => boolean;
+  /** Whether an asynchronous check of a peer's tickets is pending. */
+  readonly isUnchecked: (peer: PeerInfo) => boolean;
   readonly self: PeerId;
   readonly scope: Scope;
   readonly metrics: Metrics;

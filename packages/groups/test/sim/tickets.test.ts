@@ -1,6 +1,7 @@
 import type { Ticket, TicketCheck, TicketRules } from '@mosaik/discovery';
 import { deriveId, idToBytes, type PeerId, uniqueId } from '@mosaik/primitives';
-import { NoOp } from '@mosaik/state-machine';
+import { Counter, NoOp } from '@mosaik/state-machine';
+import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { createGroups } from '../../src/groups.ts';
 import { type Base, inWorld, startBase } from '../support/world.ts';
@@ -172,5 +173,39 @@ describe('ticket rules', () => {
         await groups.close();
       }
       expect(ids.size).toBe(5);
+    }));
+});
+
+describe.each(['ticketRules', 'writerTicketRules'])('with slow %s', (option) => {
+  async function startSlowly(world: World) {
+    const bases = [await startBase(world.host('n0'), []), await startBase(world.host('n1'), ['sim://n0'])];
+    const slow = rules({ isValid: (...args) => world.sleep(500).then(() => rules().isValid(...args)) });
+    const join = (base: Base) => createGroups(base).join({ key: 'k', machine: Counter, [option]: slow });
+    return { bases: bases as [Base, Base], join };
+  }
+
+  it('the only voter hands over to a member whose ticket it is still checking', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { bases, join } = await startSlowly(world);
+      for (const base of bases) give(base, base);
+      const first = await join(bases[0]);
+      await first.execute({ add: 2 });
+      const second = await join(bases[1]);
+      await world.sleep(100);
+      await first.close();
+      const read = second.query(null, 'strong');
+      expect(await Promise.race([read, world.sleep(5_000)])).toMatchObject({ result: 2 });
+    }));
+
+  it('an idle member writes after its ticket was renewed', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { bases, join } = await startSlowly(world);
+      const [base] = bases;
+      give(base, base, { expiresAtMs: base.discovery.wallNow() + 10_000 });
+      const group = await join(base);
+      await world.sleep(5_000);
+      give(base, base, { expiresAtMs: base.discovery.wallNow() + 60_000 });
+      await world.sleep(10_000);
+      expect(await group.execute({ add: 1 })).toMatchObject({ result: 1 });
     }));
 });

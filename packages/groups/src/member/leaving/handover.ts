@@ -26,10 +26,11 @@ export function awaitsReconnect(member: MemberContext): boolean {
   return reconnecting(member).length > 0;
 }
 
-/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member yet. */
+/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member or no checked ticket yet. */
 export function awaitsNewcomer(member: MemberContext): boolean {
   const { id, options, peers } = member;
-  const isJoining = (info: PeerInfo): boolean => !peers.hasMet(info.peer) && member.admission.mayBond(info);
+  const isJoining = (info: PeerInfo): boolean =>
+    options.isUnchecked(info) || (!peers.hasMet(info.peer) && member.admission.mayBond(info));
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
 }
 

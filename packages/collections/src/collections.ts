@@ -26,7 +26,7 @@ import type { Transport } from '@mosaik/transport';
 import type { Collection } from './collection.ts';
 import type { CollectionDefinition, CollectionRights, Kind, ReaderDefinition } from './definition.ts';
 import { migrationOf } from './migration.ts';
-import { type CollectionHandleOptions, createHandle, whyClosed } from './replica/handle.ts';
+import { type CollectionHandleOptions, closedError, createHandle, whyClosed } from './replica/handle.ts';
 import { OpenGroup } from './replica/open-group.ts';
 import { reportIfSlow } from './replica/slow-wait.ts';
 import { createSpace } from './replica/space-handle.ts';
@@ -264,7 +264,8 @@ class CollectionsNode implements Collections {
       closed: closing.signal,
       isClosed: () => isClosed,
       why: () => whyClosed(closing.signal) ?? group.why(),
-      recover: (writeKey) => group.recover(writeKey),
+      recover: (writeKey) =>
+        isClosed ? Promise.reject(closedError('the collection', closing.signal)) : group.recover(writeKey),
       async close(how) {
         requireSwitches({ forGood: how?.forGood });
         if (!isClosed) group.closesWith(how);

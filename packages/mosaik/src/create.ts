@@ -87,6 +87,8 @@ function assemble(parts: {
   );
   const groupOptions = { ...withPreset(times.groups, options.groups), transport, discovery };
   const { groups, collections, queues } = createReplication(groupOptions);
+  // Collections can be opened until the groups close.
+  closers.unshift(() => collections.close({ signal: AbortSignal.abort() }));
   closers.unshift((waiting) => groups.close(waiting));
   closers.unshift((waiting) => collections.close(waiting));
   const functions = createFunctions({ transport, discovery });
@@ -150,12 +152,15 @@ function closable(
   const close = async (waiting: WaitOptions = {}): Promise<void> => {
     requireWaitOptions(waiting);
     signal?.removeEventListener('abort', onAbort);
-    // A group that is already closing also has to observe this signal.
-    if (closing !== undefined && waiting.signal !== undefined) groups.close(waiting).catch(() => {});
+    // An earlier call has to observe this signal, too. Until it fires, running jobs and calls still need the groups.
+    const hurry = (): void => void groups.close(waiting).catch(() => {});
+    const later = closing === undefined ? undefined : waiting.signal;
+    if (later?.aborted === true) hurry();
+    later?.addEventListener('abort', hurry, { once: true });
     ignoreClosedErrors(runtime);
     closing ??= closeAll(closers, waiting);
     closed.abort(new ClosedError('the node is closed'));
-    await closing;
+    await closing.finally(() => later?.removeEventListener('abort', hurry));
   };
   const onAbort = (): void =>
     void close().catch((error: Error) => log.alert('closing failed: %s', error.message));

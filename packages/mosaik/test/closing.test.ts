@@ -1,6 +1,6 @@
 import { createWorld } from '@mosaik/testing';
 import { expect, it } from 'vitest';
-import { Counter, cell, fn, lock, map, Network, once, stream } from '../src/index.ts';
+import { Counter, cell, fn, lock, map, Network, once, queue, stream } from '../src/index.ts';
 
 /** Calls on closed collections fail after a moment, so that loops which ignore the error do not block the process. */
 const RETRY_MS = 20;
@@ -96,4 +96,23 @@ it('closing a node ends all its loops, and all waits reject with an error that s
     expect([...ends.values()]).not.toContain('resolved');
   });
   expect(world.errors).toEqual([]);
+});
+
+it('a second close() with a signal that has not fired lets running jobs write', async () => {
+  const world = createWorld({ seed: 1, networkName: 'demo' });
+  await world.run(async () => {
+    const node = await Network.create('demo', { transport: world.host('a').transport() });
+    const [scores, tasks] = [
+      await node.collections.open(map('scores')),
+      await node.queues.open(queue('tasks')),
+    ];
+    const written = Promise.withResolvers<unknown>();
+    const worker = tasks.work(() => {
+      written.resolve(world.sleep(1_000).then(() => scores.set('ann', 1)));
+      return written.promise.then(() => {});
+    });
+    await tasks.add('one');
+    await world.until(() => worker.active === 1);
+    await Promise.all([node.close(), node.close({ signal: new AbortController().signal }), written.promise]);
+  });
 });

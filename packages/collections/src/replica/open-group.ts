@@ -1,6 +1,7 @@
 import type { Discovery, TicketRules } from '@mosaik/discovery';
 import {
   continueGroup,
+  GroupClosedError,
   type GroupKey,
   type Groups,
   groupKey,
@@ -219,6 +220,8 @@ export class OpenGroup {
     const { name, key: known } = this.#options;
     const terms = this.#terms;
     this.#requireOpen();
+    const { ended } = this.replica.group.when().online();
+    if (ended instanceof GroupClosedError && this.#recovering === undefined) throw ended;
     const key = groupKey(given ?? terms?.key ?? known);
     if (key.isReadOnly || key.derive('') !== known.derive(''))
       throw new InvalidArgumentError('key', `must be the write key of "${name}"`, 'another key');

@@ -188,3 +188,12 @@ it('a closed collection is offline, and cannot be recovered', () =>
     await Promise.all([scores.when().offline().wait(), scores.close()]);
     await expect(scores.recover()).rejects.toMatchObject({ code: 'ERR_CLOSED' });
   }));
+
+it('a collection cannot be recovered after its node has closed its groups', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const storage = simulated(createDisk(world.host('a'), { runtime: world.runtime }));
+    const { collections, groups } = await startNode(world, 'a');
+    const scores = await collections.open(Scores, { storage });
+    await groups.close();
+    await expect(scores.recover()).rejects.toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+  }));

@@ -248,8 +248,7 @@ class GroupsNode implements Groups {
       name: options.name || undefined,
       proofKey: proofKeyOf(key),
       writers: { keys: key.writers, hasTicket },
-      isUnchecked: (peer) =>
-        [tickets, writerTickets].some((check) => check.refusalOf(peer) === TICKET_PENDING),
+      mayHaveWriterTicket: (peer) => [undefined, TICKET_PENDING].includes(writerTickets.refusalOf(peer)),
       mayWrite: () => !key.isReadOnly && isAllowed(writerTickets),
       self: transport.local.peerId,
       scope,

@@ -10,6 +10,8 @@ export interface Bond {
   readonly group: GroupId;
   /** Whether the other member may write. It can change while the bond exists; `onStatus` is then called. */
   readonly isWriter: boolean;
+  /** Whether the other member has proven that it has the write key. Also true if the group has none. */
+  readonly isSigned: boolean;
   /** Which side dialled, as seen from this node. */
   readonly direction: Direction;
   /** Time at which the bond was established, as {@link Runtime.now}. */

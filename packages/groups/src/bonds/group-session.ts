@@ -120,6 +120,10 @@ class LiveBond implements Bond {
     return this.#session.isWriter;
   }
 
+  get isSigned(): boolean {
+    return this.#session.isSigned;
+  }
+
   get direction(): Direction {
     return this.#host.connection.link.direction;
   }

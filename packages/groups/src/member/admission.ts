@@ -1,4 +1,4 @@
-import { type Catalog, clockText, type PeerInfo } from '@mosaik/discovery';
+import { type Catalog, clockText, type PeerInfo, TICKET_PENDING } from '@mosaik/discovery';
 import { createLog, type PeerId, setNewest, shortId, toError } from '@mosaik/primitives';
 import type { BondRefusal } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
@@ -45,9 +45,9 @@ export class MemberAdmission {
     setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);
   }
 
-  /** Whether this member admits a peer, and the peer has not refused this member. */
+  /** Whether this member admits a peer or still checks its tickets, and the peer has not refused this member. */
   mayBond(info: PeerInfo): boolean {
-    return !this.#refusals.has(info.peer) && this.refusalOf(info) === undefined;
+    return !this.#refusals.has(info.peer) && [undefined, TICKET_PENDING].includes(this.refusalOf(info));
   }
 
   bonded(peer: PeerId): void {

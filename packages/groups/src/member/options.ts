@@ -18,8 +18,8 @@ export interface MemberOptions {
   readonly writers: Writers;
   /** Whether this member may write now. Otherwise it sends no commands. */
   readonly mayWrite: () => boolean;
-  /** Whether an asynchronous check of a peer's tickets is pending. */
-  readonly isUnchecked: (peer: PeerInfo) => boolean;
+  /** Whether a peer has the tickets of a writer, or their check is pending. */
+  readonly mayHaveWriterTicket: (peer: PeerInfo) => boolean;
   readonly self: PeerId;
   readonly scope: Scope;
   readonly metrics: Metrics;

@@ -26,11 +26,14 @@ export function awaitsReconnect(member: MemberContext): boolean {
   return reconnecting(member).length > 0;
 }
 
-/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member or no checked ticket yet. */
+/** Whether the group would end with this member, and discovery lists a node that is joining it and has no bond with this member as a writer yet. */
 export function awaitsNewcomer(member: MemberContext): boolean {
   const { id, options, peers } = member;
-  const isJoining = (info: PeerInfo): boolean =>
-    options.isUnchecked(info) || (!peers.hasMet(info.peer) && member.admission.mayBond(info));
+  const isJoining = (info: PeerInfo): boolean => {
+    const bond = peers.get(info.peer)?.bond;
+    if (bond === undefined) return !peers.hasMet(info.peer) && member.admission.mayBond(info);
+    return bond.isSigned && !bond.isWriter && options.mayHaveWriterTicket(info);
+  };
   return isIndispensable(member) && options.discovery.catalog.offering(id).some(isJoining);
 }
 

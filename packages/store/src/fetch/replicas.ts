@@ -63,7 +63,7 @@ export class Replicas {
   #isEvaluationDue = false;
   /** Whether this node has just started, and expects further replicas with the catalog. */
   #isJoining = false;
-  /** Peers whose tickets are being checked. They count as replicas that have not answered. */
+  /** Peers whose first ticket check is pending. They count as replicas that have not answered. */
   #unchecked: ReadonlySet<PeerId> = new Set();
   /** For each peer without access, whether its first check is still awaited. A peer could keep starting further ones. */
   readonly #firstChecks = new Map<PeerId, boolean>();
@@ -235,7 +235,9 @@ export class Replicas {
   /** Returns the peers whose first check is pending, and evaluates again when it has ended. */
   #awaitChecks(refusals: ReadonlyMap<PeerId, string | undefined>): Set<PeerId> {
     const checks = this.#firstChecks;
-    for (const peer of checks.keys()) if (refusals.get(peer) === undefined) checks.delete(peer);
+    const { catalog } = this.#options.discovery;
+    for (const peer of checks.keys())
+      if (this.#replicas.has(peer) || catalog.get(peer) === undefined) checks.delete(peer);
     const pending = [...refusals.keys()].filter((peer) => refusals.get(peer) === TICKET_PENDING);
     for (const peer of pending.filter((one) => !checks.has(one))) {
       checks.set(peer, true);

@@ -160,8 +160,12 @@ export class Mirror {
       .sort((a, b) => b.log.extent.newestMs - a.log.extent.newestMs)
       .slice(0, EMPTY_KEPT);
     this.#emptyKept = kept.length;
-    for (const copy of empty)
-      if (!kept.includes(copy)) scope.spawn('remove a copy', () => this.#remove(copy));
+    if (empty.length === 0) return;
+    scope.spawn('remove copies', async (signal) => {
+      await Promise.all(empty.filter((copy) => !kept.includes(copy)).map((copy) => this.#remove(copy)));
+      // Other logs may wait for room.
+      if (!signal.aborted) this.#evaluate();
+    });
   }
 
   async #remove(copy: MirrorLog): Promise<void> {
@@ -176,7 +180,6 @@ export class Mirror {
       this.#options.log.error('a copy of %s cannot be removed: %o', identity.producer, error);
     }
     this.#copies.delete(key);
-    if (!this.#options.scope.isClosing) this.#evaluate();
   }
 
   async #begin({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>): Promise<void> {

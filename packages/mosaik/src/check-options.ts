@@ -64,7 +64,7 @@ export function requireNetworkOptions(options: NetworkOptions): void {
     throw new InvalidArgumentError('signal', 'must be an AbortSignal', signal);
 }
 
-/** @throws {InvalidArgumentError} when the options of the transport say who may join. Those of the node would replace them. */
+/** @throws {InvalidArgumentError} when the transport options contain `secrets`, `authorities` or `pass`. Otherwise the node's options would replace them. */
 export function requireNoAccessOptions(transport: object): void {
   for (const [name, value] of Object.entries(transport))
     if (ACCESS_OPTIONS.includes(name) && value !== undefined)

@@ -25,7 +25,7 @@ export interface NodeReason {
 /** Maximum number of peers with a wrong clock that are listed. */
 const CLOCKS_MAX = 3;
 
-/** Whether a node has no problem. The first node of a network is alone, but does not look for another one that it has to join. */
+/** Whether a node has no problem. A node that is alone is healthy only if it may be the first of its network. */
 export function isHealthy(transport: Transport, discovery: Discovery): boolean {
   const { code } = explainNode(transport, discovery);
   return code === 'ok' || (code === 'alone' && discovery.stats.mayBeFirst);

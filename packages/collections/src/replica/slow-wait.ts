@@ -33,7 +33,7 @@ export function reportIfSlow(
   return { cancel: () => timer.cancel() };
 }
 
-/** Counts waits of one kind, and reports if there are some for a long time. */
+/** Counts waits of one kind, and reports when their number stays above zero for a long time. */
 export class SlowWaits {
   count = 0;
   readonly #start: () => Timer;

@@ -9,7 +9,7 @@ const GRANTS_MAX = 16_384;
 /** Number of idle peers that are checked at a time after `recheck`. More could overload a service that the rules ask. */
 const RECHECKS_AT_ONCE = 4;
 
-/** Interval at which an expired ticket is reviewed while the clock runs normally, in ms. */
+/** Delay before an expired ticket is checked again, in ms. Its timer also detects a clock that is set back. */
 const EXPIRED_REVIEW_MS = 24 * 3_600_000;
 
 /** The reason of a refusal while the first check of a peer's tickets is pending. */
@@ -225,7 +225,7 @@ function statusOf({ rules, answers }: AnsweredRules, peer: PeerInfo, nowMs: numb
   const later = periods.filter(({ fromMs }) => fromMs > nowMs).map(({ fromMs }) => fromMs);
   const retries = all.flatMap((answer) => (answer.kind === 'failed' ? answer.untilMs : []));
   const reason = begun.length > 0 ? 'ticket expired' : `no valid ticket of class ${shortId(rules.class)}`;
-  // Keeps the clock watched, because the ticket is valid again if that was ahead and is corrected.
+  // Keeps the timer running. If the clock was ahead and is corrected, the ticket is valid again.
   const watched = begun.length > 0 ? [nowMs + EXPIRED_REVIEW_MS] : [];
   return { kind: 'refused', reason, againAtMs: Math.min(...later, ...retries, ...watched) };
 }

@@ -120,7 +120,7 @@ export class CommandSession {
       this.#timed = command;
       this.#timedSinceMs = this.#options.runtime.now();
     }
-    // The time without commands does not show that one is lost.
+    // Idle time does not count towards the timeout for a lost command.
     if (this.length === 0) this.#progressAtMs = this.#options.runtime.now();
     this.#waiting.push(command);
     this.flushSoon();

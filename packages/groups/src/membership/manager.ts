@@ -9,7 +9,7 @@ const log = createLog('groups:membership');
 
 /** Minimum time between two transfers because of a partial partition, in ms. Commands wait during a transfer, also during one that fails. */
 const PARTITION_TRANSFER_INTERVAL_MS = 10_000;
-/** Time after a new member in which further ones wait for a review, in ms. */
+/** Minimum interval between two admissions without a review, in ms. */
 const ADMISSION_INTERVAL_MS = 100;
 
 interface ManagerOptions {

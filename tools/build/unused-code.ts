@@ -169,6 +169,16 @@ const UNUSED: readonly UnusedCode[] = [
     names: ['multiaddrToIpNet'],
     reason: 'mosaik passes no lists of addresses to allow or deny',
   },
+  ...Object.entries({
+    'content-routing': 'CompoundContentRouting',
+    'peer-routing': 'DefaultPeerRouting',
+    'random-walk': 'RandomWalk',
+  }).map(([file, name]) => ({
+    module: `libp2p/dist/src/${file}.js`,
+    replacement: `export class ${name} {}`,
+    onlyInBrowsers: true,
+    reason: NO_ROUTERS,
+  })),
   {
     module: 'libp2p/dist/src/content-routing.js',
     names: ['findProviders', 'provide', 'cancelReprovide', 'put', 'get'],

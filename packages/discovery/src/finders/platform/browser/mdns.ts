@@ -1,0 +1,9 @@
+import type * as Node from '../node/mdns.ts';
+
+/** Its searches fail, so that `why()` reports the reason. Pages do not load the code of the protocol. */
+export const mdns: typeof Node.mdns = () => ({
+  name: 'mdns',
+  find() {
+    throw new Error('browsers cannot use multicast DNS');
+  },
+});

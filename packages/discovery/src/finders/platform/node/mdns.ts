@@ -1,0 +1,1 @@
+export { mdns } from '../../mdns.ts';

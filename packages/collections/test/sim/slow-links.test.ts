@@ -118,7 +118,7 @@ it.runIf(isLongSimulation)('a newcomer fetches more maps at once than the queue 
   }),
 );
 
-it('an update that always loses against another node causes an alert', () =>
+it.runIf(isLongSimulation)('an update that always loses against another node causes an alert', () =>
   inWorld({ seed: 1 }, async (world) => {
     const lines: string[] = [];
     using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
@@ -134,7 +134,8 @@ it('an update that always loses against another node causes an alert', () =>
     }
     await Promise.all(writes);
     expect(lines.filter((line) => line.includes('a write to "counts" has had'))).toHaveLength(1);
-  }));
+  }),
+);
 
 it('a newcomer fetches the snapshot of a small map instead of its long history', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -174,36 +174,42 @@ describe('late messages', () => {
 });
 
 describe('joins and departures', () => {
-  it('of 10 % a minute leaves no catalog more than 15 s behind', async () => {
-    await inWorld({ seed: 12 }, async (world) => {
-      const nodes = new Map<string, Node>();
-      for (const node of await startCluster(world, 40)) nodes.set(node.host.name, node);
-      await world.until(() => knowEachOther([...nodes.values()]), { withinMs: 10_000 });
-      /** The actual time at which each peer joined or left. */
-      const changedAtMs = new Map<string, number>();
-      let oldestMs = 0;
-      for (let change = 0; change < CHURN_CHANGES; change++) {
-        const names = [...nodes.keys()];
-        const name = names[Math.floor(world.runtime.random() * names.length)] as string;
-        const node = nodes.get(name) as Node;
-        nodes.delete(name);
-        changedAtMs.set(node.discovery.me.peer, world.now);
-        if (world.runtime.random() < 0.5) node.host.crash({ mode: 'powerLoss' });
-        else await node.discovery.close().then(() => node.transport.close());
-        const other = [...nodes.values()][0] as Node;
-        const fresh = await startNode(world.host(`c${change}`), { bootstrap: [`sim://${other.host.name}`] });
-        nodes.set(fresh.host.name, fresh);
-        changedAtMs.set(fresh.discovery.me.peer, world.now);
-        await world.sleep(7_500);
-        oldestMs = Math.max(oldestMs, staleness([...nodes.values()], changedAtMs, world.now));
-        expect(oldestMs).toBeLessThanOrEqual(15_000);
-      }
-      console.log(
-        `${CHURN_CHANGES} of 40 nodes replaced: at most ${oldestMs.toFixed(0)} ms behind the truth`,
-      );
-      await world.until(() => knowEachOther([...nodes.values()]), { withinMs: 15_000 });
-    });
-  }, 300_000);
+  it.runIf(isLongSimulation)(
+    'of 10 % a minute leaves no catalog more than 15 s behind',
+    async () => {
+      await inWorld({ seed: 12 }, async (world) => {
+        const nodes = new Map<string, Node>();
+        for (const node of await startCluster(world, 40)) nodes.set(node.host.name, node);
+        await world.until(() => knowEachOther([...nodes.values()]), { withinMs: 10_000 });
+        /** The actual time at which each peer joined or left. */
+        const changedAtMs = new Map<string, number>();
+        let oldestMs = 0;
+        for (let change = 0; change < CHURN_CHANGES; change++) {
+          const names = [...nodes.keys()];
+          const name = names[Math.floor(world.runtime.random() * names.length)] as string;
+          const node = nodes.get(name) as Node;
+          nodes.delete(name);
+          changedAtMs.set(node.discovery.me.peer, world.now);
+          if (world.runtime.random() < 0.5) node.host.crash({ mode: 'powerLoss' });
+          else await node.discovery.close().then(() => node.transport.close());
+          const other = [...nodes.values()][0] as Node;
+          const fresh = await startNode(world.host(`c${change}`), {
+            bootstrap: [`sim://${other.host.name}`],
+          });
+          nodes.set(fresh.host.name, fresh);
+          changedAtMs.set(fresh.discovery.me.peer, world.now);
+          await world.sleep(7_500);
+          oldestMs = Math.max(oldestMs, staleness([...nodes.values()], changedAtMs, world.now));
+          expect(oldestMs).toBeLessThanOrEqual(15_000);
+        }
+        console.log(
+          `${CHURN_CHANGES} of 40 nodes replaced: at most ${oldestMs.toFixed(0)} ms behind the truth`,
+        );
+        await world.until(() => knowEachOther([...nodes.values()]), { withinMs: 15_000 });
+      });
+    },
+    300_000,
+  );
 });
 
 /** Age of the oldest difference between a catalog and the actual state, in ms. */

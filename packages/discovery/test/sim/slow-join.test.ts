@@ -70,19 +70,22 @@ it('a node that is cut off during its first sync fetches the rest from one node'
   });
 });
 
-it('a node that returns after a long outage receives the catalog once, without new announcements', async () => {
-  await inWorld({ seed: 1 }, async (world) => {
-    const { nodes, newcomer } = await joinSlowly(world, 100_000);
-    await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs: 20_000, everyMs: 100 });
-    const cut = world.faults.isolate(newcomer.host);
-    await world.until(() => newcomer.discovery.catalog.size === 0, { withinMs: 120_000, everyMs: 100 });
-    await world.sleep(20_000);
-    const bytesBefore = world.stats.bytes;
-    cut.heal();
-    await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs: 40_000, everyMs: 100 });
-    expect(world.stats.bytes - bytesBefore).toBeLessThan(3 * CATALOG_BYTES);
-  });
-});
+it.runIf(isLongSimulation)(
+  'a node that returns after a long outage receives the catalog once, without new announcements',
+  async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { nodes, newcomer } = await joinSlowly(world, 100_000);
+      await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs: 20_000, everyMs: 100 });
+      const cut = world.faults.isolate(newcomer.host);
+      await world.until(() => newcomer.discovery.catalog.size === 0, { withinMs: 120_000, everyMs: 100 });
+      await world.sleep(20_000);
+      const bytesBefore = world.stats.bytes;
+      cut.heal();
+      await world.until(() => knowEachOther([newcomer, ...nodes]), { withinMs: 40_000, everyMs: 100 });
+      expect(world.stats.bytes - bytesBefore).toBeLessThan(3 * CATALOG_BYTES);
+    });
+  },
+);
 
 it.runIf(isLongSimulation)(
   'two nodes that return together after a long outage receive the catalog about once each',

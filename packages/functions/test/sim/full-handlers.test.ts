@@ -1,4 +1,5 @@
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -20,7 +21,7 @@ async function startCaller(world: World) {
 }
 
 describe('while handlers are full', () => {
-  it('a waiting call does not ask all of them in each attempt', async () => {
+  it.runIf(isLongSimulation)('a waiting call does not ask all of them in each attempt', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const work = await startCaller(world);
       const calls = Array.from({ length: 200 }, (_, index) =>

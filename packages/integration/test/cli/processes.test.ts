@@ -80,22 +80,25 @@ it.concurrent('the pipe slows down with a slow consumer, and no line is lost', a
   expect(await slow.code).toBe(0);
 });
 
-it.concurrent('with --drop-slow a slow consumer is dropped with a message, and receives a gap', async () => {
-  await using network = new CliNetwork('drop');
-  await network.bootstrap();
-  const steady = network.start('sub', 'access-log', '--until-end');
-  const slow = network.start('sub', 'access-log');
-  const received = hashOf(steady);
-  const publishing = network.start('pub', 'access-log', '--consumers', '2', '--drop-slow');
-  const sending = writeLines(publishing.stdin, 400_000);
-  await publishing.untilStderr('a consumer was disconnected because it was too slow');
-  slow.stdout.resume();
-  await slow.untilStderr('missing data from');
-  expect(await received).toBe(await sending);
-  expect(await publishing.code).toBe(0);
-  slow.signal('SIGINT');
-  expect(await slow.code).toBe(5);
-});
+it.runIf(isLongSimulation).concurrent(
+  'with --drop-slow a slow consumer is dropped with a message, and receives a gap',
+  async () => {
+    await using network = new CliNetwork('drop');
+    await network.bootstrap();
+    const steady = network.start('sub', 'access-log', '--until-end');
+    const slow = network.start('sub', 'access-log');
+    const received = hashOf(steady);
+    const publishing = network.start('pub', 'access-log', '--consumers', '2', '--drop-slow');
+    const sending = writeLines(publishing.stdin, 400_000);
+    await publishing.untilStderr('a consumer was disconnected because it was too slow');
+    slow.stdout.resume();
+    await slow.untilStderr('missing data from');
+    expect(await received).toBe(await sending);
+    expect(await publishing.code).toBe(0);
+    slow.signal('SIGINT');
+    expect(await slow.code).toBe(5);
+  },
+);
 
 it.concurrent('sub --until-end reports a producer that was killed', async () => {
   await using network = new CliNetwork('crash');

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { type GroupId, systemRuntime } from '@mosaik/primitives';
 import { StorageDamagedError } from '@mosaik/raft-log';
 import { sqlite } from '@mosaik/raft-log/sqlite';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sharedNowMs } from '../support/clock.ts';
 import {
@@ -238,7 +239,7 @@ describe('a member that returns', () => {
     120_000,
   );
 
-  it.each(['database', 'write-ahead log'])(
+  it.each(isLongSimulation ? ['database', 'write-ahead log'] : ['database'])(
     'with a damaged %s quarantines its log, reports it, and fetches everything from the others',
     (part) =>
       underLoad(async (scene) => {

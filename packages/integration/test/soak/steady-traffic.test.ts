@@ -1,5 +1,6 @@
 import { queryObjects } from 'node:v8';
 import { createWorld } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { fn, Network, stream } from 'mosaik';
 import { expect, it } from 'vitest';
 
@@ -10,7 +11,7 @@ const ROUNDS = 250;
 const Bytes = stream<Uint8Array>('bytes');
 const Echo = fn<Uint8Array, Uint8Array>('echo');
 
-it('datums and calls of all sizes leave no objects behind', async () => {
+it.runIf(isLongSimulation)('datums and calls of all sizes leave no objects behind', async () => {
   const world = createWorld({ seed: 1, networkName: 'steady' });
   await world.run(async () => {
     await using sender = await Network.create('steady', { transport: world.host('sender').transport() });

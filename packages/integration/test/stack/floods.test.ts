@@ -28,29 +28,33 @@ async function optionsOf(secretKey: string): Promise<FloodedOptions> {
   return { secretKey, secrets: [SECRET], authorities: [authority.peerId], pass };
 }
 
-it('a member that floods any protocol neither stops the traffic of others nor uses up memory', async () => {
-  await using victim = await startChild('flooded', await optionsOf('flooded'));
-  await using otherMember = await startNodeProcess(await optionsOf('otherMember'));
-  const { peerId, address } = await victim.call<{ peerId: PeerId; address: string }>('local');
-  await otherMember.call('connect', address);
-  const before = await victim.call<number>('retainedBytes');
-  const attacker = await startBareMember({ secret: SECRET, encryption: 'tls', passOf: passFor });
-  try {
-    const protocols = await protocolsOf(await attacker.dial(multiaddr(address)));
-    expect(protocols.length).toBeGreaterThan(10);
-    expect(notFlooded(protocols)).toEqual([]);
-    for (const protocol of Object.keys(FLOODS)) {
-      const ending = new AbortController();
-      const flooding = flood(attacker, { address, protocol, signal: ending.signal });
-      // Fails if the other member is disconnected.
-      const traffic = await otherMember.call('exchange', { peer: peerId, durationMs: FLOOD_MS });
-      const grownMib = ((await victim.call<number>('retainedBytes')) - before) / MIB;
-      ending.abort();
-      const sent = await flooding;
-      if (isLongSimulation) console.log(protocol, { ...sent, traffic, grownMib });
-      expect(grownMib, protocol).toBeLessThan(100);
+it.runIf(isLongSimulation)(
+  'a member that floods any protocol neither stops the traffic of others nor uses up memory',
+  async () => {
+    await using victim = await startChild('flooded', await optionsOf('flooded'));
+    await using otherMember = await startNodeProcess(await optionsOf('otherMember'));
+    const { peerId, address } = await victim.call<{ peerId: PeerId; address: string }>('local');
+    await otherMember.call('connect', address);
+    const before = await victim.call<number>('retainedBytes');
+    const attacker = await startBareMember({ secret: SECRET, encryption: 'tls', passOf: passFor });
+    try {
+      const protocols = await protocolsOf(await attacker.dial(multiaddr(address)));
+      expect(protocols.length).toBeGreaterThan(10);
+      expect(notFlooded(protocols)).toEqual([]);
+      for (const protocol of Object.keys(FLOODS)) {
+        const ending = new AbortController();
+        const flooding = flood(attacker, { address, protocol, signal: ending.signal });
+        // Fails if the other member is disconnected.
+        const traffic = await otherMember.call('exchange', { peer: peerId, durationMs: FLOOD_MS });
+        const grownMib = ((await victim.call<number>('retainedBytes')) - before) / MIB;
+        ending.abort();
+        const sent = await flooding;
+        if (isLongSimulation) console.log(protocol, { ...sent, traffic, grownMib });
+        expect(grownMib, protocol).toBeLessThan(100);
+      }
+    } finally {
+      await attacker.stop();
     }
-  } finally {
-    await attacker.stop();
-  }
-}, 300_000);
+  },
+  300_000,
+);

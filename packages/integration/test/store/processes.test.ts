@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { inFolder } from '../support/folder.ts';
 import { type StoreProcess, startStore } from '../support/store.ts';
@@ -20,33 +21,37 @@ async function replace(producer: StoreProcess, joiner: StoreProcess, path: strin
 }
 
 describe('a late joiner', () => {
-  it('sees a million retained items once and in order, though their producer is killed twice, and then live ones', {
-    timeout: 180_000,
-  }, async () => {
-    await inFolder(async (folder) => {
-      const path = join(folder, 'entries.sqlite');
-      await using joiner = await startStore('joiner');
-      let producer = await startStore('producer', { bootstrap: [joiner.address], retainAt: path });
-      try {
-        await producer.send(ITEMS);
-        await joiner.join(PER_SECOND);
-        const reaches = (count: number): Promise<void> =>
-          until(`the joiner has ${count} items`, 60_000, async () => (await joiner.report()).data >= count);
-        await reaches(ITEMS / 5);
-        producer = await replace(producer, joiner, path);
-        await reaches((3 * ITEMS) / 5);
-        producer = await replace(producer, joiner, path);
-        await reaches(ITEMS);
-        await producer.send(LIVE);
-        await reaches(ITEMS + LIVE);
-        const total = ITEMS + LIVE;
-        expect(await joiner.report()).toMatchObject({ data: total, next: total, gaps: 0, misplaced: [] });
-        expect((await joiner.report()).isCaughtUp).toBe(true);
-      } finally {
-        await producer[Symbol.asyncDispose]();
-      }
-    });
-  });
+  it.runIf(isLongSimulation)(
+    'sees a million retained items once and in order, though their producer is killed twice, and then live ones',
+    {
+      timeout: 180_000,
+    },
+    async () => {
+      await inFolder(async (folder) => {
+        const path = join(folder, 'entries.sqlite');
+        await using joiner = await startStore('joiner');
+        let producer = await startStore('producer', { bootstrap: [joiner.address], retainAt: path });
+        try {
+          await producer.send(ITEMS);
+          await joiner.join(PER_SECOND);
+          const reaches = (count: number): Promise<void> =>
+            until(`the joiner has ${count} items`, 60_000, async () => (await joiner.report()).data >= count);
+          await reaches(ITEMS / 5);
+          producer = await replace(producer, joiner, path);
+          await reaches((3 * ITEMS) / 5);
+          producer = await replace(producer, joiner, path);
+          await reaches(ITEMS);
+          await producer.send(LIVE);
+          await reaches(ITEMS + LIVE);
+          const total = ITEMS + LIVE;
+          expect(await joiner.report()).toMatchObject({ data: total, next: total, gaps: 0, misplaced: [] });
+          expect((await joiner.report()).isCaughtUp).toBe(true);
+        } finally {
+          await producer[Symbol.asyncDispose]();
+        }
+      });
+    },
+  );
 
   it('misses nothing that is sent at full speed while its producer is killed and joins again', {
     timeout: 240_000,

@@ -12,21 +12,25 @@ async function grow(log: StoreLog, blocks: number): Promise<void> {
   await Promise.all(all.map((first) => log.append(blockAt(first, first + 1_000))));
 }
 
-it('the write-ahead log stays small while a reader is always active', { timeout: 60_000 }, async () => {
-  await using place = createPlace();
-  const log = await place.open({ checkpointBytes: 1_000_000 }).openOwn(STREAM, PRODUCER, newLog);
-  await grow(log, 20);
-  let isGrowing = true;
-  const readOn = async (): Promise<void> => {
-    while (isGrowing) await log.read(0, 1_000_000);
-  };
-  const reading = Promise.all([readOn(), readOn(), readOn()]);
-  for (let round = 0; round < 25; round++) await grow(log, 20);
-  isGrowing = false;
-  await reading;
-  expect(log.extent.bytes).toBeGreaterThan(20_000_000);
-  expect(statSync(`${place.path}-wal`).size).toBeLessThan(10_000_000);
-});
+it.runIf(isLongSimulation)(
+  'the write-ahead log stays small while a reader is always active',
+  { timeout: 60_000 },
+  async () => {
+    await using place = createPlace();
+    const log = await place.open({ checkpointBytes: 1_000_000 }).openOwn(STREAM, PRODUCER, newLog);
+    await grow(log, 20);
+    let isGrowing = true;
+    const readOn = async (): Promise<void> => {
+      while (isGrowing) await log.read(0, 1_000_000);
+    };
+    const reading = Promise.all([readOn(), readOn(), readOn()]);
+    for (let round = 0; round < 25; round++) await grow(log, 20);
+    isGrowing = false;
+    await reading;
+    expect(log.extent.bytes).toBeGreaterThan(20_000_000);
+    expect(statSync(`${place.path}-wal`).size).toBeLessThan(10_000_000);
+  },
+);
 
 it('the write-ahead log stays small while small data is appended in a transaction each', {
   timeout: 60_000,

@@ -1,5 +1,6 @@
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
+import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it, vi } from 'vitest';
 import { type ConsumerOptions, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -87,21 +88,24 @@ describe('a consumer that stays refused', () => {
     }));
 });
 
-it('many refused consumers send a new entry of their node a few times, and are all accepted at once', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-    const definitions = Array.from({ length: 200 }, (_, index) => stream<number>(`stream ${index}`));
-    const producers = definitions.map((definition) =>
-      producerNode.streams.producer(definition, { acceptIf: (peer) => peer.hasTag('paid') }),
-    );
-    for (const definition of definitions) consumerNode.streams.consumer(definition);
-    await world.sleep(300_000);
-    using feed = vi.spyOn(producerNode.discovery, 'feed');
-    consumerNode.discovery.addTags('paid');
-    await world.sleep(1_000);
-    expect(producers.filter(({ consumers }) => consumers.length === 1)).toHaveLength(200);
-    expect(feed.mock.calls.length).toBeLessThanOrEqual(5);
-  }));
+it.runIf(isLongSimulation)(
+  'many refused consumers send a new entry of their node a few times, and are all accepted at once',
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const definitions = Array.from({ length: 200 }, (_, index) => stream<number>(`stream ${index}`));
+      const producers = definitions.map((definition) =>
+        producerNode.streams.producer(definition, { acceptIf: (peer) => peer.hasTag('paid') }),
+      );
+      for (const definition of definitions) consumerNode.streams.consumer(definition);
+      await world.sleep(300_000);
+      using feed = vi.spyOn(producerNode.discovery, 'feed');
+      consumerNode.discovery.addTags('paid');
+      await world.sleep(1_000);
+      expect(producers.filter(({ consumers }) => consumers.length === 1)).toHaveLength(200);
+      expect(feed.mock.calls.length).toBeLessThanOrEqual(5);
+    }),
+);
 
 it('a change of a node without the stream does not make a consumer choose its producers again', () =>
   inWorld({ seed: 1 }, async (world) => {

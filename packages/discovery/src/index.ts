@@ -7,7 +7,6 @@ import type { Discovery } from './discovery.ts';
 import { DiscoveryNode } from './node/discovery-node.ts';
 import type { DiscoveryOptions } from './options.ts';
 
-export { mdns } from '#platform/mdns';
 export type { Catalog } from './catalog/catalog.ts';
 export { clockText, type PeerClock } from './catalog/clocks.ts';
 export { type PeerInfo, peerInfo } from './catalog/peer-info.ts';
@@ -24,6 +23,7 @@ export { EntryRefusedError, StateFileError } from './errors.ts';
 export type { DepartureReason, DiscoveryEvent } from './events.ts';
 export { type DnsOptions, dns } from './finders/dns.ts';
 export type { Finder, FindOptions } from './finders/finder.ts';
+export { mdns } from './finders/mdns.ts';
 export { explainIsolation } from './isolation.ts';
 export type { DiscoveryOptions } from './options.ts';
 export { SyncRefusedError } from './sync/errors.ts';

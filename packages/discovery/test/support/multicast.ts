@@ -1,5 +1,5 @@
 import type { Host } from '@mosaik/testing';
-import type { MulticastMessage } from '../../src/finders/mdns.ts';
+import type { MulticastMessage } from '../../src/finders/multicast.ts';
 import { type Finder, mdns } from '../../src/index.ts';
 
 /** A simulated local network for multicast DNS. */

@@ -6,6 +6,7 @@ import {
   requireKnownOptions,
   requireSwitches,
   requireWaitOptions,
+  SingleRun,
   type SpanOptions,
   shortId,
   throwIfAborted,
@@ -73,7 +74,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   readonly #log: WatchSource<LogView>;
   /** Describes the commits of this group in traces. */
   readonly #span: SpanOptions;
-  #closing: Promise<void> | undefined;
+  readonly #closing = new SingleRun();
   /** All conditions share one error, because creating thousands would pause the event loop. */
   #endOfConditions: Error | undefined;
   /** Aborted when closing must no longer wait for other members. */
@@ -280,9 +281,8 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     const onAbort = (): void => this.#hurry.abort();
     if (signal?.aborted === true) onAbort();
     signal?.addEventListener('abort', onAbort, { once: true });
-    this.#closing ??= this.#close(forGood);
     try {
-      await this.#closing;
+      await this.#closing.start(() => this.#close(forGood));
     } finally {
       signal?.removeEventListener('abort', onAbort);
     }
@@ -307,7 +307,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
   #requireOpen(unsent: readonly unknown[]): void {
     const end = this.#end(unsent);
     if (end !== undefined) throw end;
-    if (this.#closing !== undefined || this.#member.options.isNodeClosing())
+    if (this.#closing.isStarted || this.#member.options.isNodeClosing())
       throw new GroupClosedError('the group is closed', outcomesOfUnsent(unsent));
   }
 

@@ -198,12 +198,17 @@ class ConditionNode implements Condition {
   subscribe(listener: (isMet: boolean) => void): () => void {
     const notify = safeListener(listener);
     let last = this.isMet;
-    return this.#source.subscribe(() => {
-      const isMet = this.isMet;
-      if (isMet === last) return;
-      last = isMet;
-      notify(isMet);
+    let isActive = true;
+    const unsubscribe = this.#source.subscribe(() => {
+      // Another listener of the same change may have ended this subscription.
+      if (!isActive || this.isMet === last) return;
+      last = !last;
+      notify(last);
     });
+    return () => {
+      isActive = false;
+      unsubscribe();
+    };
   }
 
   transitions(options: WaitOptions = {}): AsyncGenerator<boolean, void, void> {

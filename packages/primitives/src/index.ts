@@ -11,7 +11,7 @@ export { DONE, interruptible, iteratorOf, mapGenerator, readableOf } from './asy
 export { type Backoff, type BackoffOptions, checkedBackoff, createBackoff } from './backoff.ts';
 export { type ByteSpan, copySpan, spanOf, viewOf } from './byte-span.ts';
 export { ByteReader, ByteWriter } from './bytes.ts';
-export { Closable } from './closable.ts';
+export { Closable, SingleRun } from './closable.ts';
 export { requireEncoded } from './codec/codec.ts';
 export { requireSpread } from './codec/colliding-keys.ts';
 export * from './codec/index.ts';

@@ -121,7 +121,9 @@ export class LeaderPlacement {
       .map(([voter]) => [voter, (this.#faster.get(voter) ?? 0) + 1] as const);
     this.#survey = undefined;
     this.#faster = new Map(faster);
-    return faster.find(([, count]) => count >= surveys)?.[0];
+    // Only the fastest voter counts. Otherwise one with a head start would lead, and pass the leadership on a few surveys later.
+    const [fastest, count = 0] = faster[0] ?? [];
+    return count >= surveys ? fastest : undefined;
   }
 
   /** Returns the mean duration of these requests if this member led. Infinite if it could not serve them all. */

@@ -51,24 +51,32 @@ function changesOf(nodes: readonly Node[]): number {
   return Math.max(...nodes.map(({ group }) => group.stats.leaderChanges));
 }
 
+function movesOnce(seed: number): Promise<void> {
+  return inWorld(
+    { seed, network: (from, to) => ({ latencyMs: roundTripMs(from, to) / 2, jitterMs: 10 }) },
+    async (world) => {
+      const nodes = await startMembers(world, REGIONS);
+      const sender = nodes[seed % 3] as Node;
+      const isMoving = leaderOf(nodes) !== sender;
+      const before = changesOf(nodes);
+      // Six surveys of ten commands each take five and a half minutes. They begin again if noise hides the gain in one (seed 194).
+      await work(world, [sender], 12 * MINUTE_MS);
+      expect(leaderOf(nodes)?.host.name).toBe(sender.host.name);
+      expect(changesOf(nodes) - before).toBe(isMoving ? 1 : 0);
+    },
+  );
+}
+
 describe('the leader of a group whose members are far apart', () => {
   it('moves once to the region from which the commands come', async () => {
-    await eachSeed({ count: 1, long: 200 }, (seed) =>
-      inWorld(
-        { seed, network: (from, to) => ({ latencyMs: roundTripMs(from, to) / 2, jitterMs: 10 }) },
-        async (world) => {
-          const nodes = await startMembers(world, REGIONS);
-          const sender = nodes[seed % 3] as Node;
-          const isMoving = leaderOf(nodes) !== sender;
-          const before = changesOf(nodes);
-          // Six surveys of ten commands each take five and a half minutes. They begin again if noise hides the gain in one (seed 194).
-          await work(world, [sender], 12 * MINUTE_MS);
-          expect(leaderOf(nodes)?.host.name).toBe(sender.host.name);
-          expect(changesOf(nodes) - before).toBe(isMoving ? 1 : 0);
-        },
-      ),
-    );
+    await eachSeed({ count: 1, long: 200 }, movesOnce);
   }, 600_000);
+
+  it(
+    'moves once, also if the first survey has favoured a voter in between',
+    () => movesOnce(1545732389),
+    60_000,
+  );
 
   it('stays if all voters are equally far away', async () => {
     await eachSeed({ count: 1, long: 20 }, (seed) =>

@@ -54,7 +54,7 @@ export const datumCodec: Codec<unknown> = withInPlace<unknown>(
     encode,
     decode: (bytes) => decodeDefault(bytes, 0, bytes.length),
   },
-  { encodeInto, decodeWithin: decodeDefault },
+  { encodeInto, decodeWithin: decodeDefault, hasViews: true },
 );
 
 function decodeDefault(bytes: Uint8Array, start: number, end: number, records?: KeyRecords): unknown {

@@ -69,7 +69,7 @@ function onceKind<Value>(
         const operation = { type: 'put', key: ONLY_KEY, value: values.encode(value) } as const;
         const { version, failed, found } = await writer.run([operation], options, [{ key: ONLY_KEY }]);
         const isFirst = failed === undefined;
-        return { version, isFirst, value: found === undefined ? value : values.decode(found) };
+        return { version, isFirst, value: values.decode(found ?? operation.value) };
       },
     }),
     change: ({ after }, version) => ({

@@ -1,4 +1,4 @@
-import { type Codec, cborCodec } from '@mosaik/primitives';
+import { type Codec, cborCodec, type InPlaceCodec, withInPlace } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { type JobRules, jobRules } from './jobs/job.ts';
 import { type JobOperation, jobSchemaOf } from './jobs/operations.ts';
@@ -267,7 +267,12 @@ function isEntry(entry: unknown): boolean {
 /** The sender limits the size of commands and results, so the decoder needs no limits. */
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER } as const;
 
-/** Byte arrays of a decoded command are views of the log. The state must copy the bytes that it stores. */
-export const commandCodec: Codec<Command> = cborCodec({ ...UNLIMITED, schema: command, copyBytes: false });
+const withViews = cborCodec<Command>({ ...UNLIMITED, schema: command, copyBytes: false });
+
+/** Byte arrays of a decoded command are views of the log. The state copies the bytes that it stores, so the group need not copy the command. */
+export const commandCodec: Codec<Command> = withInPlace(withViews, {
+  ...(withViews.inPlace as InPlaceCodec<Command>),
+  hasViews: false,
+});
 
 export const resultCodec: Codec<CommandResult> = cborCodec<CommandResult>(UNLIMITED);

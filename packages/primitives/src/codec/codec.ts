@@ -23,6 +23,8 @@ export interface Codec<T> {
 export interface InPlaceCodec<T> {
   /** The functions that these are variants of. */
   readonly of: Pick<Codec<T>, 'encode' | 'decode'>;
+  /** Whether decoded values may contain views of the input. */
+  readonly hasViews?: boolean | undefined;
   /**
    * Encodes `value` into `target` at `offset`. Returns the end offset, or undefined when there is not enough room. Bytes after the end may
    * be overwritten. With `records`, the encoding may refer to definitions that {@link InPlaceCodec.decodeWithin} needs.
@@ -44,14 +46,15 @@ export function withInPlace<T>(codec: Codec<T>, fast: Omit<InPlaceCodec<T>, 'of'
 
 /**
  * Returns a codec that shares no memory with the users of `codec`. The codec of a program may return bytes that belong to the value or that
- * it uses again, and may decode to views of its input. Codecs with in-place variants, such as those for CBOR, are returned unchanged.
+ * it uses again, and may decode to views of its input. Codecs with in-place variants and without views, such as those for CBOR, are returned unchanged.
  */
 export function copyingCodec<T>(codec: Codec<T>): Codec<T> {
-  if (inPlaceOf(codec) !== undefined) return codec;
+  const inPlace = inPlaceOf(codec);
+  if (inPlace !== undefined && !inPlace.hasViews) return codec;
   return {
     name: codec.name,
     // Not `slice`, which does not copy the bytes of a `Buffer`.
-    encode: (value) => new Uint8Array(requireEncoded(codec.encode(value))),
+    encode: inPlace?.of.encode ?? ((value) => new Uint8Array(requireEncoded(codec.encode(value)))),
     decode: (bytes) => requireSynchronous('decode', codec.decode(new Uint8Array(bytes))),
   };
 }
@@ -81,7 +84,7 @@ export function cborCodec<T>(options: CborCodecOptions<T> = {}): Codec<T> {
     encode,
     decode: (bytes) => decodeWithin(bytes, 0, bytes.length),
   };
-  return withInPlace<T>(codec, { encodeInto, decodeWithin });
+  return withInPlace<T>(codec, { encodeInto, decodeWithin, hasViews: options.copyBytes === false });
 }
 
 /** Returns the result of a codec's `encode`. @throws {EncodeError} when it is not a `Uint8Array`. */

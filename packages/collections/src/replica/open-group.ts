@@ -220,8 +220,9 @@ export class OpenGroup {
     const { name, key: known } = this.#options;
     const terms = this.#terms;
     this.#requireOpen();
-    const { ended } = this.replica.group.when().online();
-    if (ended instanceof GroupClosedError && this.#recovering === undefined) throw ended;
+    // A member that is leaving or has left is offline, although its group may work.
+    if (this.replica.group.why().code === 'closed' && this.#recovering === undefined)
+      throw new GroupClosedError('the group is closed', []);
     const key = groupKey(given ?? terms?.key ?? known);
     if (key.isReadOnly || key.derive('') !== known.derive(''))
       throw new InvalidArgumentError('key', `must be the write key of "${name}"`, 'another key');

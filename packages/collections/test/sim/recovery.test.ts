@@ -197,3 +197,33 @@ it('a collection cannot be recovered after its node has closed its groups', () =
     await groups.close();
     await expect(scores.recover()).rejects.toMatchObject({ code: 'ERR_GROUP_CLOSED' });
   }));
+
+it('a collection cannot be recovered while its member is leaving a working group', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const open = async (name: string) => {
+      const storage = simulated(createDisk(world.host(name), { runtime: world.runtime }));
+      const { collections, groups } = await startNode(world, name);
+      return { groups, scores: await collections.open(Scores, { storage }) };
+    };
+    const [{ groups, scores }] = await Promise.all([open('a'), open('b'), open('c')]);
+    await world.until(() => scores.stats.group.voters.length === 3);
+    const closed = groups.close();
+    await scores.when().offline();
+    await expect(scores.recover()).rejects.toMatchObject({ code: 'ERR_GROUP_CLOSED' });
+    await closed;
+  }));
+
+it('the wait for an offline collection ends when its node closes its groups', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, groups } = await startNode(world, 'a');
+    const survivor = await collections.open(Scores);
+    const other = await startNode(world, 'b');
+    await other.collections.open(Scores);
+    await world.until(() => survivor.stats.group.voters.length === 2);
+    other.host.crash({ mode: 'kill' });
+    await survivor.when().offline();
+    const online = expect(survivor.when().online().wait()).rejects.toMatchObject({
+      code: 'ERR_GROUP_CLOSED',
+    });
+    await Promise.all([groups.close(), online]);
+  }));

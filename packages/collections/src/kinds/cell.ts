@@ -38,7 +38,7 @@ export interface CellWrites<Value> {
   ): Promise<EntryWritten<Value>>;
   /**
    * Replaces the value with the result of `change`, or clears the cell if `change` returns its second argument. `change` runs again if the
-   * value was changed in the meantime.
+   * value was changed in the meantime. It must not write to the cell, because each run would then cause a conflict.
    *
    * @throws {InvalidArgumentError} when `change` returns nothing.
    */

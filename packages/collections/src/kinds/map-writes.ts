@@ -50,7 +50,7 @@ export interface MapWrites<Key, Value> {
   ): Promise<EntryWritten<Value>>;
   /**
    * Replaces a value with the result of `change`, or deletes the entry if `change` returns its second argument. Runs `change` again after a
-   * conflict. Concurrent updates of one key on this node take turns.
+   * conflict. Concurrent updates of one key on this node take turns. `change` must not write to the entry, because each run would then cause a conflict.
    *
    * @example
    * await stock.update('lamp', (count = 0, remove) => (count > 1 ? count - 1 : remove));

@@ -37,7 +37,7 @@ export class Conflicts {
   count(turn: ConflictTurn): void {
     if (++turn.conflicts !== STARVING_CONFLICTS) return;
     log.alert(
-      'a write to "%s" has had %d conflicts and is tried again, because other nodes change the same data faster. Remedy: let all writers hold a lock, or give each its own key',
+      'a write to "%s" has had %d conflicts and is tried again, because other nodes change the same data faster, or its own function writes to it. Remedy: let all writers hold a lock, or give each its own key',
       this.#name,
       STARVING_CONFLICTS,
     );

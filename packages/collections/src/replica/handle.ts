@@ -21,7 +21,6 @@ import { rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues, hasValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
-import type { TransactionGuard } from './transaction-guard.ts';
 
 /** Options for creating a handle. */
 export interface CollectionHandleOptions {
@@ -37,8 +36,6 @@ export interface CollectionHandleOptions {
   readonly closed: AbortSignal;
   /** Whether the handle is closed. Every read calls this, because `closed.aborted` would take longer. */
   readonly isClosed: () => boolean;
-  /** Set for the parts of a space. */
-  readonly guard?: TransactionGuard;
   readonly why: () => CollectionReason;
   readonly recover: Collection<unknown, unknown>['recover'];
   readonly close: Collection<unknown, unknown>['close'];
@@ -151,7 +148,6 @@ class LiveSource implements Writer {
   readonly #name: string;
   readonly #closed: AbortSignal;
   readonly #isClosed: () => boolean;
-  readonly #guard: TransactionGuard | undefined;
   /** The state in which `#found` was looked up. */
   #state: GroupState | undefined;
   #found: StoredCollection | undefined;
@@ -168,7 +164,7 @@ class LiveSource implements Writer {
   #waiting = 0;
 
   constructor(
-    { replica, in: name, closed, isClosed, guard, process, commandLimits, workers }: CollectionHandleOptions,
+    { replica, in: name, closed, isClosed, process, commandLimits, workers }: CollectionHandleOptions,
     kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>,
   ) {
     this.process = process;
@@ -177,7 +173,6 @@ class LiveSource implements Writer {
     this.#name = name;
     this.#closed = closed;
     this.#isClosed = isClosed;
-    this.#guard = guard;
     this.#empty = createStore(kind.type);
     this.#kind = kind;
     this.#commandLimits = commandLimits;
@@ -202,7 +197,7 @@ class LiveSource implements Writer {
       ...this.#commandLimits,
       workers: this.#workers,
       metrics: replica.metrics,
-      requireOutsideTransaction: () => this.#guard?.requireOutside(),
+      requireOutsideTransaction: () => this.#replica.guard.requireOutside(),
       areCurrent: (reads, options) =>
         areCurrent(
           replica,
@@ -258,7 +253,7 @@ class LiveSource implements Writer {
   }
 
   retry<T>(key: CollectionKey, attempt: () => Promise<T | undefined>, options?: WaitOptions): Promise<T> {
-    this.#guard?.requireOutside();
+    this.#replica.guard.requireOutside();
     return this.#replica.conflicts.retry({ in: this.#name, key }, attempt, [options?.signal, this.#closed]);
   }
 
@@ -299,7 +294,7 @@ class LiveSource implements Writer {
 
   /** @throws {ClosedError} when the handle is closed, and an `InvalidArgumentError` inside a transaction. */
   requireOpen(): void {
-    this.#guard?.requireOutside();
+    this.#replica.guard.requireOutside();
     if (this.#isClosed()) throw closedError('the collection', this.#closed);
   }
 

@@ -29,6 +29,7 @@ import { TiedEntries } from './leases/tied-entries.ts';
 import { lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { explainMigrationWait, reportIfSlow, SlowWaits } from './slow-wait.ts';
+import { TransactionGuard } from './transaction-guard.ts';
 import { writeAgain } from './write-again.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
@@ -52,6 +53,7 @@ const EMPTY = new GroupState();
 export class CollectionsReplica {
   readonly feed: ChangeFeed;
   readonly conflicts: Conflicts;
+  readonly guard: TransactionGuard = new TransactionGuard();
   readonly handles: HandleLeases = new HandleLeases(this);
   /** Peer id of this node. */
   readonly by: PeerId;
@@ -194,6 +196,7 @@ export class CollectionsReplica {
       else this.notify();
     };
     for (const condition of [when.failed(), when.online()]) condition.subscribe(review);
+    group.log().onClosed(review);
     // It may have failed before.
     review();
     void this.#showNewest().catch(() => {});

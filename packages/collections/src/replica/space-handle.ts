@@ -29,9 +29,7 @@ export function createSpace(given: SpaceParts, options: Omit<CollectionHandleOpt
     close,
     [Symbol.asyncDispose]: close,
   };
-  const handles = lazyParts(parts, (part) =>
-    createHandle(part, { ...options, guard: transactions.guard, in: part.name }),
-  );
+  const handles = lazyParts(parts, (part) => createHandle(part, { ...options, in: part.name }));
   for (const [name, { kind }] of Object.entries(parts)) {
     Object.defineProperty(members, name, { get: () => handles[name], enumerable: true });
     // Its work in the background begins with the handle.

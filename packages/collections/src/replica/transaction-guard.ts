@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@mosaik/primitives';
 
 /**
- * Refuses the handles of a space while the function of a transaction runs. Their reads would not become conditions, which loses updates.
+ * Refuses all handles of a space on this node while the function of a transaction runs. Their reads would not become conditions, which loses updates.
  * Their writes would be repeated with each run of the function.
  */
 export class TransactionGuard {

@@ -10,11 +10,9 @@ import type { ConflictTurn } from './conflicts.ts';
 import { type CollectionHandleOptions, closedError } from './handle.ts';
 import type { UnsentCommand } from './replica.ts';
 import { TransactionAttempt } from './transaction-attempt.ts';
-import { TransactionGuard } from './transaction-guard.ts';
 
 /** The transactions of a space. */
 export class Transactions {
-  readonly guard: TransactionGuard = new TransactionGuard();
   readonly #parts: SpaceParts;
   readonly #options: Pick<CollectionHandleOptions, 'replica' | 'process' | 'closed'>;
   /** The state that is known to have all collections of the space. */
@@ -30,11 +28,11 @@ export class Transactions {
     change: (transaction: Readonly<Record<string, object>>) => Value,
     { signal }: WaitOptions = {},
   ): Promise<WriteResult & { readonly value: Value }> {
-    this.guard.requireOutside();
     const { replica, process, closed } = this.#options;
+    replica.guard.requireOutside();
     using turn = replica.conflicts.begin([signal, closed]);
     const guarded = (parts: Readonly<Record<string, object>>): Value =>
-      this.guard.run(() => requireFinished('change', change(parts)));
+      replica.guard.run(() => requireFinished('change', change(parts)));
     let isFresh = false;
     /** Returns undefined if an attempt that writes nothing has missed an acknowledged write. */
     const versionIfCurrent = async (attempt: TransactionAttempt): Promise<Version | undefined> => {

@@ -43,3 +43,11 @@ it('a generator function is refused as a transaction', () =>
     });
     await expect(wrong).rejects.toThrow('one that returns a generator');
   }));
+
+it('a transaction that reads through another handle of its space has no effect', () =>
+  onNode(async ({ collections }) => {
+    const [shop, other] = [await collections.open(Shop), await collections.open(Shop)];
+    const wrong = shop.transact(({ stock }) => stock.set('lamp', (other.stock.get('lamp') ?? 0) + 1));
+    await expect(wrong).rejects.toThrow('must use the collections of its transaction');
+    expect(shop.stock.size).toBe(0);
+  }));

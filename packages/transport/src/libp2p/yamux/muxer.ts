@@ -57,7 +57,13 @@ function withOwnFrames(created: StreamMuxer, connection: MessageStream): StreamM
     const isClosed = writeStatus === 'closing' || writeStatus === 'closed';
     // Data can still arrive then. Yamux answers it within a listener, where the error of a write would be uncaught.
     if (header.type !== DATA && isClosed) return false;
-    return muxer.send(encodeFrame(header, data));
+    try {
+      return muxer.send(encodeFrame(header, data));
+    } catch (thrown) {
+      // Noise aborts a connection after 2^32 frames. Its streams report that by their events, and the node connects again.
+      if (connection.status === 'aborted') return false;
+      throw thrown;
+    }
   };
   return created;
 }

@@ -77,6 +77,17 @@ describe('the muxer', () => {
     expect([...(await received).data.subarray()]).toEqual([7]);
   }, 2_000);
 
+  it('closes its streams instead of throwing when the encryption refuses a frame', async () => {
+    const { ours, ourConnection } = await connect();
+    const closed = next(ours, 'close');
+    const sendData = (): never => {
+      throw new Error('the nonces are used up');
+    };
+    Object.assign(ourConnection, { sendData });
+    expect(sendChunks(ours, [Uint8Array.of(1)], 1)).toBe(false);
+    await closed;
+  }, 2_000);
+
   it('releases the memory of a small frame that it has copied', async () => {
     const { ours, theirs } = await connect();
     const received = readAll(theirs);

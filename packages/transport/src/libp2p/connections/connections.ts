@@ -67,6 +67,7 @@ export class Connections {
   readonly events: EventSource<TransportEvent> = createEventStream<TransportEvent>();
   readonly #options: MembersOptions;
   readonly #members = new Map<string, MemberConnection>();
+  readonly #byPeer = new Map<PeerId, readonly MemberConnection[]>();
   readonly #silent = new WeakSet<Libp2pConnection>();
   readonly #shared = new WeakMap<Libp2pConnection, Shared>();
   #isClosing = false;
@@ -152,7 +153,7 @@ export class Connections {
     // The peer may have dialled again because it has lost the other connection, which this side has not noticed.
     for (const other of this.#trafficWith(peer)) other.onActive();
     this.#members.set(raw.id, member);
-    this.#updateOthers(peer);
+    this.#setMembersOf(peer, [...this.#membersOf(peer), member]);
     const { traffic } = this.#sharedOf(raw);
     const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
     watchLiveness(
@@ -175,11 +176,18 @@ export class Connections {
 
   /** Returns the traffic of each connection to a peer. */
   #trafficWith(peer: PeerId): Traffic[] {
-    const own = [...this.#members.values()].filter((member) => member.connection.peer === peer);
-    return own.map(({ raw }) => this.#sharedOf(raw).traffic);
+    return this.#membersOf(peer).map(({ raw }) => this.#sharedOf(raw).traffic);
   }
 
-  #updateOthers(peer: PeerId): void {
+  #membersOf(peer: PeerId): readonly MemberConnection[] {
+    return this.#byPeer.get(peer) ?? [];
+  }
+
+  /** Lists those of the connections to a peer that are still open. */
+  #setMembersOf(peer: PeerId, members: readonly MemberConnection[]): void {
+    const open = members.filter((member) => this.#members.get(member.raw.id) === member);
+    if (open.length === 0) this.#byPeer.delete(peer);
+    else this.#byPeer.set(peer, open);
     const all = this.#trafficWith(peer);
     for (const traffic of all) traffic.others = all.filter((other) => other !== traffic);
   }
@@ -205,8 +213,7 @@ export class Connections {
 
   /** Announces the end on all connections to a peer, and closes them. */
   async disconnect(peer: PeerId): Promise<void> {
-    const own = [...this.#members.values()].filter((member) => member.connection.peer === peer);
-    await Promise.all(own.map((member) => this.#part(member)));
+    await Promise.all(this.#membersOf(peer).map((member) => this.#part(member)));
   }
 
   /** Disconnects all peers, and stops reporting connections. Relayed connections close before those to their relays. */
@@ -251,8 +258,9 @@ export class Connections {
   #leave(member: MemberConnection, reason: DisconnectReason): void {
     if (this.#isClosed || !this.#members.delete(member.raw.id)) return;
     member.reason ??= reasonOf(member.link.end) ?? reason;
-    this.#updateOthers(member.connection.peer);
-    this.#publish(member.connection.peer, member.reason);
+    const { peer } = member.connection;
+    this.#setMembersOf(peer, this.#membersOf(peer));
+    this.#publish(peer, member.reason);
     const { scope } = this.#options;
     if (!scope.isClosing) scope.spawn('leave', () => member.scope.close());
   }
@@ -264,9 +272,8 @@ export class Connections {
   #preferred(peer: PeerId): MemberConnection | undefined {
     const dialler = this.#options.self < peer ? 'outbound' : 'inbound';
     let preferred: MemberConnection | undefined;
-    for (const member of this.#members.values()) {
+    for (const member of this.#membersOf(peer)) {
       const { connection } = member;
-      if (connection.peer !== peer) continue;
       const isDirect = connection.relay === undefined;
       const isPreferredDirect = preferred !== undefined && preferred.connection.relay === undefined;
       const isBetter = isDirect === isPreferredDirect ? connection.direction === dialler : isDirect;

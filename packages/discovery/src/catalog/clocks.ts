@@ -13,6 +13,9 @@ export function clockText({ peer, aheadMs }: PeerClock): string {
   return `the clock of ${shortId(peer)} is ${difference} the clock of this machine`;
 }
 
+/** Number of offsets around their median that can be the median of all clocks, when two further ones are added. */
+const MIDDLE_OFFSETS = 6;
+
 /** Compares the wall clocks of the connected peers with that of this node. */
 export class Clocks {
   readonly #runtime: Runtime;
@@ -22,6 +25,8 @@ export class Clocks {
    * this node's own wall clock shows at once.
    */
   readonly #offsets = new Map<PeerId, number>();
+  /** The offsets around their median, until one of them changes. Each check of a ticket or pass reads the time. */
+  #middle: readonly number[] | undefined;
   /**
    * Difference between the correct time and the monotonic clock, as of the last disconnect. Set if this node's own clock was wrong then.
    * Without it, a node that loses all of its connections would use its wrong clock again.
@@ -43,6 +48,7 @@ export class Clocks {
   /** Records the wall clock that a peer has just sent. */
   read(peer: PeerId, wallMs: number): void {
     this.#offsets.set(peer, wallMs - this.#runtime.now());
+    this.#middle = undefined;
     this.#ownAtReadMs = this.#ownMs;
   }
 
@@ -59,6 +65,7 @@ export class Clocks {
     const isOutdated = Math.abs(this.#ownMs - (this.#ownAtReadMs ?? this.#ownMs)) > this.#toleranceMs;
     this.#correctMs = aheadMs === 0 || isOutdated ? undefined : this.#ownMs - aheadMs;
     this.#offsets.delete(peer);
+    this.#middle = undefined;
   }
 
   /** The wall clock of this node, corrected when most clocks agree that it is wrong. */
@@ -74,7 +81,8 @@ export class Clocks {
     const ownMs = this.#ownMs;
     const known = this.#correctMs === undefined ? [] : [this.#correctMs - ownMs];
     const all = [0, ...known];
-    for (const offsetMs of this.#offsets.values()) all.push(offsetMs - ownMs);
+    this.#middle ??= middleOf([...this.#offsets.values()]);
+    for (const offsetMs of this.#middle) all.push(offsetMs - ownMs);
     all.sort((a, b) => a - b);
     const lower = all[(all.length - 1) >> 1] as number;
     const upper = all[all.length >> 1] as number;
@@ -96,4 +104,9 @@ export class Clocks {
     const clocks = Array.from(this.#offsets, ([peer, offsetMs]) => ({ peer, aheadMs: offsetMs - ownMs }));
     return clocks.sort((a, b) => a.aheadMs - b.aheadMs || (a.peer < b.peer ? -1 : 1));
   }
+}
+
+function middleOf(offsets: number[]): readonly number[] {
+  const outer = Math.max(0, (offsets.length - MIDDLE_OFFSETS) >> 1);
+  return offsets.sort((a, b) => a - b).slice(outer, offsets.length - outer);
 }

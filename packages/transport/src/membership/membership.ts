@@ -260,9 +260,10 @@ export class Membership {
 
   #check(): void {
     const own = this.#own.value;
-    if (own !== undefined) this.#report.check(own, this.#problemOf(own), this.#clock.wallNow());
+    const nowMs = this.#clock.wallNow();
+    if (own !== undefined) this.#report.check(own, this.#problemOf(own, nowMs), nowMs);
     for (const [peer, pass] of this.#passes) {
-      const problem = this.#problemOf(pass);
+      const problem = this.#problemOf(pass, nowMs);
       if (problem === undefined) continue;
       this.#passes.delete(peer);
       this.#remember(peer, problem);
@@ -271,9 +272,9 @@ export class Membership {
   }
 
   /** Checks a correctly signed pass against the revocations and the clock. */
-  #problemOf(pass: MembershipPass): MembershipProblem | undefined {
+  #problemOf(pass: MembershipPass, nowMs = this.#clock.wallNow()): MembershipProblem | undefined {
     if (this.#revocations.covers(pass)) return this.#problem('revoked', pass.peer);
-    const isOver = pass.expiresAtMs + CLOCK_TOLERANCE_MS < this.#clock.wallNow();
+    const isOver = pass.expiresAtMs + CLOCK_TOLERANCE_MS < nowMs;
     return isOver ? this.#problem('expired', pass.peer, pass.expiresAtMs) : undefined;
   }
 

@@ -189,7 +189,8 @@ export class DiscoveryNode extends Closable implements Discovery {
     return this.#parts.revocations.revoke(revocation);
   }
 
-  advertise(offer: Offer): Disposable {
+  advertise(given: Offer): Disposable {
+    const offer = { ...given };
     if (this.#parts.own.offer(offer)) this.#parts.announcer.announce();
     let isHeld = true;
     return {

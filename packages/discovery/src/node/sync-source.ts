@@ -1,9 +1,14 @@
+import { type Runtime, TurnBudget } from '@mosaik/primitives';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type EntryOutcome, type EntryValidation, isChange } from '../catalog/entry-validation.ts';
 import type { Detector } from '../detector/contract.ts';
 import type { SyncSource } from '../sync/source.ts';
 
+/** Number of entries that are verified at once, which takes about 10 ms. */
+const ENTRIES_AT_ONCE = 64;
+
 interface SyncSourceOptions {
+  readonly runtime: Runtime;
   readonly state: CatalogState;
   readonly validation: EntryValidation;
   readonly detector: Detector;
@@ -11,13 +16,21 @@ interface SyncSourceOptions {
 
 /** Creates the interface through which reconciliation uses the catalog. */
 export function syncSource(options: SyncSourceOptions): SyncSource {
-  const { state, validation, detector } = options;
+  const { runtime, state, validation, detector } = options;
+  const budget = new TurnBudget(runtime);
   return {
     items: () => state.items(),
     signed: (peer) => state.signed(peer),
     tombstone: (peer) => state.tombstone(peer),
     apply: async (entries, from) => {
-      const outcomes = await Promise.all(entries.map((bytes) => validation.take(bytes, from)));
+      const outcomes: EntryOutcome[] = [];
+      while (outcomes.length < entries.length) {
+        const startMs = runtime.now();
+        const part = entries.slice(outcomes.length, outcomes.length + ENTRIES_AT_ONCE);
+        outcomes.push(...(await Promise.all(part.map((bytes) => validation.take(bytes, from)))));
+        // Signatures are verified synchronously, and the next message has usually arrived.
+        await budget.spendMs(runtime.now() - startMs);
+      }
       return entries.filter((_, index) => isChange(outcomes[index] as EntryOutcome));
     },
     suspect: (tombstones, from) => {

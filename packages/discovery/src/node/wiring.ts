@@ -344,7 +344,12 @@ export class DiscoveryWiring {
     return new Syncer({
       scope: this.scope,
       transport: this.transport,
-      source: syncSource({ state: this.state, validation: this.validation, detector: this.detector }),
+      source: syncSource({
+        runtime: this.scope.runtime,
+        state: this.state,
+        validation: this.validation,
+        detector: this.detector,
+      }),
       intervalMs: this.settings.syncIntervalMs,
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {

@@ -17,6 +17,7 @@ export class ProbeSchedule {
   readonly #runtime: Runtime;
   readonly #intervalMs: number;
   readonly #dueMs = new Map<PeerId, number>();
+  #neighbours: readonly PeerId[] = [];
 
   constructor(runtime: Runtime, intervalMs: number) {
     this.#runtime = runtime;
@@ -30,6 +31,9 @@ export class ProbeSchedule {
 
   /** Sets the neighbours to probe. The first probes of new ones are spread over one interval. */
   update(neighbours: readonly PeerId[]): void {
+    // During a suspicion, each probe of a node with a thousand neighbours passes the same list.
+    if (neighbours === this.#neighbours) return;
+    this.#neighbours = neighbours;
     const present = new Set(neighbours);
     for (const peer of this.#dueMs.keys()) if (!present.delete(peer)) this.#dueMs.delete(peer);
     if (present.size === 0) return;
@@ -44,7 +48,8 @@ export class ProbeSchedule {
   /** Returns the neighbours that have to be probed now. They are due again one interval later. */
   takeDue(): readonly PeerId[] {
     const nowMs = this.#runtime.now();
-    const due = [...this.#dueMs].flatMap(([peer, dueMs]) => (dueMs <= nowMs + TOLERANCE_MS ? [peer] : []));
+    const due: PeerId[] = [];
+    for (const [peer, dueMs] of this.#dueMs) if (dueMs <= nowMs + TOLERANCE_MS) due.push(peer);
     for (const peer of due) this.#dueMs.set(peer, nowMs + this.#intervalMs);
     return due;
   }

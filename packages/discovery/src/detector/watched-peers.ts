@@ -42,8 +42,7 @@ export class WatchedPeers {
 
   /** Returns the watched ones of the current neighbours. Replaces those that are no longer connected. */
   among(neighbours: readonly PeerId[]): readonly PeerId[] {
-    const connected = new Set(neighbours);
-    for (const peer of this.#peers) if (!connected.has(peer)) this.#peers.delete(peer);
+    for (const peer of this.#peers) if (!neighbours.includes(peer)) this.#peers.delete(peer);
     const missing = WATCHED_MIN + Number(this.#needsReplacement) - this.#peers.size;
     this.#needsReplacement = false;
     const others = missing > 0 ? neighbours.filter((peer) => !this.#peers.has(peer)) : [];

@@ -19,9 +19,10 @@ import {
 import { createLoopback } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type CallBudgets, createBudgets } from './budgets.ts';
+import { callerSettings } from './caller/arguments.ts';
 import { createLines, type NodeLines } from './caller/call-lines.ts';
 import type { CallerOptions } from './caller/caller.ts';
-import { CallerNode, callerSettings } from './caller/caller-node.ts';
+import { CallerNode } from './caller/caller-node.ts';
 import { CallLinks } from './caller/links.ts';
 import type { PendingCall } from './caller/pending-call.ts';
 import { CallerChecks } from './caller/ticket-checks.ts';

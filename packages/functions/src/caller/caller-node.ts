@@ -1,9 +1,7 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import {
   activeTrace,
-  checkedPredicate,
   type InFlightSet,
-  InvalidArgumentError,
   idToBytes,
   interruptible,
   type PeerId,
@@ -25,6 +23,7 @@ import { CallError, FunctionError } from '../errors.ts';
 import { type CallFailure, NOTHING } from '../link/frame.ts';
 import { ReceivedMessages } from '../link/received-messages.ts';
 import type { FunctionMetrics } from '../metrics.ts';
+import { copyOf, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
 import { chooseHandler } from './choice.ts';
@@ -35,7 +34,7 @@ import type { CallLinks } from './links.ts';
 import { PendingCall } from './pending-call.ts';
 import type { CallRoute } from './route.ts';
 import { SingleResponse } from './single-response.ts';
-import type { HandlerTickets } from './ticket-checks.ts';
+import { type HandlerTickets, KnownTickets } from './ticket-checks.ts';
 
 /** Default timeout of a call with a single response. */
 const TIMEOUT_MS = 30_000;
@@ -82,29 +81,6 @@ interface CallStart {
   readonly spentMs?: number;
 }
 
-/** Checks the options of a caller. @throws {InvalidArgumentError} when one does not exist, is invalid or does not fit the function. */
-export function callerSettings(options: CallerOptions, definition: AnyDefinition): CallerOptions {
-  const { requireIf, ticketRules, timeoutMs, hedgeAfterMs } = options;
-  const settings = {
-    requireIf: checkedPredicate('requireIf', requireIf),
-    ticketRules,
-    timeoutMs,
-    hedgeAfterMs,
-  };
-  if (hedgeAfterMs !== undefined) {
-    requirePositive('hedgeAfterMs', hedgeAfterMs);
-    if (!definition.isIdempotent || definition.stream !== 'none')
-      throw new InvalidArgumentError(
-        'hedgeAfterMs',
-        'must only be set for an idempotent function without streams',
-        `"${definition.name}"`,
-        { remedy: 'Declare the function with idempotent: true if it may run twice' },
-      );
-  }
-  requireKnownOptions(options, settings);
-  return settings;
-}
-
 /** Calls one function. Holds no resources except while calls are pending. */
 export class CallerNode {
   readonly definition: AnyDefinition;
@@ -115,6 +91,8 @@ export class CallerNode {
   readonly #route: CallRoute;
   #known: readonly PeerInfo[] = [];
   #candidates: readonly PeerInfo[] = [];
+  /** The results of the ticket rules for the known handlers. Undefined if handlers need no tickets. */
+  #tickets: KnownTickets | undefined;
   /** The value of `changes` for which the candidates were determined. */
   #candidatesAt = -1;
 
@@ -149,9 +127,8 @@ export class CallerNode {
     this.#candidatesAt = changes.value;
     const { requireIf } = settings;
     this.#known = handlers();
-    const withTickets = tickets.isNeeded
-      ? this.#known.filter((info) => tickets.refusalOf(info) === undefined)
-      : this.#known;
+    this.#tickets = tickets.isNeeded ? new KnownTickets(this.#known, tickets) : undefined;
+    const withTickets = this.#tickets?.valid ?? this.#known;
     this.#candidates =
       requireIf === undefined
         ? withTickets
@@ -175,7 +152,8 @@ export class CallerNode {
       const output = new SingleResponse(this.#decode, resolve, reject);
       const isStream = isStreamed(this.definition, 'request');
       const defaultMs = isStream ? Number.POSITIVE_INFINITY : TIMEOUT_MS;
-      const call = { options, output, trace, defaultMs };
+      // The options may be read after an asynchronous schema, or for a hedge.
+      const call = { options: options === DEFAULTS ? options : copyOf(options), output, trace, defaultMs };
       try {
         const payload = this.#prepare(request);
         if (payload instanceof Promise) payload.then((ready) => this.#begin(ready, call)).catch(reject);
@@ -198,7 +176,9 @@ export class CallerNode {
     // The call starts at the first read. The request is encoded here, so later changes by the caller have no effect.
     const prepared = (async () => await this.#prepare(request))();
     prepared.catch(() => {});
-    return interruptible(this.#stream(prepared, options, responses), () => responses.add(undefined, true));
+    return interruptible(this.#stream(prepared, copyOf(options), responses), () =>
+      responses.add(undefined, true),
+    );
   }
 
   async *#stream(
@@ -274,10 +254,7 @@ export class CallerNode {
     const { lines, isClosed } = this.#options;
     const { runtime } = scope;
     const lineKey = (settings.requireIf ?? settings.ticketRules) === undefined ? definition.id : this;
-    const load = {
-      inFlight,
-      isAvoided: (peer: PeerInfo['peer']) => this.record.isAvoided(peer),
-    };
+    const load = { inFlight, preferred: (handlers: readonly PeerInfo[]) => this.record.preferred(handlers) };
     return {
       runtime,
       name: definition.name,
@@ -304,7 +281,8 @@ export class CallerNode {
       },
       linkTo: (peer) => links.to(peer),
       report: (peer, code, reason) => this.record.report(peer, code, reason),
-      refusalOf: tickets.isNeeded ? (handler) => this.#refusalOf(handler) : undefined,
+      refusalOf: tickets.isNeeded ? (handler) => this.#knownTickets?.refusalOf(handler) : undefined,
+      hasUnchecked: () => this.#knownTickets?.arePending === true,
       subscribe: (listener) => changes.subscribe(listener),
       pendingDiscovery: this.#options.pendingDiscovery,
       aborts,
@@ -314,11 +292,9 @@ export class CallerNode {
     };
   }
 
-  /** Runs for each pending call after each catalog change. Candidates are skipped, because their tickets are already checked. */
-  #refusalOf(handler: PeerInfo): string | undefined {
-    const isSame = ({ peer }: PeerInfo): boolean => peer === handler.peer;
-    if (this.candidates.some(isSame)) return undefined;
-    return this.#options.tickets.refusalOf(this.known.find(isSame) ?? handler);
+  get #knownTickets(): KnownTickets | undefined {
+    this.#refresh();
+    return this.#tickets;
   }
 
   /** Returns a promise only if the schema of the request validates asynchronously. */
@@ -385,16 +361,4 @@ export class CallerNode {
     const message = `the call of "${this.definition.name}" ${what}`;
     return new CallError(code, message, 'notStarted', cause === undefined ? {} : { cause });
   }
-}
-
-/** @throws {InvalidArgumentError} when the value is no source for a stream of requests. */
-function requireIterable(value: unknown): AsyncIterable<unknown> | Iterable<unknown> {
-  if (
-    typeof value === 'object' &&
-    value !== null &&
-    (Symbol.asyncIterator in value || Symbol.iterator in value)
-  )
-    return value as AsyncIterable<unknown> | Iterable<unknown>;
-  const got = typeof value === 'function' ? 'a function' : value;
-  throw new InvalidArgumentError('requests', 'must be an array, a generator or another iterable object', got);
 }

@@ -5,8 +5,8 @@ import { type PeerId, type Runtime, randomInt } from '@mosaik/primitives';
 export interface HandlerLoad {
   /** Number of calls of this node that the peer has not answered yet. */
   readonly inFlight: (peer: PeerId) => number;
-  /** Whether the peer has failed or refused a call recently. */
-  readonly isAvoided: (peer: PeerId) => boolean;
+  /** Returns the handlers that have not failed or refused a call recently. */
+  readonly preferred: (handlers: readonly PeerInfo[]) => readonly PeerInfo[];
 }
 
 /**
@@ -20,7 +20,7 @@ export function chooseHandler(
   runtime: Pick<Runtime, 'random'>,
 ): PeerInfo | undefined {
   if (handlers.length === 1) return handlers[0];
-  const preferred = handlers.filter(({ peer }) => !load.isAvoided(peer));
+  const preferred = load.preferred(handlers);
   const candidates = preferred.length > 0 ? preferred : handlers;
   if (candidates.length < 2) return candidates[0];
   const firstIndex = randomInt(runtime, candidates.length);

@@ -35,8 +35,12 @@ export class HandlerRecord {
     this.#failures.set(peer, { code, reason, avoidedUntilMs: this.#runtime.now() + durationMs });
   }
 
+  /** Returns the handlers that are not avoided. Without failures, the time of a call does not depend on their number. */
+  preferred<Handler extends { readonly peer: PeerId }>(handlers: readonly Handler[]): readonly Handler[] {
+    return this.#failures.size === 0 ? handlers : handlers.filter(({ peer }) => !this.isAvoided(peer));
+  }
+
   isAvoided(peer: PeerId): boolean {
-    if (this.#failures.size === 0) return false;
     const failure = this.#failures.get(peer);
     return failure !== undefined && this.#runtime.now() < failure.avoidedUntilMs;
   }

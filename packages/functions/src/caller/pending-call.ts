@@ -312,8 +312,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
-    const { runtime, lines, lineKey } = this.#options.route;
-    if (this.#isRefused) {
+    const { runtime, lines, lineKey, hasUnchecked } = this.#options.route;
+    if (this.#isRefused && !hasUnchecked()) {
       const discovered = this.#discovered;
       this.#discovered = undefined;
       if (discovered === undefined) this.#failAsRefused();

@@ -24,6 +24,8 @@ export interface CallRoute {
   readonly known: () => number;
   /** Whether `requireIf` or the ticket rules reject a handler. */
   readonly hasUnwanted: () => boolean;
+  /** Whether the tickets of a handler are still being checked. */
+  readonly hasUnchecked: () => boolean;
   /** Returns the handler for the next attempt, or undefined if there is none. */
   readonly choose: (
     refusedBy: ReadonlyMap<PeerId, number>,

@@ -1,11 +1,34 @@
-import type { TicketCheck, TicketRules } from '@mosaik/discovery';
-import type { Scope, Timer } from '@mosaik/primitives';
+import { type PeerInfo, TICKET_PENDING, type TicketCheck, type TicketRules } from '@mosaik/discovery';
+import type { PeerId, Scope, Timer } from '@mosaik/primitives';
 
 /** Time after which an unused check is disposed, in ms. It may take up to twice as long. */
 const UNUSED_MS = 30_000;
 
 /** Checks the tickets of handlers for a caller. */
 export type HandlerTickets = Pick<TicketCheck, 'isNeeded' | 'refusalOf'>;
+
+/** The results of a check for all known handlers. Each pending call looks up its handler after each change of the catalog. */
+export class KnownTickets {
+  readonly #check: HandlerTickets;
+  readonly #refusals: ReadonlyMap<PeerId, string | undefined>;
+  /** The handlers with valid tickets. */
+  readonly valid: readonly PeerInfo[];
+  /** Whether the first check of a handler has not ended. */
+  readonly arePending: boolean;
+
+  constructor(handlers: readonly PeerInfo[], check: HandlerTickets) {
+    this.#check = check;
+    this.#refusals = new Map(handlers.map((handler) => [handler.peer, check.refusalOf(handler)]));
+    this.valid = handlers.filter(({ peer }) => this.#refusals.get(peer) === undefined);
+    this.arePending = this.#refusals.values().some((refusal) => refusal === TICKET_PENDING);
+  }
+
+  refusalOf(handler: PeerInfo): string | undefined {
+    return this.#refusals.has(handler.peer)
+      ? this.#refusals.get(handler.peer)
+      : this.#check.refusalOf(handler);
+  }
+}
 
 interface CallerChecksOptions {
   readonly scope: Scope;

@@ -93,6 +93,6 @@ export interface Handler extends AsyncDisposable {
   readonly stats: HandlerStats;
   /** The callers. If there are more than 256, those without a running call are forgotten. For diagnostics. */
   readonly callers: readonly CallerStats[];
-  /** Accepts no further calls. Resolves when the running calls have ended, or after `closeTimeoutMs`. */
+  /** Accepts no further calls. Resolves when the running calls have ended, or after `closeTimeoutMs`. A running call must therefore not await it. */
   close(): Promise<void>;
 }

@@ -181,3 +181,16 @@ it('a call that has left a slow queue does not go back after the ticket of that 
     await Promise.all([calls, own]);
     expect(second.stats.ended).toBe(2);
   }));
+
+it('a call that one handler refuses waits for the ticket check of another one', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { caller, refusing, slow } = await startNodes(world, 'caller', 'refusing', 'slow');
+    for (const node of [refusing, slow]) giveTicket(node, 'region', 3_600_000);
+    refusing.functions.handler(Read, () => 1, { ticketRules: rulesOf('admin') });
+    slow.functions.handler(Read, () => 2);
+    await world.sleep(1_000);
+    const isValid = (_: unknown, { peer }: PeerInfo) =>
+      peer !== slow.discovery.me.peer || world.sleep(2_000).then(() => true);
+    const rules = ticketRules({ signature: 'region', class: uniqueId('region'), isValid });
+    expect(await caller.functions.caller(Read, { ticketRules: rules })(0)).toBe(2);
+  }));

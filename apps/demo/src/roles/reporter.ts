@@ -7,6 +7,8 @@ import { type Totals, viewOfFills } from '../view.ts';
 export function report(node: Network, journal: Journal): RunningRole {
   const view = node.store.view(Fills, viewOfFills);
   const watching = [writeDown(view, journal), writeEvents(view, journal)];
+  // `stop` reports a failure.
+  for (const one of watching) one.catch(() => {});
   return {
     status: () => ({
       reported: view.state.next,

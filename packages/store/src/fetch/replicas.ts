@@ -50,6 +50,9 @@ export type ProducerState =
   | { readonly kind: 'gone' | 'absent' | 'unanswered' | 'writes' }
   | { readonly kind: 'writesAnother'; readonly present: Epoch };
 
+/** Duration of a wait for ticket checks after which further ones do not extend it, in ms. Otherwise new peers without tickets could stall a replay. */
+const NEW_CHECKS_MS = 5_000;
+
 /** The replicas of one stream, found through the catalog, and the logs that they offer. */
 export class Replicas {
   readonly #options: ReplicasOptions;
@@ -65,6 +68,7 @@ export class Replicas {
   #isJoining = false;
   /** Peers whose first ticket check is pending. They count as replicas that have not answered. */
   #unchecked: ReadonlySet<PeerId> = new Set();
+  #uncheckedSinceMs = 0;
   /** For each peer without access, whether its first check is still awaited. A peer could keep starting further ones. */
   readonly #firstChecks = new Map<PeerId, boolean>();
   readonly changes: WatchSource<number> = createWatch(0);
@@ -239,8 +243,10 @@ export class Replicas {
     for (const peer of checks.keys())
       if (this.#replicas.has(peer) || catalog.get(peer) === undefined) checks.delete(peer);
     const pending = [...refusals.keys()].filter((peer) => refusals.get(peer) === TICKET_PENDING);
+    const nowMs = this.#options.scope.runtime.now();
+    if (this.#unchecked.size === 0) this.#uncheckedSinceMs = nowMs;
     for (const peer of pending.filter((one) => !checks.has(one))) {
-      checks.set(peer, true);
+      checks.set(peer, nowMs - this.#uncheckedSinceMs < NEW_CHECKS_MS);
       void this.#tickets.settled(peer).then(() => {
         if (checks.has(peer)) checks.set(peer, false);
         this.evaluate();

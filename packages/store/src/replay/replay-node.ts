@@ -14,11 +14,12 @@ import {
   type WatchSource,
   watchCondition,
 } from '@mosaik/primitives';
-import { type Epoch, Reader, type Sequence, type StreamDefinition, type Why } from '@mosaik/streams';
+import { Reader, type Sequence, type StreamDefinition, type Why } from '@mosaik/streams';
 import { LogSource } from '../fetch/log-source.ts';
 import { endOf, firstOf, newFromOf, sinceOf } from '../fetch/offsets.ts';
 import { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
+import { keyOf } from '../log/log-key.ts';
 import type { LogOffer } from '../wire/messages.ts';
 import type { Cursor, CursorPosition } from './cursor.ts';
 import { EndedLogs } from './ended-logs.ts';
@@ -106,7 +107,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     this.#merge = merge;
     this.#options = options;
     for (const position of begin.kind === 'cursor' ? begin.cursor.positions : []) {
-      const key = keyOf(position.producer, position.log);
+      const key = keyOf(position);
       if (position.isOver === true) this.#ended.add(key, position);
       else this.#resumed.set(key, position);
     }
@@ -153,7 +154,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   get cursor(): Cursor {
     const followed = Array.from(this.#followed.values(), ({ queue }) => positionOf(queue));
     const positions = [...this.#ended.positions, ...followed, ...this.#resumed.values()];
-    return { version: 1, stream: this.stream, positions };
+    // Programs may edit a cursor.
+    return { version: 1, stream: this.stream, positions: positions.map((position) => ({ ...position })) };
   }
 
   get sources(): readonly ReplaySource[] {
@@ -244,7 +246,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         if (this.#followed.has(key)) this.#ended.delete(key);
       }
     }
-    if (this.replicas.answered === this.replicas.all.length && offered.size > 0) this.#ended.prune(offered);
+    const haveAnswered = this.replicas.all.every(({ state }) => state === 'answered' || state === 'refused');
+    if (haveAnswered && offered.size > 0) this.#ended.prune(offered);
     this.#orderAdded(known);
     this.#awaitEnds();
     // The last replica may have answered without offering anything new.
@@ -280,7 +283,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #add(offers: readonly LogOffer[], start: Sequence): void {
     const { producer, log } = offers[0] as LogOffer;
     if (start > 0 && offers.every(({ isOwn, first, next }) => !isOwn && first === next && next <= start))
-      this.#ended.add(keyOf(producer, log), { producer, log, next: start, isOver: true });
+      this.#ended.add(keyOf({ producer, log }), { producer, log, next: start, isOver: true });
     else this.#follow({ producer, log, next: start }, false);
   }
 
@@ -310,7 +313,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #offered(): Map<string, LogOffer[]> {
     const byLog = new Map<string, LogOffer[]>();
     for (const { offer } of this.replicas.offers) {
-      const key = keyOf(offer.producer, offer.log);
+      const key = keyOf(offer);
       const known = byLog.get(key);
       if (known === undefined) byLog.set(key, [offer]);
       else known.push(offer);
@@ -344,7 +347,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
       },
     });
     const isNew = this.#starts?.isLate === true && newFromOf(this.#offersOf(identity)) <= start;
-    this.#followed.set(keyOf(producer, log), { queue, source, isNew });
+    this.#followed.set(keyOf({ producer, log }), { queue, source, isNew });
   }
 
   /** Orders the followed logs after the first `known` ones. */
@@ -393,8 +396,4 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #offersOf({ producer, log }: Pick<CursorPosition, 'producer' | 'log'>): LogOffer[] {
     return this.replicas.offersOf(producer, log).map(({ offer }) => offer);
   }
-}
-
-function keyOf(producer: PeerId, log: Epoch): string {
-  return `${producer} ${log}`;
 }

@@ -10,6 +10,7 @@ import {
 import { firstOf } from '../fetch/offsets.ts';
 import type { Replicas } from '../fetch/replicas.ts';
 import type { Reach } from '../fetch/requests.ts';
+import { keyOf } from '../log/log-key.ts';
 import type { LogIdentity, LogStore, RetainedBlock, Retention } from '../log/log-storage.ts';
 import { RetentionClock } from '../serve/retention-clock.ts';
 import { ServedLog } from '../serve/served-log.ts';
@@ -273,8 +274,4 @@ export class Mirror {
     });
     this.#copies.set(keyOf(identity), copy);
   }
-}
-
-function keyOf({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>): string {
-  return `${producer} ${log}`;
 }

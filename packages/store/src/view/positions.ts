@@ -1,10 +1,11 @@
 import type { PeerId } from '@mosaik/primitives';
 import type { Epoch } from '@mosaik/streams';
+import { keyOf } from '../log/log-key.ts';
 import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import { type ViewPosition, withLack } from '../wire/snapshots.ts';
-import { coveredBy, invalidIn, keyOf, missingIn, sortPositions } from './snapshot.ts';
+import { coveredBy, invalidIn, missingIn, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
 const DROPPED = { producer: '00'.repeat(32) as PeerId, log: '00'.repeat(8) as Epoch, isOver: true };

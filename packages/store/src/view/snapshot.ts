@@ -123,11 +123,6 @@ export function* decodeSaved(saved: Uint8Array): Sliced<Saved> {
   return { version, hash, data };
 }
 
-/** Identifies the log of a position. */
-export function keyOf({ producer, log }: Pick<ViewPosition, 'producer' | 'log'>): string {
-  return `${producer} ${log}`;
-}
-
 /** Sum of the next offsets. */
 export function coveredBy(positions: readonly { readonly next: number }[]): number {
   return positions.reduce((sum, { next }) => sum + next, 0);

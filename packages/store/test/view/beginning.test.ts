@@ -95,3 +95,27 @@ it('a view has not caught up while the ticket of another producer is being check
     expect(view.state).toBe(2);
   });
 });
+
+it('a view catches up while new nodes without valid tickets keep offering the stream', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const ticket = { class: uniqueId('role'), data: new Uint8Array() };
+    const strangers = Array.from({ length: 8 }, (_, index) => `stranger${index}`);
+    const nodes = await startNodes(world, 'reading', ...strangers);
+    const reading = nodes['reading']!;
+    const isValid = (): Promise<boolean> => world.sleep(4_000).then(() => false);
+    const producersNeed = { class: ticket.class, signature: 'any', isValid };
+    await reading.store.retain(stream<number>('guarded'), { storage: memory() });
+    await reading.streams.producer(stream<number>('guarded')).send(1);
+    const offered = (async () => {
+      for (const name of strangers) {
+        nodes[name]?.discovery.addTicket(ticket);
+        await nodes[name]?.store.retain(stream<number>('guarded'), { storage: memory() });
+        await world.sleep(3_000);
+      }
+    })();
+    await world.sleep(1_000);
+    const view = reading.store.view(stream<number>('guarded', { producersNeed }), sum);
+    await world.until(() => view.when().caughtUp().isMet, { withinMs: 15_000 });
+    await offered;
+  });
+});

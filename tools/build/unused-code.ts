@@ -217,9 +217,9 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: '@libp2p/utils/dist/src/rate-limiter.js',
-    names: ['penalty', 'reward', 'block', 'get', 'parseKey'],
+    replacement: 'export class RateLimiter { consume() {} }',
     onlyInBrowsers: true,
-    reason: 'libp2p only counts inbound connections with its rate limiter',
+    reason: 'mosaik limits inbound connections itself, and turns off the limit of libp2p',
   },
   {
     module: 'multiformats/dist/src/bases/base256emoji.js',

@@ -69,7 +69,9 @@ function onceKind<Value>(
         const operation = { type: 'put', key: ONLY_KEY, value: values.encode(value) } as const;
         const { version, failed, found } = await writer.run([operation], options, [{ key: ONLY_KEY }]);
         const isFirst = failed === undefined;
-        return { version, isFirst, value: values.decode(found ?? operation.value) };
+        // A transaction discards the result, and its value may be of a version that the group does not store yet.
+        const stored = found ?? (writer.live && operation.value);
+        return { version, isFirst, value: stored === undefined ? value : values.decode(stored) };
       },
     }),
     change: ({ after }, version) => ({

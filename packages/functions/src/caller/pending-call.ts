@@ -22,6 +22,8 @@ import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
 /** Number of other handlers that a returned call asks before it goes back to its queue. */
 const MOVES_MAX = 3;
+/** Time for which a refused call waits for the ticket checks of other handlers, in ms. A peer could keep a check pending. */
+const CHECKS_MS = 5_000;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
 
@@ -313,7 +315,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
     const { runtime, lines, lineKey, hasUnchecked } = this.#options.route;
-    if (this.#isRefused && !hasUnchecked()) {
+    const awaitsCheck = hasUnchecked() && runtime.now() - this.startedAtMs < CHECKS_MS;
+    if (this.#isRefused && !awaitsCheck) {
       const discovered = this.#discovered;
       this.#discovered = undefined;
       if (discovered === undefined) this.#failAsRefused();

@@ -16,6 +16,14 @@ interface Services extends ServiceMap {
   readonly addresses: AddressService;
 }
 
+interface WithComponents {
+  readonly components: {
+    readonly connectionManager: Pick<Libp2p, 'getConnections'> & {
+      getConnectionsMap(): Pick<Map<unknown, ReturnType<Libp2p['getConnections']>>, 'values'>;
+    };
+  };
+}
+
 export type Libp2pNode = Libp2p<Services>;
 
 /** Maximum number of streams of one protocol per connection. `maxLinks` is much lower, and refuses links with a close code. */
@@ -75,5 +83,10 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
     services: { addresses: addressService(announced) },
   } satisfies Libp2pOptions<Services>);
   Object.assign(node.peerStore, EMPTY_PEER_STORE);
+  const { connectionManager } = (node as unknown as WithComponents).components;
+  const ofPeer = connectionManager.getConnections.bind(connectionManager);
+  // libp2p lists all connections twice for each new one, and copies the list for each peer.
+  connectionManager.getConnections = (peer) =>
+    peer === undefined ? [...connectionManager.getConnectionsMap().values()].flat() : ofPeer(peer);
   return node;
 }

@@ -41,7 +41,7 @@ export class AddressBook {
 
   /** Returns the addresses that may be dialled although another host has chosen them. */
   dialable(claimed: readonly Address[]): readonly Address[] {
-    return dialable(claimed, this.#hasLocalMembers()).filter(canDial);
+    return dialable(claimed, claimed.some(isLocal) && this.#hasLocalMembers()).filter(canDial);
   }
 
   /** Whether the peer has answered at the address. */
@@ -51,7 +51,9 @@ export class AddressBook {
 
   /** Whether any member has answered at the address. */
   hasAnswered(address: Address): boolean {
-    return [...this.#answered.keys()].some((peer) => this.isProven(peer, address));
+    const place = placeOf(address);
+    const isAtPlace = (one: Address): boolean => one.startsWith(place) && placeOf(one) === place;
+    return [...this.#answered.values()].some((addresses) => addresses.some(isAtPlace));
   }
 
   /** Replaces the announced addresses. An empty list also removes the addresses at which the peer has answered. */

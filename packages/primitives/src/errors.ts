@@ -125,7 +125,8 @@ function withoutSecret(this: Record<string, unknown>, name: string, value: unkno
 
 /** Converts a thrown value to an `Error`, as JavaScript can throw any value. */
 export function toError(thrown: unknown): Error {
-  if (thrown instanceof Error) return thrown;
+  // Programs copy the fields of responses to errors, so a message may be anything.
+  if (thrown instanceof Error && typeof thrown.message === 'string') return thrown;
   try {
     return new Error(String(thrown), { cause: thrown });
   } catch {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { InvalidArgumentError } from '../src/errors.ts';
+import { InvalidArgumentError, toError } from '../src/errors.ts';
 
 describe('the message of an InvalidArgumentError', () => {
   it.each([
@@ -29,4 +29,11 @@ describe('the message of an InvalidArgumentError', () => {
     const error = new InvalidArgumentError('n', 'must be odd', 4, { remedy: 'Add one' });
     expect(error.message).toBe('n must be odd, got 4. Add one');
   });
+});
+
+it('toError wraps an error whose message is no string', () => {
+  for (const message of [['bad'], Object.create(null)]) {
+    const thrown = Object.assign(new Error('replaced'), { message });
+    expect(toError(thrown)).toMatchObject({ message: expect.any(String), cause: thrown });
+  }
 });

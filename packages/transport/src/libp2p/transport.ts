@@ -13,6 +13,7 @@ import {
   type PeerId,
   type Runtime,
   type Scope,
+  safeListener,
   shortId,
   systemRuntime,
   toError,
@@ -154,7 +155,7 @@ class Libp2pTransport extends Closable implements Transport {
     this.membership = membership;
     this.#node = node;
     this.#limits = limits;
-    this.#onError = options.onError ?? ((error, where) => log.error('%s: %s', where, error));
+    this.#onError = safeListener(options.onError ?? ((error, where) => log.error('%s: %s', where, error)));
     const scope = createScope({ runtime: this.runtime, name: 'transport', onError: this.#onError });
     this.#scope = scope;
     this.#addresses = createWatch<readonly Address[]>([], { equals: sameItems });

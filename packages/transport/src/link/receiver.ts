@@ -4,6 +4,7 @@ import {
   InvariantError,
   invariant,
   throwIfAborted,
+  toError,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
@@ -192,9 +193,14 @@ export class Receiver<M> {
   #decode(payload: Uint8Array): { readonly value: M } | undefined {
     try {
       return { value: this.#options.codec.decode(payload) };
-    } catch (error) {
-      if (!(error instanceof DecodeError)) throw error;
-      this.#failAt(error);
+    } catch (cause) {
+      if (cause instanceof InvariantError) throw cause;
+      // The codec of a program may throw any error, such as that of `JSON.parse`.
+      this.#failAt(
+        cause instanceof DecodeError
+          ? cause
+          : new DecodeError('malformed', toError(cause).message, { cause }),
+      );
       return undefined;
     }
   }

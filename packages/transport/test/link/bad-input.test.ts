@@ -317,3 +317,12 @@ it('an undecodable message fails the reader, although the other side has already
   expect(await b.receive()).toEqual(good);
   await expect(b.receive()).rejects.toMatchObject({ end: { kind: 'violation', code: CloseCode.Malformed } });
 });
+
+it('a codec that throws its own error fails the reader after the earlier messages', async () => {
+  const decode = (bytes: Uint8Array): Uint8Array => JSON.parse(new TextDecoder().decode(bytes));
+  const { a, b } = linkPair(Bytes, { ...Bytes, codec: { ...Bytes.codec, decode } });
+  for (const text of ['1', '{', '2']) a.trySend(new TextEncoder().encode(text));
+  await settle();
+  expect(await b.receive()).toBe(1);
+  await expect(b.receive()).rejects.toMatchObject({ end: { kind: 'violation', code: CloseCode.Malformed } });
+});

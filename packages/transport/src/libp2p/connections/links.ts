@@ -113,9 +113,11 @@ export class Links {
     const serve = (stream: Stream, raw: Libp2pConnection): void =>
       this.#links.serve(this.#wrap(protocol, stream, raw), accepted);
     node.handle(id, serve, streamOptions).catch(report);
+    let isActive = true;
     return {
       [Symbol.dispose]: () => {
-        if (this.#accepted.delete(id)) node.unhandle(id).catch(report);
+        if (isActive && this.#accepted.delete(id)) node.unhandle(id).catch(report);
+        isActive = false;
       },
     };
   }

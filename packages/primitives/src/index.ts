@@ -71,7 +71,7 @@ export * from './queue.ts';
 export * from './runtime/index.ts';
 export { safeListener } from './safe-listener.ts';
 export { safeText } from './safe-text.ts';
-export { createScope, type ErrorHandler, type Scope, type Task } from './scope.ts';
+export { closingOnError, createScope, type ErrorHandler, type Scope, type Task } from './scope.ts';
 export { Semaphore } from './semaphore.ts';
 export { SingleFlight } from './single-flight.ts';
 export { SlabAllocator } from './slab-allocator.ts';

@@ -214,3 +214,13 @@ class ScopeNode implements Scope {
     if (this.isClosing) throw new ClosedError(`${this.path} is closed: ${what} cannot start`);
   }
 }
+
+/** Creates the owner of a new scope. If that throws, the scope is closed. Otherwise its timers and resources would stay without an owner. */
+export function closingOnError<T>(scope: Scope, create: () => T): T {
+  try {
+    return create();
+  } catch (thrown) {
+    void scope.close();
+    throw thrown;
+  }
+}

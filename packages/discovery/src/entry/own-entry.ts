@@ -128,6 +128,9 @@ export class OwnEntry {
 
   /** Adds an offer, or counts another holder of it. Returns whether the offer is new. */
   offer(offer: Offer): boolean {
+    // The name is first used in a later announcement, where an error would stop all further ones.
+    if (typeof (offer.name ?? '') !== 'string')
+      throw new InvalidArgumentError('name', 'must be a string', offer.name);
     const known = this.#offers.get(offer.id);
     if (known !== undefined) {
       known.holders++;

@@ -1,5 +1,6 @@
 import {
   Closable,
+  closingOnError,
   createLog,
   type EventStream,
   isUniqueId,
@@ -26,7 +27,7 @@ import type { TicketCheck } from '../tickets/check.ts';
 import { type GetTicket, type KeepTicketOptions, KeptTicket } from '../tickets/kept-ticket.ts';
 import type { TicketRules } from '../tickets/rules.ts';
 import { TicketChecks } from '../tickets/ticket-checks.ts';
-import { DiscoveryWiring } from './wiring.ts';
+import { createDiscoveryScope, DiscoveryWiring } from './wiring.ts';
 
 const log = createLog('discovery');
 
@@ -39,8 +40,9 @@ export class DiscoveryNode extends Closable implements Discovery {
 
   constructor(options: DiscoveryOptions) {
     super();
-    this.#parts = new DiscoveryWiring(options);
-    const { scope, transport, state, me } = this.#parts;
+    const scope = createDiscoveryScope(options);
+    this.#parts = closingOnError(scope, () => new DiscoveryWiring(options, scope));
+    const { transport, state, me } = this.#parts;
     this.#watchers = new PeerWatchers(scope.runtime, state.watch, me);
     this.#ticketChecks = new TicketChecks({
       scope,

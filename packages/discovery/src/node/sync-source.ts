@@ -1,4 +1,4 @@
-import { type Runtime, TurnBudget } from '@mosaik/primitives';
+import { type Scope, TurnBudget } from '@mosaik/primitives';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type EntryOutcome, type EntryValidation, isChange } from '../catalog/entry-validation.ts';
 import type { Detector } from '../detector/contract.ts';
@@ -8,7 +8,7 @@ import type { SyncSource } from '../sync/source.ts';
 const ENTRIES_AT_ONCE = 64;
 
 interface SyncSourceOptions {
-  readonly runtime: Runtime;
+  readonly scope: Scope;
   readonly state: CatalogState;
   readonly validation: EntryValidation;
   readonly detector: Detector;
@@ -16,7 +16,8 @@ interface SyncSourceOptions {
 
 /** Creates the interface through which reconciliation uses the catalog. */
 export function syncSource(options: SyncSourceOptions): SyncSource {
-  const { runtime, state, validation, detector } = options;
+  const { scope, state, validation, detector } = options;
+  const { runtime } = scope;
   const budget = new TurnBudget(runtime);
   return {
     items: () => state.items(),
@@ -24,7 +25,7 @@ export function syncSource(options: SyncSourceOptions): SyncSource {
     tombstone: (peer) => state.tombstone(peer),
     apply: async (entries, from) => {
       const outcomes: EntryOutcome[] = [];
-      while (outcomes.length < entries.length) {
+      while (outcomes.length < entries.length && !scope.isClosing) {
         const startMs = runtime.now();
         const part = entries.slice(outcomes.length, outcomes.length + ENTRIES_AT_ONCE);
         outcomes.push(...(await Promise.all(part.map((bytes) => validation.take(bytes, from)))));

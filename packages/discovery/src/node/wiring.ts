@@ -46,6 +46,14 @@ const DEAD_CONNECTION_MS = 5_000;
 
 const log = createLog('discovery');
 
+export function createDiscoveryScope({ transport }: DiscoveryOptions): Scope {
+  return createScope({
+    runtime: transport.runtime,
+    name: 'discovery',
+    onError: (error, where) => log.error('%s: %s', where, error),
+  });
+}
+
 /** Creates the parts of discovery and connects them with each other. */
 export class DiscoveryWiring {
   readonly transport: Transport;
@@ -75,17 +83,13 @@ export class DiscoveryWiring {
   /** The entry of this node. Its version is the one at which the content has changed. */
   readonly me: WatchSource<PeerEntry>;
 
-  constructor(options: DiscoveryOptions) {
+  constructor(options: DiscoveryOptions, scope: Scope = createDiscoveryScope(options)) {
     const { authoritative, strangers, isSearching } = findersOf(options);
     const { transport, bootstrap = [], mayArbitrate = !isSearching } = options;
     this.transport = transport;
     this.releases = new PlannedDisconnects(transport.connections);
     this.settings = settingsOf(options);
-    this.scope = createScope({
-      runtime: transport.runtime,
-      name: 'discovery',
-      onError: (error, where) => log.error('%s: %s', where, error),
-    });
+    this.scope = scope;
     this.state = new CatalogState(this.settings);
     this.clocks = new Clocks(transport.runtime, this.settings.maxTimeDriftMs);
     transport.membership.useClock({ wallNow: () => this.clocks.nowMs });
@@ -345,7 +349,7 @@ export class DiscoveryWiring {
       scope: this.scope,
       transport: this.transport,
       source: syncSource({
-        runtime: this.scope.runtime,
+        scope: this.scope,
         state: this.state,
         validation: this.validation,
         detector: this.detector,

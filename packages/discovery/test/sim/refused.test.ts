@@ -73,3 +73,28 @@ it.each([
     });
   },
 );
+
+it('discovery that rejects an option leaves no search running', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const find = vi.fn(async function* () {
+      yield 'sim://seed';
+    });
+    const created = createDiscovery({
+      transport: world.host('node').transport(),
+      find: [{ name: 'list', isAuthoritative: true, find }],
+      detector: { probeTimeoutMs: 0 },
+    });
+    await expect(created).rejects.toThrow('probeTimeoutMs');
+    find.mockClear();
+    await world.sleep(120_000);
+    expect(find).not.toHaveBeenCalled();
+  }));
+
+it('an offer whose name is no string is refused, and later changes are still announced', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { discovery } = await start(world.host('seed'), RIGHT);
+    const offer = { kind: 'stream', id: uniqueId('prices'), name: 42 } as never;
+    expect(() => discovery.advertise(offer)).toThrow('name must be a string');
+    discovery.addTags('worker');
+    await world.until(() => discovery.me.tags.length === 1, { withinMs: 5_000 });
+  }));

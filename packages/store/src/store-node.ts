@@ -2,6 +2,7 @@ import { type PeerInfo, peerInfo } from '@mosaik/discovery';
 import {
   Closable,
   ClosedError,
+  closingOnError,
   createLog,
   createScope,
   createWatch,
@@ -277,22 +278,26 @@ export class StoreNode extends Closable implements Store {
       );
     const scope = this.#scope.child(`view ${settings.name}`);
     scope.onClose(this.#useStorage(settings.storage));
-    const view = new ViewNode<State, Out>({
-      definition: definition as unknown as StreamDefinition<never, Out>,
-      settings,
+    const view: ViewNode<State, Out> = closingOnError(
       scope,
-      context: this.#context,
-      // A view may begin while the store closes earlier views.
-      replay: (from, unofferedWaitMs) =>
-        this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, unofferedWaitMs),
-      isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
-      pendingCatalog: () => this.#pendingCatalog(definition.id),
-      onClosing: () => {
-        options.signal?.removeEventListener('abort', onAbort);
-        this.#views.delete(id);
-        this.#server.admitted.withdraw(view);
-      },
-    });
+      () =>
+        new ViewNode<State, Out>({
+          definition: definition as unknown as StreamDefinition<never, Out>,
+          settings,
+          scope,
+          context: this.#context,
+          // A view may begin while the store closes earlier views.
+          replay: (from, unofferedWaitMs) =>
+            this.#replay(definition, { from, maxBusyMs: settings.maxBusyMs }, unofferedWaitMs),
+          isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
+          pendingCatalog: () => this.#pendingCatalog(definition.id),
+          onClosing: () => {
+            options.signal?.removeEventListener('abort', onAbort);
+            this.#views.delete(id);
+            this.#server.admitted.withdraw(view);
+          },
+        }),
+    );
     const { metrics } = this.#options.transport;
     scope.onClose(observeView(metrics, settings.name, () => view.stats));
     const onAbort = (): void => void view.close();

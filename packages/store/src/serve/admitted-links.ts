@@ -1,5 +1,6 @@
 import type { Discovery, PeerInfo, TicketCheck, TicketRules } from '@mosaik/discovery';
 import { ITEMS_PER_TURN, type PeerId, type Scope, TurnBudget } from '@mosaik/primitives';
+import { safeCall } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import type { LogIdentity } from '../log/log-storage.ts';
@@ -8,7 +9,7 @@ import type { ServedLog } from './served-log.ts';
 
 /** Interval at which the lists that readers have received are compared with the logs. */
 const COMPARE_EVERY_MS = 5_000;
-export const NOT_ACCEPTED = 'not allowed by acceptIf';
+const NOT_ACCEPTED = 'not allowed by acceptIf';
 
 /** Something to which `acceptIf` and ticket rules limit the access. */
 export interface Guarded {
@@ -80,6 +81,15 @@ export class AdmittedLinks {
     this.#listings.delete(link);
   }
 
+  /** Returns why a peer may not read, or undefined if it may. An `acceptIf` that throws refuses the peer. */
+  refusalOf(guarded: Guarded, info: PeerInfo): string | undefined {
+    const call = (): boolean => guarded.acceptIf(info);
+    return (
+      this.ticketsOf(guarded).refusalOf(info) ??
+      (safeCall(this.#options.scope, 'acceptIf', { call, otherwise: false }) ? undefined : NOT_ACCEPTED)
+    );
+  }
+
   /** Returns the ticket check of something that is served. It ends with `withdraw`. */
   ticketsOf(guarded: Guarded): TicketCheck {
     const known = this.#tickets.get(guarded);
@@ -98,7 +108,7 @@ export class AdmittedLinks {
     // A peer that is missing from the catalog may only be partitioned from other nodes. Its link stays open until its tickets expire.
     const info = this.#options.lookUp(link.peer) ?? admitted.info;
     admitted.info = info;
-    const reason = this.ticketsOf(admitted.guarded).refusalOf(info) ?? rejectionOf(admitted.guarded, info);
+    const reason = this.refusalOf(admitted.guarded, info);
     if (reason === undefined) return;
     this.delete(link);
     void this.#budget.admit().then(() => void link.close(StoreCode.NotAllowed, reason));
@@ -150,13 +160,4 @@ export function summaryOf({ servedLogs }: Served): number {
     for (const part of [Number.parseInt(identity.log.slice(0, 8), 16), extent.first, extent.next])
       hash = Math.imul(hash ^ part, 0x0100_0193);
   return hash;
-}
-
-/** Refuses a peer for which `acceptIf` throws. The peer's next request reports the error. */
-function rejectionOf({ acceptIf }: Guarded, info: PeerInfo): string | undefined {
-  try {
-    return acceptIf(info) ? undefined : NOT_ACCEPTED;
-  } catch {
-    return NOT_ACCEPTED;
-  }
 }

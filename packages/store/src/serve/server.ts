@@ -31,7 +31,7 @@ import {
 } from '../wire/messages.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
-import { AdmittedLinks, type Guarded, NOT_ACCEPTED, type Served, summaryOf } from './admitted-links.ts';
+import { AdmittedLinks, type Guarded, type Served, summaryOf } from './admitted-links.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
 import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
@@ -245,7 +245,7 @@ export class LogServer {
     await tickets.settled(link.peer);
     const info = lookUp(link.peer);
     if (info === undefined) throw new RequestRefusal(StoreCode.NotAllowed, NOT_IN_CATALOG);
-    const reason = tickets.refusalOf(info) ?? (guarded.acceptIf(info) ? undefined : NOT_ACCEPTED);
+    const reason = this.admitted.refusalOf(guarded, info);
     if (reason !== undefined) throw new RequestRefusal(StoreCode.NotAllowed, reason);
     this.admitted.add(link, guarded, info);
   }

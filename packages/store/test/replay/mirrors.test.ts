@@ -483,6 +483,19 @@ describe('the start of a replay', () => {
 });
 
 describe('acceptIf', () => {
+  it('refuses a reader for which it throws', async () => {
+    await inWorld({ seed: 14 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const acceptIf = (): boolean => {
+        throw new Error('no ticket');
+      };
+      await producerNode.store.retain(Numbers, { storage: memory(), acceptIf });
+      const replay = consumerNode.store.replay(Numbers);
+      await world.sleep(3_000);
+      expect(replay.why().facts).toMatchObject({ refused: 1 });
+    });
+  });
+
   it('decides which nodes can read, also during a replay', async () => {
     await inWorld({ seed: 14 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { record, runGate } from './gate/gate.ts';
 import { formatGrowth, isOfGrowth } from './growth.ts';
+import { watchMachine } from './machine-stalls.ts';
 import { type Options, RUNS, readOptions, selectedOf, UsageError, usageOf } from './options.ts';
 import { adviceFor, describePeers, findPeers, type Peers } from './peers/peers.ts';
 import type { Result } from './result.ts';
@@ -43,12 +44,15 @@ async function measure(peers: Peers, options: Options): Promise<boolean> {
   const { runs = RUNS, json } = options;
   const only = selectedOf(suites, options);
   const beganAt = performance.now();
+  const machine = watchMachine();
   const { results, failures } = await runSuites(suites, peers, { only, runs });
+  const stalls = await machine.stop();
   const minutes = (performance.now() - beganAt) / 60_000;
   printTables(results);
   console.log(
     `Medians of ${runs} alternating runs after a warm-up; ${availableParallelism()} cores, Node ${process.version}, ${describePeers(peers)}; ${minutes.toFixed(1)} min.`,
   );
+  if (stalls !== undefined) console.log(stalls);
   if (options.only.length === 0 && !options.all)
     console.log('Run all benchmarks with --all. List them with --help.');
   if (json !== undefined) writeFileSync(json, `${JSON.stringify(results, null, 2)}\n`);

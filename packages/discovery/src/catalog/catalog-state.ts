@@ -119,8 +119,23 @@ export class CatalogState {
   /** Whether the catalog has room for an entry from `introducer`. */
   hasRoom({ entry: { peer }, bytes }: SignedEntry, introducer: PeerId): boolean {
     const held = this.#records.get(peer);
-    const added = { peer, bytes: bytes.length, introducer: introducerOf(peer, introducer, held) };
+    const added = this.#charge({ peer, bytes: bytes.length, introducer }, held);
     return this.#quota.hasRoom(added, held && introductionOf(held));
+  }
+
+  /** Whether the catalog is too large for a further entry of this size, whichever neighbour sends it. */
+  isFull(bytes: number): boolean {
+    return this.#quota.isFull(bytes);
+  }
+
+  /**
+   * Chooses the introducer to charge for an entry. A peer that has sent its own entry once stays its own introducer. Otherwise it is the node
+   * that sent the first entry of the peer, unless its share is used up. The entries from a large first sync could otherwise never grow.
+   */
+  #charge(sent: Introduction, held: PeerRecord | undefined): Introduction {
+    if (held === undefined || sent.introducer === sent.peer) return sent;
+    const kept = { ...sent, introducer: held.introducer };
+    return this.#quota.hasRoom(kept, introductionOf(held)) ? kept : sent;
   }
 
   /** Stores a newer entry, which `introducer` has sent. Returns the replaced record. */
@@ -140,7 +155,7 @@ export class CatalogState {
       // The bytes are a view of the received message. A copy lets the rest of a large message be freed.
       signed: new Uint8Array(bytes),
       item,
-      introducer: introducerOf(peer, introducer, held),
+      introducer: this.#charge({ peer, bytes: bytes.length, introducer }, held).introducer,
       rttMs: held?.rttMs,
     };
     if (held !== undefined) this.#quota.remove(introductionOf(held));
@@ -242,14 +257,6 @@ export class CatalogState {
       if (!this.#watch.isClosed) this.#watch.set(this.snapshot());
     });
   }
-}
-
-/**
- * Returns the introducer to charge for an entry. A peer that has sent its own entry once stays its own introducer. Otherwise it is the node
- * that sent the first entry of the peer.
- */
-function introducerOf(peer: PeerId, introducer: PeerId, held: PeerRecord | undefined): PeerId {
-  return introducer === peer ? peer : (held?.introducer ?? introducer);
 }
 
 function introductionOf({ entry, signed, introducer }: PeerRecord): Introduction {

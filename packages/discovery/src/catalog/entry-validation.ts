@@ -1,4 +1,5 @@
 import {
+  createLog,
   DecodeError,
   equalBytes,
   type Metrics,
@@ -13,6 +14,8 @@ import { readSignedEntry, type UnverifiedEntry, type Verify } from '../entry/sig
 import type { Settings } from '../options.ts';
 import type { CatalogState } from './catalog-state.ts';
 import { judge, type RefusalReason, type Validation } from './rules.ts';
+
+const log = createLog('discovery:catalog');
 
 /** Larger entries count several times against their neighbour's quota, because decoding them costs more. */
 const BYTES_PER_TOKEN = 2_048;
@@ -74,6 +77,7 @@ export class EntryValidation {
   readonly #verifications: TokenBuckets<PeerId>;
   /** Running checks, by the peer that is stated as the signer. */
   readonly #verifying = new Map<PeerId, Verification[]>();
+  #wasFull = false;
 
   constructor(options: ValidationOptions) {
     this.#options = options;
@@ -85,6 +89,12 @@ export class EntryValidation {
     const outcome = await this.#take(bytes, introducer);
     if (!isChange(outcome) && outcome !== 'self') {
       this.#options.metrics.counter('mosaik.discovery.refused').add(1, { reason: outcome });
+    }
+    if (outcome === 'full' && !this.#wasFull && this.#options.state.isFull(bytes.length)) {
+      this.#wasFull = true;
+      log.alert(
+        'the catalog is full and misses peers. Remedy: raise discovery.maxPeers or discovery.maxCatalogBytes',
+      );
     }
     return outcome;
   }

@@ -44,10 +44,17 @@ export class CatalogQuota {
     if (peers === 0 && bytes <= 0) return true;
     if (added.introducer === added.peer) return this.#fits(this.#total, { peers, bytes }, 1);
     const used = this.#byIntroducer.get(added.introducer) ?? { peers: 0, bytes: 0 };
+    const charged =
+      replaced?.introducer === added.introducer ? { peers, bytes } : { peers: 1, bytes: added.bytes };
     return (
       this.#fits(this.#total, { peers, bytes }, 1 - RESERVED_SHARE) &&
-      this.#fits(used, { peers, bytes }, INTRODUCER_SHARE)
+      this.#fits(used, charged, INTRODUCER_SHARE)
     );
+  }
+
+  /** Whether no neighbour can introduce a further peer with an entry of this size. */
+  isFull(bytes: number): boolean {
+    return !this.#fits(this.#total, { peers: 1, bytes }, 1 - RESERVED_SHARE);
   }
 
   add(entry: Introduction): void {

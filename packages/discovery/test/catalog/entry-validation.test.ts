@@ -218,6 +218,18 @@ describe('a flood', () => {
 });
 
 describe('a full catalog', () => {
+  it('accepts a larger entry from another neighbour if the first one has used up its share', async () => {
+    const first = await signed(entryOf(peerId(0), at(0)));
+    const gate = new Gate(200, { maxCatalogBytes: 65_536 * 2 });
+    let count = 0;
+    while ((await gate.take(await signed(entryOf(peerId(count), at(0))))) === 'insert') count++;
+    const tags = Array.from({ length: 20 }, (_, index) => tag(`role ${index}`)).sort();
+    const larger = await signed(entryOf(peerId(0), at(1), { tags }));
+    expect(larger.bytes.length).toBeGreaterThan(2 * first.bytes.length);
+    expect(await gate.take(larger)).toBe('full');
+    expect(await gate.take(larger, peerId('another neighbour'))).toBe('update');
+  });
+
   it('refuses an entry without room before verifying its signature, and counts it', async () => {
     const gate = new Gate(200, { maxPeers: 4 });
     const outcomes: EntryOutcome[] = [];

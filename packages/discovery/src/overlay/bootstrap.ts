@@ -114,6 +114,8 @@ export class Bootstrap {
   /** Addresses whose last dial had a short time limit and exceeded it. */
   readonly #slow = new Set<Address>();
   readonly #failures = new Map<Address, Failures>();
+  /** In a large network, the time before which a failed address is not dialled, although each change of the catalog calls `wake`. */
+  readonly #pausedUntilMs = new Map<Address, number>();
   readonly #retry: DialRetry;
   #isWaiting = false;
 
@@ -262,13 +264,15 @@ export class Bootstrap {
     this.#isWaiting = true;
     const ageMs = scope.runtime.now() - this.#startedAtMs;
     const intervalMs =
-      silent.length === 0
-        ? Math.min(MAX_ALONE_MS, Math.max(LOOKUP_MS, ageMs / 4))
-        : RETRY_MS * Math.max(1, count() / PLAIN_RETRY_NODES);
+      silent.length === 0 ? Math.min(MAX_ALONE_MS, Math.max(LOOKUP_MS, ageMs / 4)) : this.#retryMs;
     scope.after(jitter(scope.runtime, intervalMs), () => {
       this.#isWaiting = false;
       this.wake();
     });
+  }
+
+  get #retryMs(): number {
+    return RETRY_MS * Math.max(1, this.#options.count() / PLAIN_RETRY_NODES);
   }
 
   #isAnswered(address: Address): boolean {
@@ -285,6 +289,8 @@ export class Bootstrap {
     if (this.#lookups.has(address) && this.#lookups.get(address) === undefined) return false;
     if (this.isBackingOff(address)) return false;
     const nowMs = this.#options.scope.runtime.now();
+    if (nowMs < (this.#pausedUntilMs.get(address) ?? 0)) return false;
+    this.#pausedUntilMs.delete(address);
     const { atMs, breaks } = this.#answers.get(address) ?? { atMs: 0, breaks: 0 };
     if (breaks === 0) return true;
     return nowMs - atMs >= Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** breaks);
@@ -292,6 +298,9 @@ export class Bootstrap {
 
   #failed(address: Address, thrown: unknown): void {
     const { scope, isHolder } = this.#options;
+    // The pauses are spread evenly, so that a restarted node is reached at once, although all nodes have lost it together.
+    if (this.#retryMs > RETRY_MS)
+      this.#pausedUntilMs.set(address, scope.runtime.now() + scope.runtime.random() * this.#retryMs);
     // A proxy refuses in the same way while its node is down. When that node is back, it depends on the holders, see `RETRY_MS`.
     const refusedMs = thrown instanceof NotAdmittedError && !isHolder() ? MAX_REFUSED_MS : 0;
     const count = (this.#failures.get(address)?.count ?? 0) + 1;

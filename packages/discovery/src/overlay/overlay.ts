@@ -24,6 +24,8 @@ const DIAL_TIMEOUT_MS = 3_000;
 const FAILED_DIAL_MS = 5_000;
 /** Connections beyond this multiple of the wanted number, plus two, are closed. The margin is for dials from other nodes. */
 const EXCESS = 1.5;
+/** Share of the excess that is closed at once. A bootstrap node has to close connections as fast as new nodes arrive. */
+const PRUNED_SHARE = 1 / 8;
 /** Interval between checks of one random peer to which there is no connection. */
 const LOOK_AFTER_MS = 30_000;
 /** Minimum age of a connection that may be closed. A node that has just joined may have no other connection. */
@@ -267,7 +269,8 @@ export class Overlay {
       .filter(isIdle)
       .map(({ peer }) => peer)
       .sort();
-    for (const peer of sample(scope.runtime, idle, Math.min(excess, MAX_DIALS))) {
+    const count = Math.min(excess, Math.max(MAX_DIALS, Math.ceil(excess * PRUNED_SHARE)));
+    for (const peer of sample(scope.runtime, idle, count)) {
       scope.spawn('overlay prune', () => prune(peer));
     }
   }

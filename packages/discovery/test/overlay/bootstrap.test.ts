@@ -23,6 +23,8 @@ class Room {
   readonly connections = createWatch<ReadonlyMap<PeerId, Connection>>(new Map());
   readonly timers: { readonly delayMs: number; readonly fire: () => void }[] = [];
   now: () => number = systemRuntime.now;
+  /** Number of peers in the catalog. */
+  peers = 0;
   readonly scope: Scope;
   readonly #own: readonly Address[];
 
@@ -68,7 +70,7 @@ class Room {
       scope: this.scope,
       transport: transport as unknown as Transport,
       bootstrap: addresses,
-      count: () => 0,
+      count: () => this.peers,
       isKnown: () => true,
       isHolder: () => false,
       onReached: () => {},
@@ -108,6 +110,20 @@ describe('the address of this node is removed from the bootstrap addresses, and 
 });
 
 describe('an address where no node answers', () => {
+  it('is dialled rarely in a large network, however often the catalog changes', async () => {
+    room = new Room();
+    room.peers = 10_000;
+    const bootstrap = room.seeds(['sim://seed']);
+    for (let nowMs = 0; nowMs < 30_000; nowMs += 200) {
+      room.now = () => nowMs;
+      bootstrap.wake();
+      await settled();
+    }
+    // The pauses are random, and last up to 25 s.
+    expect(room.dialled.length).toBeGreaterThan(1);
+    expect(room.dialled.length).toBeLessThan(20);
+  });
+
   it('is no problem any more once it leads to this node', async () => {
     room = new Room();
     const seeds = room.seeds(['sim://a']);

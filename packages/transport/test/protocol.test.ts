@@ -112,7 +112,7 @@ describe('the limits of a transport', () => {
     expect(limitsOf(options)).toEqual({
       silenceMs: 5_000,
       dialTimeoutMs: 10_000,
-      maxConnections: 1_000,
+      maxConnections: 2_048,
       maxHandshakes: 4_096,
       maxStreamsPerSecond: 1_000,
       maxUnfinishedBytes: 64 * 1024 * 1024,

@@ -1,6 +1,8 @@
-import type { PeerId } from '@mosaik/primitives';
+import { createLog, type PeerId } from '@mosaik/primitives';
 import { GroupCode } from '../codes.ts';
 import type { BondConnection } from './connection.ts';
+
+const log = createLog('groups:bonds');
 
 interface ConnectionsOptions {
   readonly self: PeerId;
@@ -20,6 +22,7 @@ export class BondConnections {
   readonly #inForce = new Map<PeerId, BondConnection>();
   /** Connections on which the peer has not sent its hello yet. */
   readonly #pending = new Set<BondConnection>();
+  #wasFull = false;
 
   constructor(options: ConnectionsOptions) {
     this.#options = options;
@@ -62,6 +65,12 @@ export class BondConnections {
     this.#pending.delete(connection);
     const other = this.#inForce.get(connection.peer);
     if (other === undefined && this.#inForce.size >= this.#options.peersMax) {
+      if (!this.#wasFull)
+        log.alert(
+          'this node shares groups with %d peers and refuses further ones, also voters. Remedy: raise groups.bonds.maxPeers',
+          this.#options.peersMax,
+        );
+      this.#wasFull = true;
       connection.fail(GroupCode.TooMany, 'too many bonds');
       return false;
     }

@@ -83,7 +83,7 @@ export interface Libp2pTransportOptions {
   readonly silenceMs?: number;
   /** Maximum time for one attempt to connect, in ms. Default 10000. */
   readonly dialTimeoutMs?: number;
-  /** Number of connections from which on those of other nodes are refused. Default 1000. */
+  /** Number of connections from which on those of other nodes are refused. Default 2048. */
   readonly maxConnections?: number;
   /**
    * Maximum number of inbound connections that are in their handshake, half of them from one host. Beyond it, a new connection replaces a
@@ -199,7 +199,7 @@ export function limitsOf(options: Libp2pTransportOptions): TransportLimits {
   const limits = {
     silenceMs: within('silenceMs', options.silenceMs ?? 5_000, 100, 3_600_000),
     dialTimeoutMs: within('dialTimeoutMs', options.dialTimeoutMs ?? 10_000, 100, 3_600_000),
-    maxConnections: within('maxConnections', options.maxConnections ?? 1_000, 1, 1_000_000),
+    maxConnections: within('maxConnections', options.maxConnections ?? 2_048, 1, 1_000_000),
     maxHandshakes: within('maxHandshakes', options.maxHandshakes ?? 4_096, 2, 1_000_000),
     maxStreamsPerSecond: within('maxStreamsPerSecond', options.maxStreamsPerSecond ?? 1_000, 1, 1_000_000),
     maxUnfinishedBytes: within(

@@ -171,7 +171,8 @@ class Libp2pTransport extends Closable implements Transport {
     const { dialTimeoutMs, silenceMs, streamWindowBytes } = limits;
     const liveness = protocolId(network, livenessProtocol);
     const onError = this.#reporter('stream');
-    const flow = { silenceMs, streamWindowBytes, scheduler: new BulkScheduler(this.runtime) };
+    const { maxConnections } = this.#limits;
+    const flow = { maxConnections, silenceMs, streamWindowBytes, scheduler: new BulkScheduler(this.runtime) };
     const onSeen = this.#reachability.onSeen.bind(this.#reachability);
     const members = new Connections({ ...flow, scope, self, protocolId: liveness, onSeen, onError });
     this.#members = members;

@@ -1,4 +1,4 @@
-import { type PeerId, sleep, TokenBuckets, withTimeout } from '@mosaik/primitives';
+import { createLog, type PeerId, sleep, TokenBuckets, withTimeout } from '@mosaik/primitives';
 import { CloseCode } from '../codes.ts';
 import type { Link } from '../link/link.ts';
 import type { Address, Transport } from '../transport.ts';
@@ -25,11 +25,13 @@ const URGENT_BYTES = 1_024;
 /** Number of bytes that each peer can send in such pieces without a delay. */
 const URGENT = { perSecond: 64 * 1_024, burst: 64 * 1_024 };
 
+const log = createLog('transport:relay');
+
 /** Limits of a node that relays connections of other members. */
 export interface RelayLimits {
   /** Maximum number of nodes that are reachable through this node. Others use another relay. Default 256. */
   readonly maxNodes: number;
-  /** Maximum number of connections that this node forwards at the same time. Further ones fail. Default 1024. */
+  /** Maximum number of connections that this node forwards at the same time. Further ones fail. Default 4096, because each node keeps about a dozen for discovery. */
   readonly maxConnections: number;
   /** Maximum rate at which this node forwards data, for all connections together. Faster data is delayed. Default 16 MiB/s. */
   readonly maxBytesPerSecond: number;
@@ -37,7 +39,7 @@ export interface RelayLimits {
 
 export const DEFAULT_RELAY_LIMITS: RelayLimits = {
   maxNodes: 256,
-  maxConnections: 1_024,
+  maxConnections: 4_096,
   maxBytesPerSecond: 16 * 1024 * 1024,
 };
 
@@ -80,6 +82,7 @@ export class Relay {
   /** Links to the nodes that are reachable through this one, with the local ports of these nodes. */
   readonly #reachable = new Map<Link<Uint8Array>, number>();
   #connections = 0;
+  #wasFull = false;
   /** Time until which the forwarded data has used up the rate. */
   #busyUntilMs = 0;
   /** Limits the small pieces that are forwarded without a delay, so that no peer can delay the others. */
@@ -128,11 +131,12 @@ export class Relay {
   }
 
   async #connect(near: Link<Uint8Array>, request: ConnectRequest, limits: RelayLimits): Promise<void> {
-    if (this.#connections >= limits.maxConnections)
-      return near.close(
-        CloseCode.TooMany,
-        `this relay forwards ${limits.maxConnections} connections already`,
-      );
+    if (this.#connections >= limits.maxConnections) {
+      const reason = `this relay forwards ${limits.maxConnections} connections already`;
+      if (!this.#wasFull) log.alert('%s. Remedy: add a relay, or raise its maxConnections', reason);
+      this.#wasFull = true;
+      return near.close(CloseCode.TooMany, reason);
+    }
     this.#connections++;
     try {
       const far = await this.#options.open(request.peer).catch(() => undefined);

@@ -2,6 +2,7 @@ import type { Connection as Libp2pConnection, Stream } from '@libp2p/interface';
 import {
   ClosedError,
   createEventStream,
+  createLog,
   createWatch,
   type EventSource,
   type PeerId,
@@ -23,6 +24,8 @@ import { atMost, closeConnection, dropConnection, peerOf } from '../connection.t
 import { relayIn } from '../relay/address.ts';
 import { type LivenessMessage, livenessProtocol, watchLiveness } from './liveness.ts';
 import { smoothedRtt } from './smoothed-rtt.ts';
+
+const log = createLog('transport');
 
 /** Maximum time for closing a liveness link. A peer that is still connected answers within one round trip. */
 const CLOSE_MESSAGE_MS = 500;
@@ -48,6 +51,7 @@ interface MembersOptions {
   readonly scope: Scope;
   readonly self: PeerId;
   readonly protocolId: string;
+  readonly maxConnections: number;
   readonly silenceMs: number;
   readonly streamWindowBytes: number;
   readonly scheduler: BulkScheduler;
@@ -72,6 +76,7 @@ export class Connections {
   readonly #shared = new WeakMap<Libp2pConnection, Shared>();
   #isClosing = false;
   #isClosed = false;
+  #wasFull = false;
 
   constructor(options: MembersOptions) {
     this.#options = options;
@@ -171,7 +176,19 @@ export class Connections {
     if (member.connection.relay !== undefined)
       member.scope.every(CHECK_RELAYED_MS, () => this.#closeReplaced(member));
     this.#publish(peer);
+    this.#reportLimit();
     return peer;
+  }
+
+  /** libp2p refuses further connections without an event, and the other nodes do not learn why. */
+  #reportLimit(): void {
+    const { maxConnections } = this.#options;
+    if (this.#wasFull || this.#members.size < maxConnections) return;
+    this.#wasFull = true;
+    log.alert(
+      'this node has %d connections and refuses further ones. Remedy: raise transport.maxConnections',
+      maxConnections,
+    );
   }
 
   /** Returns the traffic of each connection to a peer. */

@@ -2,6 +2,7 @@ import { type AllOptions, InvalidArgumentError, requireSwitches, type WaitOption
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
+import { encodeExpected } from './expected-value.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { EntryTypes } from './map-reads.ts';
 import {
@@ -121,7 +122,8 @@ export function mapWrites<Key extends CollectionKey, Value>(
     clear: (options) => count({ type: 'clear' }, options),
     async compareAndSet(given, expected, value, options) {
       const key = keys(given);
-      const condition = expected === undefined ? { key } : { key, value: values.encode(expected) };
+      const condition =
+        expected === undefined ? { key } : { key, value: encodeExpected(writer, values, { key, expected }) };
       const written = await writer.run([put(key, value)], options, [condition]);
       return entryWritten(written.failed === undefined, written, values);
     },

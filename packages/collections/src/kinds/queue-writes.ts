@@ -2,6 +2,7 @@ import { requireInteger, requireKnownOptions, type WaitOptions } from '@mosaik/p
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation, TakenEntry } from '../state/command.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
+import { encodeExpected } from './expected-value.ts';
 import { withLazyField } from './lazy-field.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { PriorityEntry, PriorityRange, QueueTypes } from './queue-reads.ts';
@@ -99,7 +100,7 @@ export function queueWrites<Value, Key, Priority>(
       await change({ type: 'setValue', key: keys(key), value: values.encode(value) }, options),
     async compareAndSet(given, expected, value, options) {
       const key = keys(given);
-      const condition = { key, value: values.encode(expected) };
+      const condition = { key, value: encodeExpected(writer, values, { key, expected }) };
       return await change({ type: 'setValue', key, value: values.encode(value) }, options, [condition]);
     },
     takeMin: (options) => take('takeMin', options),

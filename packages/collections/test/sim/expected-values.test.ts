@@ -1,0 +1,30 @@
+import * as v from 'valibot';
+import { expect, it } from 'vitest';
+import { cell, map, priorityQueue } from '../../src/index.ts';
+import { onNode } from '../support/cluster.ts';
+
+/** Its output has another order of fields than the input below, and a default. */
+const Order = v.object({ count: v.number(), at: v.date(), note: v.optional(v.string(), '') });
+type Order = v.InferOutput<typeof Order>;
+const written = { at: new Date(0), count: 1 } as Order;
+const next: Order = { count: 2, at: new Date(1), note: '' };
+
+it('compareAndSet of a map accepts the value that a read has returned through a schema, and no other', () =>
+  onNode(async ({ collections }) => {
+    const orders = await collections.open(map('orders', { value: Order }));
+    await orders.set('a', written);
+    const read = orders.get('a');
+    expect(await orders.compareAndSet('a', next, next)).toMatchObject({ done: false });
+    const racing = [orders.compareAndSet('a', read, next), orders.compareAndSet('a', read, next)];
+    expect(await Promise.all(racing)).toMatchObject([{ done: true }, { done: false }]);
+  }));
+
+it('compareAndSet of a cell and of a priority queue accepts the value that a read has returned through a schema', () =>
+  onNode(async ({ collections }) => {
+    const last = await collections.open(cell('last', { value: Order }));
+    await last.set(written);
+    expect(await last.compareAndSet(last.get(), next)).toMatchObject({ done: true });
+    const open = await collections.open(priorityQueue('open', { value: Order }));
+    await open.put('a', 1, written);
+    expect(await open.compareAndSet('a', open.get('a') as Order, next)).toMatchObject({ done: true });
+  }));

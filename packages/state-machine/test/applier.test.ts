@@ -453,3 +453,30 @@ describe('a snapshot', () => {
 async function* from(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
 }
+
+it('a snapshot that cannot be read is not restored, even if the state machine catches the error', async () => {
+  const forgiving = machine({
+    signature: 'forgiving/1',
+    initial: () => ({ bytes: 0 }),
+    apply: () => null,
+    snapshot: () => Array.from({ length: 4 }, () => new Uint8Array(300_000)),
+    async restore(chunks) {
+      const state = { bytes: 0 };
+      try {
+        for await (const chunk of chunks) state.bytes += chunk.length;
+      } catch {
+        // The program continues with what it has read.
+      }
+      return state;
+    },
+  });
+  const create = () =>
+    new MachineApplier({ machine: forgiving, observer: { wants: () => false, outcome: () => {} } });
+  const { position, chunks } = create().snapshot();
+  const intact = await Array.fromAsync(chunks);
+  async function* damaged(): AsyncGenerator<Uint8Array> {
+    yield* from(intact.slice(0, -1));
+    throw new Error('a chunk is damaged');
+  }
+  await expect(create().restore(position, damaged())).rejects.toThrow('a chunk is damaged');
+});

@@ -1,6 +1,5 @@
 import {
   copyingCodec,
-  freeMemory,
   invariant,
   isScalar,
   type Runtime,
@@ -27,6 +26,7 @@ import { ActiveMachine } from './active-machine.ts';
 import { Captures } from './capture.ts';
 import { decodeError } from './error-codec.ts';
 import { nextTime } from './log-time.ts';
+import { readAllChunks } from './read-all-chunks.ts';
 import type { Session, SettledRun } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
 import { readHeader, writeHeader } from './snapshot-header.ts';
@@ -359,13 +359,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
         { signature: this.#signature, position },
         this.#sessions.limits,
       );
-      const own = reader.chunks(this.#runtime);
-      // Has no `return` method, so that the state machine cannot end the stream early. The remaining chunks are read below.
-      await this.#machine.restore(header.switches, {
-        [Symbol.asyncIterator]: () => ({ next: () => own.next() }),
-        free: freeMemory,
-      });
-      for await (const _ of own);
+      await readAllChunks(reader.chunks(this.#runtime), (own) => this.#machine.restore(header.switches, own));
       this.#unfinished = undefined;
       this.#sessions = header.sessions;
       this.#nowMs = header.nowMs;

@@ -14,9 +14,11 @@ import {
   InvalidArgumentError,
   ITEMS_PER_TURN,
   inTurns,
+  type Runtime,
   requireKnownOptions,
   requirePositive,
   requireSwitches,
+  requireWaitOptions,
   type Scope,
   shortId,
   TurnBudget,
@@ -289,8 +291,7 @@ class GroupsNode implements Groups {
       return this.#handle(scope, { ...options, storage, member, ticking });
     } catch (thrown) {
       ticking?.[Symbol.dispose]();
-      await member.release();
-      await scope.close();
+      await member.release().finally(() => scope.close());
       throw thrown;
     }
   }
@@ -337,8 +338,10 @@ class GroupsNode implements Groups {
   }
 
   async close(options: WaitOptions = {}): Promise<void> {
+    // Otherwise all later calls would reject with the error of this one.
+    requireWaitOptions(options);
     // `options.signal` also applies to groups that are already being closed.
-    const left = inTurns(this.#scope.runtime, [...this.joined.values()], (group) => group.close(options));
+    const left = closeAll(this.#scope.runtime, this.joined.values(), options);
     this.#closing ??= this.#close(left);
     await Promise.all([left, this.#closing]);
   }
@@ -348,11 +351,25 @@ class GroupsNode implements Groups {
   }
 
   async #close(left: Promise<unknown>): Promise<void> {
-    await left;
-    this.#manager.close('closing');
-    await this.#scope.close();
-    await Promise.all(this.#joining.values());
+    try {
+      await left;
+    } finally {
+      this.#manager.close('closing');
+      await this.#scope.close();
+      await Promise.all(this.#joining.values());
+    }
   }
+}
+
+/** Closes groups. If one of them fails, it rejects only after the others have left, because they need their bonds until then. */
+async function closeAll(
+  runtime: Runtime,
+  groups: Iterable<Pick<Group<never, unknown, never, unknown>, 'close'>>,
+  options: WaitOptions,
+): Promise<void> {
+  const errors: unknown[] = [];
+  await inTurns(runtime, groups, (group) => group.close(options).catch((thrown) => errors.push(thrown)));
+  if (errors.length > 0) throw errors[0];
 }
 
 /** Nodes state their region with such a tag. */

@@ -297,11 +297,14 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     if (leaves.spendItems() !== undefined) await leaves.admit();
     if (this.#member.session.length > 0) await untilAnswered(this.#member, this.#hurry.signal);
     const ended = this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
-    await this.#member.leave(this.#hurry.signal, forGood);
-    await ended;
-    this.#options.onClosed();
-    this.#bonds.watch.close();
-    this.#log.close();
+    try {
+      await this.#member.leave(this.#hurry.signal, forGood);
+    } finally {
+      await ended;
+      this.#options.onClosed();
+      this.#bonds.watch.close();
+      this.#log.close();
+    }
   }
 
   #requireOpen(unsent: readonly unknown[]): void {

@@ -2,6 +2,7 @@ import {
   type Codec,
   copyingCodec,
   InFlightSet,
+  InvalidArgumentError,
   onAbort,
   PACED,
   type Runtime,
@@ -64,6 +65,8 @@ export class Commands {
 
   /** Throws unless all commands can be sent. */
   #encodeAll(commands: readonly unknown[], options: ExecuteOptions): Uint8Array[] {
+    if (!Array.isArray(commands))
+      throw new InvalidArgumentError('commands', 'must be an array', typeof commands);
     requireKnownOptions(options, EXECUTE_OPTIONS);
     const { signal, isUrgent } = options;
     requireSwitches({ isUrgent });

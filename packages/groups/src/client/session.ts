@@ -116,6 +116,8 @@ export class CommandSession {
   }
 
   submit(command: PendingCommand): void {
+    // Comes first, because the determinism guard throws here if `apply` of another group is the caller.
+    this.flushSoon();
     if (this.#timed === undefined || this.#timed.isCancelled) {
       this.#timed = command;
       this.#timedSinceMs = this.#options.runtime.now();
@@ -123,7 +125,6 @@ export class CommandSession {
     // Idle time does not count towards the timeout for a lost command.
     if (this.length === 0) this.#progressAtMs = this.#options.runtime.now();
     this.#waiting.push(command);
-    this.flushSoon();
   }
 
   /** Withdraws commands whose caller gave up. Those that were not sent never will be. */
@@ -140,11 +141,11 @@ export class CommandSession {
   /** Sends commands at the end of the current microtasks, so that those of one turn of the event loop are sent together. */
   flushSoon(): void {
     if (this.#isFlushDue) return;
-    this.#isFlushDue = true;
     queueMicrotask(() => {
       this.#isFlushDue = false;
       this.flush();
     });
+    this.#isFlushDue = true;
   }
 
   flush(): void {

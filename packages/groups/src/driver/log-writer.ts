@@ -61,7 +61,12 @@ export class LogWriter {
   }
 
   #append({ hardState, truncateFrom, entries }: Persist, commit: LogIndex): Promise<void> {
-    return this.#options.log.append({ hardState, truncateFrom, entries, commit });
+    try {
+      return this.#options.log.append({ hardState, truncateFrom, entries, commit });
+    } catch (thrown) {
+      // The storage of a program may throw instead of rejecting.
+      return Promise.reject(thrown);
+    }
   }
 
   async #install(snapshot: SnapshotMeta, persist: Persist, commit: LogIndex): Promise<void> {

@@ -65,13 +65,14 @@ async function openOnce(
     runtime: host.runtime,
     isReader,
   });
-  const incarnation = new LogIncarnation(host, opened, { preference, damaged });
-  onBegun(incarnation);
+  let incarnation: LogIncarnation | undefined;
   try {
+    incarnation = new LogIncarnation(host, opened, { preference, damaged });
+    onBegun(incarnation);
     await incarnation.recover(stored);
     return incarnation;
   } catch (thrown) {
-    await incarnation.close();
+    await (incarnation ?? opened.log).close();
     throw thrown;
   }
 }

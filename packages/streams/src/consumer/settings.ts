@@ -14,6 +14,9 @@ import { checkCriteria } from '../criteria/criteria.ts';
 import { SHARE_CHARACTERS_MAX } from '../wire/messages.ts';
 import type { ConsumerOptions } from './consumer.ts';
 
+/** A request to subscribe has 256 KiB, of which the entry of this node takes up to 64 KiB. */
+const CRITERIA_BYTES_MAX = 190 * 1_024;
+
 /** The options of a consumer with defaults applied. */
 export interface ConsumerSettings {
   readonly subscribeIf: (peer: PeerInfo) => boolean;
@@ -41,7 +44,7 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
     subscribeIf: checkedPredicate('subscribeIf', options.subscribeIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', options.ticketRules),
     // Each subscription encodes them again, and the program may change its object until then.
-    criteria: options.criteria && decodeCbor(encodeCbor(options.criteria)),
+    criteria: options.criteria && copyOf(options.criteria),
     onlineWhen: options.onlineWhen,
     backoff: checkedBackoff(options.backoff ?? { baseMs: 100, maxMs: 5_000 }),
     maxProducers: requireAtLeast('maxProducers', 1, options.maxProducers ?? Number.POSITIVE_INFINITY),
@@ -51,7 +54,12 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
   };
   requireKnownOptions(options, settings);
   const { share = 'default' } = options;
-  if (typeof share !== 'string' || share === '' || share.length > SHARE_CHARACTERS_MAX)
+  if (
+    typeof share !== 'string' ||
+    share === '' ||
+    share.length > SHARE_CHARACTERS_MAX ||
+    !share.isWellFormed()
+  )
     throw new InvalidArgumentError(
       'share',
       `must be a string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
@@ -59,4 +67,16 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
     );
   const slowsWhenRefused = options.backoff === undefined && !Number.isFinite(settings.maxProducers);
   return { ...settings, slowsWhenRefused };
+}
+
+/** @throws {InvalidArgumentError} when the criteria do not fit into a request to subscribe. */
+function copyOf(criteria: object): unknown {
+  const encoded = encodeCbor(criteria);
+  if (encoded.length > CRITERIA_BYTES_MAX)
+    throw new InvalidArgumentError(
+      'criteria',
+      `must have at most ${CRITERIA_BYTES_MAX} bytes`,
+      encoded.length,
+    );
+  return decodeCbor(encoded);
 }

@@ -189,10 +189,14 @@ function hasValue(path: FieldPath, test: Test): Filter {
   if (name === undefined) return test;
   const next = hasValue(rest, test);
   const isIndex = /^\d+$/.test(name);
+  // Other inherited properties count, such as the getters of a class.
+  const isBuiltIn = name in Object.prototype;
   const filter: Filter = (value) => {
     if (typeof value !== 'object' || value === null) return test(undefined);
     if (Array.isArray(value) && !isIndex) return value.some((item) => !Array.isArray(item) && filter(item));
-    return next((value as Record<string, unknown>)[name]);
+    return next(
+      isBuiltIn && !Object.hasOwn(value, name) ? undefined : (value as Record<string, unknown>)[name],
+    );
   };
   return filter;
 }

@@ -154,3 +154,8 @@ describe('criteria', () => {
     expect(compileCriteria({ price: 1 })(hostile)).toBe(false);
   });
 });
+
+it.each(['constructor', 'toString'])('a field named %s exists only in data that has it', (name) => {
+  const matches = compileCriteria({ [`to.${name}`]: { $exists: true } });
+  expect([matches({ to: {} }), matches({ to: { [name]: 1 } })]).toEqual([false, true]);
+});

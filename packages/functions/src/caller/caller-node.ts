@@ -336,7 +336,8 @@ export class CallerNode {
 
   /** Restores a declared error. If this node's definition does not declare it, it becomes the cause of a `CallError`. */
   async #restore({ reason = '', message, data = NOTHING }: CallFailure): Promise<Error> {
-    const type = this.definition.errors[reason];
+    const { errors } = this.definition;
+    const type = Object.hasOwn(errors, reason) ? errors[reason] : undefined;
     const failed = `the call of "${this.definition.name}" failed with the error "${reason}"`;
     // An error without a message of its own has its reason as the message.
     const text = message === reason ? failed : message;

@@ -8,6 +8,7 @@ import {
   type Log,
   type PeerId,
   randomId,
+  requireSynchronous,
   type Scope,
   shortId,
   startSpan,
@@ -312,7 +313,10 @@ export class HandlerNode extends Closable implements Handler {
     const { incoming } = call.received;
     const result = run(request, call);
     if (isStreamed(definition, 'response'))
-      return incoming.sendAll(result as AsyncIterable<unknown>, definition.response.encode);
+      return incoming.sendAll(
+        requireSynchronous('run', result) as AsyncIterable<unknown>,
+        definition.response.encode,
+      );
     return isThenable(result) ? this.#respondLater(incoming, result) : this.#respond(incoming, result);
   }
 

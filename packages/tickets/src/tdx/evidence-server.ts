@@ -23,11 +23,13 @@ export class EvidenceServer {
 
   /** Accepts requests until disposed. */
   accept(transport: Transport): Disposable {
-    EvidenceServer.#servers.set(transport, this);
-    return transport.accept(evidenceProtocol, (link) => this.#serve(link), {
+    // It throws if the node has a server already, which must then stay in use.
+    const accepting = transport.accept(evidenceProtocol, (link) => this.#serve(link), {
       maxLinks: 4,
       maxOpensPerSecond: 1,
     });
+    EvidenceServer.#servers.set(transport, this);
+    return accepting;
   }
 
   find(hash: Uint8Array): Uint8Array | undefined {

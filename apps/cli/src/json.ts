@@ -8,12 +8,18 @@ export function jsonText(value: unknown): string {
   return JSON.stringify(value, jsonValue) ?? 'null';
 }
 
-/** Converts values that CBOR supports and JSON does not: infinities to strings, bytes to Base64, maps to objects, sets to arrays. */
+/** Converts values that CBOR supports and JSON does not: infinities to strings, bytes to Base64, maps to objects or to pairs, sets to arrays. */
 function jsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return rawJSON(String(value));
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
-  if (value instanceof Map) return Object.fromEntries(value);
+  if (value instanceof Map) {
+    // Different keys may have the same text.
+    const object = Object.fromEntries(value);
+    const isExact =
+      Object.keys(object).length === value.size && value.keys().every((key) => typeof key !== 'object');
+    return isExact ? object : [...value];
+  }
   if (value instanceof Set) return [...value];
   return value;
 }

@@ -11,7 +11,7 @@ import {
 import { watch } from '../commands/watch.ts';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
-import { valueText } from '../output/format.ts';
+import { fieldText, valueText } from '../output/format.ts';
 import { addNetworkOptions, anyNumber } from './options.ts';
 import type { Runner } from './runner.ts';
 
@@ -73,7 +73,7 @@ export const MAP_ACTIONS: Readonly<Record<'get' | 'set' | 'delete' | 'show', Act
     isReader: true,
     async run(values, [prefix], { console }) {
       for (const [key, value] of values.entries({ prefix }))
-        await console.show({ key, value }, () => `${key}\t${valueText(value)}`);
+        await console.show({ key, value }, () => [key, value].map(fieldText).join('\t'));
     },
   },
 };
@@ -177,7 +177,9 @@ function addPriorityQueue(program: Command, run: Runner): void {
         isReader: true,
         async run(entries, _, { console }) {
           for (const entry of entries)
-            await console.show(entry, () => `${entry.priority}\t${entry.key}\t${valueText(entry.value)}`);
+            await console.show(entry, () =>
+              [entry.priority, entry.key, entry.value].map(fieldText).join('\t'),
+            );
         },
       },
     },

@@ -3,7 +3,7 @@ import { queue } from 'mosaik';
 import type { JobState } from 'mosaik/queues';
 import { ExitCode } from '../exit-code.ts';
 import { usage } from '../failure.ts';
-import { valueText } from '../output/format.ts';
+import { fieldText } from '../output/format.ts';
 import { type ActionFlags, addActions } from './collection-commands.ts';
 import { DAY_MS, duration, wholeNumber } from './options.ts';
 import type { Runner } from './runner.ts';
@@ -57,7 +57,9 @@ export function addQueueCommands(program: Command, run: Runner): void {
           if (state !== undefined && !STATES.includes(state))
             throw usage(`unknown state "${state}"`, `use one of ${STATES.join(', ')}`);
           for (const job of jobs.jobs({ state: state as JobState | undefined }))
-            await console.show(job, () => [job.id, job.state, job.failures, valueText(job.data)].join('\t'));
+            await console.show(job, () =>
+              [job.id, job.state, job.failures, job.data].map(fieldText).join('\t'),
+            );
         },
       },
       retry: {

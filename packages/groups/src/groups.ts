@@ -291,7 +291,11 @@ class GroupsNode implements Groups {
       return this.#handle(scope, { ...options, storage, member, ticking });
     } catch (thrown) {
       ticking?.[Symbol.dispose]();
-      await member.release().finally(() => scope.close());
+      try {
+        await member.release();
+      } finally {
+        await scope.close();
+      }
       throw thrown;
     }
   }

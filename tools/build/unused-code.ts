@@ -136,6 +136,12 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik connects again by itself',
   },
   {
+    module: 'libp2p/dist/src/connection-manager/connection-pruner.js',
+    replacement: 'export class ConnectionPruner { maybePruneConnections() {} }',
+    onlyInBrowsers: true,
+    reason: 'libp2p closes only connections without streams, and each connection of mosaik has one',
+  },
+  {
     module: 'libp2p/dist/src/connection-monitor.js',
     names: ['constructor', 'start'],
     reason: 'mosaik has its own detection of dead connections',

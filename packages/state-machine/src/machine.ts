@@ -79,7 +79,7 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
   /** Reads the state. Must not change it. */
   query(query: Query, context: QueryContext): Answer;
   /**
-   * Returns the state at the time of the call, in chunks of at most 16 MiB. The chunks are read while further commands are applied, which
+   * Returns the state at the time of the call, in chunks of at most 2 GiB. Large chunks block the event loop. The chunks are read while further commands are applied, which
    * must not affect them: copy a small state, and keep a large one in a structure that can be cloned cheaply. Equal states must produce
    * equal bytes on all members, so that a member can fetch one snapshot from several others.
    */

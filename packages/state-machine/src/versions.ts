@@ -89,13 +89,23 @@ export type EncodedCommand = Uint8Array | CommandError;
  * Encodes a command for an earlier version.
  *
  * @param bytes The command as encoded by the codec of the newest version.
+ * @param maxBytes Maximum size of the result. A command may be larger in an earlier version.
  */
-export function encodeFor(machine: StateMachine, version: number, bytes: Uint8Array): EncodedCommand {
+export function encodeFor(
+  machine: StateMachine,
+  version: number,
+  bytes: Uint8Array,
+  maxBytes: number = Number.POSITIVE_INFINITY,
+): EncodedCommand {
   if (version === versionOf(machine)) return bytes;
   try {
     const input = copyingCodec(machine.codecs.command).decode(bytes);
     const translated = translate(machine, 'command', { input, version });
-    return copyingCodec(translated.definition.codecs.command).encode(translated.input);
+    const encoded = copyingCodec(translated.definition.codecs.command).encode(translated.input);
+    if (encoded.length <= maxBytes) return encoded;
+    throw new RangeError(
+      `the command has ${encoded.length} bytes in that version, and the limit is ${maxBytes}`,
+    );
   } catch (thrown) {
     if (thrown instanceof VersionNotActiveError) return thrown;
     // For example, the schema of the earlier version rejects the command.

@@ -480,3 +480,20 @@ it('a snapshot that cannot be read is not restored, even if the state machine ca
   }
   await expect(create().restore(position, damaged())).rejects.toThrow('a chunk is damaged');
 });
+
+it('a state machine may return its state as one chunk of more than 16 MiB', async () => {
+  const large = machine({
+    signature: 'large/1',
+    initial: () => ({ bytes: 17 * 1024 * 1024 }),
+    apply: () => null,
+    query: ({ bytes }, _query: null) => bytes,
+    snapshot: ({ bytes }) => [new Uint8Array(bytes + 1)],
+    restore: async (chunks) => ({ bytes: (await Array.fromAsync(chunks))[0]?.length ?? 0 }),
+  });
+  const create = () =>
+    new MachineApplier({ machine: large, observer: { wants: () => false, outcome: () => {} } });
+  const { position, chunks } = create().snapshot();
+  const restored = create();
+  await restored.restore(position, chunks);
+  expect(restored.query(null)).toBe(17 * 1024 * 1024 + 1);
+});

@@ -39,7 +39,7 @@ function commandVersions(member: MemberContext, isCaughtUp: () => boolean): Comm
     get active() {
       return isCaughtUp() ? member.works?.applier.version : undefined;
     },
-    encode: (bytes, version) => encodeFor(machine, version, bytes),
+    encode: (bytes, version) => encodeFor(machine, version, bytes, member.settings.maxCommandBytes),
   };
 }
 

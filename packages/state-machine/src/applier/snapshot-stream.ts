@@ -13,7 +13,9 @@ import { SnapshotFormatError } from '../errors.ts';
 import type { SnapshotChunks } from '../machine.ts';
 
 /** Maximum size of a chunk that a state machine returns, in bytes. Creating a snapshot with a larger chunk fails. */
-const MACHINE_CHUNK_BYTES_MAX = 16 * 1024 * 1024;
+const MACHINE_CHUNK_BYTES_MAX = 2 ** 31;
+/** Maximum size that is allocated for a part before its data has arrived, in bytes. */
+const TRUSTED_BYTES_MAX = 16 * 1024 * 1024;
 /** Size of the chunks after which other events run. Restoring 256 KiB of a priority queue took up to 60 ms. */
 const TURN_BYTES = 32 * 1024;
 /** Maximum size of the header, in bytes. It contains the session table, whose size is limited. */
@@ -140,9 +142,9 @@ export class StreamReader {
     return length;
   }
 
-  /** Returns a copy of the next bytes. Beyond the size of a chunk, memory grows with the received data, not with the claimed length. */
+  /** Returns a copy of the next bytes. For a large part, memory grows with the received data, not with the claimed length. */
   async #take(count: number): Promise<Uint8Array> {
-    let taken = new Uint8Array(Math.min(count, MACHINE_CHUNK_BYTES_MAX));
+    let taken = new Uint8Array(Math.min(count, TRUSTED_BYTES_MAX));
     for (let length = 0; length < count; ) {
       if (await this.#isAtEnd()) throw new SnapshotFormatError('the snapshot ends early');
       if (length === taken.length) taken = new Uint8Array(taken.buffer.transfer(Math.min(count, 2 * length)));

@@ -29,6 +29,8 @@ export interface CanonicalOptions {
   readonly bigints?: 'shortest' | 'tagged' | undefined;
   /** Whether lone surrogates and the key `__proto__` are accepted. Decoders need the option with the same name. Default false. */
   readonly allowsAnyString?: boolean | undefined;
+  /** Maximum nesting depth. Decoders need the option with the same name. Default 64. */
+  readonly maxDepth?: number | undefined;
 }
 
 /**
@@ -42,7 +44,7 @@ export interface CanonicalOptions {
  * `decodeCbor(bytes, { int64: 'number' })`.
  *
  * @throws {EncodeError} with the path to the value, for unsupported types, strings with a lone surrogate, the key `__proto__`, duplicate
- * keys, and values nested deeper than 64 levels (such as a cycle).
+ * keys, and values nested deeper than `maxDepth` (such as a cycle).
  */
 export function encodeCanonical(value: unknown, options?: CanonicalOptions): Uint8Array {
   const encoder = new CanonicalEncoder(options);
@@ -89,11 +91,13 @@ class CanonicalEncoder {
   readonly #maps: CanonicalOptions['maps'];
   readonly #tagsBigints: boolean;
   readonly #allowsAnyString: boolean;
+  readonly #maxDepth: number;
 
   constructor(options: CanonicalOptions | undefined) {
     this.#maps = options?.maps ?? 'all';
     this.#tagsBigints = options?.bigints === 'tagged';
     this.#allowsAnyString = options?.allowsAnyString === true;
+    this.#maxDepth = options?.maxDepth ?? DEFAULT_MAX_DEPTH;
   }
 
   writeScalar(value: unknown): void {
@@ -107,7 +111,7 @@ class CanonicalEncoder {
   }
 
   writeContainer(value: object): Sliced<void> {
-    if (this.#path.length >= DEFAULT_MAX_DEPTH) throw this.#error(`nested deeper than ${DEFAULT_MAX_DEPTH}`);
+    if (this.#path.length >= this.#maxDepth) throw this.#error(`nested deeper than ${this.#maxDepth}`);
     if (Array.isArray(value)) return this.#writeArray(value);
     if (value instanceof Map) this.#requireAccepted(value);
     else if (!isPlain(value))

@@ -18,6 +18,11 @@ export class EndedLogs {
     return this.#positions.values();
   }
 
+  /** Whether logs have to be removed although a replica has not answered. Otherwise a cursor would soon exceed the size of a command. */
+  get isCrowded(): boolean {
+    return this.#positions.size > 1.5 * ENDED_LOGS_KEPT;
+  }
+
   has(key: string): boolean {
     return this.#positions.has(key);
   }
@@ -41,6 +46,7 @@ export class EndedLogs {
    * were offered recently, because a full mirror has only the oldest logs.
    */
   prune(offered: ReadonlyMap<string, unknown>): void {
+    if (offered.size === 0) return;
     for (const key of offered.keys()) if (this.#positions.has(key)) this.#offeredAt.set(key, this.#ends);
     if (this.#positions.size <= ENDED_LOGS_KEPT) return;
     const isOld = (key: string): boolean =>

@@ -246,8 +246,8 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         if (this.#followed.has(key)) this.#ended.delete(key);
       }
     }
-    const haveAnswered = this.replicas.all.every(({ state }) => state === 'answered' || state === 'refused');
-    if (haveAnswered && offered.size > 0) this.#ended.prune(offered);
+    const mayPrune = this.#ended.isCrowded || this.replicas.answered === this.replicas.all.length;
+    if (mayPrune) this.#ended.prune(offered);
     this.#orderAdded(known);
     this.#awaitEnds();
     // The last replica may have answered without offering anything new.

@@ -13,6 +13,8 @@ import { SNAPSHOT_BYTES_MAX } from './snapshot.ts';
 const LIMITS = {
   int64: 'number',
   maxBytes: SNAPSHOT_BYTES_MAX,
+  // A datum may have 64 levels, and a state nests it further.
+  maxDepth: 256,
   maxItems: 200_000_000,
   allowsAnyString: true,
 } as const;
@@ -37,6 +39,7 @@ export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> 
       encodeCanonicalInSlices(state, {
         maps: isMap() ? 'outermost' : 'none',
         bigints: 'tagged',
+        maxDepth: LIMITS.maxDepth,
         allowsAnyString: true,
       }),
     *decode(bytes) {

@@ -119,3 +119,24 @@ it('a view catches up while new nodes without valid tickets keep offering the st
     await offered;
   });
 });
+
+it('a view can take a snapshot of a state that contains the deepest legal datum', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const Documents = stream<unknown>('documents');
+    const nested = (depth: number): unknown => (depth === 0 ? 0 : [nested(depth - 1)]);
+    await node.store.retain(Documents, { storage: memory() });
+    await node.streams.producer(Documents).send(nested(64));
+    const options = {
+      name: 'all',
+      version: 1,
+      storage: memory(),
+      initial: () => ({ all: [] as unknown[] }),
+      apply: ({ all }: { all: unknown[] }, one: unknown) => ({ all: [...all, one] }),
+    };
+    const view = node.store.view(Documents, options);
+    await view.when().caughtUp();
+    await view.snapshot();
+    expect(view.state.all).toEqual([nested(64)]);
+  });
+});

@@ -56,7 +56,10 @@ export class MirrorLog implements Sink {
       onFollowing: ({ link, opened: { confirmed } }) => {
         if (confirmed !== undefined && isDurable)
           scope.spawn('acknowledge', () =>
-            acknowledge({ log, link, from: confirmed, runtime: reach.runtime }),
+            // The copy is opened again after a read error. Otherwise the producer would wait for reports without end.
+            acknowledge({ log, link, from: confirmed, runtime: reach.runtime }).catch((thrown) =>
+              this.fail(toError(thrown)),
+            ),
           );
       },
       onMisbehaviour: options.onMisbehaviour,

@@ -58,6 +58,8 @@ export class Mirror {
   readonly #options: MirrorOptions;
   /** The copies by producer and log. Undefined while a copy is being opened or removed. */
   readonly #copies = new Map<string, MirrorLog | undefined>();
+  /** For each copy that is opened again after an error, the message of that error. */
+  readonly #openErrors = new Map<string, string>();
   /** Decides the age of data that this mirror does not have yet, so that a jump of the wall clock does not keep it from being copied. */
   readonly #clock: RetentionClock;
   /** Whether a log is offered for which there is no room. */
@@ -97,7 +99,8 @@ export class Mirror {
     if (this.#isFull)
       return `has reached its limit of ${LOGS_MAX} logs, and does not copy further ones. Set a retention that empties old logs, or store the logs of producers on disk, so that a restart continues them`;
     const failed = this.#copies.values().find((copy) => copy?.failure !== undefined);
-    return failed && `cannot copy a log: ${failed.state}`;
+    const reason = failed?.state ?? this.#openErrors.values().next().value;
+    return reason && `cannot copy a log: ${reason}`;
   }
 
   /** Opens the existing copies, and copies all logs that are offered from then on. */
@@ -185,9 +188,12 @@ export class Mirror {
 
   async #begin({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>): Promise<void> {
     const { stream } = this.#options;
+    const key = keyOf({ producer, log });
     try {
       await this.#copy({ stream, producer, log });
+      this.#openErrors.delete(key);
     } catch (error) {
+      this.#openErrors.set(key, toError(error).message);
       this.#reportFailure(producer, toError(error));
       this.#beginAgain({ stream, producer, log });
     }

@@ -6,6 +6,7 @@ import {
   type Scope,
   type Timer,
   TurnBudget,
+  toError,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { CloseCode, type Link, type Protocol, type Transport } from '@mosaik/transport';
@@ -115,7 +116,16 @@ export class LinkPool {
   #serve(link: Link<Uint8Array>): void {
     const { scope, serve } = this.#options;
     if (scope.isClosing) void link.close(CloseCode.ShuttingDown);
-    else scope.spawn('link', () => serve(link));
+    else
+      scope.spawn('link', async () => {
+        try {
+          await serve(link);
+        } catch (thrown) {
+          // Otherwise the peer would wait for an answer without end.
+          void link.close(CloseCode.InternalError, toError(thrown).message);
+          throw thrown;
+        }
+      });
   }
 
   async #openOwn(peer: PeerId, options: WaitOptions): Promise<Link<Uint8Array>> {

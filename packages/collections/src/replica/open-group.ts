@@ -9,7 +9,14 @@ import {
   memory,
   RecoveryError,
 } from '@mosaik/groups';
-import { ClosedError, InvalidArgumentError, type WaitOptions, yieldNow } from '@mosaik/primitives';
+import {
+  ClosedError,
+  createLog,
+  InvalidArgumentError,
+  sleep,
+  type WaitOptions,
+  yieldNow,
+} from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import type { CloseCollectionOptions, CollectionReason } from '../collection.ts';
 import type { Live } from '../definition.ts';
@@ -32,6 +39,10 @@ import { reportSize } from './size-metrics.ts';
 
 /** Maximum number of collections that one command creates. */
 const CREATED_TOGETHER = 256;
+/** Delay before a failed update of the limits is repeated, in ms. */
+const CREATE_AGAIN_MS = 1_000;
+
+const log = createLog('collections');
 
 export interface OpenGroupOptions {
   readonly transport: Transport;
@@ -168,18 +179,31 @@ export class OpenGroup {
     const older = isWriter && !mustExist ? wanted.filter(isOlder) : [];
     if (replica.isMigrated || older.some(isMissing)) await this.#create(older, wanted, { signal });
     // Programs with the earlier version still run. The new limits apply after the migration.
-    else
-      void replica
-        .condition('the values are converted', () => replica.isMigrated)
-        .wait()
-        .then(() => this.#create(older, wanted, {}))
-        .catch(() => {});
+    else void this.#createAfterMigration(older, wanted).catch(() => {});
     await replica
       .condition('a writer has created the collection', () => !wanted.some(isMissing))
       .wait({ signal });
     requireKinds();
     if (mustExist) return;
     for (const one of wanted) requireSameLimits(limitsOf(one), one.limits);
+  }
+
+  /** Updates parts of a definition when the values are converted. No caller waits for it, so it repeats a failed command. Rejects when the replica has ended. */
+  async #createAfterMigration(
+    parts: readonly WantedCollection[],
+    all: readonly WantedCollection[],
+  ): Promise<void> {
+    const { replica } = this;
+    while (replica.failure === undefined) {
+      await replica.condition('the values are converted', () => replica.isMigrated).wait();
+      try {
+        return await this.#create(parts, all, {});
+      } catch (thrown) {
+        if (thrown instanceof InvalidArgumentError)
+          return log.alert('"%s" keeps its limits: %s', this.#options.name, thrown.message);
+      }
+      await sleep(replica.runtime, CREATE_AGAIN_MS, { signal: replica.closed });
+    }
   }
 
   /** Creates or updates parts of a definition, until it conflicts with the group. Otherwise no definition would match the mixed parts. */

@@ -6,6 +6,7 @@ import {
   type Writer,
   workerKey,
 } from '@mosaik/collections/extension';
+import { ReadOnlyError } from '@mosaik/groups';
 import {
   type BoundHistogram,
   Closable,
@@ -19,6 +20,7 @@ import {
   Semaphore,
   sleep,
   TurnBudget,
+  toError,
 } from '@mosaik/primitives';
 import { JobLostError } from '../errors.ts';
 import type { JobValues } from '../job.ts';
@@ -201,18 +203,23 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   /** Registers the worker, and again whenever it has lost its lease. */
   async #join(): Promise<void> {
     const { writer } = this.#options;
+    let wasReadOnly = false;
     while (!this.#isOver) {
       // After a failure, the group may have registered the worker. So the next attempt uses the same id.
       if (this.#lease.signal.aborted) this.#lease = this.#newLease();
       const lease = this.#lease;
       try {
         await lease.join();
+        wasReadOnly = false;
         this.#update();
         await aborted(lease.signal);
       } catch (thrown) {
         this.#endIfFailed();
         if (this.#isOver) return;
-        log('a worker could not register: %s', thrown);
+        // Other errors are temporary.
+        const write = thrown instanceof ReadOnlyError && !wasReadOnly ? log.alert : log;
+        wasReadOnly = thrown instanceof ReadOnlyError;
+        write('a worker could not register, and tries again: %s', toError(thrown).message);
         await sleep(writer.runtime, JOIN_AGAIN_MS, { signal: this.#cancelled.signal }).catch(() => {});
       }
     }

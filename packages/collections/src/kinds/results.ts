@@ -97,6 +97,6 @@ export function requireNoConflict({ failed }: Written): void {
   if (failed !== undefined)
     throw new CommandRejectedError(
       'conflict',
-      'it has changed or was deleted since the version in ifVersion, or it exists and ifVersion is undefined',
+      'the entry has changed or was deleted since the version in ifVersion, or it exists and ifVersion is undefined',
     );
 }

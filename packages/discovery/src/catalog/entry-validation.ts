@@ -92,8 +92,12 @@ export class EntryValidation {
     }
     if (outcome === 'full' && !this.#wasFull && this.#options.state.isFull(bytes.length)) {
       this.#wasFull = true;
+      const { state, settings } = this.#options;
       log.alert(
-        'the catalog is full and misses peers. Remedy: raise discovery.maxPeers or discovery.maxCatalogBytes',
+        'the catalog is full with %d peers, and misses others. Remedy: raise discovery.maxPeers (%d) or discovery.maxCatalogBytes (%d)',
+        state.size,
+        settings.maxPeers,
+        settings.maxCatalogBytes,
       );
     }
     return outcome;

@@ -186,7 +186,7 @@ export class Connections {
     if (this.#wasFull || this.#members.size < maxConnections) return;
     this.#wasFull = true;
     log.alert(
-      'this node has %d connections and refuses further ones. Remedy: raise transport.maxConnections',
+      'this node has %d connections and refuses incoming ones. Remedy: raise transport.maxConnections',
       maxConnections,
     );
   }

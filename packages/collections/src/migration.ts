@@ -60,7 +60,6 @@ export function kindWithValues<Value, Reads, Writes, Change>(
       });
     return {
       encode: values.encode,
-      isOutdated: () => source.dataVersion !== version,
       fixed: () => storedIn({ dataVersion: source.dataVersion }),
       decode: (bytes) => values.decode(newest(bytes)),
       read: (entry) =>

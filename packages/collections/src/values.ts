@@ -29,8 +29,6 @@ export interface Values<Value> {
   read(entry: EncodedEntry): Value;
   /** Returns values that keep the current version of the stored data, for bytes that are decoded later. Only with a migration. */
   fixed?(): Values<Value>;
-  /** Whether the stored data is of an earlier version. Only with a migration. */
-  isOutdated?(): boolean;
 }
 
 /** Checks the keys of a collection. */

@@ -2,7 +2,6 @@ import { type AllOptions, InvalidArgumentError, requireSwitches, type WaitOption
 import type { WriteCondition, Writer } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
-import { encodeExpected } from './expected-value.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { EntryTypes } from './map-reads.ts';
 import {
@@ -17,6 +16,7 @@ import {
   type WriteResult,
 } from './results.ts';
 import { update } from './update.ts';
+import { writeIfEqual } from './write-if-equal.ts';
 
 export type SetEntryOptions = IfVersion & LeaseOptions & { readonly ifAbsent?: boolean | undefined };
 
@@ -122,9 +122,10 @@ export function mapWrites<Key extends CollectionKey, Value>(
     clear: (options) => count({ type: 'clear' }, options),
     async compareAndSet(given, expected, value, options) {
       const key = keys(given);
-      const condition =
-        expected === undefined ? { key } : { key, value: encodeExpected(writer, values, { key, expected }) };
-      const written = await writer.run([put(key, value)], options, [condition]);
+      const operation = put(key, value);
+      const written = await (expected === undefined
+        ? writer.run([operation], options, [{ key }])
+        : writeIfEqual(writer, { key, values, expected, operation }, options));
       return entryWritten(written.failed === undefined, written, values);
     },
     update: async (given, change, options) =>

@@ -1,8 +1,7 @@
 import { requireInteger, requireKnownOptions, type WaitOptions } from '@mosaik/primitives';
-import type { WriteCondition, Writer } from '../definition.ts';
+import type { Writer, Written } from '../definition.ts';
 import type { StoreOperation, TakenEntry } from '../state/command.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
-import { encodeExpected } from './expected-value.ts';
 import { withLazyField } from './lazy-field.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { PriorityEntry, PriorityRange, QueueTypes } from './queue-reads.ts';
@@ -13,6 +12,7 @@ import {
   entryWritten,
   type WriteResult,
 } from './results.ts';
+import { writeIfEqual } from './write-if-equal.ts';
 
 /** Entries that were removed from a priority queue and returned to this caller only. */
 export interface EntriesTaken<Value, Key, Priority> extends WriteResult {
@@ -63,14 +63,10 @@ export function queueWrites<Value, Key, Priority>(
       const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
       return withLazyField(place, 'value', () => values.decode(value));
     });
-  const change = async (
-    operation: StoreOperation,
-    options?: WaitOptions,
-    conditions?: readonly WriteCondition[],
-  ): Promise<EntryWritten<Value>> => {
-    const written = await writer.run([operation], options, conditions);
-    return entryWritten(written.results[0]?.before !== undefined, written, values);
-  };
+  const changed = (written: Written): EntryWritten<Value> =>
+    entryWritten(written.results[0]?.before !== undefined, written, values);
+  const change = async (operation: StoreOperation, options?: WaitOptions): Promise<EntryWritten<Value>> =>
+    changed(await writer.run([operation], options));
   const count = async (operation: StoreOperation, options?: WaitOptions): Promise<ChangedCount> =>
     changedCount(await writer.run([operation], options));
   const take = async (type: 'takeMin' | 'takeMax', options: TakeOptions = {}) => {
@@ -100,8 +96,8 @@ export function queueWrites<Value, Key, Priority>(
       await change({ type: 'setValue', key: keys(key), value: values.encode(value) }, options),
     async compareAndSet(given, expected, value, options) {
       const key = keys(given);
-      const condition = { key, value: encodeExpected(writer, values, { key, expected }) };
-      return await change({ type: 'setValue', key, value: values.encode(value) }, options, [condition]);
+      const operation = { type: 'setValue', key, value: values.encode(value) } as const;
+      return changed(await writeIfEqual(writer, { key, values, expected, operation }, options));
     },
     takeMin: (options) => take('takeMin', options),
     takeMax: (options) => take('takeMax', options),

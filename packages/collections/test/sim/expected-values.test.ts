@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
-import { cell, map, priorityQueue } from '../../src/index.ts';
+import { cell, map, priorityQueue, space } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
 
 /** Its output has another order of fields than the input below, and a default. */
@@ -27,4 +27,26 @@ it('compareAndSet of a cell and of a priority queue accepts the value that a rea
     const open = await collections.open(priorityQueue('open', { value: Order }));
     await open.put('a', 1, written);
     expect(await open.compareAndSet('a', open.get('a') as Order, next)).toMatchObject({ done: true });
+  }));
+
+it('compareAndSet sees an earlier write that this node has not applied yet', () =>
+  onNode(async ({ collections }) => {
+    const orders = await collections.open(map('orders', { value: Order }));
+    await orders.set('a', written);
+    const read = orders.get('a') as Order;
+    const [, swapped] = await Promise.all([orders.set('a', read), orders.compareAndSet('a', read, next)]);
+    expect(swapped.done).toBe(true);
+  }));
+
+it('compareAndSet of a map and of a cell works in a transaction', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(
+      space('shop', { stock: map<number>('stock'), total: cell<number>('total') }),
+    );
+    await Promise.all([shop.stock.set('lamp', 1), shop.total.set(1)]);
+    await shop.transact(({ stock, total }) => {
+      stock.compareAndSet('lamp', 1, 2);
+      total.compareAndSet(1, 2);
+    });
+    expect([shop.stock.get('lamp'), shop.total.get()]).toEqual([2, 2]);
   }));

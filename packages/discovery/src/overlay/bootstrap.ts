@@ -267,6 +267,8 @@ export class Bootstrap {
       silent.length === 0 ? Math.min(MAX_ALONE_MS, Math.max(LOOKUP_MS, ageMs / 4)) : this.#retryMs;
     scope.after(jitter(scope.runtime, intervalMs), () => {
       this.#isWaiting = false;
+      // A pause must not skip this attempt, because a restarted node waits for it only briefly.
+      this.#pausedUntilMs.clear();
       this.wake();
     });
   }
@@ -290,7 +292,6 @@ export class Bootstrap {
     if (this.isBackingOff(address)) return false;
     const nowMs = this.#options.scope.runtime.now();
     if (nowMs < (this.#pausedUntilMs.get(address) ?? 0)) return false;
-    this.#pausedUntilMs.delete(address);
     const { atMs, breaks } = this.#answers.get(address) ?? { atMs: 0, breaks: 0 };
     if (breaks === 0) return true;
     return nowMs - atMs >= Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** breaks);

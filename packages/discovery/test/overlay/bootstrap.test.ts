@@ -110,6 +110,17 @@ describe('the address of this node is removed from the bootstrap addresses, and 
 });
 
 describe('an address where no node answers', () => {
+  it('is dialled at each regular attempt in a large network, also during a pause', async () => {
+    room = new Room();
+    room.peers = 110;
+    room.now = () => 0;
+    room.seeds(['sim://seed']).wake();
+    await settled();
+    room.pause();
+    await settled();
+    expect(room.dialled).toHaveLength(2);
+  });
+
   it('is dialled rarely in a large network, however often the catalog changes', async () => {
     room = new Room();
     room.peers = 10_000;

@@ -2,6 +2,8 @@ import type { CursorPosition } from './cursor.ts';
 
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
 export const ENDED_LOGS_KEPT = 4_096;
+/** The same while a replica has not answered. A cursor with many more would exceed the size of a command. */
+const ENDED_LOGS_MAX = 6_144;
 /** A log counts as offered until this many further ones have ended. */
 const OFFERED_FOR_ENDS = 1_024;
 
@@ -16,11 +18,6 @@ export class EndedLogs {
 
   get positions(): Iterable<CursorPosition> {
     return this.#positions.values();
-  }
-
-  /** Whether logs have to be removed although a replica has not answered. Otherwise a cursor would soon exceed the size of a command. */
-  get isCrowded(): boolean {
-    return this.#positions.size > 1.5 * ENDED_LOGS_KEPT;
   }
 
   has(key: string): boolean {
@@ -44,11 +41,13 @@ export class EndedLogs {
   /**
    * Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. So do those that
    * were offered recently, because a full mirror has only the oldest logs.
+   *
+   * @param haveAllAnswered whether `offered` contains the logs of all replicas.
    */
-  prune(offered: ReadonlyMap<string, unknown>): void {
+  prune(offered: ReadonlyMap<string, unknown>, haveAllAnswered = true): void {
     if (offered.size === 0) return;
     for (const key of offered.keys()) if (this.#positions.has(key)) this.#offeredAt.set(key, this.#ends);
-    if (this.#positions.size <= ENDED_LOGS_KEPT) return;
+    if (this.#positions.size <= (haveAllAnswered ? ENDED_LOGS_KEPT : ENDED_LOGS_MAX)) return;
     const isOld = (key: string): boolean =>
       this.#ends - (this.#offeredAt.get(key) ?? Number.NEGATIVE_INFINITY) > OFFERED_FOR_ENDS;
     for (const key of [...this.#positions.keys()].filter(isOld).slice(0, -ENDED_LOGS_KEPT)) this.delete(key);

@@ -246,8 +246,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
         if (this.#followed.has(key)) this.#ended.delete(key);
       }
     }
-    const mayPrune = this.#ended.isCrowded || this.replicas.answered === this.replicas.all.length;
-    if (mayPrune) this.#ended.prune(offered);
+    this.#ended.prune(offered, this.replicas.answered === this.replicas.all.length);
     this.#orderAdded(known);
     this.#awaitEnds();
     // The last replica may have answered without offering anything new.

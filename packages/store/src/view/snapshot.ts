@@ -23,7 +23,7 @@ export const SNAPSHOT_BYTES_MAX: number = 1024 * 1024 * 1024;
 const LIMITS = {
   maxBytes: SNAPSHOT_BYTES_MAX,
   maxDepth: 4,
-  maxItems: 7 * POSITIONS_MAX + 3,
+  maxItems: 5 * POSITIONS_MAX + 3,
   int64: 'number',
 } as const;
 const snapshotEncoder = cborEncoder(LIMITS);

@@ -55,7 +55,7 @@ const ASK_LIMITS = { maxBytes: 80 * 1024, maxDepth: 2, maxItems: 16 } as const;
 const HEAD_LIMITS = {
   maxBytes: 2 * 1024 * 1024,
   maxDepth: 4,
-  maxItems: 7 * POSITIONS_MAX + CHUNKS_MAX + 16,
+  maxItems: 5 * POSITIONS_MAX + CHUNKS_MAX + 16,
 } as const;
 
 export function encodeAskSnapshot({ view, entry, hash, from, to, wantsFresh }: AskSnapshot): Uint8Array {

@@ -28,12 +28,14 @@ export class TransactionAttempt {
   readonly conditions: CommandCondition[] = [];
   readonly operations: CommandOperation[] = [];
   readonly #pending: Promise<unknown>[] = [];
+  readonly #wasMigrated: boolean;
   isOver = false;
 
   constructor(context: Context) {
     this.context = context;
     this.base = context.replica.state;
     this.version = versionOf(this.base);
+    this.#wasMigrated = context.replica.isMigrated;
     const { at, lineage, leases, tokenOffset } = this.base;
     this.own = new GroupState({ at, lineage, leases: leases.clone(), tokenOffset });
   }
@@ -57,6 +59,11 @@ export class TransactionAttempt {
 
   get hasWrites(): boolean {
     return this.#pending.length > 0;
+  }
+
+  /** Whether the function has written values of its version to data of an earlier one. Its comparisons and later reads were wrong then. */
+  get mixesVersions(): boolean {
+    return this.hasWrites && !this.#wasMigrated;
   }
 
   #handleOf({ name, kind }: SpaceParts[string]): object {
@@ -176,14 +183,24 @@ class PartWriter implements Writer {
   }
 
   #apply(operations: readonly CommandOperation[], conditions: readonly WriteCondition[] = []): Applied {
-    const { context, own } = this.#attempt;
+    const { context, own, base } = this.#attempt;
     void this.#own;
-    return applyTo(own, {
+    const command = {
       by: context.replica.by,
       lineage: own.lineage,
       if: conditions.map((condition) => ({ in: this.#name, ...condition })),
       do: operations,
-    });
+    };
+    try {
+      // All writes share one position, as in the group. It decides the order of equal priorities.
+      const { failed, found, results } = own.apply(command, base.at + 1);
+      return { failed, found, results };
+    } catch (thrown) {
+      if (!(thrown instanceof CommandRejectedError)) throw thrown;
+      // Later reads miss this write. So the group must reject it, too, or the function must run again.
+      this.#readAll();
+      return NO_RESULTS;
+    }
   }
 
   get #base(): StoredCollection {
@@ -250,14 +267,3 @@ class PartWriter implements Writer {
 type Applied = Pick<Written, 'failed' | 'found' | 'results'>;
 
 const NO_RESULTS: Applied = { failed: undefined, found: undefined, results: [] };
-
-/** Applies a command to the private state. Ignores rejections, because the group decides with its own, possibly newer state. */
-function applyTo(state: GroupState, command: Parameters<GroupState['apply']>[0]): Applied {
-  try {
-    const { failed, found, results } = state.apply(command, state.at + 1);
-    return { failed, found, results };
-  } catch (thrown) {
-    if (!(thrown instanceof CommandRejectedError)) throw thrown;
-    return NO_RESULTS;
-  }
-}

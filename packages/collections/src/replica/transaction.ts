@@ -34,8 +34,9 @@ export class Transactions {
     const guarded = (parts: Readonly<Record<string, object>>): Value =>
       replica.guard.run(() => requireFinished('change', change(parts)));
     let isFresh = false;
-    /** Returns undefined if an attempt that writes nothing has missed an acknowledged write. */
+    /** Returns undefined if an attempt that writes nothing has missed an acknowledged write or a migration. */
     const versionIfCurrent = async (attempt: TransactionAttempt): Promise<Version | undefined> => {
+      if (attempt.mixesVersions) return await replica.migrated({ signal }).then(() => undefined);
       if (isFresh || turn.conflicts > 0) return attempt.version;
       // Otherwise each waiting transaction would take a round trip of its own.
       turn[Symbol.dispose]();

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { map, priorityQueue, space } from '../../src/index.ts';
+import { onNode } from '../support/cluster.ts';
+
+it('a transaction takes the entry of a priority queue that it has seen as the first one', () =>
+  onNode(async ({ collections }) => {
+    const work = await collections.open(space('work', { tasks: priorityQueue<string>('tasks') }));
+    const { value: seen } = await work.transact(({ tasks }) => {
+      for (const key of ['b', 'a']) tasks.put(key, 1, key);
+      const first = tasks.min()?.value;
+      tasks.takeMin();
+      return first;
+    });
+    expect([seen, work.tasks.min()?.value].sort()).toEqual(['a', 'b']);
+  }));
+
+it('a transaction runs again if a full map has got room since it has read its own write', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
+    await shop.stock.set('desk', 1);
+    await Promise.all([
+      shop.stock.delete('desk'),
+      shop.transact(({ stock }) => {
+        for (const _ of [1, 2]) stock.update('lamp', (count = 0) => count + 1);
+      }),
+    ]);
+    expect(shop.stock.get('lamp')).toBe(2);
+  }));
+
+it('the version of an entry that a transaction has written does not cover later writes', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map<number>('stock') }));
+    const { value: ifVersion } = await shop.transact(({ stock }) => {
+      for (const key of ['desk', 'chair', 'lamp']) stock.set(key, 1);
+      return stock.entry('lamp')?.version;
+    });
+    await shop.stock.set('lamp', 2);
+    await expect(shop.stock.set('lamp', 3, { ifVersion })).rejects.toMatchObject({ reason: 'conflict' });
+  }));

@@ -60,6 +60,7 @@ export function kindWithValues<Value, Reads, Writes, Change>(
       });
     return {
       encode: values.encode,
+      mayConvert: true,
       fixed: () => storedIn({ dataVersion: source.dataVersion }),
       decode: (bytes) => values.decode(newest(bytes)),
       read: (entry) =>

@@ -13,6 +13,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { ValueRefusedError } from './errors.ts';
 import type { EncodedEntry } from './state/change.ts';
 import { StoredEntry } from './state/records.ts';
+import { sameValueAs } from './state/same-value.ts';
 import { type CollectionKey, requireKey } from './state/sort-key.ts';
 
 /** Encodes the values of a collection, and checks them in both directions. */
@@ -29,6 +30,26 @@ export interface Values<Value> {
   read(entry: EncodedEntry): Value;
   /** Returns values that keep the current version of the stored data, for bytes that are decoded later. Only with a migration. */
   fixed?(): Values<Value>;
+  /** Whether a read may return another value than the one that was written, because of a schema or a migration. */
+  readonly mayConvert: boolean;
+}
+
+/** Returns values for bytes that are decoded later, possibly after the stored data was migrated. */
+export function fixedValues<Value>(values: Values<Value>): Values<Value> {
+  return values.fixed?.() ?? values;
+}
+
+/** Returns a function that checks whether a read of stored bytes returns the value with this encoding. */
+export function readAs<Value>(wanted: Uint8Array, values: Values<Value>): (stored: Uint8Array) => boolean {
+  const isWanted = sameValueAs(wanted);
+  return (stored) => {
+    try {
+      return isWanted(values.encode(values.decode(stored)));
+    } catch {
+      // The schema of this node refuses the stored value, so no read has returned it.
+      return false;
+    }
+  };
 }
 
 /** Checks the keys of a collection. */
@@ -85,6 +106,7 @@ export function valuesOf<Value>({
         return bytes;
       });
     },
+    mayConvert: schema !== undefined,
     decode: decodeStored,
     read(entry) {
       try {

@@ -4,7 +4,7 @@ import type { Element } from '../state/elements.ts';
 import type { ListStore } from '../state/list-store.ts';
 import { idOf } from '../state/place.ts';
 import { sameValueAs } from '../state/same-value.ts';
-import type { Values } from '../values.ts';
+import { fixedValues, readAs, type Values } from '../values.ts';
 import { versionOf } from '../version.ts';
 import type { CollectionEntry } from './map-reads.ts';
 
@@ -74,10 +74,11 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
       return store().elements(first).take(count).map(decode).toArray();
     },
     indexOf(value) {
-      const isWanted = sameValueAs(values.encode(value));
+      const wanted = values.encode(value);
+      const [isWanted, isReadAsWanted] = [sameValueAs(wanted), readAs(wanted, values)];
       let index = 0;
       for (const element of store().elements()) {
-        if (isWanted(element.value)) return index;
+        if (isWanted(element.value) || (values.mayConvert && isReadAsWanted(element.value))) return index;
         index++;
       }
       return -1;
@@ -87,7 +88,12 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
         .elements()
         .map(idOf)
         .map((id) => (source.isCommitted?.(id) === false ? throwWithoutId() : id)),
-    [Symbol.iterator]: () => store().elements().map(decode),
+    [Symbol.iterator]: () => {
+      const stored = fixedValues(values);
+      return store()
+        .elements()
+        .map((element) => stored.read(element));
+    },
   };
 }
 

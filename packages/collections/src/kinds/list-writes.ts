@@ -1,7 +1,7 @@
 import { InvalidArgumentError, requireInteger, type WaitOptions } from '@mosaik/primitives';
 import type { Writer, Written } from '../definition.ts';
 import type { ListOperation, StoreOperation } from '../state/command.ts';
-import type { Values } from '../values.ts';
+import { fixedValues, type Values } from '../values.ts';
 import { withLazyField } from './lazy-field.ts';
 import type { ListElement } from './list-reads.ts';
 import {
@@ -131,10 +131,11 @@ export function listWrites<Value>(writer: Writer, values: Values<Value>): ListWr
       requireElements({ a, b });
       const { version, results } = await run({ type: 'swap', a, b }, options);
       const swapped = results[0]?.swapped;
+      const stored = fixedValues(values);
       return withLazyField(
         { version, done: swapped !== undefined },
         'before',
-        () => swapped && ([values.decode(swapped[0]), values.decode(swapped[1])] as const),
+        () => swapped && ([stored.decode(swapped[0]), stored.decode(swapped[1])] as const),
       );
     },
     async truncate(length, options) {

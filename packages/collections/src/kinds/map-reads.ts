@@ -2,10 +2,10 @@ import { type AllOptions, requireAtLeast, requireKnownOptions, requireSwitches }
 import type { Source } from '../definition.ts';
 import { ValueRefusedError } from '../errors.ts';
 import type { EncodedEntry } from '../state/change.ts';
-import { type CollectionKey, compareKeys, copyKey, type SortKey } from '../state/sort-key.ts';
+import { type CollectionKey, compareKeys, copyKey, requireKey, type SortKey } from '../state/sort-key.ts';
 import type { Range } from '../state/table.ts';
 import type { TableStore } from '../state/table-store.ts';
-import type { Keys, Values } from '../values.ts';
+import { fixedValues, type Keys, type Values } from '../values.ts';
 import { type Version, versionOf } from '../version.ts';
 
 /** An entry with the version and the node that wrote it. */
@@ -79,20 +79,24 @@ export function mapReads<Key extends CollectionKey, Value>(
     // A key that was found before is valid, so only others have to be checked.
     return table.known(key) ?? table.get(keys(key));
   };
-  const read = (key: SortKey, entry: EncodedEntry, remedy = ''): Value => {
+  const read = (key: SortKey, entry: EncodedEntry, stored = values, remedy = ''): Value => {
     try {
-      return values.read(entry);
+      return stored.read(entry);
     } catch (thrown) {
       if (name === undefined || !(thrown instanceof ValueRefusedError)) throw thrown;
       const message = `the key ${JSON.stringify(key)} of ${JSON.stringify(name)}: ${thrown.message}${remedy}`;
       throw new ValueRefusedError(message, thrown);
     }
   };
-  const readNext = (key: SortKey, entry: EncodedEntry): Value => read(key, entry, ITERATION_REMEDY);
+  /** Returns the function that reads the values of an iteration, which may outlast a migration. */
+  const reader = (): ((found: [SortKey, EncodedEntry]) => Value) => {
+    const stored = fixedValues(values);
+    return ([key, entry]) => read(key, entry, stored, ITERATION_REMEDY);
+  };
   const entries = (range: MapRange<Key> = {}): IteratorObject<[SortKey, EncodedEntry], undefined> => {
     requireKnownOptions(range, RANGE, 'range');
     requireSwitches({ reverse: range.reverse });
-    return tableOf(source).entries(rangeOf(range, keys)).take(limitOf(range));
+    return tableOf(source).entries(rangeOf(range)).take(limitOf(range));
   };
   return {
     get size() {
@@ -109,10 +113,12 @@ export function mapReads<Key extends CollectionKey, Value>(
       const version = versionOf({ lineage: source.lineage, at: entry.at });
       return { value: read(key, entry), version, writer: entry.by };
     },
-    entries: (range) =>
-      entries(range).map(([key, entry]): [Key, Value] => [copyKey(key) as Key, readNext(key, entry)]),
+    entries(range) {
+      const readNext = reader();
+      return entries(range).map((found): [Key, Value] => [copyKey(found[0]) as Key, readNext(found)]);
+    },
     keys: (range) => entries(range).map(([key]) => copyKey(key) as Key),
-    values: (range) => entries(range).map(([key, entry]) => readNext(key, entry)),
+    values: (range) => entries(range).map(reader()),
     [Symbol.iterator]() {
       return this.entries();
     },
@@ -128,13 +134,11 @@ export function limitOf({
   return Math.floor(requireAtLeast('limit', 0, limit));
 }
 
-function rangeOf<Key extends CollectionKey>(
-  { from, until, prefix, reverse }: MapRange<Key>,
-  keys: Keys<Key>,
-): Range {
+function rangeOf<Key extends CollectionKey>({ from, until, prefix, reverse }: MapRange<Key>): Range {
+  // A bound need not be a key that the schema accepts.
   const ends = {
-    from: from === undefined ? undefined : keys(from),
-    until: until === undefined ? undefined : keys(until),
+    from: from === undefined ? undefined : requireKey('key', from),
+    until: until === undefined ? undefined : requireKey('key', until),
   };
   if (prefix === undefined) return { ...ends, reverse };
   return {

@@ -32,7 +32,7 @@ export type MapChange<Key, Value> =
     };
 
 export interface MapOptions<Key, Value> extends CollectionLimits, CollectionRights, ValueOptions<Value> {
-  /** Checks keys when they are written. */
+  /** Checks the keys that are written or looked up. */
   readonly key?: StandardSchemaV1<unknown, Key> | undefined;
 }
 

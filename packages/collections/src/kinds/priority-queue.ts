@@ -29,7 +29,7 @@ export interface PriorityQueueOptions<Value, Key>
   extends CollectionLimits,
     CollectionRights,
     ValueOptions<Value> {
-  /** Checks keys when they are written. */
+  /** Checks the keys that are written or looked up. */
   readonly key?: StandardSchemaV1<unknown, Key> | undefined;
   /** Rejects a `put` that exceeds a limit, or evicts the entries with the lowest or highest priority instead. Default `reject`. */
   readonly whenFull?: 'reject' | 'evictMin' | 'evictMax' | undefined;

@@ -2,7 +2,7 @@ import { requireKnownOptions, requireSwitches } from '@mosaik/primitives';
 import type { Source } from '../definition.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
-import type { Keys, Values } from '../values.ts';
+import { fixedValues, type Keys, type Values } from '../values.ts';
 import { limitOf } from './map-reads.ts';
 
 /** An entry of a priority queue. */
@@ -55,10 +55,13 @@ export function queueReads<Value, Key, Priority>(
   { keys, priorities, values }: QueueTypes<Value, Key, Priority>,
 ): PriorityQueueReads<Value, Key, Priority> {
   const store = (): QueueStore => source.store as QueueStore;
-  const copyOf = ({ key, priority, value }: QueueEntry): PriorityEntry<Value, Key, Priority> => ({
+  const copyOf = (
+    { key, priority, value }: QueueEntry,
+    stored: Values<Value>,
+  ): PriorityEntry<Value, Key, Priority> => ({
     key: copyKey(key) as SortKey & Key,
     priority: copyKey(priority) as SortKey & Priority,
-    value: values.decode(value),
+    value: stored.decode(value),
   });
   const get = (key: Key): QueueEntry | undefined => store().get(keys(key));
   const entries: PriorityQueueReads<Value, Key, Priority>['entries'] = (options = {}) => {
@@ -70,7 +73,8 @@ export function queueReads<Value, Key, Priority>(
       until: until === undefined ? undefined : priorities(until),
     };
     const found = reverse === true ? store().entriesFromMax(range) : store().entries(range);
-    return found.take(limitOf({ limit })).map(copyOf);
+    const stored = fixedValues(values);
+    return found.take(limitOf({ limit })).map((entry) => copyOf(entry, stored));
   };
   return {
     get size() {

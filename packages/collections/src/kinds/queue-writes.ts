@@ -2,6 +2,7 @@ import { requireInteger, requireKnownOptions, type WaitOptions } from '@mosaik/p
 import type { Writer, Written } from '../definition.ts';
 import type { StoreOperation, TakenEntry } from '../state/command.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
+import { fixedValues } from '../values.ts';
 import { withLazyField } from './lazy-field.ts';
 import { LEASE_OPTIONS, type LeaseOptions, leaseOf } from './lease.ts';
 import type { PriorityEntry, PriorityRange, QueueTypes } from './queue-reads.ts';
@@ -58,11 +59,13 @@ export function queueWrites<Value, Key, Priority>(
   writer: Writer,
   { keys, priorities, values }: QueueTypes<Value, Key, Priority>,
 ): PriorityQueueWrites<Value, Key, Priority> {
-  const entriesOf = (taken: readonly TakenEntry[] = []): PriorityEntry<Value, Key, Priority>[] =>
-    taken.map(([key, priority, value]) => {
+  const entriesOf = (taken: readonly TakenEntry[] = []): PriorityEntry<Value, Key, Priority>[] => {
+    const stored = fixedValues(values);
+    return taken.map(([key, priority, value]) => {
       const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
-      return withLazyField(place, 'value', () => values.decode(value));
+      return withLazyField(place, 'value', () => stored.decode(value));
     });
+  };
   const changed = (written: Written): EntryWritten<Value> =>
     entryWritten(written.results[0]?.before !== undefined, written, values);
   const change = async (operation: StoreOperation, options?: WaitOptions): Promise<EntryWritten<Value>> =>

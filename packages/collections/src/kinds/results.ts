@@ -2,7 +2,7 @@ import { CommandRejectedError } from '@mosaik/groups/definitions';
 import { type AllOptions, requireKnownOptions, type WaitOptions } from '@mosaik/primitives';
 import type { WriteCondition, Writer, Written } from '../definition.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
-import type { Values } from '../values.ts';
+import { fixedValues, type Values } from '../values.ts';
 import { positionIn, type Version } from '../version.ts';
 import { withLazyField } from './lazy-field.ts';
 
@@ -77,7 +77,8 @@ export interface ValueTaken<Value> extends WriteResult {
 
 export function valueTaken<Value>({ version, results }: Written, values: Values<Value>): ValueTaken<Value> {
   const taken = results[0]?.before;
-  return withLazyField({ version }, 'value', () => taken && values.decode(taken));
+  const stored = fixedValues(values);
+  return withLazyField({ version }, 'value', () => taken && stored.decode(taken));
 }
 
 export function entryWritten<Value>(
@@ -88,7 +89,7 @@ export function entryWritten<Value>(
   const before = results[0] === undefined ? found : results[0].before;
   // A lazy field takes as long to create as the rest of a write in a transaction.
   if (before === undefined) return { version, done, before };
-  const stored = values.fixed?.() ?? values;
+  const stored = fixedValues(values);
   return withLazyField({ version, done }, 'before', () => stored.decode(before));
 }
 

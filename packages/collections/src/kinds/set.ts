@@ -202,9 +202,14 @@ function setReads<Value>(
     tableOf(source)
       .entries()
       .map(([key]) => valueFrom(key));
+  /** Like `has`, for a value of another set, which the schema may refuse. */
+  const contains = (value: unknown): boolean => {
+    const key = keyIfPossible(value);
+    return key !== undefined && tableOf(source).get(key) !== undefined;
+  };
   /** Returns the values of another set that this set does not contain. */
   const missing = <Other>(other: SetLike<Other>): Other[] =>
-    [...iterate(other)].filter((value) => !has(value as unknown as Value));
+    [...iterate(other)].filter((value) => !contains(value));
   /** Returns the values that another set also contains, in their order. Reads only the smaller of the two. */
   const common = (other: SetLike<unknown>): IteratorObject<Value, undefined> => {
     const candidates = other.size < source.store.size ? storedAmong(other).map(valueFrom) : values();
@@ -234,7 +239,7 @@ function setReads<Value>(
     symmetricDifference: (other) =>
       new Set([...values().filter((value) => !other.has(value as never)), ...missing(other)]),
     isSubsetOf: (other) => values().every((value) => other.has(value)),
-    isSupersetOf: (other) => iterate(other).every((value) => has(value as Value)),
+    isSupersetOf: (other) => iterate(other).every(contains),
     isDisjointFrom: (other) => common(other).next().done === true,
   };
 }

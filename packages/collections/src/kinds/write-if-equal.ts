@@ -1,9 +1,9 @@
 import type { WaitOptions } from '@mosaik/primitives';
 import type { Writer, Written } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
-import { sameValueAs } from '../state/same-value.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
-import type { Values } from '../values.ts';
+import { readAs, type Values } from '../values.ts';
+import { positionOf } from '../version.ts';
 
 interface ComparedWrite<Value> {
   readonly key: CollectionKey;
@@ -27,15 +27,17 @@ export async function writeIfEqual<Value>(
   const written = await writer.run([operation], options, [{ key, value: wanted }]);
   const { found } = written;
   // A transaction has already ended its attempt.
-  if (found === undefined || writer.live === undefined || !isReadAs(found, wanted, values)) return written;
-  return await writer.run([operation], options, [{ key, value: found }]);
-}
-
-function isReadAs<Value>(stored: Uint8Array, wanted: Uint8Array, values: Values<Value>): boolean {
-  try {
-    return sameValueAs(wanted)(values.encode(values.decode(stored)));
-  } catch {
-    // The schema of this node refuses the stored value, so no read has returned it.
-    return false;
-  }
+  if (
+    found === undefined ||
+    writer.live === undefined ||
+    !values.mayConvert ||
+    !readAs(wanted, values)(found)
+  )
+    return written;
+  // The position keeps the repetition from overwriting a later write of the same bytes.
+  const { at } = positionOf(written.version);
+  return await writer.run([operation], options, [
+    { key, value: found },
+    { key, at },
+  ]);
 }

@@ -1,5 +1,6 @@
 import type { Discovery, TicketRules } from '@mosaik/discovery';
 import {
+  CommandRejectedError,
   continueGroup,
   GroupClosedError,
   type GroupKey,
@@ -199,8 +200,9 @@ export class OpenGroup {
       try {
         return await this.#create(parts, all, {});
       } catch (thrown) {
-        if (thrown instanceof InvalidArgumentError)
+        if (thrown instanceof InvalidArgumentError || thrown instanceof CommandRejectedError)
           return log.alert('"%s" keeps its limits: %s', this.#options.name, thrown.message);
+        log.error('the limits of "%s" could not be updated yet: %s', this.#options.name, thrown);
       }
       await sleep(replica.runtime, CREATE_AGAIN_MS, { signal: replica.closed });
     }

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
-import { cell, map, priorityQueue, space } from '../../src/index.ts';
+import { cell, list, map, priorityQueue, set, space } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
 
 /** Its output has another order of fields than the input below, and a default. */
@@ -49,4 +49,34 @@ it('compareAndSet of a map and of a cell works in a transaction', () =>
       total.compareAndSet(1, 2);
     });
     expect([shop.stock.get('lamp'), shop.total.get()]).toEqual([2, 2]);
+  }));
+
+it('compareAndSet does not overwrite a write that was called after it', () =>
+  onNode(async ({ collections }) => {
+    const orders = await collections.open(map('orders', { value: Order }));
+    await orders.set('a', written);
+    await Promise.all([orders.compareAndSet('a', orders.get('a'), next), orders.set('a', written)]);
+    expect(orders.get('a')).toMatchObject({ count: 1 });
+  }));
+
+it('a list finds the value that a read has returned through a schema', () =>
+  onNode(async ({ collections }) => {
+    const orders = await collections.open(list('orders', { value: Order }));
+    await orders.push(written);
+    expect([orders.indexOf(orders.get(0) as Order), orders.indexOf(next)]).toEqual([0, -1]);
+  }));
+
+it('a schema checks neither the bounds of a range nor the values of another set', () =>
+  onNode(async ({ collections }) => {
+    const users = await collections.open(
+      map('users', { key: v.pipe(v.string(), v.email()), value: v.number() }),
+    );
+    await users.set('ann@example.org', 1);
+    expect([...users.keys({ from: 'a', until: 'b' })]).toEqual(['ann@example.org']);
+    const numbers = await collections.open(set('numbers', { value: v.number() }));
+    await numbers.add(1);
+    expect([numbers.union(new Set(['a'])), numbers.isSupersetOf(new Set(['a']))]).toEqual([
+      new Set([1, 'a']),
+      false,
+    ]);
   }));

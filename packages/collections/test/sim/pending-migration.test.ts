@@ -1,0 +1,79 @@
+import type { World } from '@mosaik/testing';
+import * as v from 'valibot';
+import { expect, it } from 'vitest';
+import { list, map, priorityQueue, space } from '../../src/index.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+const Counted = v.object({ count: v.number() });
+const SECOND = { value: Counted, version: 2, migrate: (count: unknown) => ({ count }) };
+const First = space('shop', {
+  stock: map<number>('stock'),
+  sales: list<number>('sales'),
+  tasks: priorityQueue<number>('tasks'),
+});
+const Second = space('shop', {
+  stock: map('stock', SECOND),
+  sales: list('sales', SECOND),
+  tasks: priorityQueue('tasks', SECOND),
+});
+const COUNTS = [{ count: 1 }, { count: 2 }];
+
+/** Opens the second version beside a node with the first one. `migrate` closes that node's space, and waits for the migration. */
+async function beforeMigration(world: World) {
+  const old = await (await startNode(world, 'old')).collections.open(First);
+  for (const count of [1, 2])
+    await Promise.all([
+      old.stock.set(`item ${count}`, count),
+      old.sales.push(count),
+      old.tasks.put(`task ${count}`, count, count),
+    ]);
+  const shop = await (await startNode(world, 'new')).collections.open(Second);
+  await shop.fresh();
+  const migrate = async (): Promise<void> => {
+    await old.close();
+    await shop.stock.set('new', { count: 0 });
+  };
+  return { shop, migrate };
+}
+
+it('iterations that begin before a migration return converted values after it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { shop, migrate } = await beforeMigration(world);
+    const iterations = [
+      shop.stock.values(),
+      shop.sales[Symbol.iterator](),
+      shop.tasks.entries().map(({ value }) => value),
+    ];
+    const first = iterations.map((values) => values.next().value);
+    await migrate();
+    expect(iterations.map((values, index) => [first[index], values.next().value])).toEqual([
+      COUNTS,
+      COUNTS,
+      COUNTS,
+    ]);
+  }));
+
+it('values that were taken before a migration are converted when they are read after it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { shop, migrate } = await beforeMigration(world);
+    const swapped = await shop.sales.swap(0, 1);
+    const [popped, taken] = [await shop.sales.pop(), await shop.tasks.takeMin({ count: 2 })];
+    await migrate();
+    expect([swapped.before, taken.entries.map(({ value }) => value)]).toEqual([COUNTS, COUNTS]);
+    expect(popped.value).toEqual({ count: 1 });
+  }));
+
+it('transactions that compare values or read their own writes wait for a migration', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { shop, migrate } = await beforeMigration(world);
+    const transactions = Promise.all([
+      shop.transact(({ stock }) => stock.compareAndSet('item 1', { count: 1 }, { count: 5 })),
+      shop.transact(({ stock }) => {
+        stock.set('item 3', { count: 3 });
+        return stock.get('item 3');
+      }),
+    ]);
+    await world.sleep(1_000);
+    await Promise.all([migrate(), transactions]);
+    expect([shop.stock.get('item 1'), shop.stock.get('item 3')]).toEqual([{ count: 5 }, { count: 3 }]);
+  }));

@@ -28,3 +28,9 @@ export interface PendingCallOptions<Call> {
   /** The pending calls of this node, which the call leaves when it has ended. */
   readonly pending: InFlightSet<Call>;
 }
+
+/** Optional parts of a `CallError`. */
+export interface ErrorDetails {
+  readonly outcome?: CallError['outcome'];
+  readonly cause?: unknown;
+}

@@ -13,7 +13,7 @@ import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
 import { Attempt, type CallFailure, needsConfirmation } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
-import type { PendingCallOptions } from './call-contract.ts';
+import type { ErrorDetails, PendingCallOptions } from './call-contract.ts';
 import type { WaitingCall } from './call-lines.ts';
 import { describeHandlers, describeRefusal } from './route.ts';
 import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
@@ -26,11 +26,6 @@ const MOVES_MAX = 3;
 const CHECKS_MS = 5_000;
 /** Shared by all calls that no handler has refused. */
 const NONE: ReadonlyMap<PeerId, number> = new Map();
-
-interface ErrorDetails {
-  readonly outcome?: CallError['outcome'];
-  readonly cause?: unknown;
-}
 
 /**
  * One call, from the choice of a handler to its result. A handler that refuses the call or cannot be reached is replaced by another one. After
@@ -60,6 +55,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #hasReadRequests = false;
   #isOver = false;
   #backoff: Backoff | undefined;
+  #checksUntilMs: number | undefined;
   #timer: Timer | undefined;
   /** Ends the wait for a handler. */
   #stopWaiting: (() => void) | undefined;
@@ -315,8 +311,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
     const { runtime, lines, lineKey, hasUnchecked } = this.#options.route;
-    const awaitsCheck = hasUnchecked() && runtime.now() - this.startedAtMs < CHECKS_MS;
-    if (this.#isRefused && !awaitsCheck) {
+    if (this.#isRefused && !(hasUnchecked() && this.#mayAwaitChecks())) {
       const discovered = this.#discovered;
       this.#discovered = undefined;
       if (discovered === undefined) this.#failAsRefused();
@@ -328,6 +323,12 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const isAlone = this.#unfit !== undefined || this.#options.except !== undefined;
     const line = this.#lacksRoom ? lines.room(this.#requestBytes) : lines.capacity;
     this.#stopWaiting = line.add(isAlone ? this : lineKey, this, this.#backoff.next());
+  }
+
+  #mayAwaitChecks(): boolean {
+    const nowMs = this.#options.route.runtime.now();
+    this.#checksUntilMs ??= nowMs + CHECKS_MS;
+    return nowMs < this.#checksUntilMs;
   }
 
   /** Whether all handlers that were asked would refuse the call again. */

@@ -8,7 +8,6 @@ import {
   type Log,
   type PeerId,
   randomId,
-  requireSynchronous,
   type Scope,
   shortId,
   startSpan,
@@ -312,11 +311,12 @@ export class HandlerNode extends Closable implements Handler {
     const { definition, run } = this.#options;
     const { incoming } = call.received;
     const result = run(request, call);
-    if (isStreamed(definition, 'response'))
-      return incoming.sendAll(
-        requireSynchronous('run', result) as AsyncIterable<unknown>,
-        definition.response.encode,
-      );
+    if (isStreamed(definition, 'response')) {
+      const send = (responses: unknown) =>
+        incoming.sendAll(responses as AsyncIterable<unknown>, definition.response.encode);
+      // In JavaScript, an asynchronous function may return the iterable. Its rejection must not stay unhandled.
+      return result instanceof Promise ? result.then(send) : send(result);
+    }
     return isThenable(result) ? this.#respondLater(incoming, result) : this.#respond(incoming, result);
   }
 

@@ -6,7 +6,7 @@ import {
   type Writer,
   workerKey,
 } from '@mosaik/collections/extension';
-import { ReadOnlyError } from '@mosaik/groups';
+import { ReadOnlyError } from '@mosaik/groups/definitions';
 import {
   type BoundHistogram,
   Closable,

@@ -131,6 +131,7 @@ export class Bootstrap {
     this.#retry = retry;
     const onReturn = (): void => {
       this.#failures.clear();
+      this.#pausedUntilMs.clear();
       this.wake();
     };
     scope.onClose(retry.watchReturn(onReturn));

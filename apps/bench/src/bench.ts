@@ -52,9 +52,9 @@ async function measure(peers: Peers, options: Options): Promise<boolean> {
   console.log(
     `Medians of ${runs} alternating runs after a warm-up; ${availableParallelism()} cores, Node ${process.version}, ${describePeers(peers)}; ${minutes.toFixed(1)} min.`,
   );
-  if (stalls !== undefined) console.log(stalls);
   if (options.only.length === 0 && !options.all)
     console.log('Run all benchmarks with --all. List them with --help.');
+  if (stalls !== undefined) console.log(stalls);
   if (json !== undefined) writeFileSync(json, `${JSON.stringify(results, null, 2)}\n`);
   for (const failure of failures) console.error(`! not measured: ${failure}`);
   return failures.length === 0;

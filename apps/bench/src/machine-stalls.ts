@@ -1,6 +1,6 @@
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 
-/** Time for which the thread sleeps between two looks at the clock, in ms. */
+/** Time for which the thread sleeps between two clock readings, in ms. */
 const SLEEP_MS = 10;
 /** Delay from which the machine counts as stalled, in ms. It is the target for pauses of an event loop. */
 const STALL_MS = 50;

@@ -14,7 +14,7 @@ function jsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   if (value instanceof Map) {
-    // Different keys may have the same text.
+    // Different keys may convert to the same string.
     const object = Object.fromEntries(value);
     const isExact =
       Object.keys(object).length === value.size && value.keys().every((key) => typeof key !== 'object');

@@ -31,7 +31,7 @@ describe('the message of an InvalidArgumentError', () => {
   });
 });
 
-it('toError wraps an error whose message is no string', () => {
+it('toError wraps an error whose message is not a string', () => {
   for (const message of [['bad'], Object.create(null)]) {
     const thrown = Object.assign(new Error('replaced'), { message });
     expect(toError(thrown)).toMatchObject({ message: expect.any(String), cause: thrown });

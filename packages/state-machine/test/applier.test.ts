@@ -455,8 +455,8 @@ async function* from(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> 
 }
 
 it('a snapshot that cannot be read is not restored, even if the state machine catches the error', async () => {
-  const forgiving = machine({
-    signature: 'forgiving/1',
+  const ignoresErrors = machine({
+    signature: 'ignores-errors/1',
     initial: () => ({ bytes: 0 }),
     apply: () => null,
     snapshot: () => Array.from({ length: 4 }, () => new Uint8Array(300_000)),
@@ -471,7 +471,7 @@ it('a snapshot that cannot be read is not restored, even if the state machine ca
     },
   });
   const create = () =>
-    new MachineApplier({ machine: forgiving, observer: { wants: () => false, outcome: () => {} } });
+    new MachineApplier({ machine: ignoresErrors, observer: { wants: () => false, outcome: () => {} } });
   const { position, chunks } = create().snapshot();
   const intact = await Array.fromAsync(chunks);
   async function* damaged(): AsyncGenerator<Uint8Array> {

@@ -94,7 +94,7 @@ export class EntryValidation {
       this.#wasFull = true;
       const { state, settings } = this.#options;
       log.alert(
-        'the catalog is full with %d peers, and misses others. Remedy: raise discovery.maxPeers (%d) or discovery.maxCatalogBytes (%d)',
+        'the catalog is full with %d peers, and misses further peers. Remedy: raise discovery.maxPeers (%d) or discovery.maxCatalogBytes (%d)',
         state.size,
         settings.maxPeers,
         settings.maxCatalogBytes,

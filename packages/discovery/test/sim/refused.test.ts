@@ -90,7 +90,7 @@ it('discovery that rejects an option leaves no search running', () =>
     expect(find).not.toHaveBeenCalled();
   }));
 
-it('an offer whose name is no string is refused, and later changes are still announced', () =>
+it('an offer whose name is not a string is refused, and later changes are still announced', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { discovery } = await start(world.host('seed'), RIGHT);
     const offer = { kind: 'stream', id: uniqueId('prices'), name: 42 } as never;

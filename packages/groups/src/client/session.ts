@@ -116,7 +116,7 @@ export class CommandSession {
   }
 
   submit(command: PendingCommand): void {
-    // Comes first, because the determinism guard throws here if `apply` of another group is the caller.
+    // Comes first, because the determinism guard may throw here if `apply` of another group is the caller.
     this.flushSoon();
     if (this.#timed === undefined || this.#timed.isCancelled) {
       this.#timed = command;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
 import { type Node, startCluster } from './cluster.ts';
 
-it('executeMany refuses commands that are no array', () =>
+it('executeMany refuses commands that are not an array', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [{ group }] = (await startCluster(world, 1)) as [Node];
     const commands = new Set([{ put: 'x', value: 1 }]);
@@ -26,12 +26,12 @@ it('a group whose log cannot be closed can be joined again', () =>
     const storage: Storage = Object.assign(Object.create(inner), {
       async open(...args: Parameters<Storage['open']>) {
         const log = await inner.open(...args);
-        return Object.assign(log, { close: () => Promise.reject(new Error('the disk is gone')) });
+        return Object.assign(log, { close: () => Promise.reject(new Error('the disk has failed')) });
       },
     });
     const options = { key: 'other', machine: keyValue<number>() };
     const group = await groups.join({ ...options, storage });
-    await expect(group.close()).rejects.toThrow('the disk is gone');
+    await expect(group.close()).rejects.toThrow('the disk has failed');
     await groups.join(options);
   }));
 

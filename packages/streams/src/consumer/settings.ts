@@ -62,7 +62,7 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
   )
     throw new InvalidArgumentError(
       'share',
-      `must be a string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
+      `must be a well-formed string of 1 to ${SHARE_CHARACTERS_MAX} characters`,
       share,
     );
   const slowsWhenRefused = options.backoff === undefined && !Number.isFinite(settings.maxProducers);

@@ -15,6 +15,9 @@ import { type Version, versionOf } from '../version.ts';
 import { type CollectionHandleOptions, compose } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
 
+/** Operations that may remove entries which they do not name. A full priority queue evicts one for a new entry. */
+const TAKING: ReadonlySet<CommandOperation['type']> = new Set(['takeMin', 'takeMax', 'enqueue']);
+
 type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
 
 /** One run of the function. Records its reads as conditions and its writes as operations. */
@@ -72,6 +75,8 @@ export class TransactionAttempt {
       const start = (...options: unknown[]): void => {
         if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
         this.#pending.push((run as (...options: unknown[]) => Promise<unknown>)(...options));
+        // Later reads would be wrong, and a loop that depends on them might not end.
+        if (this.mixesVersions) throw new ClosedError('the transaction runs again after the migration');
       };
       return [write, start] as const;
     });
@@ -87,6 +92,8 @@ class PartWriter implements Writer {
   readonly #readSimpleKeys = new Set<SimpleKey>();
   readonly #readOtherKeys = createTree<true>();
   #hasReadAll = false;
+  /** Whether the effect of an earlier write depends on entries that were not read. A read of one entry then depends on them, too. */
+  #dependsOnAll = false;
   #copy: StoredCollection | undefined;
   /** The puts from before the private copy exists, by their keys. */
   readonly #deferred = new Map<SortKey, CommandOperation>();
@@ -191,14 +198,15 @@ class PartWriter implements Writer {
       if: conditions.map((condition) => ({ in: this.#name, ...condition })),
       do: operations,
     };
+    this.#dependsOnAll ||= operations.some(({ type }) => TAKING.has(type));
     try {
       // All writes share one position, as in the group. It decides the order of equal priorities.
       const { failed, found, results } = own.apply(command, base.at + 1);
       return { failed, found, results };
     } catch (thrown) {
       if (!(thrown instanceof CommandRejectedError)) throw thrown;
-      // Later reads miss this write. So the group must reject it, too, or the function must run again.
-      this.#readAll();
+      // The group decides with its own, possibly newer state.
+      this.#dependsOnAll = true;
       return NO_RESULTS;
     }
   }
@@ -246,6 +254,7 @@ class PartWriter implements Writer {
   /** Records the read of an entry. Returns the entry as it was before the transaction. */
   #readKey(key: SortKey): EncodedEntry | undefined {
     const stored = this.#base.store.get(key);
+    if (this.#dependsOnAll) this.#readAll();
     if (!this.#hasReadAll && this.#isFirstRead(key))
       this.#attempt.conditions.push({ in: this.#name, key, at: stored?.at ?? 0 });
     return stored;

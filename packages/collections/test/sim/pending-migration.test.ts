@@ -1,7 +1,7 @@
 import type { World } from '@mosaik/testing';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
-import { list, map, priorityQueue, space } from '../../src/index.ts';
+import { list, map, priorityQueue, set, space } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
 const Counted = v.object({ count: v.number() });
@@ -76,4 +76,21 @@ it('transactions that compare values or read their own writes wait for a migrati
     await world.sleep(1_000);
     await Promise.all([migrate(), transactions]);
     expect([shop.stock.get('item 1'), shop.stock.get('item 3')]).toEqual([{ count: 5 }, { count: 3 }]);
+  }));
+
+it('a transaction that empties a set in a loop waits for a migration', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const old = await (await startNode(world, 'old')).collections.open(
+      space('users', { ids: set<number>('ids') }),
+    );
+    await old.ids.addAll([1, 2, 3]);
+    const ids = set<number>('ids', { version: 2, migrate: (id) => id });
+    const users = await (await startNode(world, 'new')).collections.open(space('users', { ids }));
+    let rounds = 0;
+    const emptied = users.transact((tx) => {
+      while (tx.ids.size > 0 && ++rounds < 100) tx.ids.delete(tx.ids.values().next().value as number);
+    });
+    await Promise.all([old.close(), emptied]);
+    expect(users.ids.size).toBe(0);
+    expect(rounds).toBeLessThan(10);
   }));

@@ -37,3 +37,31 @@ it('the version of an entry that a transaction has written does not cover later 
     await shop.stock.set('lamp', 2);
     await expect(shop.stock.set('lamp', 3, { ifVersion })).rejects.toMatchObject({ reason: 'conflict' });
   }));
+
+it('a transaction that compares an entry after takeMin runs again if another entry has become the first', () =>
+  onNode(async ({ collections }) => {
+    const work = await collections.open(space('work', { tasks: priorityQueue<string>('tasks') }));
+    await work.tasks.put('later', 5, 'old');
+    await Promise.all([
+      work.tasks.put('urgent', 1, 'new'),
+      work.transact(({ tasks }) => {
+        tasks.takeMin();
+        tasks.compareAndSet('later', 'old', 'new');
+      }),
+    ]);
+    expect(work.tasks.get('later')).toBe('new');
+  }));
+
+it('a transaction whose write is rejected does not run again for changes that it has not read', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
+    await shop.stock.set('desk', 1);
+    let runs = 0;
+    const changed = shop.stock.set('desk', 2);
+    const full = shop.transact(({ stock }) => {
+      runs++;
+      stock.compareAndSet('lamp', undefined, 1);
+    });
+    await Promise.all([changed, expect(full).rejects.toMatchObject({ reason: 'full' })]);
+    expect(runs).toBe(1);
+  }));

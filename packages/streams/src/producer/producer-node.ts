@@ -214,7 +214,7 @@ export class ProducerNode<In> {
   }
 
   flushed(options?: WaitOptions): Promise<void> {
-    return this.#fanout.flushed(options);
+    return this.#fanout.flushed(options).then(() => this.#shares.flushed(options));
   }
 
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
@@ -250,7 +250,7 @@ export class ProducerNode<In> {
       subscribe: (candidate, stalledMs) => {
         const { outbound, inbound } = this.#loopback();
         this.#open({ ...candidate, link: inbound }, stalledMs);
-        return { source: outbound, first: this.next };
+        return { source: outbound, first: this.next, sentMessages: () => inbound.stats.sentMessages };
       },
       onChange: () => this.#changed(),
     });

@@ -28,6 +28,8 @@ export interface ProducerOptions<In> {
    * Receives data that `send` accepted but that was handed to no consumer's connection: there was no subscriber, no criteria matched,
    * or all matching consumers disconnected first. The datum is passed as it was sent, without transformations of the schema. The
    * callback receives a copy, never runs within another call of the producer, and may send.
+   *
+   * Data that a share has taken counts as delivered. Do not send data of a retained stream again, because each attempt would be stored.
    */
   readonly onUndelivered?: ((datum: In) => void) | undefined;
 }
@@ -90,7 +92,7 @@ export interface Producer<In> extends AsyncDisposable {
    * @throws {DatumRefusedError} when the schema rejects the datum, or it cannot be encoded.
    */
   trySend(datum: In): void;
-  /** Resolves when all data accepted so far was handed to the connections of the consumers. Rejects if a retained stream cannot store the data. Await `send` and `sendMany` first. */
+  /** Resolves when all data accepted so far was handed to the connections of the consumers. The members of a share get further data only while they read. Rejects if a retained stream cannot store the data. Await `send` and `sendMany` first. */
   flushed(options?: WaitOptions): Promise<void>;
   /** The producer as a Web Stream. Closing the stream closes this handle. */
   readonly writable: WritableStream<In>;

@@ -26,7 +26,7 @@ it('a consumer that returns as soon as its share has ended begins another share'
       subscribe: () => {
         const { inbound, outbound } = loopback();
         sources.push(inbound);
-        return { source: outbound, first: 0 };
+        return { source: outbound, first: 0, sentMessages: () => inbound.stats.sentMessages };
       },
       onChange: () => {},
     });

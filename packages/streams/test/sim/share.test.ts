@@ -14,6 +14,41 @@ afterEach(() => {
 });
 
 describe('consumers that share a stream', () => {
+  it('receive all data of a producer that closes after flushed(), also if they are slow', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, worker } = await startNodes(world, 'producer', 'worker');
+      const items = producer.streams.producer(Items);
+      const consumer = worker.streams.consumer(Items, { share: 'workers' });
+      const processed: number[] = [];
+      void (async () => {
+        for await (const { n } of consumer) {
+          await world.sleep(100);
+          processed.push(n);
+        }
+      })();
+      await items.when().subscribed();
+      await items.flushed();
+      await sendItems(items, 200);
+      await items.flushed();
+      await items.close();
+      await world.sleep(30_000);
+      expect(processed).toEqual(range(0, 200));
+    });
+  });
+
+  it('do not keep flushed() waiting after the last one has left', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, worker } = await startNodes(world, 'producer', 'worker');
+      const items = producer.streams.producer(Items);
+      const consumer = worker.streams.consumer(Items, { share: 'workers' });
+      await items.when().subscribed();
+      await sendItems(items, 200);
+      const startMs = world.now;
+      await Promise.all([items.flushed(), consumer.close()]);
+      expect(world.now - startMs).toBeLessThan(11_000);
+    });
+  });
+
   it('receive each datum once together, and a slow one receives less', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producer, ...workers } = await startNodes(world, 'producer', 'quick', 'steady', 'slow');

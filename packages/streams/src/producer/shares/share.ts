@@ -1,4 +1,12 @@
-import { DecodeError, onAbort, randomInt, type Scope, type Timer } from '@mosaik/primitives';
+import {
+  DecodeError,
+  onAbort,
+  randomInt,
+  type Scope,
+  type Timer,
+  type WaitOptions,
+  waitFor,
+} from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
 import { type Block, BlockWriter } from '../../wire/block.ts';
@@ -45,6 +53,8 @@ interface ShareOptions {
   readonly lostFrom: Sequence | undefined;
   /** Receives the data of the share like a single consumer. */
   readonly source: Link<Uint8Array>;
+  /** Number of messages that were sent to `source`. */
+  readonly sentMessages: () => number;
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
   /** Called when data is dropped that only hung members have not rejected. */
@@ -75,6 +85,9 @@ export class Share {
   #next: Sequence;
   /** Data that no further member gets. The members have not received a gap for it yet. */
   readonly #abandoned: Sequence[] = [];
+  /** Called after each distribution, and when the share ends. */
+  readonly #onProgress = new Set<() => void>();
+  #takenMessages = 0;
   #lostFrom: Sequence | undefined;
   #sentAtMs: number;
   #isOver = false;
@@ -115,6 +128,21 @@ export class Share {
     return nowMs - this.#sentAtMs;
   }
 
+  /** Resolves when the data that was sent to the share so far was given to members, or the share has ended. */
+  flushed(options?: WaitOptions): Promise<void> {
+    const sentMessages = this.#options.sentMessages();
+    let end: Sequence | undefined;
+    return waitFor<void>('flushing a stream', options?.signal, (resolve) => {
+      const check = (): void => {
+        if (this.#takenMessages >= sentMessages) end ??= this.#next;
+        if (this.#isOver || (end !== undefined && (this.#waiting[0]?.sequence ?? end) >= end)) resolve();
+      };
+      this.#onProgress.add(check);
+      check();
+      return () => void this.#onProgress.delete(check);
+    });
+  }
+
   /** Ends the share although its members have not processed all data. */
   abandon(): void {
     this.#end(StreamCode.TooSlow);
@@ -150,6 +178,7 @@ export class Share {
   }
 
   #take(message: Uint8Array): void {
+    this.#takenMessages++;
     if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
     if (kindOf(message) !== Kind.Block) return;
     const block = scanBlock(message);
@@ -204,6 +233,7 @@ export class Share {
           Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size)),
         );
     }
+    for (const check of this.#onProgress) check();
     this.#wake?.();
   }
 
@@ -308,6 +338,7 @@ export class Share {
     onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();
     for (const member of this.members) member.close(code);
+    for (const check of this.#onProgress) check();
     this.#wake?.();
   }
 

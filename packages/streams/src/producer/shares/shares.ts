@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, type Scope } from '@mosaik/primitives';
+import { createLog, type Scope, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { Selector } from '../../criteria/filter.ts';
 import { forgetOldest } from '../../forget-oldest.ts';
@@ -34,6 +34,8 @@ interface SharesOptions {
   ) => {
     readonly source: Link<Uint8Array>;
     readonly first: Sequence;
+    /** Number of messages that were sent to `source`. */
+    readonly sentMessages: () => number;
   };
   /** Called when a member has joined or left. */
   readonly onChange: () => void;
@@ -68,6 +70,11 @@ export class Shares {
     await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
     if ([...this.#ends.values()].every(({ isComplete }) => isComplete)) return;
     log.alert('the producer of "%s" %s before its shares had processed all data', this.#options.name, cause);
+  }
+
+  /** Resolves when the members have received all data that was sent to their shares, or these have ended. */
+  async flushed(options?: WaitOptions): Promise<void> {
+    await Promise.all([...this.#shares.values()].map((share) => share.flushed(options)));
   }
 
   /** Ends all shares at once. */

@@ -297,6 +297,21 @@ describe('retain with replicas', () => {
     });
   });
 
+  it('keeps data beyond its age until a mirror has confirmed it', async () => {
+    await inWorld({ seed: 9 }, async (world) => {
+      const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+      const storage = new LogDisk().mount(producing.host.runtime);
+      const options = { storage, replicas: 2, retention: { maxAgeMs: 60_000 } };
+      const retained = await producing.store.retain(Numbers, options);
+      const sent = producing.streams.producer(Numbers).send(1);
+      await world.sleep(180_000);
+      await mirrorOn(mirroring);
+      expect(await isPending(world, sent)).toBe(false);
+      await world.sleep(120_000);
+      expect(retained.logs[0]?.extent.first).toBe(1);
+    });
+  });
+
   it('rejects values that no set of machines can satisfy', async () => {
     await inWorld({ seed: 8 }, async (world) => {
       const { producing } = await startNodes(world, 'producing');

@@ -15,9 +15,6 @@ import { type Version, versionOf } from '../version.ts';
 import { type CollectionHandleOptions, compose } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
 
-/** Operations that may remove entries which they do not name. A full priority queue evicts one for a new entry. */
-const TAKING: ReadonlySet<CommandOperation['type']> = new Set(['takeMin', 'takeMax', 'enqueue']);
-
 type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
 
 /** One run of the function. Records its reads as conditions and its writes as operations. */
@@ -69,6 +66,11 @@ export class TransactionAttempt {
     return this.hasWrites && !this.#wasMigrated;
   }
 
+  /** Whether the attempt has operations that may be sent to the group. */
+  get needsCommand(): boolean {
+    return this.operations.length > 0 && !this.mixesVersions;
+  }
+
   #handleOf({ name, kind }: SpaceParts[string]): object {
     const part = new PartWriter(this, name);
     const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
@@ -76,7 +78,10 @@ export class TransactionAttempt {
         if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
         this.#pending.push((run as (...options: unknown[]) => Promise<unknown>)(...options));
         // Later reads would be wrong, and a loop that depends on them might not end.
-        if (this.mixesVersions) throw new ClosedError('the transaction runs again after the migration');
+        if (this.mixesVersions)
+          throw new ClosedError(
+            'a migration is pending, and the transaction runs again after it. Do not catch this error',
+          );
       };
       return [write, start] as const;
     });
@@ -198,7 +203,7 @@ class PartWriter implements Writer {
       if: conditions.map((condition) => ({ in: this.#name, ...condition })),
       do: operations,
     };
-    this.#dependsOnAll ||= operations.some(({ type }) => TAKING.has(type));
+    this.#dependsOnAll ||= operations.some(({ type }) => this.#mayTake(type));
     try {
       // All writes share one position, as in the group. It decides the order of equal priorities.
       const { failed, found, results } = own.apply(command, base.at + 1);
@@ -209,6 +214,12 @@ class PartWriter implements Writer {
       this.#dependsOnAll = true;
       return NO_RESULTS;
     }
+  }
+
+  /** Whether an operation may remove entries that it does not name. */
+  #mayTake(type: CommandOperation['type']): boolean {
+    const { whenFull = 'reject' } = this.#base.limits;
+    return type === 'takeMin' || type === 'takeMax' || (type === 'enqueue' && whenFull !== 'reject');
   }
 
   get #base(): StoredCollection {
@@ -254,6 +265,8 @@ class PartWriter implements Writer {
   /** Records the read of an entry. Returns the entry as it was before the transaction. */
   #readKey(key: SortKey): EncodedEntry | undefined {
     const stored = this.#base.store.get(key);
+    // Applies the deferred puts, which may be rejected.
+    if (!this.#isUnchanged(key)) void this.#own;
     if (this.#dependsOnAll) this.#readAll();
     if (!this.#hasReadAll && this.#isFirstRead(key))
       this.#attempt.conditions.push({ in: this.#name, key, at: stored?.at ?? 0 });

@@ -57,7 +57,7 @@ export class Transactions {
         continue;
       }
       const request = { if: attempt.conditions, do: attempt.operations };
-      const version = await (request.do.length > 0
+      const version = await (attempt.needsCommand
         ? this.#apply(request, turn, signal)
         : versionIfCurrent(attempt));
       if (version !== undefined) return { version, value };

@@ -65,3 +65,17 @@ it('a transaction whose write is rejected does not run again for changes that it
     await Promise.all([changed, expect(full).rejects.toMatchObject({ reason: 'full' })]);
     expect(runs).toBe(1);
   }));
+
+it('a transaction runs again if a full map has got room since it has read its own plain put', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
+    await shop.stock.set('desk', 1);
+    await Promise.all([
+      shop.stock.delete('desk'),
+      shop.transact(({ stock }) => {
+        stock.set('lamp', 1);
+        stock.set('lamp', (stock.get('lamp') ?? 0) + 1);
+      }),
+    ]);
+    expect(shop.stock.get('lamp')).toBe(2);
+  }));

@@ -93,9 +93,7 @@ export class Trimmer {
     if (maxBytes !== undefined && extent.bytes > maxBytes) offsets.push(await storage.offsetWithin(maxBytes));
     if (maxAgeMs !== undefined)
       offsets.push(this.#endBefore(maxAgeMs), await storage.offsetAt(this.#clock.now() - maxAgeMs));
-    // A `send` would wait without end if its datum left an empty log before a mirror has confirmed it.
-    const confirmed = this.#log.replication?.confirmed ?? Number.POSITIVE_INFINITY;
-    return Math.max(extent.first, Math.min(confirmed, Math.max(...offsets)));
+    return Math.max(...offsets);
   }
 
   /** Returns where the log ended at least `ageMs` ago. 0 if that is unknown. */

@@ -2,7 +2,7 @@ import type { CursorPosition } from './cursor.ts';
 
 /** Number of ended logs that a cursor keeps although no replica has them. They take about 500 KiB, half of the default size of a command. */
 export const ENDED_LOGS_KEPT = 4_096;
-/** The same while a replica has not answered. A cursor with many more would exceed the size of a command. */
+/** Number of ended logs above which they are pruned although a replica has not answered. A cursor with many more would exceed the size of a command. */
 const ENDED_LOGS_MAX = 6_144;
 /** A log counts as offered until this many further ones have ended. */
 const OFFERED_FOR_ENDS = 1_024;

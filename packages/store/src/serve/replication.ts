@@ -121,7 +121,11 @@ export class Replication {
 
   #update(log: ReplicatedLog): void {
     const { scope } = this.#options;
-    this.#advance(log.extent.first);
+    const { first, next } = log.extent;
+    // Retention has emptied the log, so no newer data can confirm the waiting sends.
+    if (first === next && this.counts.connected >= this.#needed)
+      this.#confirmed = Math.max(this.#confirmed, next);
+    this.#advance(first);
     if (!this.#isBlocked) {
       this.#deadline?.cancel();
       this.#deadline = undefined;

@@ -297,7 +297,7 @@ describe('retain with replicas', () => {
     });
   });
 
-  it('keeps data beyond its age until a mirror has confirmed it', async () => {
+  it('ends the wait for a datum that has expired before a mirror connects', async () => {
     await inWorld({ seed: 9 }, async (world) => {
       const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
       const storage = new LogDisk().mount(producing.host.runtime);
@@ -305,10 +305,10 @@ describe('retain with replicas', () => {
       const retained = await producing.store.retain(Numbers, options);
       const sent = producing.streams.producer(Numbers).send(1);
       await world.sleep(180_000);
+      expect(retained.logs[0]?.extent.first).toBe(1);
+      expect(await isPending(world, sent)).toBe(true);
       await mirrorOn(mirroring);
       expect(await isPending(world, sent)).toBe(false);
-      await world.sleep(120_000);
-      expect(retained.logs[0]?.extent.first).toBe(1);
     });
   });
 

@@ -135,7 +135,10 @@ export class Share {
     return waitFor<void>('flushing a stream', options?.signal, (resolve) => {
       const check = (): void => {
         if (this.#takenMessages >= sentMessages) end ??= this.#next;
-        if (this.#isOver || (end !== undefined && (this.#waiting[0]?.sequence ?? end) >= end)) resolve();
+        const left = [this.#waiting[0], this.#rejected.first];
+        const isBefore = (entry: ShareEntry | undefined): boolean =>
+          entry !== undefined && entry.sequence < (end ?? 0);
+        if (this.#isOver || (end !== undefined && !left.some(isBefore))) resolve();
       };
       this.#onProgress.add(check);
       check();

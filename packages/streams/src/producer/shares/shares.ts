@@ -72,7 +72,7 @@ export class Shares {
     log.alert('the producer of "%s" %s before its shares had processed all data', this.#options.name, cause);
   }
 
-  /** Resolves when the members have received all data that was sent to their shares, or these have ended. */
+  /** Resolves when each share has given the data that was sent so far to its members, or has ended. */
   async flushed(options?: WaitOptions): Promise<void> {
     await Promise.all([...this.#shares.values()].map((share) => share.flushed(options)));
   }

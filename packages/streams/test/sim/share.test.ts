@@ -36,6 +36,27 @@ describe('consumers that share a stream', () => {
     });
   });
 
+  it('do not keep flushed() waiting for an invalid datum that only a hung one has not rejected', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, hung, strict } = await startNodes(world, 'producer', 'hung', 'strict');
+      const values = producer.streams.producer(stream<unknown>('values'));
+      const Numbers = stream('values', z.number());
+      hung.streams.consumer(Numbers, { share: 'workers' });
+      await values.send(1);
+      await world.sleep(1_000);
+      const consumer = strict.streams.consumer(Numbers, { share: 'workers' });
+      void Array.fromAsync(consumer);
+      await values.when().subscribed().minimumOf(2);
+      await values.send('text');
+      await world.sleep(1_000);
+      let isFlushed = false;
+      void values.flushed().then(() => {
+        isFlushed = true;
+      });
+      await world.until(() => isFlushed, { withinMs: 35_000 });
+    });
+  });
+
   it('do not keep flushed() waiting after the last one has left', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producer, worker } = await startNodes(world, 'producer', 'worker');

@@ -135,14 +135,20 @@ export class Share {
     return waitFor<void>('flushing a stream', options?.signal, (resolve) => {
       const check = (): void => {
         if (this.#takenMessages >= sentMessages) end ??= this.#next;
-        const left = [this.#waiting[0], this.#rejected.first];
+        // Rejected data may be invalid for all members, and wait only for one that hangs.
+        const hasHung = [...this.members].some(({ busyMs }) => busyMs >= HUNG_MS);
+        const left = [this.#waiting[0], hasHung ? undefined : this.#rejected.first];
         const isBefore = (entry: ShareEntry | undefined): boolean =>
           entry !== undefined && entry.sequence < (end ?? 0);
         if (this.#isOver || (end !== undefined && !left.some(isBefore))) resolve();
       };
       this.#onProgress.add(check);
+      const timer = this.#options.scope.every(HUNG_MS / 10, check);
       check();
-      return () => void this.#onProgress.delete(check);
+      return () => {
+        timer.cancel();
+        this.#onProgress.delete(check);
+      };
     });
   }
 

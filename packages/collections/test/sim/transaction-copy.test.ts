@@ -14,18 +14,24 @@ it('a transaction takes the entry of a priority queue that it has seen as the fi
     expect([seen, work.tasks.min()?.value].sort()).toEqual(['a', 'b']);
   }));
 
-it('a transaction runs again if a full map has got room since it has read its own write', () =>
-  onNode(async ({ collections }) => {
-    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
-    await shop.stock.set('desk', 1);
-    await Promise.all([
-      shop.stock.delete('desk'),
-      shop.transact(({ stock }) => {
-        for (const _ of [1, 2]) stock.update('lamp', (count = 0) => count + 1);
-      }),
-    ]);
-    expect(shop.stock.get('lamp')).toBe(2);
-  }));
+it.each(['update', 'set'])(
+  'a transaction that has read its own %s runs again if a full map has room by then',
+  (write) =>
+    onNode(async ({ collections }) => {
+      const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
+      await shop.stock.set('desk', 1);
+      await Promise.all([
+        shop.stock.delete('desk'),
+        shop.transact(({ stock }) => {
+          // The private copy applies a plain put only when a read needs it.
+          if (write === 'set') stock.set('lamp', 1);
+          else stock.update('lamp', () => 1);
+          stock.update('lamp', (count = 0) => count + 1);
+        }),
+      ]);
+      expect(shop.stock.get('lamp')).toBe(2);
+    }),
+);
 
 it('the version of an entry that a transaction has written does not cover later writes', () =>
   onNode(async ({ collections }) => {
@@ -64,18 +70,4 @@ it('a transaction whose write is rejected does not run again for changes that it
     });
     await Promise.all([changed, expect(full).rejects.toMatchObject({ reason: 'full' })]);
     expect(runs).toBe(1);
-  }));
-
-it('a transaction runs again if a full map has got room since it has read its own plain put', () =>
-  onNode(async ({ collections }) => {
-    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
-    await shop.stock.set('desk', 1);
-    await Promise.all([
-      shop.stock.delete('desk'),
-      shop.transact(({ stock }) => {
-        stock.set('lamp', 1);
-        stock.set('lamp', (stock.get('lamp') ?? 0) + 1);
-      }),
-    ]);
-    expect(shop.stock.get('lamp')).toBe(2);
   }));

@@ -31,7 +31,7 @@ export function callerSettings(options: CallerOptions, definition: AnyDefinition
 }
 
 /** Leaves other values than plain objects unchanged, so that the check of the options reports them. */
-export function copyOf(options: CallOptions): CallOptions {
+export function copyOfOptions(options: CallOptions): CallOptions {
   return options?.constructor === Object ? { ...options } : options;
 }
 

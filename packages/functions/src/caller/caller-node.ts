@@ -23,7 +23,7 @@ import { CallError, FunctionError } from '../errors.ts';
 import { type CallFailure, NOTHING } from '../link/frame.ts';
 import { ReceivedMessages } from '../link/received-messages.ts';
 import type { FunctionMetrics } from '../metrics.ts';
-import { copyOf, requireIterable } from './arguments.ts';
+import { copyOfOptions, requireIterable } from './arguments.ts';
 import type { CallOutput, RequestSender } from './call-contract.ts';
 import type { CallerOptions, CallOptions } from './caller.ts';
 import { chooseHandler } from './choice.ts';
@@ -153,7 +153,12 @@ export class CallerNode {
       const isStream = isStreamed(this.definition, 'request');
       const defaultMs = isStream ? Number.POSITIVE_INFINITY : TIMEOUT_MS;
       // The options may be read after an asynchronous schema, or for a hedge.
-      const call = { options: options === DEFAULTS ? options : copyOf(options), output, trace, defaultMs };
+      const call = {
+        options: options === DEFAULTS ? options : copyOfOptions(options),
+        output,
+        trace,
+        defaultMs,
+      };
       try {
         const payload = this.#prepare(request);
         if (payload instanceof Promise) payload.then((ready) => this.#begin(ready, call)).catch(reject);
@@ -176,7 +181,7 @@ export class CallerNode {
     // The call starts at the first read. The request is encoded here, so later changes by the caller have no effect.
     const prepared = (async () => await this.#prepare(request))();
     prepared.catch(() => {});
-    return interruptible(this.#stream(prepared, copyOf(options), responses), () =>
+    return interruptible(this.#stream(prepared, copyOfOptions(options), responses), () =>
       responses.add(undefined, true),
     );
   }

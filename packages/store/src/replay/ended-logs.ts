@@ -42,12 +42,12 @@ export class EndedLogs {
    * Removes the oldest logs that are not offered. The newer ones stay, because a mirror that is offline may return with them. So do those that
    * were offered recently, because a full mirror has only the oldest logs.
    *
-   * @param haveAllAnswered whether `offered` contains the logs of all replicas.
+   * @param hasAllOffers whether `offered` contains the logs of all replicas.
    */
-  prune(offered: ReadonlyMap<string, unknown>, haveAllAnswered = true): void {
+  prune(offered: ReadonlyMap<string, unknown>, hasAllOffers: boolean): void {
     if (offered.size === 0) return;
     for (const key of offered.keys()) if (this.#positions.has(key)) this.#offeredAt.set(key, this.#ends);
-    if (this.#positions.size <= (haveAllAnswered ? ENDED_LOGS_KEPT : ENDED_LOGS_MAX)) return;
+    if (this.#positions.size <= (hasAllOffers ? ENDED_LOGS_KEPT : ENDED_LOGS_MAX)) return;
     const isOld = (key: string): boolean =>
       this.#ends - (this.#offeredAt.get(key) ?? Number.NEGATIVE_INFINITY) > OFFERED_FOR_ENDS;
     for (const key of [...this.#positions.keys()].filter(isOld).slice(0, -ENDED_LOGS_KEPT)) this.delete(key);

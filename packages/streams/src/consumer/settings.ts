@@ -44,7 +44,7 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
     subscribeIf: checkedPredicate('subscribeIf', options.subscribeIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', options.ticketRules),
     // Each subscription encodes them again, and the program may change its object until then.
-    criteria: options.criteria && copyOf(options.criteria),
+    criteria: options.criteria && copyOfCriteria(options.criteria),
     onlineWhen: options.onlineWhen,
     backoff: checkedBackoff(options.backoff ?? { baseMs: 100, maxMs: 5_000 }),
     maxProducers: requireAtLeast('maxProducers', 1, options.maxProducers ?? Number.POSITIVE_INFINITY),
@@ -70,7 +70,7 @@ export function consumerSettings<In>(options: ConsumerOptions<In>): ConsumerSett
 }
 
 /** @throws {InvalidArgumentError} when the criteria do not fit into a request to subscribe. */
-function copyOf(criteria: object): unknown {
+function copyOfCriteria(criteria: object): unknown {
   const encoded = encodeCbor(criteria);
   if (encoded.length > CRITERIA_BYTES_MAX)
     throw new InvalidArgumentError(

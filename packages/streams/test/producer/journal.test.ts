@@ -113,6 +113,47 @@ describe('a producer with a journal', () => {
     });
   });
 
+  it('lets a share that began during a failing write receive the data with the same numbers', async () => {
+    await inWorld({ seed: 8 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const full = heldJournal();
+      const disposable = producerNode.streams.journal(Numbers, full);
+      const producer = producerNode.streams.producer(Numbers);
+      const lost = [1, 2, 3].map((datum) => producer.send(datum));
+      await world.until(() => full.blocks.length === 1);
+      const member = consumerNode.streams.consumer(Numbers, { share: 'workers' });
+      await producer.when().subscribed();
+      await world.sleep(100);
+      expect(member.when().subscribed().isMet).toBe(false);
+      full.fail();
+      await Promise.allSettled(lost);
+      disposable[Symbol.dispose]();
+      producerNode.streams.journal(Numbers, { ...heldJournal(), append: () => undefined });
+      await member.when().subscribed();
+      await producer.sendMany([4, 5]);
+      expect([await member.receive(), await member.receive()]).toEqual([4, 5]);
+      expect(member.stats.gaps).toBe(0);
+    });
+  });
+
+  it('accepts the members of a share when the earlier data is stored', async () => {
+    await inWorld({ seed: 8 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const journal = heldJournal();
+      producerNode.streams.journal(Numbers, journal);
+      const producer = producerNode.streams.producer(Numbers);
+      producer.trySend(1);
+      const members = [0, 1].map(() => consumerNode.streams.consumer(Numbers, { share: 'workers' }));
+      await producer.when().subscribed().minimumOf(2);
+      producer.trySend(2);
+      producer.trySend(3);
+      await world.until(() => journal.blocks.length === 2);
+      journal.keep();
+      journal.keep();
+      expect((await Promise.all(members.map((member) => member.receive()))).sort()).toEqual([2, 3]);
+    });
+  });
+
   it('ends the previous sequence cleanly', async () => {
     await inWorld({ seed: 4 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

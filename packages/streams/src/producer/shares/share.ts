@@ -90,6 +90,8 @@ export class Share {
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
   #sentAtMs: number;
+  /** Whether the producer has accepted the share. It does so when the data before `first` is persisted, see `Subscriber.begin`. */
+  #hasBegun = false;
   #isOver = false;
   #timer: Timer | undefined;
   #wake: (() => void) | undefined;
@@ -107,20 +109,24 @@ export class Share {
 
   add(member: ShareMember): void {
     this.#timer?.cancel();
-    const { epoch, first, onChange } = this.#options;
-    // A new link has room for this message.
-    member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
-    // Later members get no gap, but learn that the producer has not forgotten the earlier share.
-    if (this.#lostFrom !== undefined) this.#lostFrom = first;
+    if (this.#hasBegun) this.#accept(member);
     this.members.add(member);
     // All producers would otherwise have the same order, and those that send together would choose the same member.
     const later = [...this.#idle].slice(randomInt(this.#options.scope.runtime, this.#idle.size + 1));
     for (const one of later) this.#idle.delete(one);
     for (const one of [member, ...later]) this.#idle.add(one);
     void this.#follow(member);
-    onChange();
+    this.#options.onChange();
     this.#reportAbandoned();
     this.#distribute();
+  }
+
+  #accept({ link }: ShareMember): void {
+    const { epoch, first } = this.#options;
+    // A new link has room for this message.
+    link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
+    // Later members get no gap, but learn that the producer has not forgotten the earlier share.
+    if (this.#lostFrom !== undefined) this.#lostFrom = first;
   }
 
   /** Time in ms since a member was last given data. */
@@ -188,6 +194,8 @@ export class Share {
 
   #take(message: Uint8Array): void {
     this.#takenMessages++;
+    if (!this.#hasBegun) for (const member of this.members) this.#accept(member);
+    this.#hasBegun = true;
     if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
     if (kindOf(message) !== Kind.Block) return;
     const block = scanBlock(message);
@@ -342,7 +350,8 @@ export class Share {
     this.#isOver = true;
     this.#timer?.cancel();
     const { source, onEnd } = this.#options;
-    const unread = this.#firstUnread;
+    // A share that has not begun passes on the gap of the earlier one.
+    const unread = this.#hasBegun ? this.#firstUnread : this.#lostFrom;
     // A consumer that returns from now on begins another share.
     onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();

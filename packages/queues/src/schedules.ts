@@ -9,6 +9,7 @@ import {
   createLog,
   InvalidArgumentError,
   jitter,
+  onAbort,
   type Timer,
   TurnBudget,
   toError,
@@ -64,7 +65,7 @@ export class SchedulePlanner {
     this.#writer = writer;
     const { live } = writer;
     const unsubscribe = live?.subscribe(() => this.#update());
-    live?.closed.addEventListener('abort', () => {
+    onAbort(live?.closed, () => {
       unsubscribe?.();
       this.#timer?.cancel();
     });

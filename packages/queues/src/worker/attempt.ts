@@ -85,7 +85,16 @@ export class Attempt<Data, Result> {
     if (this.hasEnded) return;
     const { id, token } = this.held;
     const job = changed ?? (this.#options.writer.store as JobStore).table.job(id);
-    if (job?.state === 'failed' && job.token === token) this.#interrupt(new JobCancelledError(id));
+    if (job === undefined) return;
+    if ((job.state === 'failed' && job.token === token) || (changed === undefined && this.#wasRetried(job)))
+      this.#interrupt(new JobCancelledError(id));
+  }
+
+  /** Whether a job was cancelled and retried in changes that this node has skipped. Nothing else takes a running job from a registered worker. */
+  #wasRetried({ state, token }: Job): boolean {
+    if (this.#stopped.signal.aborted) return false;
+    if (token === this.held.token && (state === 'active' || state === 'completed')) return false;
+    return (this.#options.writer.store as JobStore).table.worker(this.held.worker) !== undefined;
   }
 
   async #outcome(): Promise<JobOperation | undefined> {

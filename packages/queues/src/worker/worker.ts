@@ -6,7 +6,7 @@ import {
   type Writer,
   workerKey,
 } from '@mosaik/collections/extension';
-import { ReadOnlyError } from '@mosaik/groups/definitions';
+import { GroupOverloadedError, ReadOnlyError } from '@mosaik/groups/definitions';
 import {
   type BoundHistogram,
   Closable,
@@ -154,7 +154,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   #newLease(): WorkerLease {
     const { writer, leaseMs, concurrency, commands, results, assignments } = this.#options;
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
-    const capacity = (): number => concurrency - (this.#running.size - lease.active);
+    const capacity = (): number => Math.max(0, concurrency - (this.#running.size - lease.active));
     const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, results });
     const unsubscribe = assignments.subscribe(lease.id, (jobs) => this.#update(jobs));
     lease.signal.addEventListener('abort', () => {
@@ -229,11 +229,11 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   #update(changed?: readonly Job[]): void {
     const lease = this.#lease;
     this.#endIfFailed();
-    if (this.#isOver || lease.signal.aborted) return;
+    if (this.closed.aborted || lease.signal.aborted) return;
     const { table } = this.#options.writer.store as JobStore;
     const worker = table.worker(lease.id);
     // The leader has considered this process dead. Without jobs, the worker was removed. A renewal that is under way may be older than that.
-    if (lease.isJoined && (worker === undefined || worker.isLost))
+    if (!this.isClosing && lease.isJoined && (worker === undefined || worker.isLost))
       void lease.renew().then(() => this.#update([]));
     if (changed === undefined) for (const { attempt } of this.#running.values()) attempt.update();
     for (const job of changed ?? table.jobsOf(lease.id)) {
@@ -336,10 +336,24 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   /** Without a quorum, the jobs go to other workers when the lease ends. */
   async #leave(lease: WorkerLease, unfinished: readonly string[]): Promise<void> {
     const { writer } = this.#options;
-    const left = lease.leave(unfinished).catch(() => {});
+    const left = this.#sendLeave(lease, unfinished).catch(() => {});
     const limit = new AbortController();
     await Promise.race([left, sleep(writer.runtime, LEAVE_MS, { signal: limit.signal }).catch(() => {})]);
     limit.abort();
+  }
+
+  /** The group never removes an idle worker by itself, and would give it jobs. So an overloaded node sends the command again. */
+  async #sendLeave(lease: WorkerLease, unfinished: readonly string[]): Promise<void> {
+    const { runtime, live } = this.#options.writer;
+    const signal = unfinished.length === 0 && live !== undefined ? live.closed : this.closed;
+    while (true) {
+      try {
+        return await lease.leave(unfinished, signal);
+      } catch (thrown) {
+        if (!(thrown instanceof GroupOverloadedError)) throw thrown;
+        await sleep(runtime, SEND_AGAIN_MS, { signal });
+      }
+    }
   }
 
   #endIfFailed(): void {

@@ -117,3 +117,68 @@ it('closing the queues of a node waits for the running job of a queue in a space
     await queues.close();
     expect(tasks.get(id)?.result).toBe('done');
   }));
+
+describe('a worker that is closed', () => {
+  it('stops the handler of a job that is cancelled while it waits for that handler', () =>
+    onNode(async ({ queues }, world) => {
+      const tasks = await queues.open(Tasks);
+      const started = Promise.withResolvers<AbortSignal>();
+      const handler = (_: unknown, { signal }: { signal: AbortSignal }): Promise<string> => {
+        started.resolve(signal);
+        return new Promise(() => {});
+      };
+      const worker = tasks.work(handler, { closeTimeoutMs: 600_000 });
+      const { id } = await tasks.add('x');
+      const signal = await started.promise;
+      const closed = worker.close();
+      await world.sleep(1_000);
+      await tasks.cancel(id);
+      await closed;
+      expect(signal.reason).toMatchObject({ code: 'ERR_JOB_CANCELLED' });
+    }));
+
+  it('gets no further job if its node had too many pending commands', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const consensus = { founders: 2, maxPendingCommands: 1 };
+      const [tasks] = await Promise.all(nodes.map(({ queues }) => queues.open(Tasks, { consensus })));
+      if (tasks === undefined) throw new Error('no queue');
+      const worker = tasks.work(({ data }) => data);
+      await world.sleep(5_000);
+      await (await tasks.add('x')).result();
+      await world.sleep(1_000);
+      await Promise.all([tasks.resume(), worker.close()]);
+      await world.sleep(5_000);
+      const { id } = await tasks.add('x');
+      expect(tasks.get(id)?.state).toBe('waiting');
+    }));
+});
+
+it('the signal of a handler fires if its node receives the cancellation and the retry of its job in a snapshot', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes: Node[] = [];
+    for (const name of ['a', 'b', 'c']) nodes.push(await startNode(world, name));
+    const consensus = { snapshotEvery: 4, retainEntries: 0, retainFetchedEntries: 0, retainBytes: 1 };
+    const all = await Promise.all(nodes.map(({ queues }) => queues.open(Tasks, { consensus })));
+    await world.until(() => all.every(({ stats }) => stats.group.voters.length === 3), { withinMs: 20_000 });
+    const behind = all.findIndex(({ stats }) => stats.group.role !== 'leader');
+    const tasks = all.find(({ stats }) => stats.group.role === 'leader') as JobQueue<string, string>;
+    const started = Promise.withResolvers<AbortSignal>();
+    const handler = (_: unknown, { signal }: { signal: AbortSignal }): Promise<string> => {
+      started.resolve(signal);
+      return new Promise(() => {});
+    };
+    all[behind]?.work(handler, { leaseMs: 600_000 });
+    const { id } = await tasks.add('x');
+    const signal = await started.promise;
+    const cut = world.faults.isolate((nodes[behind] as Node).host);
+    await tasks.cancel(id);
+    await tasks.pause();
+    await tasks.retry(id);
+    for (let count = 0; count < 40; count++) await tasks.add('x');
+    // The connection has to end, because it would still deliver the entries.
+    await world.sleep(100_000);
+    cut.heal();
+    await world.until(() => signal.aborted, { withinMs: 20_000 });
+    expect(signal.reason).toMatchObject({ code: 'ERR_JOB_CANCELLED' });
+  }));

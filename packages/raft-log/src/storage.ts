@@ -50,7 +50,7 @@ export interface Storage {
   /**
    * Quarantines the log, whatever its state, so that the next {@link Storage.open} creates a new log with a new
    * incarnation. Used for corrupted logs (`damaged`) and for logs whose lineage was discarded in favour of another one
-   * (`reverted`).
+   * (`reverted`). A log that was created only to find out whether one exists is `empty`.
    *
    * The log must be closed. Persistent storages keep at least the newest quarantined copy. Does nothing if no log
    * exists.
@@ -58,7 +58,7 @@ export interface Storage {
    * @returns a human-readable location of the quarantined log, or undefined if no log existed.
    * @throws {StorageLockedError} if the log is open.
    */
-  quarantine(reason: 'damaged' | 'reverted'): Promise<string | undefined>;
+  quarantine(reason: 'damaged' | 'reverted' | 'empty'): Promise<string | undefined>;
 }
 
 /** The state of a log when it was opened. All of it is durable. */

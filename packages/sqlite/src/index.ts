@@ -13,6 +13,7 @@ export {
   syncFile,
   syncFolderOf,
 } from './commit-marker.ts';
+export { absolutePath, followLinks } from './database-path.ts';
 export { FailureError, failureOf, failureOfValidDatabase, type SqliteFailure } from './failure.ts';
 export { DURABLE, type FormatOptions, isNewDatabase, numberOf, rollBack } from './format.ts';
 export { type KillFailpoint, killAtFailpoint } from './kill-failpoint.ts';

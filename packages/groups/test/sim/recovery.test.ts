@@ -1,3 +1,4 @@
+import { groupId } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
@@ -208,5 +209,7 @@ describe('a group that has lost a majority of its logs', () => {
       await expect(
         inspectSurvivor({ from: simulated(disk, { name: 'none' }), runtime }),
       ).rejects.toMatchObject({ code: 'ERR_GROUP_RECOVERY', message: expect.stringMatching(/no log/) });
+      // The search leaves no log behind that would keep a member from using the storage.
+      await (await simulated(disk, { name: 'none' }).open({ group: groupId('any'), runtime })).close();
     }));
 });

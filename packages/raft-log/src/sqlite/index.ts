@@ -2,8 +2,8 @@
  * `@mosaik/groups/sqlite`: keeps the log of a group in a file, with Node's built-in SQLite. Acknowledged writes survive
  * a loss of power. See {@link sqlite}.
  */
-import { resolve } from 'node:path';
 import { requireInteger, requireKnownOptions, requireSwitches } from '@mosaik/primitives';
+import { absolutePath, followLinks } from '@mosaik/sqlite';
 import { createIncarnation } from '../incarnation.ts';
 import type { LogStorage, OpenOptions, Storage } from '../storage.ts';
 import type { LogKillFailpoint, LogPauseFailpoint } from './failpoints.ts';
@@ -43,18 +43,20 @@ export interface SqliteTestOptions {
  *
  * Writes run in a worker thread, in WAL mode with `synchronous=FULL`. All writes that wait share one fsync. The logs of
  * a process share up to `maxThreads` threads.
+ *
+ * @throws {InvalidArgumentError} when `path` is empty, `:memory:` or a URL.
  */
 export function sqlite(path: string, options: SqliteOptions & SqliteTestOptions = {}): Storage {
   const { isMoved, maxThreads, killAt, pauseAt } = options;
   requireKnownOptions(options, { isMoved, maxThreads, killAt, pauseAt });
   requireSwitches({ isMoved });
   if (maxThreads !== undefined) requireInteger('maxThreads', 1, maxThreads);
-  const where = resolve(path);
+  const where = absolutePath(path);
   return {
     durability: 'fsync',
     description: `SQLite at ${where}`,
-    open: (opening) => open(where, opening, options),
-    quarantine: (reason) => putQuarantine(where, reason, killAt),
+    open: (opening) => open(followLinks(where), opening, options),
+    quarantine: (reason) => putQuarantine(followLinks(where), reason, killAt),
   };
 }
 

@@ -175,7 +175,30 @@ function verified(
   const log = { incarnation, hardState, base, lastIndex, runs, commit, snapshot, nextSnapshot };
   const opened: OpenedState = { ...log, addresses };
   const mark = new CommitMarker(work.path, content, () => reach('marking'));
-  return { database, statements, mark, head, opened };
+  try {
+    return { database, statements, mark, head: withMarker({ database, statements, mark, head }), opened };
+  } catch (thrown) {
+    mark.close();
+    throw thrown;
+  }
+}
+
+/**
+ * Records in the main file of a new log that its marker exists. A copy of only that file, or a container that mounts only that file, would otherwise
+ * look like a crash during the creation, and open as an empty log.
+ */
+function withMarker({
+  database,
+  statements,
+  mark,
+  head,
+}: Omit<RecoveredDatabase, 'opened' | 'close'>): LogHead {
+  if (head.sequence > 1) return head;
+  const marked = { ...head, sequence: 2 };
+  statements.putHead.run(encodeHead(marked));
+  database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  mark.write(marked.sequence);
+  return marked;
 }
 
 /**

@@ -2,8 +2,8 @@
  * `@mosaik/store/sqlite`: stores logs and snapshots in a file, with Node's built-in SQLite. Acknowledged data survives a loss of power.
  * Files that are damaged, in use or of an unknown format are rejected with a specific error. See {@link sqlite}.
  */
-import { resolve } from 'node:path';
 import { type Runtime, requireInteger, requireKnownOptions, systemRuntime } from '@mosaik/primitives';
+import { absolutePath } from '@mosaik/sqlite';
 import type { LogStore } from '../log/log-storage.ts';
 import type { StoreTestOptions } from './messages.ts';
 import { SqliteLogStore } from './sqlite-store.ts';
@@ -33,10 +33,12 @@ export interface SqliteOptions extends StoreTestOptions {
  * Reading a damaged block throws a {@link LogStorageError} with the reason `damaged` and its offsets. The data before and after it stays
  * readable. When the disk is full, pending blocks are rejected with `io`; acknowledged data is not lost. The log can be written again
  * after it was closed and opened.
+ *
+ * @throws {InvalidArgumentError} when `path` is empty, `:memory:` or a URL.
  */
 export function sqlite(path: string, options: SqliteOptions = {}): LogStore {
   const { runtime = systemRuntime, maxThreads, ...test } = options;
   requireKnownOptions(options, { runtime, maxThreads, killAt: true, maxPages: true, checkpointBytes: true });
   if (maxThreads !== undefined) requireInteger('maxThreads', 1, maxThreads);
-  return new SqliteLogStore({ path: resolve(path), runtime, maxThreads, ...test });
+  return new SqliteLogStore({ path: absolutePath(path), runtime, maxThreads, ...test });
 }

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, it } from 'vitest';
@@ -25,6 +25,15 @@ it('data is not acknowledged after the file was deleted', async () => {
   await log.append(blockAt(0, 10));
   rmSync(place.path);
   await expect(log.append(blockAt(10, 20))).rejects.toThrow('the file was deleted');
+});
+
+it('a store counts as damaged if only its main file was copied soon after its creation', async () => {
+  await using place = createPlace();
+  await using copy = createPlace();
+  const log = await place.open().openOwn(STREAM, PRODUCER, newLog);
+  await log.append(blockAt(0, 10));
+  copyFileSync(place.path, copy.path);
+  await expect(copy.open().list(STREAM)).rejects.toThrow('its marker is missing');
 });
 
 describe('a path that cannot be used', () => {

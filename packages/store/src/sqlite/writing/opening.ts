@@ -74,7 +74,11 @@ export function openDatabase(asked: OpenStoreOptions): OpenDatabase {
     const { store: owner, sequence } = head;
     const mark = new CommitMarker(work.path, { format: FORMAT_VERSION, owner, sequence });
     closers.push(() => mark.close());
-    return { database, records, mark, head, close };
+    if (sequence > 1) return { database, records, mark, head, close };
+    // The main file must show that the marker exists. A copy of only that file would otherwise open as an empty store.
+    records.putHead({ ...head, sequence: 2 });
+    copyLog(database);
+    return { database, records, mark, head: records.head, close };
   } catch (thrown) {
     close();
     throw thrown;

@@ -4,6 +4,7 @@ import {
   createBackoff,
   type PeerId,
   type Runtime,
+  setNewest,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { LogOffer } from '../wire/messages.ts';
@@ -12,6 +13,8 @@ import type { LogOffer } from '../wire/messages.ts';
 const VIOLATION_REST_MS = 60_000;
 /** Maximum number of missing ranges to remember for each replica. */
 const HOLES_MAX = 1_024;
+/** Maximum number of replicas to remember. A forgotten one is asked again. */
+const KNOWN_MAX = 1_024;
 
 interface MissingRange {
   readonly from: Sequence;
@@ -87,7 +90,7 @@ export class ReplicaHealth {
     let known = this.#known.get(peer);
     if (known === undefined) {
       known = { backoff: createBackoff(this.#runtime, this.#backoff), restsUntilMs: 0, missingRanges: [] };
-      this.#known.set(peer, known);
+      setNewest(this.#known, peer, known, KNOWN_MAX);
     }
     return known;
   }

@@ -63,6 +63,7 @@ export class LogReplica {
   #error: Error | undefined;
   #process: PeerInfo['process'] | undefined;
   #failures = 0;
+  #failsSinceMs = 0;
   #busySinceMs = 0;
   /** Time from the first to the latest of the requests for which it was too busy. */
   #busyMs = 0;
@@ -96,6 +97,13 @@ export class LogReplica {
   /** Number of failed attempts since the last answer, without those for which the replica had too many requests. */
   get failures(): number {
     return this.#failures;
+  }
+
+  /** Whether all attempts have failed for `maxBusyMs`, although the replica is still in the catalog. There may be no route to it. */
+  get isUnreachable(): boolean {
+    const { scope, maxBusyMs } = this.#options;
+    const isLong = scope.runtime.now() - this.#failsSinceMs >= maxBusyMs;
+    return this.#failures >= ATTEMPTS_BEFORE_ABSENT && !this.isBusy && isLong;
   }
 
   get error(): Error | undefined {
@@ -217,13 +225,17 @@ export class LogReplica {
     const wasBusy = cause === 'full' || cause === 'slow';
     if (wasBusy) this.#countBusy(error);
     else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
-    if (cause !== 'full') this.#failures++;
+    if (cause !== 'full') this.#countFailure();
     this.#offers = [];
     const isOverloaded = (cause === 'full' && this.#busyMs >= BUSY_MS_MAX) || (wasBusy && !this.isBusy);
     if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';
     this.#error = error;
     this.#answered(this.#wanted);
+  }
+
+  #countFailure(): void {
+    if (this.#failures++ === 0) this.#failsSinceMs = this.#options.scope.runtime.now();
   }
 
   #countBusy(error: Error): void {

@@ -165,7 +165,7 @@ export class Replicas {
     const replica = this.#replicas.get(producer);
     if (replica === undefined)
       return { kind: this.#options.discovery.catalog.get(producer) === undefined ? 'gone' : 'absent' };
-    if (replica.state === 'unanswered') return { kind: 'unanswered' };
+    if (replica.state === 'unanswered' && !replica.isUnreachable) return { kind: 'unanswered' };
     if (replica.state !== 'answered') return { kind: 'absent' };
     const own = replica.offers.find(({ isOwn }) => isOwn);
     if (own === undefined) return { kind: 'absent' };

@@ -20,6 +20,8 @@ export interface MirrorLogOptions {
   readonly log: ServedLog;
   readonly trimmer: Trimmer;
   readonly start: Sequence;
+  /** {@link MirrorLog.failures} of the copy that this one replaces. */
+  readonly failures: number;
   readonly onRetained: (block: RetainedBlock) => void;
   readonly onGap: () => void;
   readonly onFailed: (error: Error) => void;
@@ -32,12 +34,14 @@ export class MirrorLog implements Sink {
   readonly trimmer: Trimmer;
   readonly #options: MirrorLogOptions;
   readonly #source: LogSource;
+  readonly #openedAt: Sequence;
   #failure: Error | undefined;
 
   constructor(options: MirrorLogOptions) {
     const { scope, reach, replicas, log, start } = options;
     this.#options = options;
     this.log = log;
+    this.#openedAt = log.extent.next;
     this.trimmer = options.trimmer;
     const isDurable = log.storage.durability === 'fsync';
     // The producer may wait for this mirror to confirm its data, and a hole is never filled.
@@ -77,6 +81,11 @@ export class MirrorLog implements Sink {
     return this.#failure;
   }
 
+  /** Number of times that a failed copy has failed since its log last grew. */
+  get failures(): number {
+    return this.log.extent.next > this.#openedAt ? 1 : this.#options.failures + 1;
+  }
+
   get state(): string {
     return this.#failure?.message ?? this.#source.why;
   }
@@ -107,6 +116,8 @@ export class MirrorLog implements Sink {
   fail(error: Error): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
+    // It would otherwise fetch and discard each further block.
+    void this.#source.close();
     this.#options.onFailed(error);
   }
 }

@@ -30,6 +30,9 @@ const EMPTY_KEPT = 64;
 const CLOCK_MIN_MS = 1_000;
 /** Delay before a copy is opened again after an error, such as on a full disk. */
 const REOPEN_AFTER_MS = 1_000;
+/** Number of failures without progress after which a copy waits {@link STUCK_MS} more. Each attempt writes a probe to the disk. */
+const QUICK_ATTEMPTS = 10;
+const STUCK_MS = 15_000;
 /** Time without a failed copy after which the next failure causes an alert again. */
 const ALERT_AGAIN_MS = 60_000;
 
@@ -72,6 +75,8 @@ export class Mirror {
   #failedAtMs = Number.NEGATIVE_INFINITY;
   /** Shared by all failed copies. Resolves with whether the disk has room. */
   #probe: Promise<boolean> | undefined;
+  /** The running attempts to open failed copies again. */
+  readonly #reopening = new Set<Promise<void>>();
 
   constructor(options: MirrorOptions) {
     const { scope, retention, wallNow } = options;
@@ -88,6 +93,11 @@ export class Mirror {
 
   get copies(): readonly MirrorLog[] {
     return [...this.#copies.values()].filter((copy) => copy !== undefined);
+  }
+
+  /** Pending while copies are missing because they are being opened again. Readers would report their data as lost. */
+  get reopened(): Promise<unknown> | undefined {
+    return this.#reopening.size === 0 ? undefined : Promise.all(this.#reopening);
   }
 
   copyOf(identity: Pick<LogIdentity, 'producer' | 'log'>): MirrorLog | undefined {
@@ -186,11 +196,11 @@ export class Mirror {
     this.#copies.delete(key);
   }
 
-  async #begin({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>): Promise<void> {
+  async #begin({ producer, log }: Pick<LogIdentity, 'producer' | 'log'>, former?: MirrorLog): Promise<void> {
     const { stream } = this.#options;
     const key = keyOf({ producer, log });
     try {
-      await this.#copy({ stream, producer, log });
+      await this.#copy({ stream, producer, log }, former);
       this.#openErrors.delete(key);
     } catch (error) {
       this.#openErrors.set(key, toError(error).message);
@@ -216,15 +226,17 @@ export class Mirror {
   #beginAgain(identity: LogIdentity, former?: MirrorLog): void {
     const { scope } = this.#options;
     if (scope.isClosing) return;
-    scope.spawn('open a copy again', async () => {
+    scope.spawn('open a copy again', async (signal) => {
+      if ((former?.failures ?? 0) > QUICK_ATTEMPTS) await sleep(scope.runtime, STUCK_MS, { signal });
       // Without room, each attempt would fetch the same megabytes again.
       do this.#probe ??= this.#probeSoon();
       while (!(await this.#probe));
       // The copy may have been emptied and removed in the meantime.
       if (scope.isClosing || this.#copies.get(keyOf(identity)) !== former) return;
       this.#copies.set(keyOf(identity), undefined);
-      await former?.close();
-      await this.#begin(identity);
+      const reopened = Promise.resolve(former?.close()).then(() => this.#begin(identity, former));
+      if (former !== undefined) this.#reopening.add(reopened);
+      await reopened.finally(() => this.#reopening.delete(reopened));
     });
   }
 
@@ -241,7 +253,7 @@ export class Mirror {
     }
   }
 
-  async #copy(identity: LogIdentity): Promise<void> {
+  async #copy(identity: LogIdentity, former?: MirrorLog): Promise<void> {
     const { scope, reach, replicas, storage, retention, wallNow, onRetained, onGap, onMisbehaviour } =
       this.#options;
     const opened = await storage.openMirror(identity);
@@ -256,7 +268,8 @@ export class Mirror {
       tails: this.#options.tails,
     });
     own.onClose(() => log.close());
-    const clock = newestMs === 0 ? this.#clock : undefined;
+    // A new clock begins at the newest block, so the data of a copy that keeps failing would never expire.
+    const clock = former?.trimmer.clock ?? (newestMs === 0 ? this.#clock : undefined);
     const trimmer = new Trimmer(log, retention, {
       scope: own,
       wallNow,
@@ -270,6 +283,7 @@ export class Mirror {
       log,
       trimmer,
       start: newestMs > 0 || offers.length === 0 ? next : firstOf(offers),
+      failures: former?.failures ?? 0,
       onRetained,
       onGap,
       onFailed: (error) => {

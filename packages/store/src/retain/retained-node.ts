@@ -118,6 +118,10 @@ export class RetainedNode extends Closable implements Retained, Served {
     return this.#own === undefined ? copies : [this.#own, ...copies];
   }
 
+  get reopened(): Promise<unknown> | undefined {
+    return this.#mirror?.reopened;
+  }
+
   servedLog(identity: Pick<LogIdentity, 'producer' | 'log'>): ServedLog | undefined {
     const isOwn = identity.producer === this.own?.producer && identity.log === this.own.log;
     return isOwn ? this.#own : this.#mirror?.copyOf(identity)?.log;

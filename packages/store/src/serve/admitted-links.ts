@@ -20,6 +20,8 @@ export interface Guarded {
 /** The logs of one stream on this node. */
 export interface Served extends Guarded {
   readonly servedLogs: readonly ServedLog[];
+  /** Pending while `servedLogs` is incomplete. */
+  readonly reopened: Promise<unknown> | undefined;
   servedLog(identity: Pick<LogIdentity, 'producer' | 'log'>): ServedLog | undefined;
 }
 

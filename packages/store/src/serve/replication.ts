@@ -29,6 +29,8 @@ interface ReplicatedLog {
 /** What a connected mirror has on its disk. */
 interface ConnectedMirror extends StoredRun {
   readonly machine: string | undefined;
+  /** Number of its link. Later links have higher numbers. */
+  readonly link: number;
 }
 
 interface ReplicationWait {
@@ -49,6 +51,7 @@ export class Replication {
   readonly #mirrors = new Map<PeerId, ConnectedMirror>();
   readonly #waiting = new Set<ReplicationWait>();
   #confirmed: Sequence;
+  #links = 0;
   /** Whether enough mirrors are connected, but too few of them can confirm the oldest waiting data. */
   #isBlocked = false;
   #deadline: Timer | undefined;
@@ -90,10 +93,11 @@ export class Replication {
   /** Receives what a reader of the log reports until its link ends. Only mirrors report anything. */
   async listen(link: Link<Uint8Array>, log: ReplicatedLog, signal: AbortSignal): Promise<void> {
     const { peer } = link;
+    const number = this.#links++;
     let mirror: ConnectedMirror | undefined;
     let unwatch: (() => void) | undefined;
     const count = (run: StoredRun): void => {
-      mirror = { ...run, machine: this.#options.machineOf(peer) };
+      mirror = { ...run, machine: this.#options.machineOf(peer), link: number };
       this.#mirrors.set(peer, mirror);
       this.#update(log);
     };
@@ -105,7 +109,8 @@ export class Replication {
       for (;;) {
         const message = await link.receive({ signal });
         // A mirror that has connected again may have lost its disk, so only its newest link counts.
-        const isReplaced = mirror !== undefined && this.#mirrors.get(peer) !== mirror;
+        const newest = this.#mirrors.get(peer);
+        const isReplaced = mirror === undefined ? (newest?.link ?? 0) > number : newest !== mirror;
         if (message === undefined || isReplaced) return;
         const run = decodeStored(message);
         if (run.next > log.extent.next)

@@ -167,6 +167,7 @@ export class LogServer {
     const readerSinceMs =
       this.#options.scope.runtime.now() - (request.readerAgeMs ?? Number.NEGATIVE_INFINITY);
     const served = await this.#admitToStream(link, request.entry, request.stream);
+    while (served.reopened !== undefined) await served.reopened;
     const summary = summaryOf(served);
     const logs = served.servedLogs.slice(0, LOGS_MAX);
     const offers = await Promise.all(logs.map((log) => offerOf(log, request.sinceMs, readerSinceMs)));

@@ -21,10 +21,10 @@ interface TrimmerOptions {
 
 /** Removes data beyond the retention limits from storage, in the background. */
 export class Trimmer {
+  readonly clock: RetentionClock;
   readonly #log: ServedLog;
   readonly #retention: Retention;
   readonly #scope: Scope;
-  readonly #clock: RetentionClock;
   readonly #onFailed: TrimmerOptions['onFailed'];
   /** Interval for an idle log. The clock must be read in each tenth of `maxAgeMs`. */
   readonly #idleMs: number;
@@ -38,7 +38,7 @@ export class Trimmer {
     this.#onFailed = onFailed;
     const { maxAgeMs = Number.POSITIVE_INFINITY } = retention;
     const { newestMs } = log.storage.extent;
-    this.#clock = clock ?? new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
+    this.clock = clock ?? new RetentionClock({ runtime: scope.runtime, wallNow, maxAgeMs, newestMs });
     this.#idleMs = Math.min(IDLE_MS_MAX, maxAgeMs / 10);
     if (Object.values(retention).some((limit) => limit !== undefined))
       scope.spawn('trim', (signal) => this.#run(signal));
@@ -69,7 +69,7 @@ export class Trimmer {
     const { maxAgeMs } = this.#retention;
     if (maxAgeMs === undefined) return false;
     const { storage } = this.#log;
-    return (await storage.offsetAt(this.#clock.now() - maxAgeMs + this.#idleMs)) > storage.extent.first;
+    return (await storage.offsetAt(this.clock.now() - maxAgeMs + this.#idleMs)) > storage.extent.first;
   }
 
   /** Waits until the log grows beyond `next`, or until data may have expired. */
@@ -92,7 +92,7 @@ export class Trimmer {
     const offsets = [extent.first];
     if (maxBytes !== undefined && extent.bytes > maxBytes) offsets.push(await storage.offsetWithin(maxBytes));
     if (maxAgeMs !== undefined)
-      offsets.push(this.#endBefore(maxAgeMs), await storage.offsetAt(this.#clock.now() - maxAgeMs));
+      offsets.push(this.#endBefore(maxAgeMs), await storage.offsetAt(this.clock.now() - maxAgeMs));
     return Math.max(...offsets);
   }
 

@@ -3,7 +3,7 @@ import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { LogDisk } from '../simulated-disk.ts';
-import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { inWorld, type Node, startNodes, takeUntil } from '../support/cluster.ts';
 
 const Texts = stream<string>('texts');
 
@@ -24,6 +24,30 @@ it('a mirror fetches nothing while its disk is full, and continues soon after it
     expect(mirror.why().text).toContain('no space is left');
     disk.isFull = false;
     await world.until(() => mirror.logs[0]?.extent.next === 20, { withinMs: 2_000 });
+  }));
+
+it('a mirror with a full disk does not fetch the data that its producer keeps sending', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+    await producing.store.retain(Texts, { storage: memory() });
+    const disk = new LogDisk();
+    const mirror = await mirroring.store.retain(Texts, {
+      storage: disk.mount(mirroring.host.runtime),
+      mirror: true,
+    });
+    const producer = producing.streams.producer(Texts);
+    const send = async (count: number): Promise<void> => {
+      for (let sent = 0; sent < count; sent++)
+        await producer.send('x'.repeat(20_000)).then(() => world.sleep(500));
+    };
+    await send(4);
+    disk.isFull = true;
+    await send(4);
+    const before = world.stats.bytes;
+    await send(40);
+    expect(world.stats.bytes - before).toBeLessThan(20_000);
+    disk.isFull = false;
+    await world.until(() => mirror.logs[0]?.extent.next === 48, { withinMs: 2_000 });
   }));
 
 it('a producer without its mirror accepts a limited number of small datums', () =>
@@ -109,4 +133,48 @@ it('a mirror copies a log again after its full disk has prevented the removal of
     cut.heal();
     await producing.streams.producer(Texts).send('x');
     await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 20_000 });
+  }));
+
+it('a mirror without a route to the producer continues after data that the other mirror has removed', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { near, producing, far } = await startNodes(world, 'near', 'producing', 'far');
+    world.faults.partition([producing.host], [far.host]);
+    await producing.store.retain(Texts, { storage: memory() });
+    const options = { mirror: true, own: false };
+    await near.store.retain(Texts, { ...options, storage: memory(), retention: { maxItems: 5 } });
+    const mirror = await far.store.retain(Texts, { ...options, storage: memory() });
+    const producer = producing.streams.producer(Texts);
+    await producer.send('first');
+    await world.until(() => mirror.logs[0]?.extent.next === 1, { withinMs: 60_000 });
+    await world.sleep(10_000);
+    await producer.sendMany(Array.from({ length: 50 }, () => 'x'));
+    await world.sleep(60_000);
+    expect(far.discovery.catalog.get(producing.transport.local.peerId)).toBeDefined();
+    await world.until(() => mirror.logs[0]?.extent.next === 51, { withinMs: 600_000 });
+  }));
+
+it('a replay reports no gap for the data of a copy that a mirror is opening again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { reading, mirroring, producing } = await startNodes(world, 'reading', 'mirroring', 'producing');
+    await producing.store.retain(Texts, { storage: memory(), retention: { maxItems: 2 } });
+    const disk = new LogDisk();
+    const storage = disk.mount(mirroring.host.runtime);
+    const mirror = await mirroring.store.retain(Texts, { storage, mirror: true, own: false });
+    const producer = producing.streams.producer(Texts);
+    for (const text of ['a', 'b', 'c', 'd']) await producer.send(text).then(() => world.sleep(6_000));
+    const open = storage.openMirror.bind(storage);
+    using _slow = vi.spyOn(storage, 'openMirror').mockImplementation(async (identity) => {
+      if (identity.stream === Texts.id) await world.sleep(2_000);
+      return await open(identity);
+    });
+    disk.isFull = true;
+    await producer.send('e');
+    await world.sleep(500);
+    disk.isFull = false;
+    await world.until(() => mirror.logs.length === 0);
+    const replay = reading.store.replay(Texts, { from: 'start' });
+    const records = await takeUntil(replay, ({ type }) => type === 'caughtUp');
+    expect(records.map((record) => (record.type === 'datum' ? record.datum : record.type)).join('')).toBe(
+      'abcdecaughtUp',
+    );
   }));

@@ -1,4 +1,15 @@
-import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { idToBytes, isUniqueId } from 'mosaik/primitives';
 import { SecretKey } from 'mosaik/transport';
@@ -59,7 +70,10 @@ export interface WriteOptions {
 /** Writes a secret to a file that only its owner can read. A file that is replaced also gets these permissions. */
 export function writeSecret(path: string, text: string, { replaces = false }: WriteOptions = {}): void {
   if (replaces) replaceFile(path, text, 0o600);
-  else writeFileSync(path, `${text}\n`, { mode: 0o600, flag: 'wx' });
+  else {
+    writeFileSync(path, `${text}\n`, { mode: 0o600, flag: 'wx', flush: true });
+    syncFolderOf(path);
+  }
 }
 
 /** Replaces a file atomically, or creates it. A process that reads it never sees an incomplete one. */
@@ -69,6 +83,18 @@ export function replaceFile(given: string, text: string, mode: number): void {
   const next = `${path}.new`;
   // An earlier process may have ended between writing and renaming.
   rmSync(next, { force: true });
-  writeFileSync(next, `${text}\n`, { mode, flag: 'wx' });
+  writeFileSync(next, `${text}\n`, { mode, flag: 'wx', flush: true });
   renameSync(next, path);
+  syncFolderOf(path);
+}
+
+/** Makes a new name of a file survive a loss of power. Windows cannot open folders, and does not need this. */
+function syncFolderOf(path: string): void {
+  if (process.platform === 'win32') return;
+  const folder = openSync(dirname(path), 'r');
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
 }

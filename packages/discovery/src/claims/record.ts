@@ -84,7 +84,7 @@ export class Recorder {
       }
       this.#written = holders.revision;
     } catch (cause) {
-      const remedy = 'Repair it, or remove it if no group of this network has data';
+      const remedy = 'Check its permissions. Repair it, or remove it if no group of this network has data';
       throw new StateFileError(`cannot be read: ${toError(cause).message}. ${remedy}`, { cause });
     }
     // Otherwise, the operator would notice the problem only when no group can be founded.

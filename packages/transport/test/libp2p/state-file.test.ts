@@ -23,6 +23,14 @@ describe('a state file', () => {
     expect(await readdir(folder)).toEqual(['node.state']);
   });
 
+  it.skipIf(process.platform === 'win32')('behind a symbolic link is written to the target', async () => {
+    await symlink('target.state', join(folder, 'link.state'));
+    for (const text of ['one', 'two']) {
+      await stateFile(join(folder, 'link.state')).write(text);
+      expect(await readFile(join(folder, 'target.state'), 'utf8')).toBe(text);
+    }
+  });
+
   it.skipIf(process.platform === 'win32')('can only be read by its owner', async () => {
     const path = join(folder, 'node.state');
     await stateFile(path).write('secret');

@@ -1,5 +1,5 @@
 import type { NetworkId, Runtime, Scope } from '@mosaik/primitives';
-import { readBytes, replaceFile } from '#platform/files';
+import { absolutePath, readBytes, replaceFile } from '#platform/files';
 import { Membership } from '../../membership/membership.ts';
 import { persistRevocations } from '../../membership/persistence.ts';
 import type { Identity } from '../identity.ts';
@@ -35,7 +35,8 @@ export async function openMembership({
   const self = identity.peerId;
   const membership = new Membership({ runtime, network, self, authorities, verify: verifySignature });
   const passFile = pass === undefined ? undefined : await usePass(membership, pass);
-  const path = revocations ?? (passFile && `${pass}.revoked`);
+  const given = revocations ?? (passFile && `${pass}.revoked`);
+  const path = given && absolutePath(given);
   return {
     membership,
     async followFiles(scope) {

@@ -1,5 +1,5 @@
 import { createLog, InvalidArgumentError, type Scope, toError } from '@mosaik/primitives';
-import { readText } from '#platform/files';
+import { absolutePath, readText } from '#platform/files';
 import type { Membership } from '../../membership/membership.ts';
 import { isPass } from '../../membership/pass.ts';
 
@@ -24,6 +24,7 @@ export async function usePass(membership: Membership, given: string): Promise<Pa
     await membership.renew(given);
     return undefined;
   }
+  const path = absolutePath(given);
   const text = await readText(given).catch(({ message }: Error) => {
     // Without `cause`, which repeats the whole text. It may be a secret.
     throw new InvalidArgumentError('pass', 'must be a pass or the path of a file with one', message);
@@ -38,7 +39,7 @@ export async function usePass(membership: Membership, given: string): Promise<Pa
       },
     );
   await membership.renew(text);
-  return { watch: (scope, target) => watchFile(given, text, { scope, membership: target }) };
+  return { watch: (scope, target) => watchFile(path, text, { scope, membership: target }) };
 }
 
 /** Polls the file. File watchers would lose it when it is replaced, as mounted volumes do. */

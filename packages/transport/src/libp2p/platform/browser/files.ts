@@ -7,6 +7,7 @@ const refuse = async (path: string): Promise<never> => {
   );
 };
 
+export const absolutePath: typeof Node.absolutePath = String;
 export const readBytes: typeof Node.readBytes = refuse;
 export const readText: typeof Node.readText = refuse;
 export const replaceFile: typeof Node.replaceFile = refuse;

@@ -1,6 +1,12 @@
-import { open, readFile, rename, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open, readFile, readlink, realpath, rename, rm } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import type { StateFile } from '../../state-file.ts';
+
+/** Number of links that Linux follows in one path. */
+const LINKS_MAX = 40;
+
+/** Returns a path that does not depend on later changes of the working directory. */
+export const absolutePath: (path: string) => string = resolve;
 
 /** Reads a file. Resolves with undefined when it does not exist. */
 export async function readBytes(path: string): Promise<Uint8Array | undefined> {
@@ -18,7 +24,8 @@ export function readText(path: string): Promise<string> {
 }
 
 /** Stores a text in a file that only its owner can read. The folder must exist. */
-export function stateFile(path: string): StateFile {
+export function stateFile(given: string): StateFile {
+  const path = absolutePath(given);
   return {
     async read() {
       const bytes = await readBytes(path);
@@ -29,14 +36,27 @@ export function stateFile(path: string): StateFile {
 }
 
 /** Replaces the content of a file atomically. Only the owner of the process can read the file. Resolves when the content is durable. */
-export async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {
+export async function replaceFile(given: string, content: string | Uint8Array): Promise<void> {
+  const path = await followLinks(given);
   const next = `${path}.next`;
   // An existing file would keep its permissions, and a link would be followed.
   await rm(next, { force: true });
   await writeThrough(next, content);
-  await rename(next, path);
+  await rename(next, path).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code !== 'EBUSY') throw cause;
+    throw new Error(`${path} cannot be replaced. In a container, mount its folder instead of the file`, {
+      cause,
+    });
+  });
   // Makes the rename durable. Windows cannot open folders, and does not need this.
   if (process.platform !== 'win32') await syncFolder(dirname(path));
+}
+
+/** Returns the target of a symbolic link, which need not exist, or the path itself. Renaming would replace the link, and leave its target outdated. */
+async function followLinks(path: string, left = LINKS_MAX): Promise<string> {
+  const target = await readlink(path).catch(() => undefined);
+  if (target === undefined || left === 0) return path;
+  return await followLinks(resolve(await realpath(dirname(path)), target), left - 1);
 }
 
 async function writeThrough(path: string, content: string | Uint8Array): Promise<void> {

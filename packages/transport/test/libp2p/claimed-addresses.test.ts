@@ -26,6 +26,8 @@ describe('an address that a peer claims', () => {
     '/ip6/::ffff:127.0.0.1/tcp/5432',
     '/ip6/::ffff:7f00:1/tcp/5432',
     '/ip6/fe80::1/tcp/5432',
+    '/ip6/fe80::1%eth0/tcp/5432',
+    '/ip6/no:address/tcp/5432',
     '/dns4/localhost/tcp/5432',
     '/dns/db.localhost/tcp/5432',
   ])('is dialled only when members run on this machine: %s', (address) => {

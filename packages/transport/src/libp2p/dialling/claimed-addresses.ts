@@ -24,11 +24,12 @@ export function dialable(claimed: readonly Address[], hasLocalMembers: boolean):
   );
 }
 
-/** Whether an address is local, so that each node reaches a different machine at it. */
+/** Whether an address is local, so that each node reaches a different machine at it. IPv6 addresses with a zone or an error count as local. */
 export function isLocal(address: Address): boolean {
   const [, kind, host = ''] = TCP.exec(address) ?? [];
   if (kind === 'ip4') return LOCAL.test(host);
-  if (kind === 'ip6') return LOCAL.test(new URL(`http://[${host}]`).hostname);
+  const url = `http://[${host}]`;
+  if (kind === 'ip6') return !URL.canParse(url) || LOCAL.test(new URL(url).hostname);
   return LOCAL_NAME.test(host);
 }
 

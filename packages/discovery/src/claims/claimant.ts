@@ -64,12 +64,16 @@ export class Claimant {
   constructor(options: ClaimantOptions) {
     this.#options = options;
     this.#runtime = options.scope.runtime;
+    options.scope.onClose(() => {
+      for (const claim of this.#claims.values()) claim.options.onClose?.();
+    });
   }
 
   /** Creates a claim, which replaces an earlier one with the same key. */
   claim(options: ClaimOptions): Claim {
     const claim = new OwnClaim(options, this);
     this.#claims.set(options.key, claim);
+    if (this.#options.scope.isClosing) queueMicrotask(() => options.onClose?.());
     return claim;
   }
 

@@ -60,6 +60,8 @@ export interface ClaimOptions {
   readonly ignoresAway?: boolean | undefined;
   /** Called when the state of the claim has changed. */
   readonly onChange: () => void;
+  /** Called when discovery has closed, so that the claim gets no further answer. It must not throw. */
+  readonly onClose?: (() => void) | undefined;
 }
 
 /** One thing that a peer states to have, as listed in its entry. */

@@ -1,5 +1,12 @@
 import type { ClaimState, Discovery } from '@mosaik/discovery';
-import { type GroupId, type PeerId, shortId, type WaitOptions, waitFor } from '@mosaik/primitives';
+import {
+  ClosedError,
+  type GroupId,
+  type PeerId,
+  shortId,
+  type WaitOptions,
+  waitFor,
+} from '@mosaik/primitives';
 import { RecoveryError } from '../recovery.ts';
 
 /** Options of {@link forgetGroup}. */
@@ -17,6 +24,7 @@ export interface ForgetOptions extends WaitOptions {
  *
  * @returns the known peers that were members and did not respond. Stopped members can be missing, even if they still have their data.
  * @throws {RecoveryError} when a member of the group can be reached. Nothing has changed then.
+ * @throws {ClosedError} when the node is closed first. The group may have been forgotten.
  * @throws {AbortedError} when `signal` is aborted before the node that decides who founds groups has answered.
  */
 export function forgetGroup({ discovery, group, signal }: ForgetOptions): Promise<readonly PeerId[]> {
@@ -55,6 +63,7 @@ export function forgetGroup({ discovery, group, signal }: ForgetOptions): Promis
       isDurable: false,
       ignoresAway: true,
       onChange: () => answered(claim.state),
+      onClose: () => reject(new ClosedError('the node was closed while it was forgetting a group')),
     });
     claim.seek(false);
     return () => claim[Symbol.dispose]();

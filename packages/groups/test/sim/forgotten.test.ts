@@ -187,3 +187,14 @@ describe('a member with an empty disk in a network without a record', () => {
       expect((await group.query({ get: 'x' }, 'strong')).result.entries[0]?.value).toBe(1);
     }));
 });
+
+it('rejects forgetGroup when its node closes before the arbiter has answered, and afterwards', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    await startBase(world.host('arbiter'), []);
+    const { group } = await startNode(world, 'member', { bootstrap: ['sim://arbiter'] });
+    const { discovery } = await startBase(world.host('operator'), ['sim://absent']);
+    const forget = () =>
+      expect(forgetGroup({ discovery, group: group.id })).rejects.toMatchObject({ code: 'ERR_CLOSED' });
+    await Promise.all([forget(), discovery.close()]);
+    await forget();
+  }));

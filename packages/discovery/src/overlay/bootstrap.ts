@@ -4,6 +4,7 @@ import {
   type PeerId,
   randomInt,
   type Scope,
+  setNewest,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
@@ -65,6 +66,9 @@ interface BootstrapOptions {
   /** Default: the one of this platform. */
   readonly retry?: DialRetry;
 }
+
+/** Number of answers to remember from addresses that a name no longer leads to. */
+const FORMER_MAX = 1_024;
 
 /** Failed dials of an address since its last answer. */
 interface Failures {
@@ -219,8 +223,8 @@ export class Bootstrap {
     const addresses = [...new Set(found)].sort();
     if (addresses.join() === this.#addresses.join()) return;
     this.#addresses = addresses;
-    for (const address of this.#problems.keys())
-      if (!addresses.includes(address)) this.#problems.delete(address);
+    for (const known of [this.#problems, this.#slow])
+      for (const address of known.keys()) if (!addresses.includes(address)) known.delete(address);
     if (this.#findOwn()) this.#options.onSelf();
     this.wake();
   }
@@ -316,7 +320,8 @@ export class Bootstrap {
     const atMs = this.#options.scope.runtime.now();
     const last = this.#answers.get(address);
     const hasBroken = last?.peer === peer && atMs - last.atMs < STABLE_MS + MAX_RETRY_MS;
-    this.#answers.set(address, { peer, dialMs, atMs, breaks: hasBroken ? last.breaks + 1 : 0 });
+    const breaks = hasBroken ? last.breaks + 1 : 0;
+    setNewest(this.#answers, address, { peer, dialMs, atMs, breaks }, this.#addresses.length + FORMER_MAX);
     this.#current.add(address);
     this.#failures.delete(address);
     this.#problems.delete(address);

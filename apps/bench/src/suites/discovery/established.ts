@@ -34,6 +34,8 @@ export interface Established {
   readonly pauseMs: number;
   /** Real time for the whole simulation. */
   readonly realSeconds: number;
+  /** The most memory that the process has used so far, in MiB. Smaller networks run first. */
+  readonly peakMib: number;
 }
 
 /** Measures a network of `count` simulated nodes while it is idle, while further nodes join, and when one crashes. */
@@ -61,7 +63,8 @@ export async function measureEstablished(count: number, seed: number): Promise<E
   const joined = await world.run(() => withLongestEvent(world, () => join(world, count)), options);
   const victim = { host: hosts[0] as Host, peer: (transports[0] as Transport).local.peerId };
   const crashMs = await world.run(() => crash(world, victim, catalogs.slice(1)), options);
-  return { ...idle, ...joined, crashMs, realSeconds: (performance.now() - beganAtMs) / 1_000 };
+  const realSeconds = (performance.now() - beganAtMs) / 1_000;
+  return { ...idle, ...joined, crashMs, realSeconds, peakMib: process.resourceUsage().maxRSS / 1_024 };
 }
 
 /** Cuts the power of a host. Returns the time until the catalogs of the other nodes no longer contain its node. */

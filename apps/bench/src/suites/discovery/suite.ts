@@ -45,6 +45,7 @@ const establishedMeasures: readonly Measure<Established>[] = [
   ['newcomer-pause', 'ms', 'pause, ms', ({ pauseMs }) => pauseMs],
   ['crash', 'virtual ms', 'a crash is noticed, virtual ms', ({ crashMs }) => crashMs],
   ['simulation-real', 's', 'real, s', ({ realSeconds }) => realSeconds],
+  ['simulation-memory', 'MiB', 'memory, MiB', ({ peakMib }) => peakMib],
 ];
 
 const growth: readonly Growth[] = [

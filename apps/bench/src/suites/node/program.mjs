@@ -1,13 +1,17 @@
-// An idle node, as the program of a user would start it: `program.mjs SYSTEM BOOTSTRAP`, with mosaik, plain libp2p or nothing. It is JavaScript, as
+// An idle node, as the program of a user would start it: `program.mjs SYSTEM BOOTSTRAP [watch]`, with mosaik, plain libp2p or nothing. It is JavaScript, as
 // it runs in a folder with the published packages. It uses the same messages as `reportReady` in child.ts.
 
 const MIB = 1024 * 1024;
 const PAUSE_RESOLUTION_MS = 5;
+/** A coarser resolution for starts, whose CPU time is measured. */
+const START_RESOLUTION_MS = 20;
 
 /** Resolves when the node knows a number of others. */
 let joined;
 /** Opens a map that all nodes share, and writes to it. */
 let share;
+/** Returns the longest pause of the last measurement, in ms. */
+let longestPause = () => 0;
 
 /** Functions that start a node. Each imports only what it needs. */
 const start = {
@@ -58,21 +62,31 @@ async function startCpu(others = 1) {
   return (user + system) / 1_000;
 }
 
-/** Returns the longest pause of the event loop during a time, in ms. Measuring it takes CPU time, so `idle` does not. */
-async function pause(durationMs) {
-  const { monitorEventLoopDelay } = await import('node:perf_hooks');
-  const delay = monitorEventLoopDelay({ resolution: PAUSE_RESOLUTION_MS });
+/** Starts to measure the pauses of the event loop. This takes CPU time, so `idle` does not. */
+function watchPauses(resolution) {
+  const delay = process.getBuiltinModule('node:perf_hooks').monitorEventLoopDelay({ resolution });
   delay.enable();
+  longestPause = () => Math.max(0, delay.max / 1_000_000 - resolution);
+  return delay;
+}
+
+/** Returns the longest pause of the event loop during a time, in ms. */
+async function pause(durationMs) {
+  const delay = watchPauses(PAUSE_RESOLUTION_MS);
   await new Promise((resolve) => setTimeout(resolve, durationMs));
   delay.disable();
-  return delay.max / 1_000_000 - PAUSE_RESOLUTION_MS;
+  return longestPause();
 }
 
 const requests = { idle, startCpu, pause, share: () => share?.() };
-const [system, bootstrap = ''] = process.argv.slice(2);
+const [system, bootstrap = '', watch] = process.argv.slice(2);
+if (watch !== undefined) watchPauses(START_RESOLUTION_MS);
 process.on('disconnect', () => process.exit(0));
 process.on('message', async ({ what, numbers }) =>
-  process.send?.({ result: await requests[what](...numbers), pauseMs: 0 }),
+  process.send?.({
+    result: await requests[what](...numbers),
+    pauseMs: system === 'ours' ? longestPause() : 0,
+  }),
 );
 process.send?.(await start[system](bootstrap), undefined, undefined, (error) => {
   // The parent may have ended before this process was ready.

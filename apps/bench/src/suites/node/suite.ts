@@ -56,8 +56,11 @@ export const nodeSuite: Suite = {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
     // Started without the loader of other children, which would compile TypeScript.
-    const startNode: StartNode = (system, address = bootstrap) =>
-      startChild(process.execPath, [fileURLToPath(program), system, address]);
+    const starter =
+      (...flags: readonly string[]): StartNode =>
+      (system, address = bootstrap) =>
+        startChild(process.execPath, [fileURLToPath(program), system, address, ...flags]);
+    const startNode = starter();
     let bootstrap = '';
     const others: Child[] = [];
     const growTo = async (count: number): Promise<void> => {
@@ -68,7 +71,7 @@ export const nodeSuite: Suite = {
       }
     };
     await growTo(OTHERS);
-    await measureStarts(context, startNode);
+    await measureStarts(context, starter('watch'));
     await context.measure([cpu.name, rss.name, pause.name], async () => {
       const figures = await measureIdle(context, startNode);
       return [
@@ -120,8 +123,11 @@ async function measureStarts(context: SuiteContext, startNode: StartNode): Promi
 /** Returns the time from starting the process until its node is ready. */
 async function timeOfStart(startNode: StartNode, system: System): Promise<number> {
   const startedAt = performance.now();
-  await using _child = await startNode(system);
-  return performance.now() - startedAt;
+  await using child = await startNode(system);
+  const startMs = performance.now() - startedAt;
+  // Each reply contains the longest pause.
+  await child.request('startCpu');
+  return startMs;
 }
 
 /** Returns the CPU time from starting the process until its node has joined the network. */

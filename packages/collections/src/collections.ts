@@ -60,7 +60,7 @@ export interface OpenCollectionOptions extends WaitOptions {
    * write.
    */
   readonly key?: GroupKey | Uint8Array | string | undefined;
-  /** Storage for this node's replica. In memory, data survives as long as a majority of the writers is running. Default `memory()`. */
+  /** Storage for this node's replica. In memory, data survives as long as a majority of the voters is running. Default `memory()`. */
   readonly storage?: Storage | undefined;
   readonly consensus?: ConsensusOptions | undefined;
   /** Decides whether a peer that has the key may be a member. Default: accepts every peer. */

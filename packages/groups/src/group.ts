@@ -205,7 +205,7 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
    * @throws {CommandMalformedError} when the members cannot decode it. Not applied.
    * @throws {CommandInvalidError} when the codec cannot encode it. Not applied.
    * @throws {CommandTooLargeError} when it is larger than `maxCommandBytes`. Not applied.
-   * @throws {GroupOverloadedError} when `maxPendingCommands` are already waiting. Not applied.
+   * @throws {GroupOverloadedError} when `maxPendingCommands` or 64 MiB of commands are already waiting. Not applied.
    * @throws {CommandAbortedError} when `signal` is aborted first. Not applied if the command had not been sent, otherwise unknown: the
    * error's `resolved()` returns the final outcome.
    * @throws {ReadOnlyError} when the key of this member permits only reading. Not applied.

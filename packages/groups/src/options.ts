@@ -23,7 +23,7 @@ import type { PlacementRules } from './membership/leader-placement.ts';
 export interface GroupTimes extends Pick<ConsensusOptions, 'heartbeatMs' | 'electionTimeoutMs'> {
   /**
    * Interval of the timer that all groups of this node share, in ms. All other durations are rounded to multiples of it. Members may use
-   * slightly different values. Default 50.
+   * slightly different values. Default 50. `Network.create` uses the value of its preset, which is 100 for `lan`.
    */
   readonly tickMs?: number | undefined;
 }

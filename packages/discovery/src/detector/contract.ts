@@ -72,13 +72,13 @@ export type RumourOutcome = 'noted' | 'stale' | 'doubted';
 
 /** Timing of the failure detector, in ms. The defaults suit a local network. docs/internals/discovery.md has the formulas. */
 export interface DetectorOptions {
-  /** Time within which each watched peer is probed once. A peer that has probed this node in the meantime is skipped. Default 1000. */
+  /** Time within which each watched peer is probed once. A peer that has probed this node in the meantime is skipped. Default 2000. */
   readonly probeIntervalMs: number;
   /** Time after which an unanswered direct probe is followed by indirect ones. Default 500. */
   readonly probeTimeoutMs: number;
   /** Number of other nodes that are asked to probe a peer that does not answer. Default 3. */
   readonly indirectProbes: number;
-  /** Time that a suspected peer has to refute the suspicion. Up to 4 times as long while this node's own health is poor. Default 2500. */
+  /** Time that a suspected peer has to refute the suspicion. Up to 4 times as long while this node's own health is poor. Default 2000. */
   readonly suspicionMs: number;
   /** The same time when at least two other nodes suspect the peer too. It must not exceed `suspicionMs`. Default 2000. */
   readonly confirmedSuspicionMs: number;

@@ -10,13 +10,15 @@ const START_RESOLUTION_MS = 20;
 let joined;
 /** Opens a map that all nodes share, and writes to it. */
 let share;
-/** Returns the longest pause of the last measurement, in ms. */
-let longestPause = () => 0;
+/** The longest pause of the last measurement, in ms. */
+let longestMs = 0;
 
 /** Functions that start a node. Each imports only what it needs. */
 const start = {
   async ours(bootstrap) {
     const { Network, map, memory } = await import('mosaik');
+    // As in the other benchmarks, loading the program does not count as a pause.
+    if (watch !== undefined) watchPauses(START_RESOLUTION_MS);
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const node = await Network.create('bench', { listen, bootstrap: bootstrap === '' ? [] : [bootstrap] });
     joined = (others) => node.discovery.watch().until(({ size }) => size >= others);
@@ -64,28 +66,29 @@ async function startCpu(others = 1) {
 
 /** Starts to measure the pauses of the event loop. This takes CPU time, so `idle` does not. */
 function watchPauses(resolution) {
-  const delay = process.getBuiltinModule('node:perf_hooks').monitorEventLoopDelay({ resolution });
-  delay.enable();
-  longestPause = () => Math.max(0, delay.max / 1_000_000 - resolution);
-  return delay;
+  let lastMs = performance.now();
+  longestMs = 0;
+  return setInterval(() => {
+    longestMs = Math.max(longestMs, performance.now() - lastMs - resolution);
+    lastMs = performance.now();
+  }, resolution);
 }
 
 /** Returns the longest pause of the event loop during a time, in ms. */
 async function pause(durationMs) {
-  const delay = watchPauses(PAUSE_RESOLUTION_MS);
+  const timer = watchPauses(PAUSE_RESOLUTION_MS);
   await new Promise((resolve) => setTimeout(resolve, durationMs));
-  delay.disable();
-  return longestPause();
+  clearInterval(timer);
+  return longestMs;
 }
 
 const requests = { idle, startCpu, pause, share: () => share?.() };
 const [system, bootstrap = '', watch] = process.argv.slice(2);
-if (watch !== undefined) watchPauses(START_RESOLUTION_MS);
 process.on('disconnect', () => process.exit(0));
 process.on('message', async ({ what, numbers }) =>
   process.send?.({
     result: await requests[what](...numbers),
-    pauseMs: system === 'ours' ? longestPause() : 0,
+    pauseMs: system === 'ours' ? longestMs : 0,
   }),
 );
 process.send?.(await start[system](bootstrap), undefined, undefined, (error) => {

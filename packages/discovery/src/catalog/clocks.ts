@@ -25,8 +25,8 @@ export class Clocks {
    * this node's own wall clock shows at once.
    */
   readonly #offsets = new Map<PeerId, number>();
-  /** The offsets around their median, until one of them changes. Each check of a ticket or pass reads the time. */
-  #middle: readonly number[] | undefined;
+  /** The offsets in ascending order, until a clock is read. Each check of a ticket or pass reads the time, and so does each disconnect. */
+  #sorted: number[] | undefined;
   /**
    * Difference between the correct time and the monotonic clock, as of the last disconnect. Set if this node's own clock was wrong then.
    * Without it, a node that loses all of its connections would use its wrong clock again.
@@ -48,7 +48,7 @@ export class Clocks {
   /** Records the wall clock that a peer has just sent. */
   read(peer: PeerId, wallMs: number): void {
     this.#offsets.set(peer, wallMs - this.#runtime.now());
-    this.#middle = undefined;
+    this.#sorted = undefined;
     this.#ownAtReadMs = this.#ownMs;
   }
 
@@ -64,8 +64,9 @@ export class Clocks {
     // The monotonic clock stops while a machine is suspended. All peers then seem to be behind until their clocks are read again.
     const isOutdated = Math.abs(this.#ownMs - (this.#ownAtReadMs ?? this.#ownMs)) > this.#toleranceMs;
     this.#correctMs = aheadMs === 0 || isOutdated ? undefined : this.#ownMs - aheadMs;
+    const offsetMs = this.#offsets.get(peer);
+    if (offsetMs !== undefined) this.#sorted?.splice(this.#sorted.indexOf(offsetMs), 1);
     this.#offsets.delete(peer);
-    this.#middle = undefined;
   }
 
   /** The wall clock of this node, corrected when most clocks agree that it is wrong. */
@@ -81,8 +82,8 @@ export class Clocks {
     const ownMs = this.#ownMs;
     const known = this.#correctMs === undefined ? [] : [this.#correctMs - ownMs];
     const all = [0, ...known];
-    this.#middle ??= middleOf([...this.#offsets.values()]);
-    for (const offsetMs of this.#middle) all.push(offsetMs - ownMs);
+    this.#sorted ??= [...this.#offsets.values()].sort((a, b) => a - b);
+    for (const offsetMs of middleOf(this.#sorted)) all.push(offsetMs - ownMs);
     all.sort((a, b) => a - b);
     const lower = all[(all.length - 1) >> 1] as number;
     const upper = all[all.length >> 1] as number;
@@ -106,7 +107,7 @@ export class Clocks {
   }
 }
 
-function middleOf(offsets: number[]): readonly number[] {
+function middleOf(offsets: readonly number[]): readonly number[] {
   const outer = Math.max(0, (offsets.length - MIDDLE_OFFSETS) >> 1);
-  return offsets.sort((a, b) => a - b).slice(outer, offsets.length - outer);
+  return offsets.slice(outer, offsets.length - outer);
 }

@@ -207,12 +207,13 @@ class SwimDetector implements Detector {
   }
 
   #onAlive({ target, reason }: ProbePlan, outcome: Exclude<ProbeOutcome, { kind: 'silent' }>): void {
+    const { factor } = this.#health;
     // A late answer, or one that only a helper received, suggests a problem of this node rather than of the peer.
     if (outcome.kind === 'answered' && !outcome.isLate) this.#health.recover();
     else this.#health.recordMiss();
     this.#aliveAtMs.set(target, this.#host.runtime.now());
     this.#suspicions.clear(target);
-    this.#suspicions.review();
+    if (this.#health.factor < factor) this.#suspicions.review();
     this.#host.report(target, 'alive');
     if (reason === 'rumour') this.#host.spare(target);
   }

@@ -241,7 +241,8 @@ export class DiscoveryWiring {
   #onDead(peer: PeerId, addresses: readonly Address[]): void {
     this.overlay.lost(peer, addresses);
     this.scope.after(DEAD_CONNECTION_MS, () => {
-      if (this.state.get(peer) !== undefined || busyPeers(this.transport).has(peer)) return;
+      if (this.state.get(peer) !== undefined || !this.transport.connections.value.has(peer)) return;
+      if (busyPeers(this.transport).has(peer)) return;
       this.scope.spawn('disconnect', () => this.transport.disconnect(peer));
     });
   }

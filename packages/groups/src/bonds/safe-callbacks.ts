@@ -38,16 +38,16 @@ export function safeCallbacks(
     if (budget.spendItems() === undefined) report();
     else void budget.admit().then(report);
   };
-  const reportEnds = (): void => {
-    for (const [bond, end] of unreported) {
-      unreported.delete(bond);
-      bonds.delete(bond.peer);
-      log('%s: bond with %s is over: %s', shortId(group.id), shortId(bond.peer), describeBondEnd(end));
-      guarded(() => group.onEnded(bond, end));
-    }
+  const reportEnd = (bond: Bond | undefined): void => {
+    const end = bond && unreported.get(bond);
+    if (bond === undefined || end === undefined) return;
+    unreported.delete(bond);
+    bonds.delete(bond.peer);
+    log('%s: bond with %s is over: %s', shortId(group.id), shortId(bond.peer), describeBondEnd(end));
+    guarded(() => group.onEnded(bond, end));
   };
   return {
-    reportEnds,
+    reportEnds: () => unreported.keys().forEach(reportEnd),
     id: group.id,
     proofKey: group.proofKey,
     writers: group.writers,
@@ -63,7 +63,7 @@ export function safeCallbacks(
       }),
     onRefused: (peer, refusal) => guarded(() => group.onRefused(peer, refusal)),
     onBonded: (bond) => {
-      reportEnds();
+      reportEnd(bonds.get(bond.peer));
       invariant(!bonds.has(bond.peer), 'two bonds with one peer in one group');
       bonds.set(bond.peer, bond);
       onBonded(bond.peer);
@@ -72,7 +72,7 @@ export function safeCallbacks(
     },
     onEnded: (bond, end) => {
       unreported.set(bond, end);
-      withinBudget(reportEnds);
+      withinBudget(() => reportEnd(bond));
     },
   };
 }

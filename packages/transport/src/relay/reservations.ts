@@ -56,9 +56,10 @@ export class Reservations {
   #review(): void {
     const { scope, transport } = this.#options;
     for (const { peer, direction, relay } of transport.connections.value.values()) {
+      if (direction !== 'outbound' || relay !== undefined || this.#peers.has(peer)) continue;
       const used = [...this.#peers.values()].filter((state) => state !== 'refused');
       if (used.length >= RELAYS || scope.isClosing) return;
-      if (direction === 'outbound' && relay === undefined && !this.#peers.has(peer)) this.#reserve(peer);
+      this.#reserve(peer);
     }
   }
 

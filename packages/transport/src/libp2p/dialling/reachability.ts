@@ -112,7 +112,8 @@ export class OwnReachability {
   constructor(options: OwnReachabilityOptions) {
     this.#options = options;
     options.node.addEventListener('connection:close', ({ detail }) => {
-      if (this.#views.delete(detail.id)) this.#review();
+      const natAddress = this.#views.get(detail.id)?.natAddress;
+      if (this.#views.delete(detail.id) && natAddress !== undefined) this.#review();
     });
   }
 

@@ -6,6 +6,7 @@ import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
 import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { ownBuffer } from '../channels/buffer-release.ts';
+import { destroyAtEnd } from '../destroy-at-end.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;
@@ -29,7 +30,7 @@ export class SecureConnection extends AbstractMessageStream {
     });
     // Both directions end together. Otherwise the socket would try to write its remaining data, which a peer that has reset it never
     // accepts.
-    socket.once('end', () => socket.destroy());
+    destroyAtEnd(socket);
     socket.on('drain', () => this.safeDispatchEvent('drain'));
     socket.on('error', (error) => connection.abort(error));
     connection.addEventListener('close', ({ error, local }) => {

@@ -46,6 +46,12 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
+    module: '@noble/curves/abstract/modular.js',
+    names: ['sqrt3mod4', 'sqrt9mod16', 'tonelliShanks'],
+    onlyInBrowsers: true,
+    reason: ED25519_ONLY,
+  },
+  {
     module: '@libp2p/peer-store/dist/src/index.js',
     isWholeModule: true,
     isCalled: true,
@@ -104,9 +110,21 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'uint8arraylist/dist/src/index.js',
-    names: ['indexOf', 'equals'],
+    names: [
+      ...['indexOf', 'equals'],
+      ...['Int8', 'Int16', 'Int32', 'BigInt64', 'BigUint64', 'Float32', 'Float64'].flatMap((type) => [
+        `get${type}`,
+        `set${type}`,
+      ]),
+    ],
     onlyInBrowsers: true,
-    reason: 'libp2p neither searches nor compares lists of bytes',
+    reason: 'libp2p only reads and writes bytes and lengths in lists of bytes',
+  },
+  {
+    module: '@multiformats/multiaddr/dist/src/utils.js',
+    names: ['onion2bytes', 'onion32bytes', 'bytes2onion'],
+    onlyInBrowsers: true,
+    reason: 'a browser tab cannot dial onion addresses',
   },
   {
     module: 'it-pushable/dist/src/index.js',

@@ -49,6 +49,21 @@ describe('deleting a range of a priority queue', () => {
   });
 });
 
+it('a large take from a priority queue leaves nothing behind that can be read, or that accumulates', () => {
+  const { state, apply, put } = scene();
+  const places = createTree<never>();
+  const store = new QueueStore(Table.create(), places);
+  (state.collections.get('a') as StoredCollection).store = store;
+  for (let key = 0; key < 10_000; key++) {
+    put('a', key);
+    if (key % 1_000 === 999) apply({ in: 'a', type: 'takeMin', count: 1_000 });
+  }
+  expect([store.size, store.get(9_999)]).toEqual([0, undefined]);
+  expect(places.size).toBeLessThan(2_500);
+  put('a', 9_999);
+  expect([...store.entries()]).toEqual([store.get(9_999)]);
+});
+
 describe('the leases that remain after a large range was deleted', () => {
   /** Returns the scene after the deletion. The state of earlier releases had none of these leases. */
   function afterDeletion(hasLeases: boolean) {

@@ -40,14 +40,16 @@ export interface Priorities {
 
 /** Number of places that a write checks while most places belong to removed entries. */
 const SWEPT_PER_WRITE = 4;
+/** Number of places that a take deletes itself. They take half of its time, so later writes delete the others. */
+const PLACES_PER_TAKE = 256;
 /** Number of entries with the same priority that take about as long to read as a search for the oldest one. */
 const RUN_MAX = 4;
 
 /**
  * Stores priority queues.
  *
- * Invariant: `#places` has the place of each entry in `#table`, by key. It may also have places of entries that `deleteRange` has
- * removed. They cannot be observed, because `#table` has no entry there.
+ * Invariant: `#places` has the place of each entry in `#table`, by key. It may also have places of entries that `deleteRange` or a
+ * large take has removed. They cannot be observed, because `#table` has no entry there.
  */
 export class QueueStore implements EntryStore {
   readonly #table: Table;
@@ -198,7 +200,9 @@ export class QueueStore implements EntryStore {
   }
 
   #take(entries: Iterable<QueueEntry>, context: OperationContext): TakenEntry[] {
-    return Array.from(entries, (entry) => this.#remove(entry, context));
+    return Array.from(entries, (entry, index) =>
+      this.#remove(entry, context, { keepsPlace: index >= PLACES_PER_TAKE }),
+    );
   }
 
   #deleteRange({ from, until }: Priorities, { removed }: OperationContext): OperationResult {
@@ -220,9 +224,9 @@ export class QueueStore implements EntryStore {
     }
   }
 
-  #remove(before: QueueEntry, { changed }: OperationContext): TakenEntry {
+  #remove(before: QueueEntry, { changed }: OperationContext, { keepsPlace = false } = {}): TakenEntry {
     const { key, priority, value } = before;
-    this.#places.delete(key);
+    if (!keepsPlace) this.#places.delete(key);
     this.#table.delete(placeOf(before));
     changed({ key, before, after: undefined });
     return [key, priority, value];

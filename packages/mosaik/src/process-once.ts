@@ -65,6 +65,8 @@ async function applyRecords<Out>(
   const { signal } = options;
   const limit = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
   let maxRecords = limit;
+  // After a reversion, the space would otherwise write its lost entries again, although their records are applied again.
+  (Reflect.get(progress, Symbol.for('mosaik.markAsDerived')) as (() => void) | undefined)?.();
   while (signal?.aborted !== true) {
     const saved = await savedCursorOf(progress, signal);
     await using records = replay(saved?.value ?? 'start');
@@ -166,12 +168,13 @@ function endOfLog(cursor: Cursor, error: LogReplacedError): Batch<never> {
   };
 }
 
-/** Closes a replay when the space is closed or its member has failed. Otherwise only the next record would reveal that. */
+/** Closes a replay when the space is closed or reverted, or its member has failed. Otherwise only the next record would reveal that. */
 function closeWithSpace(records: AsyncDisposable, { cursor }: ProgressSpace): Disposable {
   const changes = cursor.changes();
   const follow = async (): Promise<void> => {
     try {
-      while ((await changes.next()).done !== true);
+      for (let next = await changes.next(); next.done !== true; next = await changes.next())
+        if (next.value.type === 'reverted') return;
     } finally {
       await records[Symbol.asyncDispose]();
     }

@@ -266,3 +266,34 @@ it('processOnce rejects when the member of its space fails while the stream is i
     expect(await Promise.race([code, world.sleep(1_000)])).toBe('ERR_GROUP_FAILED');
   });
 });
+
+it.each([
+  { payments: 'continue', later: 1 },
+  { payments: 'have stopped', later: 0 },
+])(
+  'processOnce counts each record once after its space was reverted, while the payments $payments',
+  async ({ later }) => {
+    const world = createWorld({ seed: 1, networkName: 'demo' });
+    await world.run(async () => {
+      const create = (name: string) => Network.create('demo', { transport: world.host(name).transport() });
+      const old = await (await create('old')).collections.open(Accounts);
+      await old.cursor.set({ version: 1, stream: Payments.id, positions: [] });
+      await world.sleep(100);
+      const young = await create('young');
+      await young.store.retain(Payments, { storage: memory() });
+      const accounts = await young.collections.open(Accounts);
+      const replay = (from: ReplayFrom) => young.store.replay(Payments, { from });
+      void processOnce(replay, accounts, (record, { balances }) => {
+        if (record.type === 'datum') balances.set('ann', (balances.get('ann') ?? 0) + record.datum.amount);
+      });
+      const payments = young.streams.producer(Payments);
+      await payments.send({ account: 'ann', amount: 5 });
+      await world.until(() => accounts.balances.get('ann') === 5);
+      await young.discovery.dial('sim://old');
+      await world.sleep(10_000);
+      if (later > 0) await payments.send({ account: 'ann', amount: later });
+      await world.sleep(10_000);
+      expect([old.balances.get('ann'), old.cursor.get()?.positions[0]?.next]).toEqual([5 + later, 1 + later]);
+    });
+  },
+);

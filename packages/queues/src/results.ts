@@ -117,9 +117,14 @@ export class FinishedJobs {
   #onEvents(events: readonly StateEvent[]): void {
     if (this.#listeners.size === 0) return;
     for (const event of events)
-      if (event.type === 'change')
-        this.#notify(String(event.change.key), event.change.after as Job | undefined);
+      if (event.type === 'change') this.#onChange(event.change);
       else void this.#checkAll();
+  }
+
+  /** A job that has finished in a snapshot can be removed before `#checkAll` has read it. */
+  #onChange({ key, before, after }: Extract<StateEvent, { type: 'change' }>['change']): void {
+    const finished = before !== undefined && isFinished(before as Job) ? before : undefined;
+    this.#notify(String(key), (after ?? finished) as Job | undefined);
   }
 
   /** Reads the awaited jobs from a state that was replaced. */

@@ -99,7 +99,7 @@ function common<Reads, Change>({
     fresh: (waiting) => replica.fresh(waiting),
     changes: (from) => changesOf(kind, options, from),
     when: () => {
-      const changedAt = source.changedAt;
+      const { changedAt, lineage } = source;
       const ended = (): Error | undefined => source.end();
       // The member changes when the group is joined again.
       const isOnline = (): boolean =>
@@ -110,7 +110,7 @@ function common<Reads, Change>({
         changed: (since) => {
           const isChanged = (): boolean =>
             since === undefined
-              ? source.changedAt !== changedAt
+              ? source.changedAt !== changedAt || source.lineage !== lineage
               : source.changedAt > positionIn(source.lineage, since);
           return replica.condition(`${name} has changed`, isChanged, ended);
         },

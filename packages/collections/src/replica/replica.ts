@@ -9,7 +9,6 @@ import {
   type PeerId,
   type Runtime,
   requireWaitOptions,
-  runInSlices,
   type Timer,
   untraced,
   type WaitOptions,
@@ -26,11 +25,12 @@ import { conditionEndingLater, rejectLater } from './end-later.ts';
 import { HandleLeases } from './leases/handle-leases.ts';
 import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
-import { lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
+import type { WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { explainMigrationWait, reportIfSlow, SlowWaits } from './slow-wait.ts';
 import { TransactionGuard } from './transaction-guard.ts';
 import { writeAgain } from './write-again.ts';
+import { WriteRepetition } from './write-repetition.ts';
 
 export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
@@ -54,6 +54,7 @@ export class CollectionsReplica {
   readonly feed: ChangeFeed;
   readonly conflicts: Conflicts;
   readonly guard: TransactionGuard = new TransactionGuard();
+  readonly repetition: WriteRepetition = new WriteRepetition(this);
   readonly handles: HandleLeases = new HandleLeases(this);
   /** Peer id of this node. */
   readonly by: PeerId;
@@ -66,7 +67,7 @@ export class CollectionsReplica {
   /** The error with which this node's member has stopped, or could not join again. */
   failure: Error | undefined;
   readonly #listeners = new Set<() => void>();
-  readonly #name: string;
+  readonly name: string;
   readonly #closed = new AbortController();
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
@@ -76,8 +77,6 @@ export class CollectionsReplica {
   #hasAnyVersion = false;
   #confirmedLineage: string | undefined;
   #confirming: Promise<void> | undefined;
-  /** Number of reports on discarded log lineages that were handled. */
-  #reversions = 0;
   readonly #writes = new SlowWaits(() => this.#reportIfSlow('wait'));
   /** Writes that wait for a migration. */
   readonly #migrations = new SlowWaits(() => this.#reportIfSlow(`wait until ${this.#migrationGoal}`));
@@ -93,7 +92,7 @@ export class CollectionsReplica {
     readonly dataVersion: number;
     readonly name: string;
   }) {
-    this.#name = options.name;
+    this.name = options.name;
     this.conflicts = new Conflicts(options.name);
     this.feed = new ChangeFeed(options.runtime, () => this.state);
     this.by = options.by;
@@ -165,7 +164,7 @@ export class CollectionsReplica {
   }
 
   #reportIfSlow(wait: string): Timer {
-    return reportIfSlow(this.runtime, `writes to "${this.#name}" ${wait}`, () => this.why());
+    return reportIfSlow(this.runtime, `writes to "${this.name}" ${wait}`, () => this.why());
   }
 
   /** Must be called by the state machine for each new instance. */
@@ -257,7 +256,7 @@ export class CollectionsReplica {
   writeAgain(commands: readonly WriteCommand[], isWanted: (command: WriteCommand) => boolean): Promise<void> {
     const execute = async (command: WriteCommand): Promise<unknown> =>
       this.handles.isForClosed(command) || !isWanted(command) ? undefined : await this.execute(command);
-    return writeAgain(commands, { runtime: this.runtime, name: this.#name, execute });
+    return writeAgain(commands, { runtime: this.runtime, name: this.name, execute });
   }
 
   /** Removes the entries that are tied to any handle of this process. */
@@ -360,7 +359,7 @@ export class CollectionsReplica {
     const former = before?.state ?? this.#unshown;
     this.#unshown = undefined;
     if (former?.lineage && former.lineage !== newest.state.lineage)
-      void this.#repeatWrites(former, { wasShown: before !== undefined }).catch(() => {});
+      void this.repetition.run(former, { wasShown: before !== undefined }).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();
   }
@@ -368,28 +367,6 @@ export class CollectionsReplica {
   #onEvent(event: StateEvent): void {
     this.feed.push(event);
     this.tied.onEvent(event);
-  }
-
-  /** Repeats this node's writes from a discarded log lineage, and reports the ones that conflict. */
-  async #repeatWrites(discarded: GroupState, { wasShown }: { readonly wasShown: boolean }): Promise<void> {
-    const { group } = this;
-    await group.when().reverted({ after: this.#reversions }).wait();
-    const reports = group.reverted();
-    this.#reversions = reports.length;
-    const { lost: old, kept, wasOnlyVoter, commands } = reports.at(-1) as (typeof reports)[number];
-    // A stored state may be outdated. Its entries would then undo later writes and deletions.
-    if (!wasShown && !(wasOnlyVoter && commands.every(({ wasCommitted }) => wasCommitted))) return;
-    const isRecovered = rootOf(old) === rootOf(kept);
-    const missing = [...discarded.collections].filter(([name]) => !this.state.collections.has(name));
-    const wanted = missing.map(([name, { kind, limits }]) => ({ in: name, kind, limits }));
-    // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
-    await sendInParts(wanted, (part) => this.create(part, {})).catch(() => {});
-    const from = isRecovered ? this.state.lineageFrom : 0;
-    const states = { group: this.#name, discarded, surviving: this.state.clone(), from, by: this.by };
-    this.tied.restore(async (deletions) => {
-      const commands = await runInSlices(this.runtime, lostWritesOf(states));
-      await this.writeAgain(commands, ({ do: [write] }) => !deletions.has(write as CommandOperation));
-    });
   }
 
   #untilNewest(options: WaitOptions): Promise<void> {

@@ -1,8 +1,9 @@
+import { GroupOverloadedError } from '@mosaik/groups';
 import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
-import { list, lock, map, priorityQueue, set, space } from '../../src/index.ts';
+import { cell, list, lock, map, priorityQueue, set, space } from '../../src/index.ts';
 import { CollectionsReplica } from '../../src/replica/replica.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
@@ -191,4 +192,36 @@ it('reports the entries of a part that cannot be created again, and writes those
     await discovery.dial('sim://old');
     await world.until(() => old.scores.has('bob'));
     await world.until(() => alerts.some((text) => text.includes('"game" lacks 1 entries of this node')));
+  }));
+
+it('deletes the entries of a part that the surviving space lacks, and creates it although the node is overloaded', () =>
+  inWorld({ seed: 64 }, async (world) => {
+    const scores = map<number>('scores');
+    await (await (await startNode(world, 'old')).collections.open(space('game', { scores }))).scores.set(
+      'ann',
+      1,
+    );
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(space('game', { scores, online: set('online') }));
+    await young.online.add('bob');
+    const changes = young.online.changes();
+    using _ = vi
+      .spyOn(CollectionsReplica.prototype, 'create')
+      .mockRejectedValueOnce(new GroupOverloadedError('full'));
+    await discovery.dial('sim://old');
+    for (const type of ['reverted', 'delete', 'add'])
+      expect((await changes.next()).value).toMatchObject({ type });
+  }));
+
+it('a wait for a change ends if another log has changed the collection at the same position', () =>
+  inWorld({ seed: 64 }, async (world) => {
+    const Mode = cell<string>('mode');
+    await (await (await startNode(world, 'old', [])).collections.open(Mode)).set('old');
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(Mode);
+    await young.set('young');
+    await Promise.all([young.when().changed().wait(), discovery.dial('sim://old')]);
+    expect(young.get()).toBe('old');
   }));

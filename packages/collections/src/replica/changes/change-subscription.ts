@@ -285,9 +285,11 @@ function* differencesOf(
   name: string,
   { before, after }: { readonly before: GroupState | undefined; readonly after: GroupState },
 ): Generator<StateChange | undefined, void, void> {
-  const store = after.collections.get(name)?.store;
-  if (store === undefined) return;
-  for (const change of store.differencesFrom(before?.collections.get(name)?.store))
+  const former = before?.collections.get(name);
+  const store = after.collections.get(name)?.store ?? former?.store.createEmpty();
+  // The changes of a `once` have no deletion. Its subscribers have received `reverted`.
+  if (store === undefined || (former?.kind === 'once' && store.size === 0)) return;
+  for (const change of store.differencesFrom(former?.store))
     yield change && {
       in: name,
       lineage: after.lineage,

@@ -138,7 +138,8 @@ export class CatchUpServer {
   async #base(): Promise<LogIndex> {
     const { log } = this.#options;
     try {
-      await log.read({ from: 1 as LogIndex, to: 1 as LogIndex });
+      // An empty range does not wait for the disk, which may take longer than the member that asks waits.
+      await log.read({ from: 1 as LogIndex, to: 0 as LogIndex });
       return 0 as LogIndex;
     } catch (thrown) {
       if (thrown instanceof LogPrunedError) return thrown.base;

@@ -16,6 +16,8 @@ import { FailedReads } from './failed-reads.ts';
 import type { Replication } from './replication.ts';
 import { Tail, type TailBudget } from './tail.ts';
 
+/** Memory of a pending block apart from its data: mostly promises. */
+const BLOCK_OVERHEAD_BYTES = 2048;
 /** Time without a finished write after which the disk counts as stalled, in ms. */
 const STALLED_AFTER_MS = 5_000;
 /** Time for which a contradiction is reported, in ms. Mirrors repeat theirs. */
@@ -142,15 +144,16 @@ export class ServedLog {
       return undefined;
     }
     if (this.#pendingBytes === 0) this.#pendingSinceMs = this.#runtime.now();
-    this.#pendingBytes += block.bytes.length;
+    const bytes = block.bytes.length + BLOCK_OVERHEAD_BYTES;
+    this.#pendingBytes += bytes;
     return pending.then(
       () => {
-        this.#pendingBytes -= block.bytes.length;
+        this.#pendingBytes -= bytes;
         if (this.#pendingBytes > 0) this.#pendingSinceMs = this.#runtime.now();
         this.#show(block);
       },
       (thrown) => {
-        this.#pendingBytes -= block.bytes.length;
+        this.#pendingBytes -= bytes;
         this.fail(toError(thrown));
         throw thrown;
       },

@@ -25,6 +25,7 @@ export class SnapshotSlot {
   /** Hash of the stored snapshot, if it is known. */
   #hash: Uint8Array | undefined;
   #saving: Promise<void> | undefined;
+  #waiting: ViewSnapshot | undefined;
   #isFailing = false;
   #dueAtMs = Number.NEGATIVE_INFINITY;
 
@@ -83,19 +84,29 @@ export class SnapshotSlot {
     return { head: { positions: readSnapshot(data).positions, bytes: data.length, hash, chunks }, data };
   }
 
-  /** Stores snapshots one after the other, so that the newest one remains. Skips a snapshot that is already stored. */
-  save({ head: { hash }, data }: ViewSnapshot): void {
-    const { runtime, storage, key, version } = this.#options;
-    this.#dueAtMs = runtime.now() + data.length / BYTES_PER_MS;
-    const save = async (): Promise<void> => {
-      if (storage === undefined || (this.#hash !== undefined && equalBytes(this.#hash, hash))) return;
-      this.#hash = undefined;
-      await storage.saveSnapshot(key, await runInSlices(runtime, encodeSaved({ version, hash, data })));
-      this.#hash = hash;
-      this.#isFailing = false;
-    };
+  /** Stores snapshots one after the other. While the disk is busy, only the newest one waits. Skips a snapshot that is already stored. */
+  save(snapshot: ViewSnapshot): void {
+    this.#dueAtMs = this.#options.runtime.now() + snapshot.data.length / BYTES_PER_MS;
+    const isScheduled = this.#waiting !== undefined;
+    this.#waiting = snapshot;
+    if (isScheduled) return;
+    const save = (): Promise<void> => this.#saveWaiting();
     this.#saving = this.saving.then(save, save);
     this.#saving.catch((error) => this.reportUnsaved(error));
+  }
+
+  async #saveWaiting(): Promise<void> {
+    const { runtime, storage, key, version } = this.#options;
+    const {
+      head: { hash },
+      data,
+    } = this.#waiting as ViewSnapshot;
+    this.#waiting = undefined;
+    if (storage === undefined || (this.#hash !== undefined && equalBytes(this.#hash, hash))) return;
+    this.#hash = undefined;
+    await storage.saveSnapshot(key, await runInSlices(runtime, encodeSaved({ version, hash, data })));
+    this.#hash = hash;
+    this.#isFailing = false;
   }
 
   /** Reports that a snapshot was not saved. After a restart, the view would lack the data that is no longer retained. */

@@ -241,6 +241,7 @@ export class LogReplica {
   #countBusy(error: Error): void {
     const { runtime, onStillBusy } = this.#options.reach;
     const nowMs = runtime.now();
+    this.#failsSinceMs = nowMs;
     if (this.#busyAttempts <= 0) this.#busySinceMs = nowMs;
     this.#busyAttempts = ATTEMPTS_BEFORE_ABSENT;
     this.#busyMs = nowMs - this.#busySinceMs;

@@ -78,6 +78,7 @@ export function openDatabase(asked: OpenStoreOptions): OpenDatabase {
     // The main file must show that the marker exists. A copy of only that file would otherwise open as an empty store.
     records.putHead({ ...head, sequence: 2 });
     copyLog(database);
+    mark.write(2);
     return { database, records, mark, head: records.head, close };
   } catch (thrown) {
     close();

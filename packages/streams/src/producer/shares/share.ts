@@ -349,9 +349,9 @@ export class Share {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#timer?.cancel();
-    const { source, onEnd } = this.#options;
-    // A share that has not begun passes on the gap of the earlier one.
-    const unread = this.#hasBegun ? this.#firstUnread : this.#lostFrom;
+    const { source, first, onEnd } = this.#options;
+    // If no member was accepted, the gap of the earlier share is still due.
+    const unread = (this.#lostFrom ?? first) < first ? this.#lostFrom : this.#firstUnread;
     // A consumer that returns from now on begins another share.
     onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();

@@ -65,8 +65,6 @@ async function applyRecords<Out>(
   const { signal } = options;
   const limit = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
   let maxRecords = limit;
-  // After a reversion, the space would otherwise write its lost entries again, although their records are applied again.
-  (Reflect.get(progress, Symbol.for('mosaik.markAsDerived')) as (() => void) | undefined)?.();
   while (signal?.aborted !== true) {
     const saved = await savedCursorOf(progress, signal);
     await using records = replay(saved?.value ?? 'start');

@@ -23,6 +23,11 @@ export interface DiscardedState {
   readonly from: number;
   /** The node whose writes to return. */
   readonly by: string;
+  /**
+   * Whether to leave out all entries without `whileAlive`. Only new entries can be repeated, so a transaction would take effect in part, or twice if
+   * its job or record is processed again.
+   */
+  readonly onlyWhileAlive: boolean;
 }
 
 /** A command that writes an entry again. */
@@ -96,16 +101,18 @@ function counterpartOf(
 /** Returns a command that writes an entry again. Undefined if that is not possible. */
 function repetitionOf(
   { in: name, kind, key, entry }: WrittenEntry,
-  { discarded, surviving, from }: DiscardedState,
+  { discarded, surviving, from, onlyWhileAlive }: DiscardedState,
 ): WriteCommand | undefined {
   if (discarded.dataVersion !== surviving.dataVersion || kind === 'queue') return undefined;
+  const lease = discarded.leases.get(leaseKey({ in: name, key }));
+  if (onlyWhileAlive && lease?.process === undefined) return undefined;
   const { value } = entry;
   if (kind === 'list') {
     // An element from before this lineage was only changed in it.
     const isNew = (entry as Element).born >= from;
     return isNew ? { if: [], do: [{ in: name, type: 'push', values: [value] }] } : undefined;
   }
-  return addAgain({ key, entry }, { in: name, lease: discarded.leases.get(leaseKey({ in: name, key })) });
+  return addAgain({ key, entry }, { in: name, lease });
 }
 
 /** Returns a command that adds an entry of a table or priority queue, if there is none with its key. */

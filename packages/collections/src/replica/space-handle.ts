@@ -29,11 +29,6 @@ export function createSpace(given: SpaceParts, options: Omit<CollectionHandleOpt
     close,
     [Symbol.asyncDispose]: close,
   };
-  // `processOnce` calls this. It cannot import this package, which a node loads on demand.
-  const markAsDerived = (): void => {
-    replica.repetition.isDerived = true;
-  };
-  Object.defineProperty(members, Symbol.for('mosaik.markAsDerived'), { value: markAsDerived });
   const handles = lazyParts(parts, (part) => createHandle(part, { ...options, in: part.name }));
   for (const [name, { kind }] of Object.entries(parts)) {
     Object.defineProperty(members, name, { get: () => handles[name], enumerable: true });

@@ -74,6 +74,7 @@ export class Transactions {
     if (!replica.isMigrated) return await replica.migrated({ signal }).then(() => undefined);
     const contended = turn.contended(request.if);
     if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) return undefined;
+    replica.repetition.hasTransactions = true;
     const command = { if: request.if, do: withPutsJoined(request.do) };
     const { lineage, at, failed } = await replica.execute(command, { signal });
     if (failed === undefined) return versionOf({ lineage, at });

@@ -23,8 +23,8 @@ interface RepeatingReplica {
 
 /** Repeats the writes of this node from a discarded log lineage, and reports the ones that conflict. */
 export class WriteRepetition {
-  /** Whether the application computes the entries again, as `processOnce` does. Repeated entries would then count twice. */
-  isDerived = false;
+  /** Whether this process has written with transactions. */
+  hasTransactions = false;
   readonly #replica: RepeatingReplica;
   /** Number of handled reversions of each member. The member changes when the group is joined again. */
   readonly #handled = new WeakMap<object, number>();
@@ -46,14 +46,14 @@ export class WriteRepetition {
     const { lost: old, kept, wasOnlyVoter, commands } = reports.at(-1) as (typeof reports)[number];
     // A stored state may be outdated. Its entries would then undo later writes and deletions.
     if (!wasShown && !(wasOnlyVoter && commands.every(({ wasCommitted }) => wasCommitted))) return;
-    // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
-    await this.#createMissing(discarded).catch(() => {});
-    const from = rootOf(old) === rootOf(kept) ? replica.state.lineageFrom : 0;
-    const states = { group: name, discarded, surviving: replica.state.clone(), from, by };
+    const onlyWhileAlive = this.hasTransactions || (!wasShown && isForTransactions(discarded));
     replica.tied.restore(async (deletions) => {
+      // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
+      await this.#createMissing(discarded).catch(() => {});
+      const from = rootOf(old) === rootOf(kept) ? replica.state.lineageFrom : 0;
+      const states = { group: name, discarded, surviving: replica.state.clone(), from, by, onlyWhileAlive };
       const lost = await runInSlices(runtime, lostWritesOf(states));
-      const repeated = this.isDerived ? lost.filter(hasLease) : lost;
-      await replica.writeAgain(repeated, ({ do: [write] }) => !deletions.has(write as CommandOperation));
+      await replica.writeAgain(lost, ({ do: [write] }) => !deletions.has(write as CommandOperation));
     });
   }
 
@@ -73,6 +73,7 @@ export class WriteRepetition {
   }
 }
 
-function hasLease({ do: [write] }: WriteCommand): boolean {
-  return write !== undefined && 'lease' in write;
+/** Whether an earlier process has probably used transactions: for the effects of jobs, or with `processOnce`. */
+function isForTransactions({ collections }: GroupState): boolean {
+  return collections.entries().some(([name, { kind }]) => kind === 'queue' || name === 'cursor');
 }

@@ -225,3 +225,25 @@ it('a wait for a change ends if another log has changed the collection at the sa
     await Promise.all([young.when().changed().wait(), discovery.dial('sim://old')]);
     expect(young.get()).toBe('old');
   }));
+
+it('does not repeat a part of a transaction whose log was discarded, but the entries with whileAlive', () =>
+  inWorld({ seed: 61 }, async (world) => {
+    const alerts: string[] = [];
+    setLogSink(({ message }) => void alerts.push(message));
+    const old = await (await startNode(world, 'old')).collections.open(Shared);
+    await old.scores.set('ann', 10);
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(Shared);
+    await young.scores.set('ann', 10);
+    await young.online.add('young', { whileAlive: true });
+    await young.transact(({ scores }) => {
+      scores.set('ann', 3);
+      scores.set('bob', 7, { forMs: 600_000 });
+    });
+    await discovery.dial('sim://old');
+    await world.until(() => old.online.has('young'));
+    await world.sleep(1_000);
+    expect([...old.scores]).toEqual([['ann', 10]]);
+    expect(alerts.at(-1)).toContain('2 of its entries are lost');
+  }));

@@ -30,7 +30,7 @@ export interface Established {
   readonly catalogBytes: number;
   /** Time from the loss of power of a node until no catalog contains it, in virtual ms. */
   readonly crashMs: number;
-  /** Real time of the longest event while nodes join, in ms. */
+  /** Real time of the longest event while nodes join, without garbage collections, in ms. */
   readonly pauseMs: number;
   /** Real time for the whole simulation. */
   readonly realSeconds: number;
@@ -60,7 +60,7 @@ export async function measureEstablished(count: number, seed: number): Promise<E
     bytes: (world.stats.bytes - bytes) / nodeSeconds,
     cpuPercent: (100 * (user + system)) / 1_000_000 / nodeSeconds,
   };
-  const joined = await world.run(() => withLongestEvent(world, () => join(world, count)), options);
+  const joined = await withLongestEvent(world, () => join(world, count));
   const victim = { host: hosts[0] as Host, peer: (transports[0] as Transport).local.peerId };
   const crashMs = await world.run(() => crash(world, victim, catalogs.slice(1)), options);
   const realSeconds = (performance.now() - beganAtMs) / 1_000;

@@ -247,3 +247,26 @@ it('does not repeat a part of a transaction whose log was discarded, but the ent
     expect([...old.scores]).toEqual([['ann', 10]]);
     expect(alerts.at(-1)).toContain('2 of its entries are lost');
   }));
+
+it('writes entries again after a second reversion, although the node has recovered the collection in between', () =>
+  inWorld({ seed: 62 }, async (world) => {
+    const Scores = map<number>('scores');
+    const open = async (name: string) => {
+      const node = await startNode(world, name, []);
+      const scores = await node.collections.open(Scores);
+      await scores.set(name, 1);
+      await world.sleep(100);
+      return { ...node, scores };
+    };
+    const [oldest, old, young] = [await open('oldest'), await open('old'), await open('young')];
+    await young.discovery.dial('sim://old');
+    await world.until(() => old.scores.has('young') && young.scores.stats.group.voters.length === 2, {
+      withinMs: 20_000,
+    });
+    old.host.crash();
+    await young.scores.when().offline();
+    await young.scores.recover();
+    await young.scores.set('later', 1);
+    await young.discovery.dial('sim://oldest');
+    await world.until(() => oldest.scores.has('later'), { withinMs: 60_000 });
+  }));

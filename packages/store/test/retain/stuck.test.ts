@@ -178,3 +178,20 @@ it('a replay reports no gap for the data of a copy that a mirror is opening agai
       'abcdecaughtUp',
     );
   }));
+
+it('a mirror whose disk hangs accepts a limited number of small blocks', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+    await producing.store.retain(Texts, { storage: memory() });
+    const storage = memory();
+    const open = storage.openMirror.bind(storage);
+    vi.spyOn(storage, 'openMirror').mockImplementation(async (identity) =>
+      Object.assign(await open(identity), { append: () => new Promise<void>(() => {}) }),
+    );
+    const mirror = await mirroring.store.retain(Texts, { storage, mirror: true, own: false });
+    const producer = producing.streams.producer(Texts);
+    await world.until(() => mirror.logs.length === 1, { withinMs: 20_000 });
+    for (let count = 0; count < 5_000; count++) await producer.send('x').then(() => world.sleep(2));
+    expect(mirror.stats.datums).toBeGreaterThan(0);
+    expect(mirror.stats.datums).toBeLessThan(4_500);
+  }));

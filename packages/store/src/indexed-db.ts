@@ -79,6 +79,7 @@ class DatabaseContent implements StoreContent {
   /** The numbers of the logs, which are part of the keys of their records. */
   readonly #numbers: Map<MemoryLogState, number>;
   readonly #fail: (thrown: unknown) => never;
+  #lastNumber: number;
 
   constructor(
     database: IndexedDatabase,
@@ -88,6 +89,7 @@ class DatabaseContent implements StoreContent {
     this.#database = database;
     this.#numbers = numbers;
     this.#fail = fail;
+    this.#lastNumber = Math.max(0, ...numbers.values());
   }
 
   get logs(): Iterable<MemoryLogState> {
@@ -95,7 +97,7 @@ class DatabaseContent implements StoreContent {
   }
 
   async add(log: MemoryLogState): Promise<void> {
-    const number = Math.max(0, ...this.#numbers.values()) + 1;
+    const number = ++this.#lastNumber;
     this.#numbers.set(log, number);
     try {
       await this.#write({ put: [recordOf(number, log)] });
@@ -108,7 +110,13 @@ class DatabaseContent implements StoreContent {
   async remove(log: MemoryLogState): Promise<void> {
     const number = this.#numbers.get(log) as number;
     this.#numbers.delete(log);
-    await this.#write({ remove: [only([LOG, number]), blocksOf(number)] });
+    try {
+      await this.#write({ remove: [only([LOG, number]), blocksOf(number)] });
+    } catch (thrown) {
+      // The log would otherwise be added a second time.
+      this.#numbers.set(log, number);
+      throw thrown;
+    }
   }
 
   journalOf(log: MemoryLogState): MemoryLogJournal {
@@ -133,7 +141,11 @@ class DatabaseContent implements StoreContent {
           put: [recordOf(number, log)],
         };
         // A writer refuses everything after a failure. If the quota was the cause, only trimming can make room.
-        return writer.write(changes).catch(() => this.#write(changes));
+        return writer.write(changes).catch(async () => {
+          // Above the quota, Chromium permits only deletions. Without a block, only the record shows where the log ends.
+          if (oldest !== undefined) await this.#write({ remove: changes.remove ?? [] });
+          await this.#write(changes);
+        });
       },
       settled: () => writer.settled(),
     };

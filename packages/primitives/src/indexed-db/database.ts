@@ -8,9 +8,11 @@ import {
   platform,
 } from './platform.ts';
 import { RecordWriter } from './record-writer.ts';
-import { type KeyedRecord, type KeyRange, RECORDS } from './records.ts';
+import { type KeyedRecord, type KeyRange, RECORDS, type RecordKey } from './records.ts';
 
 const DEFAULT_WAIT_MS = 3_000;
+/** Firefox refuses a single response of more than about 250 MiB. */
+const RECORDS_PER_READ = 128;
 
 /** Options of storage in a browser. */
 export interface IndexedDbOptions {
@@ -59,11 +61,13 @@ export class IndexedDatabase {
   /** Reads records in the order of their keys. */
   async read(range: KeyRange): Promise<readonly KeyedRecord[]> {
     const records = begin(this.#database, 'readonly').objectStore(RECORDS);
-    const bounds = platform.IDBKeyRange.bound(...range);
-    const [keys, values] = await Promise.all([
-      resultOf(records.getAllKeys(bounds)),
-      resultOf(records.getAll(bounds)),
-    ]);
+    const keys = await resultOf(records.getAllKeys(platform.IDBKeyRange.bound(...range)));
+    const values: unknown[] = [];
+    for (let first = 0; first < keys.length; first += RECORDS_PER_READ) {
+      const part = keys.slice(first, first + RECORDS_PER_READ);
+      const bounds = platform.IDBKeyRange.bound(part[0] as RecordKey, part.at(-1) as RecordKey);
+      values.push(...(await resultOf(records.getAll(bounds))));
+    }
     return keys.map((key, index) => [key, values[index]]);
   }
 

@@ -27,6 +27,7 @@ export interface ObjectStore {
 export interface DatabaseTransaction extends Eventful {
   objectStore(name: string): ObjectStore;
   commit(): void;
+  abort(): void;
 }
 
 export interface PlatformDatabase {

@@ -43,11 +43,17 @@ async function commit(database: PlatformDatabase, changes: readonly RecordChange
   transaction.oncomplete = () => resolve();
   transaction.onabort = fail;
   const records = transaction.objectStore(RECORDS);
-  for (const { remove = [], put = [] } of changes) {
-    for (const range of remove) records.delete(platform.IDBKeyRange.bound(...range));
-    for (const [key, value] of put) records.put(value, key);
+  try {
+    for (const { remove = [], put = [] } of changes) {
+      for (const range of remove) records.delete(platform.IDBKeyRange.bound(...range));
+      for (const [key, value] of put) records.put(value, key);
+    }
+    transaction.commit();
+  } catch (thrown) {
+    // Such as for a value that is too large. The browser would otherwise commit the earlier requests.
+    reject(DatabaseError.of(thrown as Error));
+    transaction.abort();
   }
-  transaction.commit();
   // Chromium may never end a committed transaction if the user deletes the data of the page.
   database.addEventListener('close', fail);
   await promise.finally(() => database.removeEventListener('close', fail));

@@ -69,13 +69,13 @@ export class HedgedCall {
       },
       onError: (error) => {
         if (error instanceof Promise) answered();
-        this.#onError(error);
+        this.#onError(error, except === undefined);
       },
     };
     this.#calls.push(this.#options.start(output, except, this.#spentMs));
   }
 
-  #onError(error: CallError | Promise<Error>): void {
+  #onError(error: CallError | Promise<Error>, isFirst: boolean): void {
     this.#pending--;
     // A promise is an error that the function declares, which counts as a response.
     const isResponse = error instanceof Promise;
@@ -84,7 +84,7 @@ export class HedgedCall {
     const reported = isResponse ? error : (this.#error as CallError);
     // The second call may still wait for another handler, which may not exist.
     const last = this.#calls.at(-1);
-    const isOnlyWaiting = last?.handler === undefined || last.obstacle !== undefined;
+    const isOnlyWaiting = isFirst && (last?.handler === undefined || last.obstacle !== undefined);
     if (isResponse || this.#pending === 0 || isOnlyWaiting)
       this.#end(() => this.#options.output.onError(reported));
   }

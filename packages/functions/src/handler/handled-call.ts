@@ -1,5 +1,6 @@
 import type { PeerInfo } from '@mosaik/discovery';
 import { type PeerId, type Runtime, TimeoutError, type Timer } from '@mosaik/primitives';
+import { FunctionCode } from '../codes.ts';
 import { attachDeadline } from '../deadline.ts';
 import type { StreamSide } from '../definition.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
@@ -92,10 +93,16 @@ export class HandledCall implements CallContext {
     else if (!this.#hasEnded && deadlineMs < Number.POSITIVE_INFINITY) {
       attachDeadline(abort.signal, deadlineMs);
       const { remainingMs } = this;
-      this.#timer = this.#runtime.setTimer(remainingMs, () =>
-        this.cancel(new TimeoutError(this.#name, Math.ceil(remainingMs))),
-      );
+      this.#timer = this.#runtime.setTimer(remainingMs, () => this.#onDeadline(Math.ceil(remainingMs)));
     }
     return abort;
+  }
+
+  #onDeadline(timeoutMs: number): void {
+    const { stream, incoming } = this.received;
+    this.cancel(new TimeoutError(this.#name, timeoutMs));
+    // Many sources end without an error when their signal is aborted. The caller would take their responses for complete.
+    if (stream === 'response' || stream === 'both')
+      incoming.fail({ code: FunctionCode.Interrupted, message: 'the deadline has passed' });
   }
 }

@@ -60,7 +60,7 @@ export class HandlerNode extends Closable implements Handler {
   /** The running and waiting calls. */
   readonly #calls = new InFlightMap<IncomingCall, HandledCall>();
   /** The calls of each caller that wait for the check of its tickets. */
-  readonly #unchecked = new Map<PeerId, Set<ReceivedCall>>();
+  readonly #unchecked = new Map<PeerId, Map<IncomingCall, ReceivedCall | undefined>>();
   #running = 0;
   #ended = 0;
   #failed = 0;
@@ -112,7 +112,7 @@ export class HandlerNode extends Closable implements Handler {
     const { definition } = this.#options;
     const refusal = this.#refusalOf(caller);
     if (this.isClosing) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
-    else if (refusal === TICKET_PENDING && mayAwaitCheck) void this.#acceptLater(received);
+    else if (refusal === TICKET_PENDING && mayAwaitCheck) this.#acceptLater(received);
     else if (refusal !== undefined) this.#refuse(received, FunctionCode.NotAllowed, refusal);
     else if (stream !== definition.stream)
       this.#refuse(
@@ -160,8 +160,11 @@ export class HandlerNode extends Closable implements Handler {
   /** Cancels a call whose caller does not need the result any more. */
   cancel(incoming: IncomingCall, reason: string): void {
     const call = this.#calls.get(incoming);
-    if (call === undefined) return;
-    if (this.#queue.delete(call)) this.#calls.delete(incoming);
+    if (call === undefined) {
+      // Its request no longer counts for the limit of the link.
+      for (const waiting of this.#unchecked.values())
+        if (waiting.has(incoming)) waiting.set(incoming, undefined);
+    } else if (this.#queue.delete(call)) this.#calls.delete(incoming);
     else call.cancel(new ClosedError(`${this.name}: ${reason}`));
   }
 
@@ -169,7 +172,8 @@ export class HandlerNode extends Closable implements Handler {
     const { withdraw, scope, settings } = this.#options;
     withdraw();
     for (const waiting of this.#unchecked.values())
-      for (const received of waiting) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
+      for (const received of waiting.values())
+        if (received !== undefined) this.#refuse(received, FunctionCode.Closing, 'the handler is closing');
     for (let call = this.#queue.take(() => true); call !== undefined; call = this.#queue.take(() => true))
       this.#drop(call, FunctionCode.Closing, 'the handler is closing');
     if (this.#running > 0) {
@@ -197,17 +201,22 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   /** Waits for an asynchronous check of the caller's tickets. */
-  async #acceptLater(received: ReceivedCall): Promise<void> {
+  #acceptLater(call: ReceivedCall): void {
     const { tickets, lookUp, settings } = this.#options;
-    const { peer, incoming } = received;
-    const waiting = this.#unchecked.get(peer) ?? new Set();
-    if (waiting.size >= settings.maxConcurrent + settings.maxQueued)
-      return this.#refuse(received, FunctionCode.Overloaded, QUEUE_FULL);
-    this.#unchecked.set(peer, waiting.add(received));
-    await tickets.settled(peer);
-    waiting.delete(received);
-    if (waiting.size === 0) this.#unchecked.delete(peer);
-    if (!incoming.isOver && !this.isClosing) this.accept({ ...received, caller: lookUp(peer) }, false);
+    const { peer, incoming } = call;
+    const waiting = this.#unchecked.get(peer) ?? new Map<IncomingCall, ReceivedCall | undefined>();
+    if (waiting.size >= settings.maxConcurrent + settings.maxQueued) {
+      this.#refuse(call, FunctionCode.Overloaded, QUEUE_FULL);
+      return;
+    }
+    this.#unchecked.set(peer, waiting.set(incoming, call));
+    void tickets.settled(peer).then(() => {
+      const received = waiting.get(incoming);
+      waiting.delete(incoming);
+      if (waiting.size === 0) this.#unchecked.delete(peer);
+      if (received !== undefined && !incoming.isOver && !this.isClosing)
+        this.accept({ ...received, caller: lookUp(peer) }, false);
+    });
   }
 
   #refuse({ incoming, peer }: Pick<ReceivedCall, 'incoming' | 'peer'>, code: number, message: string): void {

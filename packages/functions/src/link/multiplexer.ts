@@ -110,6 +110,8 @@ export class Multiplexer {
 
   remove(call: LinkCall): void {
     this.#calls.delete(call.id);
+    // It would otherwise keep its unsent message in memory for as long as the link is full.
+    this.#ready.delete(call);
     if (this.#calls.size === 0) this.#empty?.resolve();
   }
 

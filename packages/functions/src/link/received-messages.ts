@@ -1,5 +1,8 @@
 import { IndexedQueue, type TimeSlices } from '@mosaik/primitives';
 
+/** A waiting message is copied if it is less than this part of its memory. */
+const COPIED_PART = 8;
+
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
   readonly #slices: TimeSlices;
@@ -19,7 +22,8 @@ export class ReceivedMessages {
 
   /** Adds a message, or only reports the end of the stream. */
   readonly add = (message: Uint8Array | undefined, isLast: boolean): void => {
-    if (message !== undefined) this.#messages.push(message);
+    if (message !== undefined)
+      this.#messages.push(this.#messages.length > 0 ? withoutRest(message) : message);
     this.#isEnded ||= isLast;
     this.#wake?.();
   };
@@ -49,4 +53,9 @@ export class ReceivedMessages {
     }
     return this.#messages.shift();
   }
+}
+
+/** Copies a small part of a received chunk. While it waits, it would keep the messages of other calls in memory, too. */
+function withoutRest(message: Uint8Array): Uint8Array {
+  return message.length < message.buffer.byteLength / COPIED_PART ? message.slice() : message;
 }

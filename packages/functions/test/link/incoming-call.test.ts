@@ -28,3 +28,20 @@ it('the handler of a stream is cancelled when its requests exceed that limit', (
   call.receive({ kind: Kind.Data, id: 1, flags: 0, body: new Uint8Array(1_000_000) });
   expect(listener.onCancelled).toHaveBeenCalledOnce();
 });
+
+it('a cancelled call no longer waits for its turn to send', async () => {
+  const multiplexer = new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined);
+  const listener = { onRequest: vi.fn(), onCancelled: vi.fn() };
+  const call = new IncomingCall({ id: 1, functionId: fn('download').id, multiplexer, listener });
+  call.begin(new Uint8Array(1), Flag.Last);
+  void call.respond(new Uint8Array(1_000));
+  call.receive({ kind: Kind.Cancel, id: 1, flags: 0, body: new Uint8Array(0) });
+  const next = vi.spyOn(call, 'next');
+  const link = {
+    batches: () => [],
+    close: () => {},
+    ended: Promise.resolve({ kind: 'lost', reason: 'test' }),
+  };
+  await multiplexer.run(link as never);
+  expect(next).not.toHaveBeenCalled();
+});

@@ -19,3 +19,10 @@ it('a stream does not keep the messages that a slow reader has read', async () =
   expect(read.filter((message) => message.deref() !== undefined).length).toBeLessThan(5);
   expect(await messages.take()).toHaveLength(1);
 });
+
+it('small messages that wait do not keep their received chunks in memory', async () => {
+  const messages = new ReceivedMessages(new TimeSlices(systemRuntime));
+  for (const value of [1, 2]) messages.add(new Uint8Array(65_536).fill(value).subarray(0, 1), false);
+  await messages.take();
+  expect(new Uint8Array((await messages.take())?.buffer as ArrayBuffer)).toEqual(Uint8Array.of(2));
+});

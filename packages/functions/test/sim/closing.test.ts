@@ -56,3 +56,20 @@ it('a call whose response a closing node cannot send is not repeated', () =>
     expect(error).toMatchObject({ code: 'ERR_CALL_LOST', outcome: 'unknown' });
     expect(runs).toEqual(['closing']);
   }));
+
+it('a stream counts as running until its last response is sent, so that a closing node waits for it', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 2_000_000 } }, async (world) => {
+    const Download = fn<number, Uint8Array, 'response'>('download', { stream: 'response' });
+    const { closing, client } = await startNodes(world, 'closing', 'client');
+    const started = Promise.withResolvers<void>();
+    const handler = closing.functions.handler(Download, async function* (bytes) {
+      started.resolve();
+      yield new Uint8Array(bytes);
+    });
+    const responses = Array.fromAsync(client.functions.caller(Download)(7_000_000));
+    await started.promise;
+    await world.sleep(100);
+    expect(handler.stats.running).toBe(1);
+    await closing.functions.close();
+    expect((await responses).map(({ length }) => length)).toEqual([7_000_000]);
+  }));

@@ -283,3 +283,21 @@ it('closing the functions waits for the running calls of a handler that is alrea
     ]);
     expect(response).toBe('done');
   }));
+
+it('a stream whose handler ends at its deadline fails, even if the timer of the caller is later', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const Ticks = fn<null, number, 'response'>('ticks', { stream: 'response' });
+    const { node, caller } = await startNodes(world, 'node', 'caller');
+    node.functions.handler(Ticks, async function* (_, { signal }) {
+      yield 1;
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    });
+    const ticks = caller.functions.caller(Ticks);
+    await ticks.when().available();
+    const { runtime } = node.host;
+    const setTimer = runtime.setTimer.bind(runtime);
+    runtime.setTimer = (delayMs, ...rest) => setTimer(0.9 * delayMs, ...rest);
+    await expect(Array.fromAsync(ticks(null, { timeoutMs: 1_000 }))).rejects.toMatchObject({
+      name: 'CallError',
+    });
+  }));

@@ -1,5 +1,8 @@
-import type { Readable, Writable } from 'node:stream';
+import { fstatSync, writeFileSync } from 'node:fs';
+import { type Readable, Writable } from 'node:stream';
 import { Network } from 'mosaik';
+
+const STDOUT = 1;
 
 /** An output stream. `isTTY` is true for a terminal. */
 export type Output = Writable & {
@@ -23,6 +26,21 @@ export interface ProcessIo {
 
 /** The input, output and environment of this process. */
 export function processIo(interrupted: AbortSignal): ProcessIo {
-  const { stdin, stdout, stderr, env } = process;
+  const { stdin, stderr, env } = process;
+  const stdout = fstatSync(STDOUT).isFile() ? fileOutput(STDOUT) : process.stdout;
   return { stdin, stdout, stderr, env, folder: process.cwd(), interrupted, createNetwork: Network.create };
+}
+
+/** Node's own stream for a file ignores a partial write, so a full disk would cut off the last output without an error. */
+function fileOutput(descriptor: number): Output {
+  return new Writable({
+    write(chunk: Uint8Array, _encoding, done) {
+      try {
+        writeFileSync(descriptor, chunk);
+      } catch (thrown) {
+        return done(thrown as Error);
+      }
+      done();
+    },
+  });
 }

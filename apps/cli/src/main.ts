@@ -5,6 +5,7 @@ import { processIo } from './io.ts';
 import { run } from './run.ts';
 
 const interruption = new AbortController();
+const io = processIo(interruption.signal);
 
 /**
  * A terminal, a shell and `timeout` can each forward the same Ctrl-C. A signal within this time after the first one is therefore ignored,
@@ -26,11 +27,11 @@ process.on('SIGINT', onSignal);
 process.on('SIGTERM', onSignal);
 process.on('SIGHUP', onSignal);
 // The reader of standard output has closed it, as in `mosaik peers | head`.
-process.stdout.on('error', (error) => interruption.abort(error));
+io.stdout.on('error', (error) => interruption.abort(error));
 process.stderr.on('error', () => {});
 
-const code = await run(process.argv.slice(2), processIo(interruption.signal));
+const code = await run(process.argv.slice(2), io);
 process.stdin.destroy();
 // Exits only after all output has been written to the pipe.
-if (process.stdout.writable) process.stdout.write('', () => process.exit(code));
+if (io.stdout.writable) io.stdout.write('', () => process.exit(code));
 else process.exit(code);

@@ -119,6 +119,13 @@ it('an authority is replaced by the steps that the command prints', async () => 
   expect((await init()).stdout).toContain('mosaik authority init shop.invite --finish');
   expect(authorities()).toBe(2);
   expect((await terminal.run(['authority', 'issue', 'ab'.repeat(32)])).code).toBe(0);
+  const [current, old, aside] = ['', '.old', '.new'].map((ending) =>
+    join(terminal.folder, `shop.authority${ending}`),
+  ) as [string, string, string];
+  renameSync(current, aside);
+  renameSync(old, current);
+  expect((await init('--finish')).stderr).toContain('is not the newest authority');
+  renameSync(aside, current);
   expect((await init('--finish')).stdout).toContain('has only this authority');
   expect(authorities()).toBe(1);
 });

@@ -49,6 +49,11 @@ export async function initAuthority(
     : { network: invite.name, secretKey: randomSecretKey(systemRuntime), peers: [] };
   if (!finish) create(path, authority);
   const { peerId } = await identityOf(authority.secretKey);
+  if (finish && invite.authorities?.[0] !== peerId)
+    throw usage(
+      `${path} is not the newest authority of ${invitePath}`,
+      'run this command where you have created the new one',
+    );
   const authorities = finish ? [peerId] : [peerId, ...(invite.authorities ?? [])];
   writeInvite(invitePath, { ...invite, authorities }, { replaces: true });
   const restart = `copy ${invitePath} to every node and restart them one after the other`;

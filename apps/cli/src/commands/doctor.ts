@@ -18,6 +18,7 @@ import {
 import { checkTickets, type TicketOptions, ticketRulesOf } from '../doctor/tickets.ts';
 import { ExitCode } from '../exit-code.ts';
 import { join, requireWay } from '../node/join.ts';
+import { isOutputClosed } from '../output/console.ts';
 import { omittedTexts } from '../output/omitted.ts';
 
 export interface DoctorOptions extends TicketOptions {
@@ -56,9 +57,11 @@ export async function doctor(context: Context, options: DoctorOptions): Promise<
   // Last, because finding a relay takes a moment.
   findings.push(...groups, ...checkCalls(nodes), ...checkReach(network));
   const isWell = findings.every(({ status }) => status !== 'wrong');
-  await console.show({ isWell, findings }, () =>
-    findings.map((finding) => lineOf(context, finding)).join('\n'),
-  );
+  const text = (): string => findings.map((finding) => lineOf(context, finding)).join('\n');
+  // The exit code also counts if the reader of the output has ended.
+  await console.show({ isWell, findings }, text).catch((thrown) => {
+    if (!isOutputClosed(io, thrown)) throw thrown;
+  });
   return isWell ? ExitCode.Ok : ExitCode.Failed;
 }
 

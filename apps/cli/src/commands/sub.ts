@@ -3,6 +3,7 @@ import { type Runtime, sleep } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
 import { Failure, interruptedCode, usage } from '../failure.ts';
+import { parseJson } from '../json.ts';
 import { joinToUse } from '../node/join.ts';
 import { isOutputClosed } from '../output/console.ts';
 import { replayFrom } from '../sub/from.ts';
@@ -76,7 +77,7 @@ function exitCodeOf({ context: { io }, options, printer, signal }: Reading): Exi
 function criteriaIn(text: string): Criteria {
   let criteria: unknown;
   try {
-    criteria = JSON.parse(text);
+    criteria = parseJson(text);
   } catch (cause) {
     throw usage(
       `--where is not JSON: ${(cause as Error).message}`,

@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { isInvite } from 'mosaik';
 import { idToBytes, isUniqueId } from 'mosaik/primitives';
 import { SecretKey } from 'mosaik/transport';
 import { usage } from '../failure.ts';
@@ -51,7 +52,8 @@ export function readSecret(path: string, source: SecretSource): string {
       warn(`other users can read ${path}: chmod 600 ${path}`);
     if (size <= bytesMax) return readFileSync(path, 'utf8').trim();
   } catch (cause) {
-    if (isUniqueId(basename(path))) throw usage('a secret was given instead of the path of its file', hint);
+    if ([isUniqueId, isInvite].some((is) => is(basename(path))))
+      throw usage('a secret was given instead of the path of its file', hint);
     throw usage(`cannot read ${path}: ${(cause as Error).message}`, hint);
   }
   throw usage(`${path} is too large for a secret`);

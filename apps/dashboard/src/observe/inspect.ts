@@ -1,6 +1,6 @@
 import { type Network, type PeerId, type PeerInfo, PeerUnreachableError } from 'mosaik';
 import { type Inspection, inspectionProtocol } from 'mosaik/inspection';
-import { decodeCbor, toError, validateSync, withTimeout } from 'mosaik/primitives';
+import { decodeCbor, safeText, throwIfAborted, toError, validateSync, withTimeout } from 'mosaik/primitives';
 import { inspectionSchema } from './inspection-schema.ts';
 
 const TIMEOUT_MS = 2_000;
@@ -37,7 +37,7 @@ export function inspect(network: Network, peer: PeerId, signal?: AbortSignal): P
   });
 }
 
-/** Inspects all nodes in the catalog, up to 256, in the order of their ids. Rates are known if the previous survey is given. */
+/** Inspects all nodes in the catalog, up to 256, in the order of their ids. Rates are known if the previous survey is given. Rejects if the signal is aborted. */
 export async function survey(
   network: Network,
   signal?: AbortSignal,
@@ -52,6 +52,8 @@ export async function survey(
       surveyed[at] = { ...(await look(network, peer, signal)), previous: last.get(peer.peer) };
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
+  // The nodes that were not asked would look like silent ones.
+  throwIfAborted(signal, 'inspecting the nodes');
   return surveyed;
 }
 
@@ -66,7 +68,7 @@ export async function look(
   } catch (thrown) {
     const { message } = toError(thrown);
     const isUnreachable = thrown instanceof PeerUnreachableError;
-    return { peer, inspection: undefined, clockAheadMs: 0, problem: message, isUnreachable };
+    return { peer, inspection: undefined, clockAheadMs: 0, problem: safeText(message), isUnreachable };
   }
 }
 

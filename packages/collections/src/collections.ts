@@ -195,13 +195,16 @@ class CollectionsNode implements Collections {
   ): Promise<object> {
     const wanted = Object.values(parts).map((definition) => ({ in: definition.name, definition }));
     const terms = { name, kind: 'space', rights, ...migrationOf(wanted) };
-    const shared = await this.#openGroup(terms, wanted, options);
+    // An earlier process may have used transactions for the effects of jobs, or with `processOnce`.
+    const hasTransactions =
+      'cursor' in parts || wanted.some(({ definition }) => definition.kind.type === 'queue');
+    const shared = await this.#openGroup({ ...terms, hasTransactions }, wanted, options);
     return createSpace(parts, shared);
   }
 
   /** Opens collections that share a group. */
   async #openGroup(
-    terms: Terms,
+    { hasTransactions = false, ...terms }: Terms & { readonly hasTransactions?: boolean },
     parts: readonly { readonly in: string; readonly definition: AnyCollection }[],
     options: OpenCollectionOptions,
   ): Promise<Omit<CollectionHandleOptions, 'in'>> {
@@ -222,6 +225,7 @@ class CollectionsNode implements Collections {
     if (isWriter && key.isReadOnly)
       throw new ReadOnlyError(`the key of "${terms.name}" permits only reading: open it with role "reader"`);
     const group = this.#groupOf(terms, key, options);
+    group.replica.repetition.hasTransactions ||= hasTransactions;
     const release = await group.acquire({ ...options, key, isWriter });
     const { me } = this.#options.discovery;
     const process = [me.version.start, me.process, ++this.#handles] as const;

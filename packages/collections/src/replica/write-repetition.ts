@@ -23,7 +23,7 @@ interface RepeatingReplica {
 
 /** Repeats the writes of this node from a discarded log lineage, and reports the ones that conflict. */
 export class WriteRepetition {
-  /** Whether this process has written with transactions. */
+  /** Whether this process has written with transactions, or the definition is made for them. */
   hasTransactions = false;
   readonly #replica: RepeatingReplica;
   /** Number of handled reversions of each member. The member changes when the group is joined again. */
@@ -46,7 +46,7 @@ export class WriteRepetition {
     const { lost: old, kept, wasOnlyVoter, commands } = reports.at(-1) as (typeof reports)[number];
     // A stored state may be outdated. Its entries would then undo later writes and deletions.
     if (!wasShown && !(wasOnlyVoter && commands.every(({ wasCommitted }) => wasCommitted))) return;
-    const onlyWhileAlive = this.hasTransactions || (!wasShown && isForTransactions(discarded));
+    const onlyWhileAlive = this.hasTransactions;
     replica.tied.restore(async (deletions) => {
       // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
       await this.#createMissing(discarded).catch(() => {});
@@ -71,9 +71,4 @@ export class WriteRepetition {
       }
     }
   }
-}
-
-/** Whether an earlier process has probably used transactions: for the effects of jobs, or with `processOnce`. */
-function isForTransactions({ collections }: GroupState): boolean {
-  return collections.entries().some(([name, { kind }]) => kind === 'queue' || name === 'cursor');
 }

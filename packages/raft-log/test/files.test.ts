@@ -74,14 +74,16 @@ describe('a log', () => {
 
   it('behind a symbolic link has all its files beside the target, also after a quarantine', async () => {
     using folder = createFolder();
-    symlinkSync('data/log.db', folder.at('link.db'));
+    mkdirSync(folder.at('data/deep'));
+    symlinkSync('data/deep', folder.at('deep'));
+    symlinkSync('deep/../log.db', folder.at('link.db'));
     const linked = sqlite(folder.at('link.db'));
     await (await linked.open(opening)).close();
     await linked.quarantine('damaged');
     const log = await linked.open(opening);
     await log.append({ entries: [entry(1)] });
     await log.close();
-    expect(readdirSync(folder.at('')).sort()).toEqual(['data', 'link.db']);
+    expect(readdirSync(folder.at('')).sort()).toEqual(['data', 'deep', 'link.db']);
     await using target = await sqlite(folder.at('data/log.db')).open(opening);
     expect(target.recovered.last.index).toBe(1);
   });
@@ -98,7 +100,7 @@ describe('a log', () => {
     expect(existsSync(folder.at('data/log.db-mark'))).toBe(false);
   });
 
-  it.each(['', ':memory:', 'file:log.db', '~/log.db', new URL('file:///log.db')])(
+  it.each(['', ':memory:', 'file:log.db', '~/log.db', 'postgres://host/log', new URL('file:///log.db')])(
     'rejects the path "%s"',
     (path) => {
       expect(() => sqlite(path as string)).toThrow('must be the path of a file');

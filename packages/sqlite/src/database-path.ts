@@ -1,10 +1,10 @@
-import { lstatSync, readlinkSync, realpathSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { InvalidArgumentError } from '@mosaik/primitives';
 import { markerPath } from './commit-marker.ts';
 
 /** Names with a special meaning for SQLite or for shells. They would become files of that name. */
-const SPECIAL = /^(?:$|:memory:$|file:|~\/)/;
+const SPECIAL = /^(?:$|:memory:$|file:|\w{2,}:\/\/|~\/)/;
 /** Number of links that Linux follows in one path. */
 const LINKS_MAX = 40;
 
@@ -15,9 +15,15 @@ const LINKS_MAX = 40;
  */
 export function absolutePath(path: string): string {
   if (typeof path === 'string' && !SPECIAL.test(path)) return resolve(path);
-  throw new InvalidArgumentError('path', 'must be the path of a file, such as "data/orders.db"', path, {
-    remedy: path === ':memory:' ? 'Use memory() to store nothing on disk' : 'Convert URLs and "~" to paths',
-  });
+  // The URL of a database server may contain a password.
+  const given = String(path).includes('://') ? 'a URL' : path;
+  const remedy = path === ':memory:' ? { remedy: 'Use memory() to store nothing on disk' } : {};
+  throw new InvalidArgumentError(
+    'path',
+    'must be the path of a file, such as "data/orders.db"',
+    given,
+    remedy,
+  );
 }
 
 /**
@@ -27,8 +33,13 @@ export function absolutePath(path: string): string {
 export function followLinks(path: string): string {
   if (statusOf(markerPath(path)) !== undefined) return path;
   let target = path;
-  for (let count = 0; count < LINKS_MAX && statusOf(target)?.isSymbolicLink(); count++)
-    target = resolve(realpathSync(dirname(target)), readlinkSync(target));
+  for (let count = 0; count < LINKS_MAX && statusOf(target)?.isSymbolicLink(); count++) {
+    const link = readlinkSync(target);
+    // Only the operating system knows where ".." leads after a linked folder.
+    const next = isAbsolute(link) ? link : `${dirname(target)}/${link}`;
+    if (!existsSync(dirname(next))) break;
+    target = join(realpathSync.native(dirname(next)), basename(next));
+  }
   return target;
 }
 

@@ -254,13 +254,13 @@ function readHead(statements: Statements): LogHead {
 function requireMarked(head: LogHead, marked: CommitMarkerContent | undefined): void {
   if (marked === undefined) {
     // The process crashed right after it created the log and before it wrote the marker.
-    if (head.sequence > 1) throw damaged('its marker is missing');
+    if (head.sequence > 1) throw damaged('its marker is missing (the file that ends in -mark)');
     return;
   }
   if (marked.owner !== head.incarnation) throw damaged('its marker belongs to another log');
   if (marked.sequence > head.sequence) {
     const lost = marked.sequence - head.sequence;
-    throw damaged(`${lost} acknowledged writes are missing`);
+    throw damaged(`${lost} acknowledged writes are missing (a copy needs the file that ends in -wal)`);
   }
 }
 

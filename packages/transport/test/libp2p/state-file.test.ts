@@ -23,6 +23,12 @@ describe('a state file', () => {
     expect(await readdir(folder)).toEqual(['node.state']);
   });
 
+  it('must be a regular file', async () => {
+    await expect(stateFile(folder).read()).rejects.toThrow(`${folder} is not a regular file`);
+    await expect(stateFile(folder).write('one')).rejects.toThrow(`${folder} is not a regular file`);
+    expect(() => stateFile('')).toThrow('must be the path of a file');
+  });
+
   it.skipIf(process.platform === 'win32')('behind a symbolic link is written to the target', async () => {
     await symlink('target.state', join(folder, 'link.state'));
     for (const text of ['one', 'two']) {

@@ -182,12 +182,14 @@ function create(database: DatabaseSync, store: string): void {
 function requireMarked(head: StoreHead, marked: CommitMarkerContent | undefined): void {
   if (marked === undefined) {
     // The process crashed after it had created the store, and before it had written the mark.
-    if (head.sequence > 1) throw damaged('its marker is missing');
+    if (head.sequence > 1) throw damaged('its marker is missing (the file that ends in -mark)');
     return;
   }
   if (marked.owner !== head.store) throw damaged('its marker belongs to another store');
   if (marked.sequence > head.sequence) {
-    throw damaged(`${marked.sequence - head.sequence} acknowledged writes are missing`);
+    throw damaged(
+      `${marked.sequence - head.sequence} acknowledged writes are missing (a copy needs the file that ends in -wal)`,
+    );
   }
 }
 

@@ -1,5 +1,6 @@
-import { open, readFile, readlink, realpath, rename, rm } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { open, readFile, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { InvalidArgumentError } from '@mosaik/primitives';
 import type { StateFile } from '../../state-file.ts';
 
 /** Number of links that Linux follows in one path. */
@@ -10,6 +11,7 @@ export const absolutePath: (path: string) => string = resolve;
 
 /** Reads a file. Resolves with undefined when it does not exist. */
 export async function readBytes(path: string): Promise<Uint8Array | undefined> {
+  await requireRegular(path);
   try {
     return await readFile(path);
   } catch (thrown) {
@@ -25,6 +27,8 @@ export function readText(path: string): Promise<string> {
 
 /** Stores a text in a file that only its owner can read. The folder must exist. */
 export function stateFile(given: string): StateFile {
+  if (typeof given !== 'string' || ['', ':memory:'].includes(given))
+    throw new InvalidArgumentError('stateFile', 'must be the path of a file', given);
   const path = absolutePath(given);
   return {
     async read() {
@@ -38,6 +42,7 @@ export function stateFile(given: string): StateFile {
 /** Replaces the content of a file atomically. Only the owner of the process can read the file. Resolves when the content is durable. */
 export async function replaceFile(given: string, content: string | Uint8Array): Promise<void> {
   const path = await followLinks(given);
+  await requireRegular(path);
   const next = `${path}.next`;
   // An existing file would keep its permissions, and a link would be followed.
   await rm(next, { force: true });
@@ -56,7 +61,15 @@ export async function replaceFile(given: string, content: string | Uint8Array): 
 async function followLinks(path: string, left = LINKS_MAX): Promise<string> {
   const target = await readlink(path).catch(() => undefined);
   if (target === undefined || left === 0) return path;
-  return await followLinks(resolve(await realpath(dirname(path)), target), left - 1);
+  // Only the operating system knows where ".." leads after a linked folder.
+  const next = isAbsolute(target) ? target : `${dirname(path)}/${target}`;
+  return await followLinks(join(await realpath(dirname(next)), basename(next)), left - 1);
+}
+
+/** A device such as /dev/null would be replaced by a file, and reading a pipe would not end. */
+async function requireRegular(path: string): Promise<void> {
+  const status = await stat(path).catch(() => undefined);
+  if (status?.isFile() === false) throw new Error(`${path} is not a regular file`);
 }
 
 async function writeThrough(path: string, content: string | Uint8Array): Promise<void> {

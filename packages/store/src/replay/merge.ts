@@ -96,6 +96,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
   #cursor: BlockCursor | undefined;
   #item: BlockItem | undefined;
   #error: Error | undefined;
+  #isMarkDue = false;
 
   constructor(options: MergeOptions) {
     super();
@@ -108,7 +109,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       if (this.#error !== undefined) throw this.#error;
       if (this.#advance()) return this.#cursor;
       if (this.source !== undefined) this.#options.onRead(this.source.identity);
-      if (this.#hasReachedEnd() && this.#options.takeMark()) return CAUGHT_UP;
+      if (this.#mayBeCaughtUp() && this.#options.takeMark()) return CAUGHT_UP;
       const item = this.next();
       const record = item === undefined ? this.#mark() : this.#enter(this.source as LogQueue, item);
       if (record !== undefined || item === undefined) return record;
@@ -144,6 +145,12 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     this.enqueue(queue);
   }
 
+  /** Wakes the reader, and lets it check whether it is caught up. A reader with a backlog would otherwise not check again. */
+  reviewMark(): void {
+    this.#isMarkDue = true;
+    this.onArrival();
+  }
+
   fail(error: Error): void {
     this.#error ??= error;
     this.#options.onFailed?.();
@@ -169,6 +176,12 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
     // An idle replay must not keep its last block in memory.
     this.#cursor = this.#item = undefined;
     return false;
+  }
+
+  #mayBeCaughtUp(): boolean {
+    const isDue = this.#isMarkDue;
+    this.#isMarkDue = false;
+    return this.#hasReachedEnd() || isDue;
   }
 
   /** Returns true once for each log, when the reader has passed its awaited end. Further data may keep arriving. */

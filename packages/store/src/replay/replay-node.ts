@@ -250,7 +250,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     this.#orderAdded(known);
     this.#awaitEnds();
     // The last replica may have answered without offering anything new.
-    this.#merge.onArrival();
+    this.#merge.reviewMark();
   }
 
   /** The start of the logs, or a time, can lie in data that only some replicas have. So all required ones must have answered. */
@@ -384,6 +384,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
   #awaits(queue: LogQueue): boolean {
     const { identity, next, isCaughtUp } = queue;
     if (isCaughtUp) return this.#isBeforeEnd(queue, next);
+    if (!queue.isEmpty && !queue.isHeld) return true;
     return this.#awaitsUnoffered || this.#offersOf(identity).some((one) => one.isOwn || one.next >= next);
   }
 

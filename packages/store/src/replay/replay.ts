@@ -16,6 +16,7 @@ import type { Cursor } from './cursor.ts';
  * - `'end'`: at the end that each log has when its replica answers. All data that is sent after `caughtUp` is included.
  * - `{ offset }`: at this offset.
  * - `{ since }`: at the first datum retained at this time or later, by the producers' wall clocks. Numbers are in ms since 1970.
+ *   If the known part of a log ends earlier, the replay begins at that end, and may deliver older data.
  * - a cursor: where another replay stopped.
  *
  * Logs that become known later may be new, so they are always replayed from their first datum. With an offset or a cursor, data that was
@@ -155,7 +156,10 @@ export interface Replay<Out> extends AsyncIterable<Out>, AsyncDisposable {
   batches(options?: WaitOptions & { readonly maxDatums?: number }): AsyncIterableIterator<Out[], void, void>;
   /** The data as a Web Stream. Cancelling the stream closes the replay. */
   readonly readable: ReadableStream<Out>;
-  /** Position after the last record that was returned. Pass it to another replay as `from` to continue there. */
+  /**
+   * Position after the last record that was returned. Pass it to another replay as `from` to continue there. Before the first record, it may have no
+   * positions, and then stands for the start.
+   */
   readonly cursor: Cursor;
   /** Reports each gap when the reader reaches it, before the next datum. */
   readonly gaps: EventStream<ReplayGap>;

@@ -268,6 +268,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
+    if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
     this.events.emit({ type: 'restored', from, offset: this.offset });
     this.#changed();
@@ -365,10 +366,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #encode(): Promise<void> {
-    const { codec } = this.settings;
     const { runtime } = this.#options.scope;
     const sinceMs = runtime.now();
-    const state = await runInSlices(runtime, codec.encode(this.#state));
+    const state = await runInSlices(runtime, this.settings.codec.encode(this.#state));
     const offer = await runInSlices(runtime, offerOf({ positions: this.#positions.forSnapshot(), state }));
     this.#schedule.record(this.offset, runtime.now() - sinceMs);
     this.#current = offer;

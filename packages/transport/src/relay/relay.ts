@@ -108,6 +108,8 @@ export class Relay {
     const request = first && decodeRequest(first);
     if (request === undefined) return link.close(CloseCode.Malformed, 'no valid request has arrived');
     if (request.kind === 'forward' && onConnection !== undefined) return onConnection(link, request);
+    // The nodes that announce this relay would otherwise never choose another one.
+    if (!isReachable()) for (const reservation of this.#reachable.keys()) void reservation.close();
     if (request.kind === 'forward' || limits === undefined || !isReachable())
       return link.close(CloseCode.NotAllowed, 'this node does not relay connections');
     if (request.kind === 'reserve') return this.#reserve(link, request, limits);

@@ -59,6 +59,13 @@ describe('the address book', () => {
     expect(book.of(peer)).toEqual(['/ip4/127.0.0.1/tcp/5000']);
   });
 
+  it('forgets a relay that a peer no longer announces', () => {
+    const book = new AddressBook(() => own);
+    book.answered(peer, '/p2p/12D3KooWRelay/p2p-circuit/p2p/12D3KooW');
+    book.report(peer, ['/ip4/192.0.2.7/tcp/5000']);
+    expect(book.of(peer)).toEqual(['/ip4/192.0.2.7/tcp/5000']);
+  });
+
   it('has none of them if this node does not listen', () => {
     const book = new AddressBook(() => []);
     book.report(peer, ['/ip4/127.0.0.1/tcp/5000']);

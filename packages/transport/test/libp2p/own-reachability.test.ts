@@ -39,7 +39,7 @@ async function setup(settings: Pick<Libp2pTransportOptions, 'portForwarder'> = {
   };
   const reachability = new OwnReachability({
     node: Object.assign(node, {
-      services: { addresses: { own: () => [LISTENER] } },
+      services: { addresses: { own: () => [`${LISTENER}/p2p/12D3KooW`] } },
       getConnections: () => [],
     }) as unknown as Libp2pNode,
     scope: createScope({ runtime, name: 'test', onError: () => {} }),
@@ -111,6 +111,15 @@ describe('a node behind a NAT', () => {
     confirm();
     expect(attempts).toBe(3);
     expect(describeReachability(reachability.current)).toBeUndefined();
+  });
+
+  it('keeps its relays although a peer in its own network can connect to it', async () => {
+    const { runtime, reachability, requests, reconnect, confirm } = await setup();
+    await reconnect('/ip4/10.0.0.5/tcp/40000');
+    await runtime.advance(700_000);
+    expect(requests).toHaveLength(2);
+    confirm();
+    expect(reachability.current.relays).toEqual([relay]);
   });
 
   it('detects that its port was forwarded later', async () => {

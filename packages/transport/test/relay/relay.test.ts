@@ -29,7 +29,7 @@ interface Setup {
 
 function startRelay(
   limits: Partial<RelayLimits> | undefined,
-  isReachable = true,
+  isReachable: boolean | (() => boolean) = true,
   opening: Promise<void> = Promise.resolve(),
 ): Setup {
   const runtime = manualRuntime();
@@ -49,7 +49,7 @@ function startRelay(
     transport: { runtime, accept },
     open,
     limits: limits && { ...DEFAULT_RELAY_LIMITS, ...limits },
-    isReachable: () => isReachable,
+    isReachable: typeof isReachable === 'function' ? isReachable : () => isReachable,
     dialBack: async () => false,
     seenAt: (each) => `/ip4/192.0.2.${each === peer ? 1 : 2}/tcp/4747`,
   }).start();
@@ -77,6 +77,16 @@ describe('a relay', () => {
       code: 403,
     });
     expect((await request({ kind: 'connect', peer, localPort: 0 })).end).toMatchObject({ code: 403 });
+  });
+
+  it('ends its reservations when it has to refuse a connection because it uses relays itself', async () => {
+    let isReachable = true;
+    const { request } = startRelay({}, () => isReachable);
+    const reservation = await request({ kind: 'reserve', localPort: 0, dialBack: undefined });
+    expect(await reservation.receive()).toEqual(RESERVED);
+    isReachable = false;
+    await request({ kind: 'connect', peer, localPort: 0 });
+    expect(reservation.end).toMatchObject({ kind: 'closed' });
   });
 
   it('forwards data in both directions until one side closes', async () => {

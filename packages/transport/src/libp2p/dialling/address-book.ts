@@ -1,6 +1,7 @@
 import { type PeerId, setNewest } from '@mosaik/primitives';
 import { canDial } from '#platform/network';
 import type { Address } from '../../transport.ts';
+import { isRelayed } from '../relay/address.ts';
 import { dialable, isLocal } from './claimed-addresses.ts';
 
 /** Maximum number of peers whose working addresses are remembered. Beyond it, the peer that answered longest ago is removed. */
@@ -28,8 +29,10 @@ export class AddressBook {
     const places = new Set(answered.map(placeOf));
     const claimed = this.dialable(this.#reported.get(peer) ?? []);
     const proven = claimed.filter((address) => places.has(placeOf(address)));
+    // A former relay would keep the dialler from trying a direct connection, or the relays of this node.
+    const former = this.#reported.has(peer) ? answered.filter((address) => !isRelayed(address)) : answered;
     const byPlace = new Map<string, Address>();
-    for (const address of [...proven, ...claimed, ...answered])
+    for (const address of [...proven, ...claimed, ...former])
       if (!byPlace.has(placeOf(address))) byPlace.set(placeOf(address), address);
     return [...byPlace.values()];
   }

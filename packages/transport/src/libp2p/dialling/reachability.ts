@@ -152,7 +152,8 @@ export class OwnReachability {
   /** Handles a greeting that this node has received. If a relay has sent it on request, other nodes can connect to this one. */
   onGreeting(nonce: Uint8Array): void {
     const address = this.#requests.get(nonce.join());
-    if (address === undefined) return;
+    // Behind a NAT, a peer that reaches an own address only shows that it is in the same network.
+    if (address === undefined || (this.#natAddress !== undefined && this.#isOwn(address))) return;
     this.#requests.clear();
     this.#isBlocked = false;
     if (this.#natAddress !== undefined) this.#publicAddress = address;
@@ -335,9 +336,12 @@ export class OwnReachability {
     if (host === undefined || port === undefined) return undefined;
     const nonce = this.#options.scope.runtime.randomBytes(NONCE_BYTES);
     const address = `/${host.includes(':') ? 'ip6' : 'ip4'}/${host}/tcp/${port}`;
-    const isOwn = this.#own.some((own) => own.startsWith(`${address}/`));
-    if (!isAllowedFromRelay(address) || (natAddress === undefined && !isOwn)) return undefined;
+    if (!isAllowedFromRelay(address) || (natAddress === undefined && !this.#isOwn(address))) return undefined;
     setNewest(this.#requests, nonce.join(), address, MAX_REQUESTS);
     return { port, nonce };
+  }
+
+  #isOwn(address: Address): boolean {
+    return this.#own.some((own) => own.startsWith(`${address}/`));
   }
 }

@@ -16,10 +16,8 @@ import {
   type StoreId,
   type StreamId,
   shortId,
-  TimeoutError,
   TimeSlices,
   TurnBudget,
-  withTimeout,
 } from '@mosaik/primitives';
 import { LinkPool, requireStream, type StreamDefinition } from '@mosaik/streams';
 import { limitedAlerts } from './alerts.ts';
@@ -47,8 +45,8 @@ import { logProtocol, storeIdOf, viewIdOf } from './wire/protocol.ts';
 
 /** Number of views, replays or retained streams that close in one turn of the event loop. A view takes up to 3 ms. */
 export const CLOSED_PER_TURN = 8;
-/** Time after which `close` resolves, and the storages close in the background. */
-const CLOSE_MS = 15_000;
+/** Time after which an alert explains why `close` has not resolved. */
+const SLOW_CLOSE_MS = 15_000;
 
 /** Number of requests that begin in one turn. One to this node itself takes about a millisecond, with its answer and first data. */
 const REQUESTS_PER_TURN = 16;
@@ -313,15 +311,11 @@ export class StoreNode extends Closable implements Store {
     return view;
   }
 
-  /** A disk that hangs must not keep the node from leaving. No acknowledged data depends on the pending writes. */
+  /** Has no time limit, because a slow disk would then lose the last snapshot of a view. */
   protected override async onClose(): Promise<void> {
-    const limits = { what: 'closing the store', timeoutMs: CLOSE_MS };
-    await withTimeout(this.#scope.runtime, limits, () => this.#closeParts()).catch((thrown) => {
-      if (!(thrown instanceof TimeoutError)) throw thrown;
-      this.#context.log.alert(
-        'the store still waits for its disk, and its files stay in use until that responds',
-      );
-    });
+    const report = (): void => this.#context.log.alert('closing the store still waits for its disk');
+    const timer = this.#scope.runtime.setTimer(SLOW_CLOSE_MS, report);
+    await this.#closeParts().finally(() => timer.cancel());
   }
 
   async #closeParts(): Promise<void> {

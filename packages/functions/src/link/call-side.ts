@@ -79,10 +79,9 @@ export abstract class CallSide implements LinkCall {
       if (this.isFinished) return;
     }
     this.#source = undefined;
-    // The call counts as running until its last message is sent. The end needs no credit.
-    this.#credit = Number.POSITIVE_INFINITY;
-    if (!this.#canSend) await this.untilSent();
     this.finishWith(encodeFrame(Kind.Data | Flag.Last | Flag.Empty, this.id));
+    // The call counts as running until its last message is sent.
+    while (this.isSending && !this.#isOver) await this.untilSent();
   }
 
   /** Sends a message of a stream when the other side accepts it. Resolves with false if no further one can be sent. */

@@ -29,11 +29,16 @@ it('a view writes only the newest of the snapshots that it has made while its di
     expect(save).toHaveBeenCalledTimes(2);
   }));
 
-it('a store closes with an alert although its disk hangs', () =>
+it('a store reports that closing waits for its disk, and closes when the disk responds', () =>
   inWorld({ seed: 1 }, async (world) => {
     const lines: string[] = [];
     using _sink = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
-    const { store } = await snapshotTenTimes(world, new Promise(() => {}));
-    await store.close();
+    const disk = Promise.withResolvers<void>();
+    const { store, save } = await snapshotTenTimes(world, disk.promise);
+    const closed = store.close();
+    await world.sleep(60_000);
     expect(lines).toEqual([expect.stringContaining('still waits for its disk')]);
+    disk.resolve();
+    await closed;
+    expect(save).toHaveBeenCalledTimes(2);
   }));

@@ -215,9 +215,10 @@ describe('processOnce', () => {
     'would apply data twice if it did not continue at the stored position',
     async () => {
       let mistakes = 6;
+      // A log without a position is read from its start. `processOnce` would refuse an earlier position.
       const rewound = (from: ReplayFrom): ReplayFrom =>
         typeof from === 'object' && 'positions' in from
-          ? { ...from, positions: from.positions.map((position) => ({ ...position, next: 0 })) }
+          ? { ...from, positions: from.positions.slice(1) }
           : from;
       await expect(run(1, (from) => (mistakes-- > 0 ? rewound(from) : from))).rejects.toThrow(
         /to deeply equal/,

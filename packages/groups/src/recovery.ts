@@ -255,7 +255,7 @@ async function groupOf(storage: Storage, runtime: Pick<Runtime, 'randomBytes'>):
     if (thrown instanceof StorageGroupError) return thrown.found as GroupId;
     throw thrown;
   }
-  // The call has created a log of no real group, which would keep the member from joining.
+  // Opening has created a log with a placeholder group id. A later join would reject that log.
   await storage.quarantine('empty');
   throw new RecoveryError(storage.description, 'there is no log');
 }

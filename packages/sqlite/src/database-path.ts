@@ -35,7 +35,7 @@ export function followLinks(path: string): string {
   let target = path;
   for (let count = 0; count < LINKS_MAX && statusOf(target)?.isSymbolicLink(); count++) {
     const link = readlinkSync(target);
-    // Only the operating system knows where ".." leads after a linked folder.
+    // The operating system must resolve "..", because it may follow a linked folder.
     const next = isAbsolute(link) ? link : `${dirname(target)}/${link}`;
     if (!existsSync(dirname(next))) break;
     target = join(realpathSync.native(dirname(next)), basename(next));
@@ -43,7 +43,7 @@ export function followLinks(path: string): string {
   return target;
 }
 
-/** Opening the database reports all errors. */
+/** Returns undefined on any error, because opening the database reports it later. */
 function statusOf(path: string): ReturnType<typeof lstatSync> {
   try {
     return lstatSync(path);

@@ -40,7 +40,7 @@ export interface Priorities {
 
 /** Number of places that a write checks while most places belong to removed entries. */
 const SWEPT_PER_WRITE = 4;
-/** Number of places that a take deletes itself. They take half of its time, so later writes delete the others. */
+/** Maximum number of places that one take deletes. Deleting them costs half of its time, so later writes remove the rest. */
 const PLACES_PER_TAKE = 256;
 /** Number of entries with the same priority that take about as long to read as a search for the oldest one. */
 const RUN_MAX = 4;

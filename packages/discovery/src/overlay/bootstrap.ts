@@ -67,7 +67,7 @@ interface BootstrapOptions {
   readonly retry?: DialRetry;
 }
 
-/** Number of answers to remember from addresses that a name no longer leads to. */
+/** Maximum number of stored answers from addresses that a host name no longer resolves to. */
 const FORMER_MAX = 1_024;
 
 /** Failed dials of an address since its last answer. */

@@ -110,7 +110,7 @@ export class Multiplexer {
 
   remove(call: LinkCall): void {
     this.#calls.delete(call.id);
-    // It would otherwise keep its unsent message in memory for as long as the link is full.
+    // Otherwise the queue would keep the unsent message in memory while the link is full.
     this.#ready.delete(call);
     if (this.#calls.size === 0) this.#empty?.resolve();
   }

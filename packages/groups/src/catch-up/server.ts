@@ -138,7 +138,7 @@ export class CatchUpServer {
   async #base(): Promise<LogIndex> {
     const { log } = this.#options;
     try {
-      // An empty range does not wait for the disk, which may take longer than the member that asks waits.
+      // An empty range needs no disk access. A slow disk could exceed the timeout of the request.
       await log.read({ from: 1 as LogIndex, to: 0 as LogIndex });
       return 0 as LogIndex;
     } catch (thrown) {

@@ -50,7 +50,7 @@ async function commit(database: PlatformDatabase, changes: readonly RecordChange
     }
     transaction.commit();
   } catch (thrown) {
-    // Such as for a value that is too large. The browser would otherwise commit the earlier requests.
+    // A request throws if its value is too large, for example. Without an abort, the browser would commit the earlier requests.
     reject(DatabaseError.of(thrown as Error));
     transaction.abort();
   }

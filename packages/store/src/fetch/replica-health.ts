@@ -13,7 +13,7 @@ import type { LogOffer } from '../wire/messages.ts';
 const VIOLATION_REST_MS = 60_000;
 /** Maximum number of missing ranges to remember for each replica. */
 const HOLES_MAX = 1_024;
-/** Maximum number of replicas to remember. A forgotten one is asked again. */
+/** Maximum number of replicas whose health is stored. The source treats an evicted replica as healthy. */
 const KNOWN_MAX = 1_024;
 
 interface MissingRange {

@@ -81,7 +81,7 @@ export class MirrorLog implements Sink {
     return this.#failure;
   }
 
-  /** Number of times that a failed copy has failed since its log last grew. */
+  /** Number of consecutive failures without new data. Valid after this copy has failed. */
   get failures(): number {
     return this.log.extent.next > this.#openedAt ? 1 : this.#options.failures + 1;
   }
@@ -116,7 +116,7 @@ export class MirrorLog implements Sink {
   fail(error: Error): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    // It would otherwise fetch and discard each further block.
+    // Otherwise the source would fetch and discard each further block.
     void this.#source.close();
     this.#options.onFailed(error);
   }

@@ -30,8 +30,9 @@ const EMPTY_KEPT = 64;
 const CLOCK_MIN_MS = 1_000;
 /** Delay before a copy is opened again after an error, such as on a full disk. */
 const REOPEN_AFTER_MS = 1_000;
-/** Number of failures without progress after which a copy waits {@link STUCK_MS} more. Each attempt writes a probe to the disk. */
+/** Number of consecutive failures after which the mirror retries less often. Each attempt writes a probe to the disk. */
 const QUICK_ATTEMPTS = 10;
+/** Additional delay before each further attempt, in ms. */
 const STUCK_MS = 15_000;
 /** Time without a failed copy after which the next failure causes an alert again. */
 const ALERT_AGAIN_MS = 60_000;

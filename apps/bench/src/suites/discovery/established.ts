@@ -34,7 +34,7 @@ export interface Established {
   readonly pauseMs: number;
   /** Real time for the whole simulation. */
   readonly realSeconds: number;
-  /** The most memory that the process has used so far, in MiB. Smaller networks run first. */
+  /** Peak memory of the process so far, in MiB. Smaller networks run first. */
   readonly peakMib: number;
 }
 

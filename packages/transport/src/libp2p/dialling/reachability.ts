@@ -152,7 +152,7 @@ export class OwnReachability {
   /** Handles a greeting that this node has received. If a relay has sent it on request, other nodes can connect to this one. */
   onGreeting(nonce: Uint8Array): void {
     const address = this.#requests.get(nonce.join());
-    // Behind a NAT, a peer that reaches an own address only shows that it is in the same network.
+    // Behind a NAT, a connection to a private address of this node only proves that the peer is in the same network.
     if (address === undefined || (this.#natAddress !== undefined && this.#isOwn(address))) return;
     this.#requests.clear();
     this.#isBlocked = false;

@@ -61,7 +61,7 @@ export async function replaceFile(given: string, content: string | Uint8Array): 
 async function followLinks(path: string, left = LINKS_MAX): Promise<string> {
   const target = await readlink(path).catch(() => undefined);
   if (target === undefined || left === 0) return path;
-  // Only the operating system knows where ".." leads after a linked folder.
+  // The operating system must resolve "..", because it may follow a linked folder.
   const next = isAbsolute(target) ? target : `${dirname(path)}/${target}`;
   return await followLinks(join(await realpath(dirname(next)), basename(next)), left - 1);
 }

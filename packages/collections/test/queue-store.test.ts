@@ -22,6 +22,15 @@ function scene() {
   return { state, apply, put };
 }
 
+/** A scene that exposes the store of the queue `a`, and its index by key. */
+function sceneWithPlaces() {
+  const { state, apply, put } = scene();
+  const places = createTree<never>();
+  const store = new QueueStore(Table.create(), places);
+  (state.collections.get('a') as StoredCollection).store = store;
+  return { apply, put, places, store };
+}
+
 describe('deleting a range of a priority queue', () => {
   it.for([
     { until: 3, remaining: [0, 4] },
@@ -35,10 +44,7 @@ describe('deleting a range of a priority queue', () => {
   });
 
   it('leaves nothing behind that accumulates, and keeps the other entries', () => {
-    const { state, apply, put } = scene();
-    const places = createTree<never>();
-    const store = new QueueStore(Table.create(), places);
-    (state.collections.get('a') as StoredCollection).store = store;
+    const { apply, put, places, store } = sceneWithPlaces();
     for (let key = 0; key < 5_000; key++) {
       put('a', key);
       if (key % 100 === 99) apply({ in: 'a', type: 'deleteRange', from: 50, until: key });
@@ -50,10 +56,7 @@ describe('deleting a range of a priority queue', () => {
 });
 
 it('a large take from a priority queue leaves nothing behind that can be read, or that accumulates', () => {
-  const { state, apply, put } = scene();
-  const places = createTree<never>();
-  const store = new QueueStore(Table.create(), places);
-  (state.collections.get('a') as StoredCollection).store = store;
+  const { apply, put, places, store } = sceneWithPlaces();
   for (let key = 0; key < 10_000; key++) {
     put('a', key);
     if (key % 1_000 === 999) apply({ in: 'a', type: 'takeMin', count: 1_000 });

@@ -96,7 +96,7 @@ async function runTask<Result>(
   held: HeldLock,
   given: AbortSignal | undefined,
 ): Promise<{ readonly isDone: true; readonly result: Result } | { readonly isDone: false }> {
-  const signal = given === undefined ? held.signal : either(held.signal, given);
+  const signal = given === undefined ? held.signal : combineSignals(held.signal, given);
   try {
     const result = await task(signal, held.token);
     return signal.aborted && !lockRules.acceptsLateResults ? { isDone: false } : { isDone: true, result };
@@ -107,7 +107,7 @@ async function runTask<Result>(
 }
 
 /** Like `AbortSignal.any`. In some versions of Node, a signal of that function keeps its listeners as long as `given` exists. */
-function either(held: AbortSignal, given: AbortSignal): AbortSignal {
+function combineSignals(held: AbortSignal, given: AbortSignal): AbortSignal {
   if (held.aborted || given.aborted) return held.aborted ? held : given;
   const abort = new AbortController();
   const stopListening = onAbort(given, () => abort.abort(given.reason));

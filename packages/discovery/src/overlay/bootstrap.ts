@@ -68,7 +68,7 @@ interface BootstrapOptions {
 }
 
 /** Maximum number of stored answers from addresses that a host name no longer resolves to. */
-const FORMER_MAX = 1_024;
+const OLD_ANSWERS_MAX = 1_024;
 
 /** Failed dials of an address since its last answer. */
 interface Failures {
@@ -321,7 +321,12 @@ export class Bootstrap {
     const last = this.#answers.get(address);
     const hasBroken = last?.peer === peer && atMs - last.atMs < STABLE_MS + MAX_RETRY_MS;
     const breaks = hasBroken ? last.breaks + 1 : 0;
-    setNewest(this.#answers, address, { peer, dialMs, atMs, breaks }, this.#addresses.length + FORMER_MAX);
+    setNewest(
+      this.#answers,
+      address,
+      { peer, dialMs, atMs, breaks },
+      this.#addresses.length + OLD_ANSWERS_MAX,
+    );
     this.#current.add(address);
     this.#failures.delete(address);
     this.#problems.delete(address);

@@ -1,7 +1,5 @@
 import { IndexedQueue, type TimeSlices } from '@mosaik/primitives';
-
-/** A waiting message is copied if it is less than this part of its memory. */
-const COPIED_PART = 8;
+import { keptChunk } from '@mosaik/transport/link';
 
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
@@ -22,8 +20,8 @@ export class ReceivedMessages {
 
   /** Adds a message, or only reports the end of the stream. */
   readonly add = (message: Uint8Array | undefined, isLast: boolean): void => {
-    if (message !== undefined)
-      this.#messages.push(this.#messages.length > 0 ? withoutRest(message) : message);
+    // A waiting view would keep the messages of other calls in memory, too.
+    if (message !== undefined) this.#messages.push(this.#messages.length > 0 ? keptChunk(message) : message);
     this.#isEnded ||= isLast;
     this.#wake?.();
   };
@@ -53,9 +51,4 @@ export class ReceivedMessages {
     }
     return this.#messages.shift();
   }
-}
-
-/** Copies a small part of a received chunk. While it waits, it would keep the messages of other calls in memory, too. */
-function withoutRest(message: Uint8Array): Uint8Array {
-  return message.length < message.buffer.byteLength / COPIED_PART ? message.slice() : message;
 }

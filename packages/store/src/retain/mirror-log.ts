@@ -34,14 +34,14 @@ export class MirrorLog implements Sink {
   readonly trimmer: Trimmer;
   readonly #options: MirrorLogOptions;
   readonly #source: LogSource;
-  readonly #openedAt: Sequence;
+  readonly #nextAtOpen: Sequence;
   #failure: Error | undefined;
 
   constructor(options: MirrorLogOptions) {
     const { scope, reach, replicas, log, start } = options;
     this.#options = options;
     this.log = log;
-    this.#openedAt = log.extent.next;
+    this.#nextAtOpen = log.extent.next;
     this.trimmer = options.trimmer;
     const isDurable = log.storage.durability === 'fsync';
     // The producer may wait for this mirror to confirm its data, and a hole is never filled.
@@ -83,7 +83,7 @@ export class MirrorLog implements Sink {
 
   /** Number of consecutive failures without new data. Valid after this copy has failed. */
   get failures(): number {
-    return this.log.extent.next > this.#openedAt ? 1 : this.#options.failures + 1;
+    return this.log.extent.next > this.#nextAtOpen ? 1 : this.#options.failures + 1;
   }
 
   get state(): string {

@@ -33,7 +33,7 @@ const REOPEN_AFTER_MS = 1_000;
 /** Number of consecutive failures after which the mirror retries less often. Each attempt writes a probe to the disk. */
 const QUICK_ATTEMPTS = 10;
 /** Additional delay before each further attempt, in ms. */
-const STUCK_MS = 15_000;
+const SLOW_RETRY_MS = 15_000;
 /** Time without a failed copy after which the next failure causes an alert again. */
 const ALERT_AGAIN_MS = 60_000;
 
@@ -228,7 +228,7 @@ export class Mirror {
     const { scope } = this.#options;
     if (scope.isClosing) return;
     scope.spawn('open a copy again', async (signal) => {
-      if ((former?.failures ?? 0) > QUICK_ATTEMPTS) await sleep(scope.runtime, STUCK_MS, { signal });
+      if ((former?.failures ?? 0) > QUICK_ATTEMPTS) await sleep(scope.runtime, SLOW_RETRY_MS, { signal });
       // Without room, each attempt would fetch the same megabytes again.
       do this.#probe ??= this.#probeSoon();
       while (!(await this.#probe));

@@ -10,11 +10,15 @@ declare module 'bittorrent-dht' {
     error: [Error];
     warning: [Error];
     listening: [];
+    /** The first search for other nodes has ended. */
+    ready: [];
+    /** A node has asked this one for the peers of a topic. */
+    get_peers: [topic: Buffer];
   }> {
     constructor(options?: {
       readonly bootstrap?: false | readonly string[] | undefined;
       readonly socket?: Socket;
-      readonly maxValues?: number;
+      readonly maxPeers?: number;
     });
     listen(port: number | undefined, callback?: () => void): void;
     address(): { readonly port: number };

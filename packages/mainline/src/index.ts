@@ -16,7 +16,7 @@ import {
 } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
 import DHT from 'bittorrent-dht';
-import { readNodes, writeNodes } from './nodes-file.ts';
+import { isEndpoint, MAX_NODES, readNodes, writeNodes } from './nodes-file.ts';
 import { isPublic } from './public-address.ts';
 import { createDhtSocket } from './udp-socket.ts';
 
@@ -31,15 +31,15 @@ const ENTRY_POINTS = [
   'dht.transmissionbt.com:6881',
 ];
 const MAX_FOUND = 200;
-/** Number of values that other hosts may store at this node. A value can have up to 64 KiB. */
-const MAX_VALUES = 64;
+/** The node keeps up to twice this number of announcements of other hosts. An answer can contain all of them, and go to a forged address. */
+const MAX_ANNOUNCEMENTS = 64;
 /** Length of a topic of the DHT, in hexadecimal characters. */
 const TOPIC_LENGTH = 40;
 const ADDRESS = /^\/ip4\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/;
 
 /** Options of {@link mainline}. */
 export interface MainlineOptions {
-  /** Entry points of the DHT, as `host:port`. Default: those of BitTorrent. */
+  /** Up to eight entry points of the DHT, as `host:port`. Default: those of BitTorrent. */
   readonly bootstrap?: readonly string[] | undefined;
   /** UDP port of this node in the DHT. Default: any free port. */
   readonly port?: number | undefined;
@@ -61,8 +61,12 @@ export function mainline(options: MainlineOptions = {}): Finder {
   const { bootstrap = [], port, nodesFile, announce, allowPrivate } = options;
   requireKnownOptions(options, { bootstrap, port, nodesFile, announce, allowPrivate });
   requireSwitches({ announce, allowPrivate });
-  if (!Array.isArray(bootstrap))
-    throw new InvalidArgumentError('bootstrap', 'must be a list of strings', bootstrap);
+  if (!Array.isArray(bootstrap) || bootstrap.length > MAX_NODES || !bootstrap.every(isEndpoint))
+    throw new InvalidArgumentError(
+      'bootstrap',
+      `must be a list of up to ${MAX_NODES} strings of the form host:port`,
+      bootstrap,
+    );
   return new Mainline(options);
 }
 
@@ -173,7 +177,7 @@ class Mainline implements Finder {
     const dht = new DHT({
       bootstrap: [...known, ...bootstrap],
       socket: createDhtSocket(),
-      maxValues: MAX_VALUES,
+      maxPeers: MAX_ANNOUNCEMENTS,
     });
     // Searches fail with a reason. Without a listener, an error of the socket would end the process.
     dht.on('error', () => {});

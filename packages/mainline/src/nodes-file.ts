@@ -1,16 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 
-/** A search begins at this number of nodes. */
-const MAX_NODES = 20;
-const LINE = /^[\d.]+:\d{1,5}$/;
+/**
+ * Maximum number of saved nodes, and of entry points. `bittorrent-dht` follows the answers of a search only when they name more nodes than it
+ * has started with, and it counts at most 20.
+ */
+export const MAX_NODES = 8;
+
+/** Whether a value has the form `host:port`. The library throws in a later turn for an invalid port, which would end the process. */
+export function isEndpoint(value: unknown): boolean {
+  const port = typeof value === 'string' ? Number(/^[\w.-]+:(\d+)$/.exec(value)?.[1]) : 0;
+  return port >= 1 && port <= 65_535;
+}
 
 /** Reads nodes of the DHT, as `host:port`. Returns none if the file does not exist or is damaged, because the entry points replace them. */
 export function readNodes(path: string): readonly string[] {
   try {
     return readFileSync(path, 'utf8')
       .split('\n')
-      .filter((line) => LINE.test(line))
+      .filter(isEndpoint)
       .slice(0, MAX_NODES);
   } catch {
     return [];

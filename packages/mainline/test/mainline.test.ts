@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempDisposable } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
@@ -68,3 +68,33 @@ it.each([
 ])('recognises whether %s is a public address: %s', (host, expected) => {
   expect(isPublic(host)).toBe(expected);
 });
+
+it('a search follows the answers of the DHT when the file has many saved nodes', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'mosaik-'));
+  await using nodes = new AsyncDisposableStack();
+  const start = async (bootstrap: false | string[]): Promise<DHT> => {
+    const dht = nodes.adopt(new DHT({ bootstrap }), (ending) => ending.destroy());
+    dht.listen(0);
+    await once(dht, 'ready');
+    return dht;
+  };
+  const endpointOf = (dht: DHT): string => `127.0.0.1:${dht.address().port}`;
+  const entry = await start(false);
+  const others: DHT[] = [];
+  for (let index = 0; index < 15; index++) others.push(await start([endpointOf(entry)]));
+  const asked = new Set<DHT>();
+  for (const dht of others) dht.on('get_peers', () => asked.add(dht));
+  const nodesFile = join(folder.path, 'dht');
+  await writeFile(nodesFile, ['127.0.0.1:0', '127.0.0.1:99999', ...Array(25).fill(endpointOf(entry))].join('\n'));
+  const finder = mainline({ bootstrap: [endpointOf(entry)], nodesFile });
+  const options = { runtime: systemRuntime, signal: new AbortController().signal };
+  await Array.fromAsync(finder.find(uniqueId('rendezvous'), options));
+  expect(asked.size).toBeGreaterThan(0);
+}, 60_000);
+
+it.each(['router.example.com', 'router.example.com:0', 'router.example.com:65536'])(
+  'refuses the entry point %s',
+  (endpoint) => {
+    expect(() => mainline({ bootstrap: [endpoint] })).toThrow('host:port');
+  },
+);

@@ -1,3 +1,4 @@
+import { isValidMessage } from '../src/messages.ts';
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { systemRuntime, type UniqueId } from '@mosaik/primitives';
@@ -20,6 +21,10 @@ const MALFORMED = [
   'd1:q4:ping1:y1:qe',
   'i5e',
   'd',
+  // With a negative length, the decoder of the library reads the same bytes for ever.
+  'l-3:',
+  'd0:-5:',
+  query('ping', '1:xl-3:e'),
 ];
 
 it('continues after malformed messages of any host', async () => {
@@ -41,4 +46,27 @@ it('continues after malformed messages of any host', async () => {
   ending.abort();
   expect(await search).toEqual([]);
   attacker.close();
+});
+
+const answer = (fields: string): string => `d1:rd2:id${HASH}${fields}e1:t2:aa1:y1:re`;
+const isValid = (message: string): boolean => isValidMessage(Buffer.from(message, 'latin1'));
+
+it.each([
+  ['a token that replaces its prototype', answer('5:tokend9:__proto__1:xe')],
+  ['a field that replaces the prototype of the answer', answer('9:__proto__d5:tokeni5ee')],
+  ['a topic of 1,000 bytes', query('announce_peer', `9:info_hash1000:${'a'.repeat(1_000)}4:porti5e5:token1:a`)],
+  ['a value to store', query('put', '5:token1:a1:vl1:ae')],
+  ['a datagram of 60 KB', answer(`5:nodes60000:${'a'.repeat(60_000)}`)],
+  ['a string that is longer than the message', answer('5:nodes999:')],
+  ['deeply nested lists', answer(`1:x${'l'.repeat(500)}${'e'.repeat(500)}`)],
+])('drops %s', (_, message) => {
+  expect(isValid(message)).toBe(false);
+});
+
+it.each([
+  ['an answer with peers and unknown fields', answer('1:pi6881e5:token2:\xff\x006:valuesl6:abcdefe')],
+  ['an announcement', query('announce_peer', `12:implied_porti1e9:info_hash${HASH}4:porti5e5:token1:a`)],
+  ['an error', 'd1:eli201e5:Errore1:t2:aa1:y1:ee'],
+])('accepts %s', (_, message) => {
+  expect(isValid(message)).toBe(true);
 });

@@ -22,6 +22,7 @@ export async function openMulticastSocket(
 ): Promise<MulticastSocket> {
   const udp = createUdpSocket({ type: 'udp4', reuseAddr: true });
   const socket = createSocket({ socket: udp });
+  ignoreFailedUpdates(socket as typeof socket & { update(): void });
   const send = onAllInterfaces(udp);
   // An error without a listener would end the process. A failed bind is reported twice, and a network interface can be lost later.
   socket.on('error', () => {});
@@ -64,6 +65,18 @@ export async function openMulticastSocket(
       );
     },
     close: () => socket.destroy(),
+  };
+}
+
+/** The library lists the network interfaces in a timer. That throws when the process has too many open files, and would end the process. */
+function ignoreFailedUpdates(socket: { update(): void }): void {
+  const { update } = socket;
+  socket.update = () => {
+    try {
+      update();
+    } catch {
+      // The timer tries again in five seconds.
+    }
   };
 }
 

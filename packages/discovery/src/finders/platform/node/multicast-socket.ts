@@ -11,6 +11,10 @@ const MAX_TEXT_BYTES = 255;
 /** Maximum number of addresses in an answer, so that it fits into one packet. */
 const MAX_ADDRESSES = 5;
 const TTL_S = 120;
+const MAX_MESSAGE_BYTES = 2_048;
+const HEADER_BYTES = 12;
+/** Positions of the numbers of questions, answers, authorities and additional records in the header. */
+const COUNT_OFFSETS = [4, 6, 8, 10];
 
 /**
  * Opens a socket for multicast DNS. Resolves when it is bound.
@@ -22,6 +26,7 @@ export async function openMulticastSocket(
 ): Promise<MulticastSocket> {
   const udp = createUdpSocket({ type: 'udp4', reuseAddr: true });
   const socket = createSocket({ socket: udp });
+  dropLargeMessages(udp);
   ignoreFailedUpdates(socket as typeof socket & { update(): void });
   const send = onAllInterfaces(udp);
   // An error without a listener would end the process. A failed bind is reported twice, and a network interface can be lost later.
@@ -66,6 +71,19 @@ export async function openMulticastSocket(
     },
     close: () => socket.destroy(),
   };
+}
+
+/**
+ * Passes only messages with at most one record in each section to the library, as nodes send them. Its decoder reads a truncated message again for
+ * each record that the header names, so 280 bytes of any host could fill the memory.
+ */
+export function dropLargeMessages(udp: Socket): void {
+  const listeners = udp.listeners('message');
+  udp.removeAllListeners('message').on('message', (message, sender) => {
+    if (message.length < HEADER_BYTES || message.length > MAX_MESSAGE_BYTES) return;
+    if (COUNT_OFFSETS.some((offset) => message.readUInt16BE(offset) > 1)) return;
+    for (const listener of listeners) listener(message, sender);
+  });
 }
 
 /** The library lists the network interfaces in a timer. That throws when the process has too many open files, and would end the process. */

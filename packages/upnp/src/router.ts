@@ -35,14 +35,12 @@ class RouterError extends Error {
 export async function openRouter(description: URL, signal: AbortSignal): Promise<PortForwardingRouter> {
   const { status, text } = await request(description, { signal });
   if (status !== 200) throw new Error(`the device at ${description.host} has answered with HTTP ${status}`);
-  const services = text.split(/<service>/i).map((part) => ({
-    type: fieldIn(part, 'serviceType') ?? '',
-    control: URL.parse(fieldIn(part, 'controlURL') ?? '', description.href),
-  }));
-  const service = services.find(({ type }) => SERVICE.test(type));
-  if (service?.control?.hostname !== description.hostname)
+  const typeOf = (service: string): string => fieldIn(service, 'serviceType') ?? '';
+  const service = text.split(/<service>/i).find((part) => SERVICE.test(typeOf(part)));
+  const control = URL.parse(fieldIn(service ?? '', 'controlURL') ?? '', description.href);
+  if (service === undefined || control?.hostname !== description.hostname)
     throw new Error(`the device at ${description.host} cannot forward ports`);
-  return new UpnpRouter(service.control, service.type);
+  return new UpnpRouter(control, typeOf(service));
 }
 
 class UpnpRouter implements PortForwardingRouter {

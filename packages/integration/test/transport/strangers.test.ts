@@ -110,6 +110,16 @@ describe('a stranger at the port of a network with a secret', () => {
     expect([...member.connections.value.keys()]).toEqual([otherMember.local.peerId]);
   });
 
+  it('gets only a few answers when it repeats a greeting and proposes protocols without end', async () => {
+    const socket = connect(portOf(member), '127.0.0.1');
+    const received: Buffer[] = [];
+    socket.on('data', (chunk: Buffer) => received.push(chunk)).on('error', () => {});
+    const proposals = Buffer.from(`\x13/multistream/1.0.0\n${'\x01\n'.repeat(1_000)}`);
+    socket.write(Buffer.concat([await recordGreeting(), proposals]));
+    await closed(socket);
+    expect(Buffer.concat(received).length).toBeLessThan(100);
+  });
+
   it('learns neither the peer nor the network when it repeats the greeting of a member', async () => {
     const socket = connect(portOf(member), '127.0.0.1');
     socket.write(Buffer.concat([await recordGreeting(), NEGOTIATION]));

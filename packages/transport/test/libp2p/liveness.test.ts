@@ -55,6 +55,16 @@ describe('liveness', () => {
     expect(beatsAtMs).toEqual([0, 1_000, 2_000, 3_000]);
   });
 
+  it('reports a silent connection although all timers are late, as in a hidden tab', async () => {
+    const { runtime, silentAtMs } = watched();
+    for (let minute = 0; minute < 5; minute++) {
+      runtime.stall(60_000);
+      await runtime.advance(1);
+      if (minute < 3) expect(silentAtMs).toEqual([]);
+    }
+    expect(silentAtMs).not.toEqual([]);
+  });
+
   it('omits heartbeats while other frames are read, but never three in a row', async () => {
     const { runtime, traffic, beatsAtMs } = watched();
     for (let period = 0; period < 9; period++) {

@@ -66,6 +66,11 @@ describe('frames of a WebSocket client', () => {
     expect([[...data], pings]).toEqual([[1, 2], [Uint8Array.of(7, 8)]]);
   });
 
+  it('get one answer if many pings arrive together', () => {
+    const pings = [1, 2, 3].map((number) => masked({ first: PING, payload: Uint8Array.of(number) }));
+    expect(read(Buffer.concat(pings)).pings).toEqual([Uint8Array.of(3)]);
+  });
+
   it('are ignored after the one that closes the WebSocket, but not before it', () => {
     const frames = [BINARY, BINARY, 0x88, BINARY].map((first, n) =>
       masked({ first, payload: Uint8Array.of(n) }),

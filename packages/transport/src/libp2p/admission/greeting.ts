@@ -13,6 +13,9 @@ const GREETING_BYTES = NONCE_BYTES + MAX_SECRETS * TAG_BYTES;
 /** The greeting is sent in the first packet. The timeout leaves time for one lost packet and a slow network. */
 const GREETING_TIMEOUT_MS = 5_000;
 
+/** Maximum number of answers before the encryption is chosen. A member needs up to three. */
+const MAX_ANSWERS = 8;
+
 /** Opens the protocol below the greeting, such as a WebSocket. A listener passes it to libp2p together with the connection. */
 export type Unwrap = (connection: MessageStream, signal: AbortSignal) => Promise<MessageStream>;
 
@@ -62,11 +65,30 @@ export function greetingProtector({
         onGreeting?.(greeting.subarray(0, NONCE_BYTES));
         return bytes.unwrap();
       }).catch(() => undefined);
-      if (greeted !== undefined) return greeted;
+      if (greeted !== undefined) return limitAnswers(greeted);
       onStranger?.();
       throw new Error('the connection did not begin with a greeting of this network');
     },
   };
+}
+
+/**
+ * Lets a connection fail after a few answers, until {@link endAnswerLimit} is called. libp2p answers any number of proposed protocols without a
+ * pause, so a host that repeats a greeting could block the event loop.
+ */
+function limitAnswers(connection: MessageStream): MessageStream {
+  const { send } = connection;
+  let answers = 0;
+  connection.send = (data) => {
+    if (++answers > MAX_ANSWERS) throw new Error('too many protocols');
+    return send.call(connection, data);
+  };
+  return connection;
+}
+
+/** Must be called when the encryption of an inbound connection is chosen. */
+export function endAnswerLimit(connection: Partial<MessageStream>): void {
+  delete connection.send;
 }
 
 /** Fills unused places with random bytes, so that a greeting does not reveal the number of secrets. */

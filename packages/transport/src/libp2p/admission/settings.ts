@@ -13,7 +13,7 @@ import type { Membership } from '../../membership/membership.ts';
 import { ANSWERED, type DialOptions } from '../dialling/dial-options.ts';
 import type { Encryption } from '../options.ts';
 import { Credentials } from './credentials.ts';
-import { greetingProtector } from './greeting.ts';
+import { endAnswerLimit, greetingProtector } from './greeting.ts';
 import { admissionKeys } from './keys.ts';
 
 /** Options of {@link admissionSettings}. */
@@ -85,7 +85,10 @@ const encrypters: Readonly<Record<Encryption, CreateEncrypter>> = {
 function reportingAnswers(encrypter: ConnectionEncrypter): ConnectionEncrypter {
   return {
     protocol: encrypter.protocol,
-    secureInbound: (connection, options) => encrypter.secureInbound(connection, options),
+    secureInbound(connection, options) {
+      endAnswerLimit(connection);
+      return encrypter.secureInbound(connection, options);
+    },
     secureOutbound(connection, options) {
       (options as DialOptions | undefined)?.onProgress?.(ANSWERED);
       return encrypter.secureOutbound(connection, options);

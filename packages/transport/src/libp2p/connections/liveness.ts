@@ -75,6 +75,8 @@ const SILENCES_AFTER_DATA = 2;
 
 /** Maximum number of beats in a row that are skipped because of other traffic. The next beat measures the round-trip time again. */
 const LEFT_OUT_MAX = 2;
+/** Number of late beats in a row that excuse a silence. In a hidden tab of a browser, all beats are late. */
+const STALLS_MAX = 3;
 
 export interface LivenessEvents {
   /** A round-trip time was measured. */
@@ -134,6 +136,8 @@ class Liveness {
   #controlSent: number;
   #received: number;
   #leftOut = 0;
+  /** Number of late beats since the last received bytes. */
+  #stalls = 0;
 
   constructor(options: LivenessOptions, events: LivenessEvents) {
     const { scope, traffic } = options;
@@ -189,7 +193,9 @@ class Liveness {
     const hasReceived = !this.#isUnconfirmed && !wasStalled && this.#receivedAtMs >= this.#lastBeatMs;
     const hasExchanged = traffic.controlSent !== this.#controlSent && hasReceived;
     this.#lastBeatMs = nowMs;
-    if (nowMs - this.#receivedAtMs > this.#limitMs && !wasStalled) this.#events.silent();
+    this.#stalls = wasStalled && this.#receivedAtMs < nowMs ? this.#stalls + 1 : 0;
+    const isExcused = wasStalled && this.#stalls <= STALLS_MAX;
+    if (nowMs - this.#receivedAtMs > this.#limitMs && !isExcused) this.#events.silent();
     else if (hasExchanged && this.#leftOut < LEFT_OUT_MAX) this.#leftOut++;
     else this.#send(nowMs);
     this.#controlSent = traffic.controlSent;

@@ -30,6 +30,8 @@ export class FrameReader {
   #position = 0;
   #control: number[] = [];
   #framesWithoutData = 0;
+  /** Content of the last ping in the current bytes. One answer is enough for several pings, see RFC 6455, 5.5.3. */
+  #ping: Uint8Array | undefined;
   #isClosed = false;
 
   constructor(events: FrameEvents) {
@@ -57,6 +59,8 @@ export class FrameReader {
       if (end + payload.length < at) bytes.set(payload, end);
       end += payload.length;
     }
+    if (this.#ping !== undefined) this.#events.ping(this.#ping);
+    this.#ping = undefined;
     if (end > start) this.#events.data(bytes.subarray(start, end));
     if (this.#isClosed) this.#events.close();
   }
@@ -97,7 +101,7 @@ export class FrameReader {
     if (++this.#framesWithoutData > FRAMES_WITHOUT_DATA_MAX) throw new Error('the client sends no data');
     const content = Uint8Array.from(this.#control);
     this.#control = [];
-    if (this.#opcode === Opcode.Ping) this.#events.ping(content);
+    if (this.#opcode === Opcode.Ping) this.#ping = content;
     else if (this.#opcode === Opcode.Close) this.#isClosed = true;
   }
 }

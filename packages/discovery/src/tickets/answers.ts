@@ -17,8 +17,8 @@ import type { TicketPeriod, TicketRules, TicketValidity } from './rules.ts';
 export const ANSWER_MS = 5_000;
 /** Time after which a ticket is checked again if the rules have failed, in ms. */
 const RETRY_MS = 10_000;
-/** Maximum number of remembered answers for each set of rules. */
-const ANSWERS_MAX = 16_384;
+/** Maximum number of peers whose answers are remembered for each set of rules. */
+const PEERS_MAX = 16_384;
 
 export interface AnswersOptions {
   readonly scope: Scope;
@@ -37,11 +37,11 @@ export type TicketAnswer =
   /** The rules threw an error or timed out. The ticket is checked again at `untilMs`. */
   | { readonly kind: 'failed'; readonly untilMs: number };
 
-/** The answers of one set of rules. They are remembered by peer and content of the ticket, because peers send their entries every 15 s. */
+/** The answers of one set of rules. They are remembered by peer and content of the ticket, so no peer can displace the answers of another one. */
 export class TicketAnswers {
   readonly #rules: TicketRules;
   readonly #options: AnswersOptions;
-  readonly #answers = new Map<string, TicketAnswer>();
+  readonly #answers = new Map<PeerId, Map<UniqueId, TicketAnswer>>();
   /** Hash of each ticket object, so that a content is hashed only once for each catalog entry. */
   readonly #hashes = new WeakMap<Ticket, UniqueId>();
   /** Number of rechecks of the rules before these answers. */
@@ -56,35 +56,43 @@ export class TicketAnswers {
     const rechecks = this.#rules.rechecks?.value;
     if (rechecks !== this.#rechecks) this.#answers.clear();
     this.#rechecks = rechecks;
-    const key = this.#keyOf(ticket, peer.peer);
-    const known = this.#answers.get(key);
-    if (known !== undefined && !(known.kind === 'failed' && known.untilMs <= this.#options.wallNow()))
-      return known;
-    const answer = this.#ask(ticket, peer, key);
-    this.#remember(key, answer);
+    const known = this.#answers.get(peer.peer)?.get(this.#hashOf(ticket));
+    if (known !== undefined && !this.#isRetryDue(known)) return known;
+    const answer = this.#ask(ticket, peer);
+    this.#remember(ticket, peer, answer);
     return answer;
   }
 
-  #keyOf(ticket: Ticket, peer: PeerId): string {
+  /** A retry that is further away than its delay was planned before the clock was set back. */
+  #isRetryDue(answer: TicketAnswer): boolean {
+    if (answer.kind !== 'failed') return false;
+    const leftMs = answer.untilMs - this.#options.wallNow();
+    return leftMs <= 0 || leftMs > 2 * RETRY_MS;
+  }
+
+  #hashOf(ticket: Ticket): UniqueId {
     let hash = this.#hashes.get(ticket);
     if (hash === undefined) {
       hash = deriveId(ticket.class, ticket.data, String(ticket.expiresAtMs));
       this.#hashes.set(ticket, hash);
     }
-    return `${peer} ${hash}`;
+    return hash;
   }
 
-  #remember(key: string, answer: TicketAnswer): void {
-    setNewest(this.#answers, key, answer, ANSWERS_MAX);
+  /** Keeps the answers for the tickets of the peer's entry, and for as many earlier ones. */
+  #remember(ticket: Ticket, { peer, tickets }: PeerInfo, answer: TicketAnswer): void {
+    const answers = this.#answers.get(peer) ?? new Map<UniqueId, TicketAnswer>();
+    setNewest(answers, this.#hashOf(ticket), answer, 2 * tickets.length + 2);
+    setNewest(this.#answers, peer, answers, PEERS_MAX);
   }
 
-  #ask(ticket: Ticket, peer: PeerInfo, key: string): TicketAnswer {
+  #ask(ticket: Ticket, peer: PeerInfo): TicketAnswer {
     try {
       const validity = this.#rules.isValid(ticket, peer, this.#options.transport);
       if (!(validity instanceof Promise)) return answerOf(validity, ticket);
       const pending: TicketAnswer = {
         kind: 'pending',
-        settled: this.#settle(validity, ticket, key, () => pending),
+        settled: this.#settle(validity, ticket, peer, () => pending),
       };
       return pending;
     } catch (thrown) {
@@ -95,7 +103,7 @@ export class TicketAnswers {
   async #settle(
     validity: Promise<TicketValidity>,
     ticket: Ticket,
-    key: string,
+    peer: PeerInfo,
     pending: () => TicketAnswer,
   ): Promise<void> {
     const { scope, onChange } = this.#options;
@@ -104,8 +112,8 @@ export class TicketAnswers {
       .then((settled) => answerOf(settled, ticket))
       .catch((thrown) => this.#failed(thrown));
     // After `recheck`, a newer check decides.
-    if (this.#answers.get(key) !== pending()) return;
-    this.#remember(key, answer);
+    if (this.#answers.get(peer.peer)?.get(this.#hashOf(ticket)) !== pending()) return;
+    this.#remember(ticket, peer, answer);
     onChange();
   }
 

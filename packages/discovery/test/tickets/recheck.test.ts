@@ -1,7 +1,7 @@
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
-import { type PeerInfo, peerInfo, ticketRules } from '../../src/index.ts';
+import { type Discovery, type PeerInfo, peerInfo, ticketRules } from '../../src/index.ts';
 import { inWorld, startNode } from '../sim/cluster.ts';
 
 const Pass = uniqueId('test.pass');
@@ -58,4 +58,22 @@ it('many checks share one timer, and each reports the end of a ticket', () =>
     expect(onChange).not.toHaveBeenCalled();
     await world.sleep(2_000);
     expect(onChange).toHaveBeenCalledTimes(1_000);
+  }));
+
+it('a peer with many tickets does not displace the answers for other peers', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { discovery } = await startNode(world.host('guard'));
+    const other = await startNode(world.host('other'));
+    const isValid = vi.fn(() => true);
+    const check = discovery.checkTickets(
+      [ticketRules({ signature: 'pass/1', class: Pass, isValid })],
+      () => {},
+    );
+    const withTicket = ({ me }: Discovery, number: number): PeerInfo =>
+      peerInfo({ ...me, tickets: [{ class: Pass, data: Buffer.from(`${number}`) }] }, undefined);
+    check.refusalOf(withTicket(discovery, 0));
+    for (let number = 0; number < 17_000; number++) check.refusalOf(withTicket(other.discovery, number));
+    isValid.mockClear();
+    check.refusalOf(withTicket(discovery, 0));
+    expect(isValid).not.toHaveBeenCalled();
   }));

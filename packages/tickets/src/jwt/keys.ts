@@ -1,5 +1,12 @@
 import { Buffer, isUtf8 } from 'node:buffer';
-import { createPrivateKey, createPublicKey, createSecretKey, type JsonWebKey, KeyObject } from 'node:crypto';
+import {
+  createPrivateKey,
+  createPublicKey,
+  createSecretKey,
+  type JsonWebKey,
+  KeyObject,
+  X509Certificate,
+} from 'node:crypto';
 import { InvalidArgumentError, toError } from '@mosaik/primitives';
 import { algorithmNames, fits, type JwtAlgorithm } from './algorithms.ts';
 
@@ -88,15 +95,32 @@ function keyObjectOf(name: string, material: JwtKeyMaterial, use: 'sign' | 'veri
  * could sign with it.
  */
 function contentOf(bytes: Uint8Array): string | Jwk | KeyObject | undefined {
-  const text = Buffer.from(bytes).toString('latin1');
+  const buffer = Buffer.from(bytes);
+  // Windows tools write UTF-16 or a byte order mark, which the decoder removes.
+  const isUtf16 = buffer[0] === 0xff && buffer[1] === 0xfe;
+  const text = new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(buffer);
   if (text.includes('-----BEGIN ')) return text;
   // One in 256 random secrets begins with a brace, too.
-  if (/^\s*\{/.test(text) && isUtf8(bytes)) return JSON.parse(text) as Jwk;
-  try {
-    return createPublicKey({ key: Buffer.from(bytes), format: 'der', type: 'spki' });
-  } catch {
-    return undefined;
-  }
+  if (/^\s*\{/.test(text) && (isUtf8(buffer) || text.includes('"kty"'))) return JSON.parse(text) as Jwk;
+  if (/^\s*(ssh-|ecdsa-sha2-|---- BEGIN SSH2)/.test(text))
+    throw new Error('it has the format of SSH; convert it to PEM');
+  return publicKeyOf(buffer) ?? publicKeyOf(Buffer.from(text, 'base64'));
+}
+
+/** Returns the public key in DER, alone or in a certificate, or undefined if the bytes contain none. */
+function publicKeyOf(der: Buffer): KeyObject | undefined {
+  const readers = [
+    () => createPublicKey({ key: der, format: 'der', type: 'spki' }),
+    () => createPublicKey({ key: der, format: 'der', type: 'pkcs1' }),
+    () => new X509Certificate(der).publicKey,
+  ];
+  for (const read of readers)
+    try {
+      return read();
+    } catch {
+      // The next format may fit.
+    }
+  return undefined;
 }
 
 function describe(key: KeyObject, alg: string | undefined): string {

@@ -149,6 +149,8 @@ function failedSignature(
 ): string | undefined {
   const { alg, kid, crit } = header;
   if (crit !== undefined) return 'its header has critical extensions (crit)';
+  if (typeof alg !== 'string' || (kid !== undefined && typeof kid !== 'string'))
+    return 'its algorithm (alg) or key id (kid) is not a string';
   const trusted = currentKeys();
   // The ticket is checked again later.
   if (trusted.length === 0) throw new Error('keys returned no key');

@@ -9,6 +9,9 @@ import { problemsOf, type TcbStatus } from './verify/status.ts';
 import { Validity } from './verify/validity.ts';
 import { examineQuote, type Trusted } from './verify/verify-quote.ts';
 
+/** The clock of a guest may be ahead by this time. Otherwise a renewed ticket with the longest lifetime would not have begun yet. */
+const CLOCK_TOLERANCE_MS = 30_000;
+
 /**
  * Measurements of an accepted image, in hex: its firmware (`mrtd`), kernel (`rtmr1`), and kernel command line with initrd (`rtmr2`). Others can be
  * added. `rtmr0` differs between machine sizes.
@@ -58,7 +61,7 @@ export function checkEvidence(
   atStep('binding', () => {
     const expected = reportDataOf(peer.network, peer.peer, endMs);
     ensure(Buffer.compare(expected, reportData) === 0, 'it was made for another network, peer or ticket');
-    validity.check('the ticket', endMs - policy.maxLifetimeMs, endMs);
+    validity.check('the ticket', endMs - policy.maxLifetimeMs - CLOCK_TOLERANCE_MS, endMs);
   });
   return { fromMs: validity.fromMs, untilMs: validity.untilMs };
 }

@@ -3,7 +3,7 @@ import type { Transport } from '@mosaik/transport';
 import { AcceptLimiter } from '@mosaik/transport/link';
 import { evidenceProtocol } from './evidence.ts';
 import { EvidenceServer } from './evidence-server.ts';
-import { hashOf } from './ticket.ts';
+import { hashOf, type TdxTicket } from './ticket.ts';
 
 /** Shorter than the time that rules have for an answer. */
 const TRANSFER_MS = 4_000;
@@ -34,9 +34,13 @@ export class EvidenceClient {
     return client;
   }
 
-  /** @throws {Error} when the peer cannot be reached, sends other evidence, or causes too many transfers. */
-  get(peer: PeerId, hash: Uint8Array): Promise<Uint8Array> {
-    const key = `${peer} ${Buffer.from(hash).toString('hex')}`;
+  /**
+   * Each ticket counts as a transfer, also if it names known evidence, because the caller then verifies that evidence again.
+   *
+   * @throws {Error} when the peer cannot be reached, sends other evidence, or causes too many transfers.
+   */
+  get(peer: PeerId, { hash, endMs }: TdxTicket): Promise<Uint8Array> {
+    const key = `${peer} ${endMs} ${Buffer.from(hash).toString('hex')}`;
     const known = this.#transfers.get(key);
     if (known !== undefined) return known;
     const transfer = this.#transfer(peer, hash);

@@ -66,7 +66,7 @@ export function tdxRules(options: TdxRulesOptions): TicketRules & { recheck(): v
     const content = decodeTicket(ticket);
     if (content === undefined) return 'the ticket is malformed';
     if (transport === undefined) throw new Error('only a running node can get the quote of a peer');
-    const evidence = await EvidenceClient.of(transport).get(peer.peer, content.hash);
+    const evidence = await EvidenceClient.of(transport).get(peer.peer, content);
     try {
       return checkEvidence(evidence, { peer, endMs: content.endMs }, policy);
     } catch (error) {

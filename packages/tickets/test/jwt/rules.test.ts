@@ -49,6 +49,7 @@ describe('jwtRules refuses', () => {
     ['a payload that is a list', `${part({ alg: 'EdDSA' })}.${part([])}.AAAA`, 'not a JSON Web Token'],
     ['a fourth part', `${tokenOf(valid)}.AAAA`, 'not a JSON Web Token'],
     ['critical extensions', `${part({ alg: 'EdDSA', crit: ['b64'] })}.${part(valid)}.AAAA`, '(crit)'],
+    ['an object as the algorithm', `${part({ alg: { toString: 1 } })}.${part(valid)}.`, 'not a string'],
     ['the algorithm none', `${part({ alg: 'none' })}.${part(valid)}.`, '(alg), none'],
     [
       'a public key that was used as a secret',
@@ -184,8 +185,21 @@ it.each([
   ['PEM', Buffer.from(publicKey.export({ type: 'spki', format: 'pem' }))],
   ['DER', publicKey.export({ type: 'spki', format: 'der' })],
   ['JWK', Buffer.from(JSON.stringify(publicKey.export({ format: 'jwk' })))],
+  ['JWK with a byte order mark', Buffer.from(`\ufeff${JSON.stringify(publicKey.export({ format: 'jwk' }))}`)],
+  ['PEM in UTF-16', Buffer.from(`\ufeff${publicKey.export({ type: 'spki', format: 'pem' })}`, 'utf16le')],
+  ['base64', Buffer.from(publicKey.export({ type: 'spki', format: 'der' }).toString('base64'))],
 ])('a public key in a file in %s format is not used as a secret, with which anyone could sign', (_, file) => {
   expect(readKey('key', file, 'verify').alg).toBe('EdDSA');
+});
+
+it('a public key in PKCS #1 is not used as a secret', () => {
+  const file = keyPairs.RS256.publicKey.export({ type: 'pkcs1', format: 'der' });
+  expect(readKey('key', file, 'verify').alg).toBe('RS256');
+});
+
+it('a public key in the format of SSH is refused', () => {
+  const file = Buffer.from(`ssh-ed25519 ${'A'.repeat(68)} operator`);
+  expect(() => readKey('key', file, 'verify')).toThrow('convert it to PEM');
 });
 
 it('rules whose keys have not arrived yet fail, so that the ticket is checked again', () => {

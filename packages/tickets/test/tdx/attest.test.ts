@@ -3,6 +3,7 @@ import {
   type Discovery,
   peerInfo,
   TICKET_PENDING,
+  type Ticket,
   type TicketCheck,
   type TicketRules,
 } from '@mosaik/discovery';
@@ -11,7 +12,9 @@ import { createWorld, type World } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { evidenceProtocol } from '../../src/tdx/evidence.ts';
+import { EvidenceClient } from '../../src/tdx/evidence-client.ts';
 import { type AttestOptions, attest, tdxRules } from '../../src/tdx/index.ts';
+import { decodeTicket, type TdxTicket } from '../../src/tdx/ticket.ts';
 import { build, IMAGE, validPlan } from './support/platform.ts';
 
 let restoreLog: () => void;
@@ -166,6 +169,23 @@ describe('attest', { timeout: 60_000 }, () => {
         refusalOf(attester);
       }
       expect(transfers()).toBeLessThanOrEqual(10 + 4);
+    });
+  });
+
+  it('limits how many tickets with the same evidence it verifies', async () => {
+    await withNodes(async (world, verifier, attester) => {
+      await attest(attester, guest);
+      await world.until(
+        () => verifier.discovery.catalog.get(attester.discovery.me.peer)?.tickets.length === 1,
+      );
+      const { hash, endMs } = decodeTicket(attester.discovery.me.tickets[0] as Ticket) as TdxTicket;
+      const client = EvidenceClient.of(verifier.transport);
+      const requests = Array.from({ length: 64 }, (_, index) =>
+        client.get(attester.discovery.me.peer, { hash, endMs: endMs + index }),
+      );
+      const granted = (await Promise.allSettled(requests)).filter(({ status }) => status === 'fulfilled');
+      expect(granted.length).toBeGreaterThan(0);
+      expect(granted.length).toBeLessThanOrEqual(10);
     });
   });
 

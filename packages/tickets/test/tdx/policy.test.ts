@@ -56,8 +56,8 @@ function platformIs(tcbStatus: string) {
 }
 
 describe('the ticket of a guest', () => {
-  it('is valid from its maximum lifetime before its end', () => {
-    expect(check({})).toEqual({ fromMs: END_MS - 24 * HOUR_MS, untilMs: END_MS });
+  it('is valid from its maximum lifetime before its end, with a tolerance of 30 s', () => {
+    expect(check({})).toEqual({ fromMs: END_MS - 24 * HOUR_MS - 30_000, untilMs: END_MS });
   });
 
   it('ends with the collateral', () => {

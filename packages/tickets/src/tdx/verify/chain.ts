@@ -24,6 +24,9 @@ function keyOf(certificate: X509Certificate): Buffer {
   return certificate.publicKey.export({ type: 'spki', format: 'der' });
 }
 
+/** Limits the time for parsing a chain of a peer. Valid chains have up to three certificates. */
+const MAX_CERTIFICATES = 8;
+
 /**
  * Parses certificates in PEM, which a zero byte may follow, as in quotes of real machines. Line breaks do not matter, and any other changed
  * bit is an error.
@@ -36,6 +39,7 @@ export function parseChain(pem: string): readonly X509Certificate[] {
     .replace(/[\r\n]/g, '')
     .split('-----END CERTIFICATE-----');
   ensure(blocks.pop() === '', 'the certificates are not in PEM');
+  ensure(blocks.length <= MAX_CERTIFICATES, `a chain has more than ${MAX_CERTIFICATES} certificates`);
   return blocks.map((block) => {
     const [before, base64 = ''] = block.split('-----BEGIN CERTIFICATE-----');
     const certificate = new X509Certificate(Buffer.from(base64, 'base64'));

@@ -75,6 +75,16 @@ export class Clocks {
   }
 
   /**
+   * The time with which passes are compared. A node without neighbours uses its own clock if its pass has expired by the corrected one.
+   * Otherwise a wrong correction would make it refuse all peers, whose clocks it needs for a better one.
+   */
+  nowMsForPasses(ownPassEndsAtMs: number = Number.POSITIVE_INFINITY): number {
+    const { nowMs } = this;
+    const isLockedOut = this.#offsets.size === 0 && nowMs > ownPassEndsAtMs;
+    return isLockedOut ? Math.min(nowMs, this.#runtime.wallNow()) : nowMs;
+  }
+
+  /**
    * How far the clock of this node is ahead of the median of all clocks, including its own, in ms. Returns 0 within the tolerance. Without a
    * majority, the last known difference counts, or else 0: of two clocks that differ, either may be wrong.
    */

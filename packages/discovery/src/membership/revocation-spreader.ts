@@ -10,7 +10,14 @@ import {
   sample,
   withTimeout,
 } from '@mosaik/primitives';
-import { CloseCode, type Link, LinkEndedError, type Revocation, type Transport } from '@mosaik/transport';
+import {
+  CloseCode,
+  type Link,
+  LinkEndedError,
+  type MembershipProblem,
+  type Revocation,
+  type Transport,
+} from '@mosaik/transport';
 import { type RevocationMessage, revocationProtocol } from './messages.ts';
 
 /** Maximum number of neighbours that have to confirm a revocation from the user. Gossip reaches the other nodes. */
@@ -27,7 +34,7 @@ interface SpreaderOptions {
   /** Sends a revocation to all nodes. */
   readonly publish: (revocation: Uint8Array) => void;
   /** Called when the pass of a peer has expired or was revoked. */
-  readonly onExpelled: (peer: PeerId) => void;
+  readonly onExpelled: (peer: PeerId, problem: MembershipProblem) => void;
 }
 
 /**

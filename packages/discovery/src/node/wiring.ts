@@ -92,7 +92,9 @@ export class DiscoveryWiring {
     this.scope = scope;
     this.state = new CatalogState(this.settings);
     this.clocks = new Clocks(transport.runtime, this.settings.maxTimeDriftMs);
-    transport.membership.useClock({ wallNow: () => this.clocks.nowMs });
+    transport.membership.useClock({
+      wallNow: () => this.clocks.nowMsForPasses(transport.membership.own.value?.expiresAtMs),
+    });
     const onReached = (peer: PeerId): void => this.syncer.reached(peer);
     this.bootstrap = new Bootstrap({
       bootstrap: bootstrap.map((text) => transport.parseAddress(text)),
@@ -141,7 +143,12 @@ export class DiscoveryWiring {
       intervalMs: this.settings.syncIntervalMs,
       peers: () => this.state.peers(),
       publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
-      onExpelled: (peer) => this.updates.expel(peer),
+      onExpelled: (peer, { code }) => {
+        const addresses = this.state.get(peer)?.entry.addresses ?? [];
+        this.updates.expel(peer);
+        // If all passes expire together, the nodes need these addresses to find each other after the renewal.
+        if (code === 'expired') this.overlay.lost(peer, addresses);
+      },
     });
   }
 

@@ -5,7 +5,7 @@ import { issuePass } from '@mosaik/transport';
 import { describe, expect, it } from 'vitest';
 import { createDiscovery } from '../../src/index.ts';
 import { revocationProtocol } from '../../src/membership/messages.ts';
-import { inWorld, type Node } from './cluster.ts';
+import { inWorld, knowEachOther, type Node } from './cluster.ts';
 import { isExpelled, type Mutant, PassNetwork } from './pass-network.ts';
 
 /** Expired and revoked nodes are disconnected everywhere within this time. */
@@ -232,3 +232,42 @@ describe('a revoked node', () => {
     await expect(runSeeds()).rejects.toThrow(/node-0 is expelled/);
   });
 });
+
+it('members whose passes have expired together find each other after the renewal, without their bootstrap node', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const network = new PassNetwork(world, 0);
+    const start = async (name: string): Promise<Node> => {
+      const host = world.host(name);
+      const transport = host.transport({ authorities: [network.authority] });
+      await transport.membership.renew(await network.pass(transport, [], 60_000));
+      return {
+        host,
+        transport,
+        discovery: await createDiscovery({ transport, bootstrap: name === 'seed' ? [] : ['sim://seed'] }),
+      };
+    };
+    const [seed, ...members] = await Promise.all([start('seed'), start('a'), start('b')]);
+    await network.untilKnown([seed, ...members]);
+    seed.host.crash();
+    await world.sleep(180_000);
+    for (const { transport } of members) await transport.membership.renew(await network.pass(transport, []));
+    await world.until(() => knowEachOther(members), { withinMs: 120_000, everyMs: 50 });
+  }));
+
+it('a node that has adopted the wrong clocks of two neighbours joins again when they are corrected', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const network = new PassNetwork(world, 7);
+    await network.startAll();
+    const hosts = network.nodes.map(({ host }) => host);
+    const wrong = hosts.slice(1, 3);
+    for (const host of wrong) {
+      host.setClock(86_400_000);
+      await world.sleep(60_000);
+    }
+    const cut = world.faults.partition(hosts.slice(0, 1), hosts.slice(3));
+    await world.sleep(180_000);
+    cut.heal();
+    for (const host of wrong) host.setClock(0);
+    await world.sleep(120_000);
+    await network.untilKnown(network.nodes);
+  }));

@@ -2,7 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { PeerId } from 'mosaik';
 import { isUniqueId, safeText, shortId, systemRuntime } from 'mosaik/primitives';
-import { formatPass, isPass, issuePass, issueRevocation, randomSecretKey } from 'mosaik/transport';
+import {
+  formatPass,
+  isPass,
+  issuePass,
+  issueRevocation,
+  type MembershipPass,
+  randomSecretKey,
+} from 'mosaik/transport';
 import { identityOf } from 'mosaik/transport/libp2p';
 import type { Context } from '../context.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -187,8 +194,8 @@ async function saveRevocation(context: Context, options: AuthorityOptions & { re
 }
 
 /**
- * Joins the network with a temporary pass and sends all revocations that have not expired. Returns how many nodes confirmed the last one,
- * which is that of `revoked`.
+ * Joins the network with a temporary pass and sends all revocations that have not expired. Returns how many nodes confirmed that of
+ * `revoked`. It is the last one in the file, and is sent first, because that node could delay each earlier one by not answering.
  */
 async function spread(context: Context, authority: Authority, revoked: PeerId): Promise<number> {
   const { signer, network: id } = await signerOf(authority);
@@ -215,14 +222,15 @@ async function spread(context: Context, authority: Authority, revoked: PeerId): 
   const hint =
     'the revocation is saved: run the command again when a node can be reached. If the bootstrap node is revoked, give the address of a member with --bootstrap. Nodes with --no-require-passes ignore revocations';
   let confirmed = 0;
-  let issuer: PeerId | undefined;
+  let shown: MembershipPass | undefined;
   try {
     await using network = await joinToInspect({ ...context, settings });
-    issuer = network.transport.membership.passOf(revoked)?.authority;
-    for (const { peer, revokedUpTo: serial, expiresAtMs } of authority.peers) {
+    shown = network.transport.membership.passOf(revoked);
+    for (const { peer, revokedUpTo: serial, expiresAtMs } of authority.peers.toReversed()) {
       if (serial === undefined || expiresAtMs < nowMs) continue;
       const { bytes } = await issueRevocation({ network: id, peer, serial, expiresAtMs }, signer);
-      confirmed = await network.discovery.revoke(bytes);
+      const nodes = await network.discovery.revoke(bytes);
+      if (peer === revoked) confirmed = nodes;
     }
   } catch (cause) {
     throw new Failure(
@@ -235,17 +243,21 @@ async function spread(context: Context, authority: Authority, revoked: PeerId): 
     );
   }
   if (confirmed === 0) throw new Failure(ExitCode.Failed, 'no member has confirmed the revocation', { hint });
-  if (issuer !== undefined && issuer !== signer.peerId)
-    throw new Failure(
-      ExitCode.Failed,
-      `${shortId(revoked)} is still a member, because its pass is from another authority`,
-      {
-        hint: OTHER_AUTHORITY,
-      },
-    );
+  if (shown !== undefined) requireCovered(shown, signer.peerId, authority);
   if (authorities.length > 1)
     context.console.warn(`a pass of the other authority remains valid: ${OTHER_AUTHORITY}`);
   return confirmed;
+}
+
+/** @throws {Failure} when the revocation in the file does not cover the pass that the node has shown. */
+function requireCovered(pass: MembershipPass, issuer: PeerId, { peers }: Authority): void {
+  const text = `${shortId(pass.peer)} is still a member, because its pass is`;
+  if (pass.authority !== issuer)
+    throw new Failure(ExitCode.Failed, `${text} from another authority`, { hint: OTHER_AUTHORITY });
+  if (pass.serial > (peers.find(({ peer }) => peer === pass.peer)?.revokedUpTo ?? -1))
+    throw new Failure(ExitCode.Failed, `${text} newer than the revocation`, {
+      hint: 'use the copy of the authority file that has issued the pass, and check the clock of this machine',
+    });
 }
 
 /** Prints the nodes to which the authority has issued passes. */

@@ -223,7 +223,7 @@ export class LockClaim implements HeldLock {
 
   /** Begins the renewals of a claim that is no longer behind others. One that has waited for long has to renew its lease first. */
   async #hold(signal: AbortSignal): Promise<void> {
-    this.#watchLineage();
+    this.#watchEntry();
     if (!this.#isInLine) this.#lose();
     else if (this.#writer.runtime.now() - this.#sentAtMs < this.#leaseMs / RENEWALS)
       this.#confirm(this.#sentAtMs);
@@ -259,12 +259,14 @@ export class LockClaim implements HeldLock {
     );
   }
 
-  /** Reports the loss of the lock at once if the log is discarded. */
-  #watchLineage(): void {
+  /** Reports the loss of the lock as soon as the state shows it. The timers are late if the log is discarded, or if the machine has slept. */
+  #watchEntry(): void {
     const { live, lineage } = this.#writer;
     if (live === undefined || this.signal.aborted) return;
     const unsubscribe = live.subscribe(() => {
-      if (this.#writer.lineage !== lineage && !this.#isInLine)
+      if (this.#isInLine) return;
+      if (this.#writer.lineage === lineage) this.#lose();
+      else
         this.#lose(new AbortedError('the lock was lost, because its group has continued with another log'));
     });
     onAbort(this.signal, unsubscribe);

@@ -10,6 +10,7 @@ import {
 import type { ChangesOptions, Collection, CollectionReason, Notice } from '../collection.ts';
 import type { Kind, Live, Source, WriteCondition, Writer, Written } from '../definition.ts';
 import type { LeaseOperation, StoreOperation } from '../state/command.ts';
+import { hasValues } from '../state/conversion.ts';
 import { createStore } from '../state/create-store.ts';
 import { type GroupState, lastWriteOf, type StoredCollection } from '../state/group-state.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
@@ -19,7 +20,7 @@ import { userChanges } from './changes/user-changes.ts';
 import { areCurrent } from './check-reads.ts';
 import { rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
-import { hasSetValues, hasValues } from './new-values.ts';
+import { hasSetValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
 
 /** Options for creating a handle. */

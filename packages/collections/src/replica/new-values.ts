@@ -14,14 +14,7 @@ interface PendingMigration {
   readonly dataVersion: number;
 }
 
-/** Whether a command has values, which are encoded for one version of the definition. */
-export function hasValues({ if: conditions, do: operations }: UnsentCommand): boolean {
-  return [...conditions, ...operations].some(
-    (part) => 'value' in part || 'values' in part || 'entries' in part,
-  );
-}
-
-/** The same for a set, whose keys are its values. A stored key that cannot be converted is no new value: deleting it lets the migration continue. */
+/** Whether a command has values for a set, whose keys are its values. A stored key that cannot be converted is no new value: deleting it lets the migration continue. */
 export function hasSetValues(command: UnsentCommand, migration: PendingMigration): boolean {
   return !command.do.every((operation) => removesOldValues(operation, migration));
 }

@@ -178,9 +178,10 @@ export class OpenGroup {
     const isOlder = (one: WantedCollection): boolean =>
       isRecovered || (limitsOf(one)?.version ?? 0) < one.limits.version;
     const older = isWriter && !mustExist ? wanted.filter(isOlder) : [];
-    if (replica.isMigrated || older.some(isMissing)) await this.#create(older, wanted, { signal });
-    // Programs with the earlier version still run. The new limits apply after the migration.
-    else void this.#createAfterMigration(older, wanted).catch(() => {});
+    // While programs with the earlier version run, existing parts keep their limits.
+    const later = replica.isMigrated ? [] : older.filter((one) => !isMissing(one));
+    if (later.length > 0) void this.#createAfterMigration(later, wanted).catch(() => {});
+    await this.#create(later.length > 0 ? older.filter(isMissing) : older, wanted, { signal });
     await replica
       .condition('a writer has created the collection', () => !wanted.some(isMissing))
       .wait({ signal });

@@ -342,6 +342,7 @@ export class CollectionsReplica {
 
   close(): void {
     this.#closedError ??= new ClosedError('the collections of this node are closed');
+    this.#closing.abort();
     this.#closed.abort();
     this.feed.close();
     this.notify();
@@ -351,6 +352,8 @@ export class CollectionsReplica {
     const newest = this.#newest;
     // A weak query waits until a new member has caught up.
     await this.group.query(null, 'weak');
+    // A member that has caught up creates an empty instance for a snapshot of a later version.
+    if (newest?.restored !== undefined) await newest.restored;
     if (newest === undefined || newest !== this.#newest || newest === this.#shown) return;
     const before = this.#shown;
     this.#shown = newest;

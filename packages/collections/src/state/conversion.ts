@@ -1,6 +1,6 @@
 import { type Sliced, toError } from '@mosaik/primitives';
 import { ValueRefusedError } from '../errors.ts';
-import type { CollectionKind } from './command.ts';
+import type { CollectionKind, Command } from './command.ts';
 import type { SortKey } from './sort-key.ts';
 import { type EntryStore, type Row, VALUE_IN_ROW } from './store.ts';
 
@@ -54,4 +54,19 @@ export function* convertedStore(
   const count = failed.length === 1 ? '' : ` (${failed.length} in total)`;
   const description = `the value of ${entry} cannot be converted from version ${from}${count}: ${cause.message}`;
   throw new ValueRefusedError(description, { value, cause });
+}
+
+/** Whether a command has values, which are encoded for one version of the definition. `isWanted` selects the collections by their names. */
+export function hasValues(
+  { if: conditions, do: operations }: Pick<Command, 'if' | 'do'>,
+  isWanted: (name: string) => boolean = () => true,
+): boolean {
+  return [...conditions, ...operations].some(
+    (part) =>
+      ('value' in part ||
+        'values' in part ||
+        'entries' in part ||
+        ('type' in part && part.type === 'addAll')) &&
+      isWanted(part.in),
+  );
 }

@@ -8,7 +8,7 @@ import type {
 import { cborCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
-import type { Conversions } from './conversion.ts';
+import { type Conversions, hasValues } from './conversion.ts';
 import { GroupState, type OnChange } from './group-state.ts';
 import { captureState, restoreState } from './snapshot.ts';
 
@@ -29,6 +29,9 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
    */
   onEvent: ((event: StateEvent) => void) | undefined;
 
+  /** Settles when the last call of `restore` has ended. */
+  restored: Promise<void> | undefined;
+
   constructor(dataVersion: number) {
     this.state = new GroupState({ dataVersion });
   }
@@ -47,7 +50,12 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
     return captureState(this.state);
   }
 
-  async restore(chunks: StateChunks): Promise<void> {
+  restore(chunks: StateChunks): Promise<void> {
+    this.restored = this.#restore(chunks);
+    return this.restored;
+  }
+
+  async #restore(chunks: StateChunks): Promise<void> {
     const restored = await restoreState(chunks);
     restored.dataVersion = this.state.dataVersion;
     const before = this.state;
@@ -143,7 +151,9 @@ function upgradeTo(
     migrateInSlices,
     // All nodes have the new version by then, so their values wait for the switch. Renewals of leases must not wait.
     allowsCommandsDuringTrial: true,
-    command: (command) => command,
+    // A pending write can reach an earlier version when this member's log is discarded. The switch would convert its values a second time.
+    command: (command) =>
+      hasValues(command, (name) => conversions.get(name) !== undefined) ? undefined : command,
     query: (query) => query,
   };
 }

@@ -1,6 +1,9 @@
 import { getEventListeners } from 'node:events';
-import { expect, it } from 'vitest';
-import { map, once } from '../../src/index.ts';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk } from '@mosaik/testing';
+import { expect, it, vi } from 'vitest';
+import { lock, map, once, set } from '../../src/index.ts';
+import { CollectionsReplica } from '../../src/replica/replica.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
@@ -51,4 +54,40 @@ it('closing a once rejects the wait for its value, and leaves the group', () =>
     await secret.close();
     expect(await waiting).toMatchObject({ code: 'ERR_CLOSED' });
     expect(groups.joined.size).toBe(0);
+  }));
+
+it('a held lock is lost at once when the collections close with an aborted signal', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections } = await startNode(world, 'a');
+    const held = await (await collections.open(lock('gate'))).acquire();
+    await collections.close({ signal: AbortSignal.abort() }).catch(() => {});
+    expect(held.signal.aborted).toBe(true);
+  }));
+
+it('closing releases a lock whose renewal is pending', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+    const other = await a.collections.open(lock('gate'));
+    const gate = await b.collections.open(lock('gate'));
+    await gate.acquire();
+    using execute = vi.spyOn(CollectionsReplica.prototype, 'execute');
+    await world.until(() => execute.mock.calls.some(([command]) => command.do[0]?.type === 'renew'));
+    await gate.close();
+    const closedAtMs = world.now;
+    await other.acquire();
+    expect(world.now - closedAtMs).toBeLessThan(1_000);
+  }));
+
+it('an entry that is tied to a crashed process is removed although its successor has an earlier clock', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const host = world.host('a');
+    const disk = createDisk(host, { runtime: world.runtime });
+    const open = async () =>
+      (await startNode(world, 'a')).collections.open(set('online'), { storage: simulated(disk) });
+    await (await open()).add('ann', { whileAlive: true });
+    host.crash();
+    host.setClock(-3_600_000);
+    host.restart();
+    const online = await open();
+    await world.until(() => online.size === 0, { withinMs: 30_000 });
   }));

@@ -3,7 +3,7 @@ import { setLogSink } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { list, map, set, space, ValueRefusedError } from '../../src/index.ts';
-import { inWorld, startNode } from '../support/cluster.ts';
+import { inWorld, type Node, startNode } from '../support/cluster.ts';
 
 const Old = map<string>('users');
 const User = v.object({ name: v.string(), isAdmin: v.boolean() });
@@ -224,3 +224,50 @@ describe('a new version of a definition', () => {
       expect([shop.stock.get('lamp'), [...shop.orders]]).toEqual([{ count: 1 }, ['lamp']]);
     }));
 });
+
+it('a new part of a space does not raise the version of the other parts before their migration', () =>
+  inWorld({ seed: 44 }, async (world) => {
+    const [a, b, c] = [await startNode(world, 'a'), await startNode(world, 'b'), await startNode(world, 'c')];
+    const OldShop = space('shop', { users: Old });
+    await (await a.collections.open(OldShop)).users.set('ann', 'ann');
+    await b.collections.open(space('shop', { users: New, orders: list<string>('orders', { version: 2 }) }));
+    expect((await c.collections.open(OldShop)).users.get('ann')).toBe('ann');
+  }));
+
+it('a member that misses the switch never shows an empty collection while it restores a snapshot', () =>
+  inWorld({ seed: 45 }, async (world) => {
+    const nodes = [await startNode(world, 'a'), await startNode(world, 'b'), await startNode(world, 'c')];
+    const [a, b, c] = nodes as [Node, Node, Node];
+    const old = await a.collections.open(Old);
+    await old.setAll(Array.from({ length: 5_000 }, (_, index) => [`user ${index}`, 'x'.repeat(100)]));
+    const users = await b.collections.open(New);
+    const reader = await c.collections.open(New, { role: 'reader' });
+    const lagging = await (await startNode(world, 'd')).collections.open(New);
+    await world.until(() => users.stats.group.voters.length === 3);
+    const sizes = new Set<number>();
+    const cut = world.faults.isolate(c.host);
+    await a.collections.close();
+    const { version } = await lagging.set('ann', ann);
+    await world.sleep(30_000);
+    cut.heal();
+    await world.until(() => sizes.add(reader.size) && reader.when().reaches(version).isMet, {
+      withinMs: 120_000,
+    });
+    expect([...sizes]).toEqual([5_000, 5_001]);
+  }));
+
+it('a write with converted values never enters a group that has the earlier version', () =>
+  inWorld({ seed: 46 }, async (world) => {
+    const old = await (await startNode(world, 'old')).collections.open(Old);
+    await old.set('ann', 'ann');
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(New);
+    void discovery.dial('sim://old');
+    for (let index = 0; index < 2_000; index++) {
+      young.set(`user ${index}`, bob).catch(() => {});
+      await world.sleep(1);
+    }
+    await world.sleep(10_000);
+    expect([young.get('ann'), [...old.keys()]]).toEqual([ann, ['ann']]);
+  }));

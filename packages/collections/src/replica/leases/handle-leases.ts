@@ -112,7 +112,8 @@ export class HandleLeases {
     while (true) {
       const { lineage } = replica.state;
       try {
-        await this.#sendEndings(owners);
+        // The group ignores the ending of a lease whose renewal was still pending. The second search finds that lease.
+        if (await this.#sendEndings(owners)) await this.#sendEndings(owners);
         // The group ignores endings from another log lineage.
         if (replica.state.lineage === lineage) return;
       } catch (thrown) {
@@ -122,15 +123,20 @@ export class HandleLeases {
     }
   }
 
-  async #sendEndings(owners: readonly LeaseOwner[]): Promise<void> {
+  /** Returns whether it has found leases. */
+  async #sendEndings(owners: readonly LeaseOwner[]): Promise<boolean> {
     const replica = this.#replica;
     // The commands of a member are applied in order, so the state shows all leases after an empty one.
     if (owners.some(({ unconfirmed }) => unconfirmed > 0)) await replica.execute({ if: [], do: [] });
     const ids = new Map(owners.map(({ process: [, id, handle] }) => [handle, id]));
     const isOwn = ({ by, process }: Lease): boolean =>
       by === replica.by && process !== undefined && ids.get(process[2]) === process[1];
-    for (const operations of endingsOf(replica.state.leases.clone(), isOwn))
+    let hasFound = false;
+    for (const operations of endingsOf(replica.state.leases.clone(), isOwn)) {
+      hasFound ||= operations !== undefined;
       await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
+    }
+    return hasFound;
   }
 }
 

@@ -134,7 +134,9 @@ export class LeaseDeadlines {
     const [start, id] = lease.process;
     // A process may increase its start time, and the catalog may still contain the entry of the previous process.
     if (owner.process !== undefined && owner.process !== id && owner.start > start) return nowMs;
-    if (!owner.isMember) return this.#missingAt(lease, owner, nowMs) + (lease.graceMs ?? GRACE_MS);
+    // A successor with an earlier clock has a lower start time.
+    if (!owner.isMember || owner.process !== id)
+      return this.#missingAt(lease, owner, nowMs) + (lease.graceMs ?? GRACE_MS);
     this.#missingSince.delete(lease);
     return Number.POSITIVE_INFINITY;
   }

@@ -204,7 +204,8 @@ export class Attempt<Data, Result> {
   }
 
   #requireLease(): void {
-    if (!this.#options.lease.isValid || this.#stopped.signal.aborted) throw new JobLostError(this.#job.id);
+    if (!this.#options.lease.isValidByBothClocks || this.#stopped.signal.aborted)
+      throw new JobLostError(this.#job.id);
   }
 
   /** Sends the latest progress. While a report is under way, newer values replace each other. */

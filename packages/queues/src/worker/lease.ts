@@ -44,6 +44,8 @@ export class WorkerLease {
   readonly #lost = new AbortController();
   /** End of the time for which the lease is certainly valid, by the monotonic clock. */
   #validUntilMs = 0;
+  /** The same by the wall clock of this machine. */
+  #validUntilWallMs = 0;
   /** Time at which the lease has to be renewed if the worker has jobs. */
   #renewsAtMs = 0;
   #active = 0;
@@ -75,6 +77,15 @@ export class WorkerLease {
     if (this.#writer.runtime.now() < this.#validUntilMs) return !this.signal.aborted;
     if (this.#active > 0) this.lose();
     return false;
+  }
+
+  /**
+   * Like {@link isValid}, and also by the wall clock, because the monotonic clock can stop while a machine sleeps. A clock that is set forward looks
+   * the same, so this check is only for handlers that ask.
+   */
+  get isValidByBothClocks(): boolean {
+    if (this.#writer.runtime.wallNow() > this.#validUntilWallMs) this.lose();
+    return this.isValid;
   }
 
   /** Whether the lease is valid for long enough to start a job. After a pause, half of it must be left, so that the job survives an outage. */
@@ -175,7 +186,7 @@ export class WorkerLease {
     if (commands.spendItems() !== undefined) await commands.admit();
     // The command that removes the worker may have been sent in the meantime.
     if (this.signal.aborted || (isNew && this.#leaving.signal.aborted)) return;
-    const sentAtMs = runtime.now();
+    const [sentAtMs, sentAtWallMs] = [runtime.now(), runtime.wallNow()];
     const capacity = this.#leaving.signal.aborted
       ? 0
       : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
@@ -199,6 +210,7 @@ export class WorkerLease {
     }
     this.#capacity = capacity;
     this.#validUntilMs = sentAtMs + leaseRules.safeShare * leaseMs;
+    this.#validUntilWallMs = sentAtWallMs + leaseMs;
     const nowMs = runtime.now();
     this.#renewsAtMs = nowMs + Math.min(leaseMs / RENEWALS, (this.#validUntilMs - nowMs) / 2);
     this.#setTimers();

@@ -100,3 +100,14 @@ describe('a handler that computes for longer than its lease, and then calls requ
       expect(world.now - sinceMs).toBeLessThan(50);
     }));
 });
+
+it('requireLease throws after a sleep of the machine, which only the wall clock shows', () =>
+  onNode(async ({ collections, host }) => {
+    const jobs = await collections.open(queue<string, number>('jobs'));
+    jobs.work((_, { attempt, requireLease }) => {
+      if (attempt === 1) host.setClock(3_600_000);
+      requireLease();
+      return attempt;
+    });
+    expect(await (await jobs.add('x')).result()).toBe(2);
+  }));

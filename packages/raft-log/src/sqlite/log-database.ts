@@ -2,7 +2,7 @@
 import type { StatementSync } from 'node:sqlite';
 import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition } from '@mosaik/raft';
-import { killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
+import { FailureError, killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
 import type { LogFailpoint, ReachFailpoint, WriteOperation } from './failpoints.ts';
 import { damaged, failureOf, type LogFailure } from './failure.ts';
 import { decodeEntries, encodeAddresses, encodeHead, type LogHead } from './layout.ts';
@@ -104,7 +104,12 @@ export class LogDatabase {
       this.#isAtKilledOperation = works.some((work) => operationOf(work) === this.#killedOperation);
     try {
       if (hasWrites) this.#begin(works);
-      const results = works.map((work) => this.#do(work));
+      const results = works.map((work) => {
+        const result = this.#do(work);
+        // SQLite may roll back the whole transaction when a read fails. Later writes would then commit without the earlier ones.
+        if (hasWrites && 'failure' in result) throw new FailureError<LogFailure>(result.failure);
+        return result;
+      });
       if (hasWrites) this.#commit();
       return results;
     } catch (thrown) {

@@ -128,8 +128,8 @@ class SimDisk implements Disk {
         return disk.files;
       },
       read: (file, from, to) => this.#cached.read(file)?.slice(from, to),
-      append: (file, bytes) => write({ kind: 'append', file, bytes: bytes.slice() }),
-      replace: (file, bytes) => write({ kind: 'replace', file, bytes: bytes.slice() }),
+      append: (file, bytes) => write({ kind: 'append', file, bytes: new Uint8Array(bytes) }),
+      replace: (file, bytes) => write({ kind: 'replace', file, bytes: new Uint8Array(bytes) }),
       truncate: (file, length) => write({ kind: 'truncate', file, length }),
       rename: (file, to) => write({ kind: 'rename', file, to }),
       remove: (file) => write({ kind: 'remove', file }),

@@ -1,11 +1,18 @@
 /**
- * Compares two values by structure. Supports primitives (NaN equals NaN, and -0 equals 0), arrays, typed arrays, maps, sets of primitives,
+ * Compares two values by structure. Supports primitives (NaN equals NaN, and -0 equals 0), arrays, typed arrays, array buffers, dates, maps, sets of primitives,
  * and plain objects. A field that is `undefined` equals a missing one.
  */
 export function isEqual(a: unknown, b: unknown): boolean {
   if (a === b || (Number.isNaN(a) && Number.isNaN(b))) return true;
   if (!isObject(a) || !isObject(b) || Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
+  return isEqualObject(a, b);
+}
+
+function isEqualObject(a: ObjectFields, b: ObjectFields): boolean {
   if (isList(a) && isList(b)) return isEqualList(a, b);
+  if (a instanceof Date && b instanceof Date) return Object.is(a.getTime(), b.getTime());
+  if (a instanceof ArrayBuffer && b instanceof ArrayBuffer)
+    return isEqualList(new Uint8Array(a), new Uint8Array(b));
   if (a instanceof Map && b instanceof Map) return isEqualMap(a, b);
   if (a instanceof Set && b instanceof Set) return a.size === b.size && a.isSubsetOf(b);
   return isEqualRecord(a, b);

@@ -69,7 +69,7 @@ export class OperationEndedError extends MosaikError {
 
 /**
  * Creates a recorder for all clients of a process, simulated or real. Events are ordered by the calls to the recorder, so that events at
- * the same time of a virtual clock have an order too.
+ * the same time of a virtual clock have an order too. The recorder does not copy inputs and outputs, so pass copies of values that change later.
  */
 export function createHistory<Input, Output>(runtime?: Pick<Runtime, 'now'>): History<Input, Output> {
   const operations: Recorded<Input, Output>[] = [];

@@ -48,6 +48,7 @@ describe('equality of states', () => {
     expect(isEqual({ a: 1, b: undefined }, { a: 1 })).toBe(true);
     expect(isEqual(new Uint8Array([1, 2]), new Uint8Array([1, 2]))).toBe(true);
     expect(isEqual(Number.NaN, Number.NaN)).toBe(true);
+    expect([isEqual(new Date(1), new Date(1)), isEqual(new Date(1), new Date(2))]).toEqual([true, false]);
     const pairs = [
       [
         [1, 2],

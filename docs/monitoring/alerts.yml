@@ -23,15 +23,23 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} of {{ $labels.network }} has no leader"
           description: Commands and strong queries wait. `mosaik groups` shows which members are missing.
+      - alert: MosaikGroupMemberUnhealthy
+        expr: mosaik_groups_healthy == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Member {{ $labels.peer }} of group {{ $labels.group }} has a problem"
+          description: "It may have failed, or its disk may be full. `mosaik doctor {{ $labels.peer }}` shows the cause and a remedy."
+      # Prometheus reads the members at different times. Without the offset, that difference would count as lag.
       - alert: MosaikGroupMemberBehind
-        expr: max by (network, group) (mosaik_groups_committed) - on (network, group) group_right mosaik_groups_applied > 10000
+        expr: max by (network, group) (mosaik_groups_committed offset 1m) - on (network, group) group_right mosaik_groups_applied > 10000
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "Member {{ $labels.peer }} of group {{ $labels.group }} is {{ $value }} entries behind"
           description: Check the load and the disk of its machine.
       - alert: MosaikGroupDamaged
-        expr: increase(mosaik_groups_logs_damaged_total[10m]) > 0 or mosaik_groups_divergences_total > 0
+        expr: mosaik_groups_logs_damaged_total > 0 or mosaik_groups_divergences_total > 0
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.peer }} found a damaged log or a different state"
@@ -50,7 +58,10 @@ groups:
           summary: "Calls of {{ $labels.function }} fail with {{ $labels.code }}"
           description: ERR_CALL_TIMEOUT means that there are too few handlers, or slow ones.
       - alert: MosaikJobsFail
-        expr: max by (network, queue) (delta(mosaik_queues_jobs{state="failed"}[10m])) > 0
+        # The number of failed jobs stops growing when a queue keeps no more of them.
+        expr: >-
+          max by (network, queue) (delta(mosaik_queues_jobs{state="failed"}[10m])) > 0
+          or sum by (network, queue) (increase(mosaik_queues_attempts_seconds_count{outcome="failed"}[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "Jobs of the queue {{ $labels.queue }} have failed"

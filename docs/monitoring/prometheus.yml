@@ -1,4 +1,6 @@
 # Example configuration of Prometheus. The alert rules and the dashboard expect that the job is named "mosaik".
+global:
+  scrape_interval: 15s
 rule_files: [alerts.yml]
 scrape_configs:
   - job_name: mosaik

@@ -195,8 +195,7 @@ function ofProducers(name: string, description: string, field: 'datums' | 'bytes
     ...(field === 'bytes' ? { unit: 'By' } : {}),
     description,
     *read({ streams }) {
-      for (const producer of streams.producers)
-        yield { labels: { stream: producer.name }, value: producer.stats[field] };
+      yield* byStream(streams.producers, ({ stats }) => stats[field]);
     },
   };
 }
@@ -208,16 +207,23 @@ function byLabel(label: string, values: Readonly<Record<string, number>>): Obser
   }));
 }
 
-/** Returns what waits in the queues of each stream. A node can have several consumers of a stream. */
+/** Sums a value by the name of the stream. A node can have several consumers of a stream, and streams with different ids can have one name. */
+function byStream<T extends { readonly name: string }>(
+  ends: Iterable<T>,
+  read: (end: T) => number,
+  labels?: Labels,
+): Observation[] {
+  const sums = new Map<string, number>();
+  for (const end of ends) sums.set(end.name, (sums.get(end.name) ?? 0) + read(end));
+  return [...sums].map(([stream, value]) => ({ labels: { stream, ...labels }, value }));
+}
+
+/** Returns what waits in the queues of each stream. */
 function* queued({ streams }: Observed, field: 'lagBytes' | 'lagDatums'): Generator<Observation> {
   const lagOf = (channels: readonly ChannelView[]): number =>
     channels.reduce((sum, { stats }) => sum + stats[field], 0);
-  for (const { name, consumers } of streams.producers)
-    yield { labels: { stream: name, side: 'producer' }, value: lagOf(consumers) };
-  const unread = new Map<string, number>();
-  for (const { name, producers } of streams.consumers)
-    unread.set(name, (unread.get(name) ?? 0) + lagOf(producers));
-  for (const [name, value] of unread) yield { labels: { stream: name, side: 'consumer' }, value };
+  yield* byStream(streams.producers, ({ consumers }) => lagOf(consumers), { side: 'producer' });
+  yield* byStream(streams.consumers, ({ producers }) => lagOf(producers), { side: 'consumer' });
 }
 
 /** Adds the current state of a node to its metrics until it is disposed. Their values are computed only when they are read. */

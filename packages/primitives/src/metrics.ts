@@ -34,7 +34,8 @@ export { HISTOGRAM_BOUNDS } from './metrics/instruments.ts';
 export type { Labels } from './metrics/series.ts';
 
 const DEFAULT_METER_NAME = 'mosaik';
-const DEFAULT_MAX_SERIES = 100;
+/** The default of OpenTelemetry. */
+const DEFAULT_MAX_SERIES = 2_000;
 
 /** Options of {@link createMetrics}. */
 export interface MetricsOptions {
@@ -42,7 +43,7 @@ export interface MetricsOptions {
   readonly meterName?: string | undefined;
   /** Attributes that are added to all exported metrics, such as the name of the node. The snapshot does not contain them. */
   readonly attributes?: Labels | undefined;
-  /** Maximum number of label sets per metric. Further ones are counted together, labelled `otel.metric.overflow`. Default 100. */
+  /** Maximum number of label sets per metric. Further ones are counted together, labelled `otel.metric.overflow`. An observed metric omits them. Default 2,000. */
   readonly maxSeries?: number | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Network } from '../network.ts';
 import { isHealthy } from '../why.ts';
 
 /** Problems of a group with which this member still answers and accepts commands. */
-const WORKING: ReadonlySet<string> = new Set(['ok', 'reverted', 'version', 'migration']);
+const WORKING: ReadonlySet<string> = new Set(['ok', 'reverted', 'migration']);
 
 /**
  * Returns why a node is not ready for work. Empty if it is: it has found its network, and its groups have a quorum, a leader, and all committed

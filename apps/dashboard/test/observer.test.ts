@@ -202,7 +202,7 @@ it('reports as a problem that all nodes have failed, but not that they have left
 it('shows the data of a stream, and failed jobs of a queue', () =>
   observed({ mayChange: true }, async ({ one, observer, until }) => {
     const texts: string[] = [];
-    using _ = observer.watchData('prices', ({ datums }) => texts.push(...datums.map(({ text }) => text)));
+    using _ = observer.watchData(Prices, ({ datums }) => texts.push(...datums.map(({ text }) => text)));
     await one.streams.producer(Prices).send(42);
     await until(() => texts.length > 0);
     expect(texts).toEqual(['42']);

@@ -1,5 +1,5 @@
 import { type Network, type PeerId, queue, stream } from 'mosaik';
-import { createLog, createScope, type Scope, sleep, withTimeout } from 'mosaik/primitives';
+import { createLog, createScope, type Scope, type StreamId, sleep, withTimeout } from 'mosaik/primitives';
 import type { JobQueue } from 'mosaik/queues';
 import { FailedGroups } from './failed-groups.ts';
 import { History } from './history.ts';
@@ -8,7 +8,7 @@ import type { Patch } from './patch.ts';
 import { isolationOf } from './problems.ts';
 import { type QueueReport, queueStateOf } from './queue-state.ts';
 import { snapshotOf } from './snapshot.ts';
-import type { LiveData, NetworkInfo, Source } from './source.ts';
+import type { LiveData, NamedStream, NetworkInfo, Source } from './source.ts';
 import { valueText } from './value-text.ts';
 
 const INTERVAL_MS = 1_000;
@@ -83,9 +83,9 @@ export class Observer implements Source, AsyncDisposable {
     this.#inspector.prefer(peers);
   }
 
-  watchData(name: string, onData: (data: LiveData) => void): Disposable {
+  watchData({ id, name }: NamedStream, onData: (data: LiveData) => void): Disposable {
     return this.#task(`data of ${name}`, async (scope) => {
-      const consumer = this.#network.streams.consumer(stream<unknown>(name));
+      const consumer = this.#network.streams.consumer(stream<unknown>(name, { id: id as StreamId }));
       scope.onClose(() => consumer.close());
       let count = 0;
       let datums: LiveData['datums'][number][] = [];

@@ -25,9 +25,15 @@ export interface Source {
   /** Reports which peers a page shows. Their data is then kept more current than that of others for 30 s. */
   prefer(peers: readonly PeerId[]): void;
   /** Subscribes to a stream. */
-  watchData(name: string, onData: (data: LiveData) => void): Disposable;
+  watchData(stream: NamedStream, onData: (data: LiveData) => void): Disposable;
   /** Reads a queue and reports its state after each change. */
   watchQueue(name: string, onReport: (report: QueueReport) => void): Disposable;
   /** Retries a failed job, or all failed jobs. Returns their number. */
   retry(queueName: string, job?: string): Promise<number>;
+}
+
+/** A stream. Its id is required, because a definition can choose one that does not follow from the name. */
+export interface NamedStream {
+  readonly id: string;
+  readonly name: string;
 }

@@ -1,7 +1,7 @@
 import type { PeerId } from 'mosaik';
 import type { Patch } from '../observe/patch.ts';
 import type { QueueReport } from '../observe/queue-state.ts';
-import type { LiveData, NetworkInfo, Source } from '../observe/source.ts';
+import type { LiveData, NamedStream, NetworkInfo, Source } from '../observe/source.ts';
 
 /** Time without an event after which the server counts as disconnected, in ms. A stopped process or tunnel leaves its connections open. */
 const SILENCE_MS = 8_000;
@@ -31,8 +31,8 @@ export class RemoteSource implements Source {
     fetch(`prefer?${new URLSearchParams({ peers: peers.join(' ') })}`, { method: 'POST' }).catch(() => {});
   }
 
-  watchData(name: string, onData: (data: LiveData) => void): Disposable {
-    return listen(`data?${new URLSearchParams({ name })}`, onData);
+  watchData({ id, name }: NamedStream, onData: (data: LiveData) => void): Disposable {
+    return listen(`data?${new URLSearchParams({ id, name })}`, onData);
   }
 
   watchQueue(name: string, onReport: (report: QueueReport) => void): Disposable {

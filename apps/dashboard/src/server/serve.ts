@@ -37,7 +37,10 @@ const GET: Readonly<Record<string, Route>> = {
   'page.js': async ({ response }) => send(response, 'text/javascript; charset=utf-8', await pageScript()),
   info: ({ response, source }) => send(response, 'application/json', JSON.stringify(source.info)),
   snapshots: (call) => sendEvents(call, (report) => call.source.watch(report)),
-  data: (call) => sendEvents(call, (report) => call.source.watchData(nameIn(call), report)),
+  data: (call) =>
+    sendEvents(call, (report) =>
+      call.source.watchData({ id: call.query.get('id') ?? '', name: nameIn(call) }, report),
+    ),
   queue: (call) => sendEvents(call, (report) => call.source.watchQueue(nameIn(call), report)),
 };
 

@@ -5,7 +5,7 @@ import type { Patch } from '../../src/observe/patch.ts';
 import type { Problem } from '../../src/observe/problems.ts';
 import type { QueueState } from '../../src/observe/queue-state.ts';
 import type { CallRow, EdgeRow, GroupRow, PeerRow, Snapshot } from '../../src/observe/snapshot.ts';
-import type { Source } from '../../src/observe/source.ts';
+import type { NamedStream, Source } from '../../src/observe/source.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -265,7 +265,7 @@ export class ExampleSource implements Source {
 
   prefer(): void {}
 
-  watchData(name: string, onData: Parameters<Source['watchData']>[1]): Disposable {
+  watchData({ name }: NamedStream, onData: Parameters<Source['watchData']>[1]): Disposable {
     const { streams } = this.#history.newest;
     const producer = streams.find((stream) => stream.name === name)?.producers[0] ?? this.info.self;
     const report = (): void => {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../../observe/snapshot.ts';
-import type { LiveData } from '../../observe/source.ts';
+import type { LiveData, NamedStream } from '../../observe/source.ts';
 import { useApp, usePreferred, useReport } from '../app-state.ts';
 import { Chart } from '../chart.tsx';
 import { bytesPerSecond, count, perSecond } from '../model/format.ts';
@@ -126,7 +126,7 @@ export function StreamPage({ id }: { readonly id: string }): JSX.Element {
           ]}
         />
       </div>
-      <LiveCard name={stream.name} />
+      <LiveCard stream={{ id, name: stream.name }} />
       <Card title="Subscriptions">
         <EdgeTable edges={shown.edges.filter((edge) => edge.stream === id)} />
       </Card>
@@ -134,7 +134,7 @@ export function StreamPage({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-function LiveCard({ name }: { readonly name: string }): JSX.Element {
+function LiveCard({ stream }: { readonly stream: NamedStream }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
     <Card
@@ -146,7 +146,7 @@ function LiveCard({ name }: { readonly name: string }): JSX.Element {
       }
     >
       {isOpen ? (
-        <LiveList name={name} />
+        <LiveList stream={stream} />
       ) : (
         <p class="none">
           Subscribe to see the newest data. The producers then also send it to this dashboard.
@@ -158,24 +158,24 @@ function LiveCard({ name }: { readonly name: string }): JSX.Element {
 
 const LIST_MAX = 30;
 
-function LiveList({ name }: { readonly name: string }): JSX.Element {
+function LiveList({ stream }: { readonly stream: NamedStream }): JSX.Element {
   const { source } = useApp();
   const list = useMemo(
     () => ({
       count: 0,
       datums: [] as { readonly at: number; readonly producer: string; readonly text: string }[],
     }),
-    [name],
+    [stream.id],
   );
   useReport<LiveData>(
     (report) =>
-      source.watchData(name, (data) => {
+      source.watchData(stream, (data) => {
         const added = data.datums.map((datum, index) => ({ ...datum, at: list.count + index }));
         list.count += data.count;
         list.datums = [...added.reverse(), ...list.datums].slice(0, LIST_MAX);
         report(data);
       }),
-    name,
+    stream.id,
   );
   if (list.count === 0) return <p class="none">Waiting for data …</p>;
   return (

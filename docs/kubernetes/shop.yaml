@@ -46,6 +46,9 @@ spec:
             - name: SHOP_SECRET
               valueFrom:
                 secretKeyRef: { name: shop, key: secret }
+            - name: SHOP_GROUP_KEY
+              valueFrom:
+                secretKeyRef: { name: shop, key: group-key }
           ports:
             - { name: mosaik, containerPort: 4747 }
             - { name: metrics, containerPort: 9464 }

@@ -18,6 +18,7 @@ export interface Setup {
 
 const STATES = {
   'large-state': { kind: 'keyValue', keys: 100_000, storage: 'memory' },
+  'large-sqlite': { kind: 'keyValue', keys: 100_000, storage: 'sqlite' },
   'large-machine': { kind: 'machine', keys: 100_000, storage: 'memory' },
   '1GB-state': { kind: 'keyValue', keys: 1_000_000, storage: 'memory' },
   '1GB-sqlite': { kind: 'keyValue', keys: 1_000_000, storage: 'sqlite' },

@@ -49,16 +49,21 @@ export const natsSystem: System = {
   async consumer({ addresses }) {
     const connection = await connect({ servers: [...addresses] });
     const arrivals = countArrivals();
-    connection.subscribe(SUBJECT, {
-      callback(error, message) {
-        if (error !== null) throw error;
-        datumCodec.decode(message.data);
-        arrivals.arrived(1);
-      },
-    });
-    await connection.flush();
+    const add = async (count: number): Promise<void> => {
+      for (let added = 0; added < count; added++)
+        connection.subscribe(SUBJECT, {
+          callback(error, message) {
+            if (error !== null) throw error;
+            datumCodec.decode(message.data);
+            arrivals.arrived(1);
+          },
+        });
+      await connection.flush();
+    };
+    await add(1);
     return {
       ...partyOf(connection),
+      add,
       receive: (count) => arrivals.next(count),
       total: () => arrivals.total(),
     };

@@ -17,8 +17,8 @@ export interface Session extends AsyncDisposable {
   run(): Promise<Delivery>;
   /** Has to be called before the first run, and again after consumers were added. */
   warmUp(): Promise<void>;
-  /** Adds consumers until there are `consumers`. Above 16, this must be a multiple of 16. */
-  grow(consumers: number): Promise<void>;
+  /** Adds consumers until there are `consumers`, which must be a multiple of `processes`. Default: up to 16 processes. */
+  grow(consumers: number, processes?: number): Promise<void>;
   /** Returns the CPU time of all processes since they started, in seconds. */
   cpu(): Promise<Cpu>;
 }
@@ -98,8 +98,7 @@ export async function openSession(contender: Contender, workload: Workload): Pro
         best = Math.max(best, perSecond);
       }
     },
-    async grow(count) {
-      const processes = Math.min(count, CONSUMER_PROCESSES_MAX);
+    async grow(count, processes = Math.min(count, CONSUMER_PROCESSES_MAX)) {
       consumers.push(...(await stage.startAll('consumer', processes - consumers.length)));
       const more = count / processes - perProcess;
       await Promise.all(consumers.map((child) => child.request('add', more)));

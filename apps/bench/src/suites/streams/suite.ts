@@ -3,10 +3,11 @@ import { type Result, resultOf, roundTripNames, roundTripResults } from '../../r
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { pairsWith, takeTurns } from '../../turns.ts';
 import { arraysNames, measureArrays } from './arrays.ts';
+import { crowdNames, measureCrowds } from './crowds.ts';
 import { consumersGrowth, measureGrowth } from './growth.ts';
 import { laggingNames, measureLagging } from './lagging.ts';
 import { manyGrowth, manyNames, measureMany } from './many.ts';
-import { openRoundTrips, openSession, type Workload } from './session.ts';
+import { costOfRun, openRoundTrips, openSession, type Workload } from './session.ts';
 import type { Contender } from './stage.ts';
 
 const workloads: readonly Workload[] = [
@@ -75,6 +76,9 @@ const comparisons: readonly Comparison[] = [nats, natsGo, bare, bytes];
 const comparisonsOf = (workload: string): Comparison[] => comparisons.filter(({ isFor }) => isFor(workload));
 const namesOf = ({ name }: Workload): string[] =>
   comparisonsOf(name).map(({ suffix }) => `streams/${name}${suffix}`);
+/** Workload whose CPU time is compared with that of a stream that only encrypts. */
+const CPU_WORKLOAD = workloads.find(({ name }) => name === '1to1-64KiB') as Workload;
+const CPU_NAME = `streams/${CPU_WORKLOAD.name}-cpu`;
 const roundTripNamesOf = ({ suffix }: Comparison): string[] => roundTripNames('streams', suffix);
 
 const growthNames = consumersGrowth.columns.flatMap(({ nameOf }) => consumersGrowth.sizes.map(nameOf));
@@ -101,6 +105,8 @@ export const streamsSuite: Suite = {
     ...workloads.flatMap(namesOf),
     ...roundTripsNames,
     ...laggingNames,
+    CPU_NAME,
+    ...crowdNames,
     ...growthNames,
     ...manyNames,
     ...arraysNames,
@@ -109,6 +115,8 @@ export const streamsSuite: Suite = {
     ...workloads.flatMap(namesOf).filter((name) => !core.includes(name)),
     ...roundTripNamesOf(bare),
     ...laggingNames.filter((name) => name.startsWith('streams/stopped') || name.startsWith('streams/beside')),
+    CPU_NAME,
+    ...crowdNames,
     ...growthNames,
     ...manyNames,
     ...arraysNames,
@@ -126,9 +134,11 @@ export const streamsSuite: Suite = {
     };
     for (const workload of workloads)
       await context.measure(namesOf(workload), () => throughput(context, workload, present));
+    await context.measure([CPU_NAME], () => cpuTime(context));
     await measureArrays(context, server?.url);
     await context.measure(roundTripsNames, () => roundTrips(context, present));
     await context.measure(laggingNames, () => measureLagging(context, ours, present(nats)));
+    await measureCrowds(context, ours, present(nats));
     await context.measure(growthNames, () => measureGrowth(context, ours));
     await context.measure(manyNames, () => measureMany(context));
   },
@@ -154,6 +164,20 @@ async function throughput(context: SuiteContext, workload: Workload, present: Pr
       pairsWith(rounds, index),
     ),
   );
+}
+
+/** Measures the CPU time of both processes for each datum. */
+async function cpuTime(context: SuiteContext): Promise<Result[]> {
+  context.progress(`${CPU_NAME}: CPU time of the producer and the consumer`);
+  await using stack = new AsyncDisposableStack();
+  const open = (contender: Contender) => openSession(contender, CPU_WORKLOAD);
+  const rounds = await takeTurns(await openAll([ours, bytes.contender], stack, open), {
+    runs: context.runs,
+    take: async (session) => (await costOfRun(session)).cpuMicros,
+    warmUp: (session) => session.warmUp(),
+  });
+  const about = { name: CPU_NAME, unit: 'µs/datum', peerName: bytes.contender.name, isTime: true };
+  return [resultOf(about, pairsWith(rounds, 0))];
 }
 
 async function roundTrips(context: SuiteContext, present: Present): Promise<Result[]> {

@@ -39,7 +39,7 @@ export interface Broadcaster extends Party {
 
 export interface Consumer extends Party {
   /** Adds consumers to this process, which each receive all data. */
-  add?(count: number): void;
+  add?(count: number): Promise<void> | void;
   /** Resolves when `count` data have arrived since the last call, or since the start. */
   receive(count: number): Promise<void>;
   /** Number of data that have arrived since the start. */

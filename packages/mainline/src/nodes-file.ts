@@ -16,10 +16,7 @@ export function isEndpoint(value: unknown): boolean {
 /** Reads nodes of the DHT, as `host:port`. Returns none if the file does not exist or is damaged, because the entry points replace them. */
 export function readNodes(path: string): readonly string[] {
   try {
-    return readFileSync(path, 'utf8')
-      .split('\n')
-      .filter(isEndpoint)
-      .slice(0, MAX_NODES);
+    return readFileSync(path, 'utf8').split('\n').filter(isEndpoint).slice(0, MAX_NODES);
   } catch {
     return [];
   }

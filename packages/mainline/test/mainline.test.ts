@@ -85,7 +85,10 @@ it('a search follows the answers of the DHT when the file has many saved nodes',
   const asked = new Set<DHT>();
   for (const dht of others) dht.on('get_peers', () => asked.add(dht));
   const nodesFile = join(folder.path, 'dht');
-  await writeFile(nodesFile, ['127.0.0.1:0', '127.0.0.1:99999', ...Array(25).fill(endpointOf(entry))].join('\n'));
+  await writeFile(
+    nodesFile,
+    ['127.0.0.1:0', '127.0.0.1:99999', ...Array(25).fill(endpointOf(entry))].join('\n'),
+  );
   const finder = mainline({ bootstrap: [endpointOf(entry)], nodesFile });
   const options = { runtime: systemRuntime, signal: new AbortController().signal };
   await Array.fromAsync(finder.find(uniqueId('rendezvous'), options));

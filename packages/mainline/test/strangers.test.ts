@@ -1,9 +1,9 @@
-import { isValidMessage } from '../src/messages.ts';
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { systemRuntime, type UniqueId } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
 import { mainline } from '../src/index.ts';
+import { isValidMessage } from '../src/messages.ts';
 
 const HASH = `20:${'a'.repeat(20)}`;
 
@@ -54,7 +54,10 @@ const isValid = (message: string): boolean => isValidMessage(Buffer.from(message
 it.each([
   ['a token that replaces its prototype', answer('5:tokend9:__proto__1:xe')],
   ['a field that replaces the prototype of the answer', answer('9:__proto__d5:tokeni5ee')],
-  ['a topic of 1,000 bytes', query('announce_peer', `9:info_hash1000:${'a'.repeat(1_000)}4:porti5e5:token1:a`)],
+  [
+    'a topic of 1,000 bytes',
+    query('announce_peer', `9:info_hash1000:${'a'.repeat(1_000)}4:porti5e5:token1:a`),
+  ],
   ['a value to store', query('put', '5:token1:a1:vl1:ae')],
   ['a datagram of 60 KB', answer(`5:nodes60000:${'a'.repeat(60_000)}`)],
   ['a string that is longer than the message', answer('5:nodes999:')],

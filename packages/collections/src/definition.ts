@@ -83,6 +83,8 @@ export type WriteCondition = Omit<CommandCondition, 'in'>;
 export interface Live {
   /** Id of the group that replicates the collection. */
   readonly group: GroupId;
+  /** Name of the collection in metrics. */
+  readonly label: string;
   /** Fires when the handle or the node is closed. */
   readonly closed: AbortSignal;
   /** Fires before the leases of the handle are ended, because the handle or the node is about to be closed. */

@@ -22,6 +22,7 @@ import { rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
+import { labelOf } from './size-metrics.ts';
 
 /** Options for creating a handle. */
 export interface CollectionHandleOptions {
@@ -186,6 +187,7 @@ class LiveSource implements Writer {
       closed: AbortSignal.any([this.#closed, replica.closed]),
       closing: AbortSignal.any([this.#closed, replica.closing]),
       group: replica.group.id,
+      label: labelOf(replica.name, this.#name),
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },
@@ -289,6 +291,8 @@ class LiveSource implements Writer {
         this.#waiting--;
       }
     }
+    // Keeps converted values out of another log with an earlier version, see `hasNewValues`.
+    if (this.#kind.convert !== undefined) command = { lineage: this.lineage, ...command };
     const { at, lineage, failed, found, results } = await this.#replica.execute(command, options);
     return { version: versionOf({ lineage, at }), failed, found, results };
   }

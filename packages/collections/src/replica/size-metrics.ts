@@ -15,10 +15,10 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
     metrics.gauge('mosaik.collections.entries', { description: 'Entries of a collection or space' }),
     metrics.gauge('mosaik.collections.bytes', { description: 'Size of all keys and values' }),
   ].map((gauge) => gauge.with({ collection: name }));
-  /** The queues by name. A queue in a space has the name `space/queue`, because several spaces can have a queue with the same name. */
+  /** The queues by name. */
   const queues = (): (readonly [string, JobStore])[] =>
     [...replica.state.collections].flatMap(([part, { store }]) =>
-      store instanceof JobStore ? [[part === '' ? name : `${name}/${part}`, store] as const] : [],
+      store instanceof JobStore ? [[labelOf(name, part), store] as const] : [],
     );
   const jobs = metrics.gauge('mosaik.queues.jobs', { description: 'Jobs of a queue, by state' });
   const reportJobs = (queue: string, count: (state: StoredJobState) => number): void => {
@@ -47,4 +47,9 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
     bytes?.set(0);
     for (const [queue] of queues()) reportJobs(queue, () => 0);
   };
+}
+
+/** Returns the name of a collection in metrics. It contains the name of a space, because several spaces can have parts with the same name. */
+export function labelOf(group: string, part: string): string {
+  return part === '' ? group : `${group}/${part}`;
 }

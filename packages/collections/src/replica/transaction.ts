@@ -75,7 +75,9 @@ export class Transactions {
     const contended = turn.contended(request.if);
     if (contended.length > 0 && (await turn.takeIfWritten(contended, request.do))) return undefined;
     replica.repetition.hasTransactions = true;
-    const command = { if: request.if, do: withPutsJoined(request.do) };
+    // Keeps converted values out of another log with an earlier version, see `hasNewValues`.
+    const mark = replica.dataVersion > 1 ? { lineage: replica.state.lineage } : {};
+    const command = { ...mark, if: request.if, do: withPutsJoined(request.do) };
     const { lineage, at, failed } = await replica.execute(command, { signal });
     if (failed === undefined) return versionOf({ lineage, at });
     replica.conflicts.count(turn);

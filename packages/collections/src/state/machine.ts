@@ -151,9 +151,17 @@ function upgradeTo(
     migrateInSlices,
     // All nodes have the new version by then, so their values wait for the switch. Renewals of leases must not wait.
     allowsCommandsDuringTrial: true,
-    // A pending write can reach an earlier version when this member's log is discarded. The switch would convert its values a second time.
-    command: (command) =>
-      hasValues(command, (name) => conversions.get(name) !== undefined) ? undefined : command,
+    command: (command) => (hasNewValues(command, conversions) ? undefined : command),
     query: (query) => query,
   };
+}
+
+/**
+ * Whether the switch would convert the values of a command a second time. Such a command is pending when this member's log is discarded for one
+ * with an earlier version. Handles mark it with their lineage. Repeated writes have old values and no mark, and a condition on a position fails
+ * in the other log anyway.
+ */
+function hasNewValues(command: Command, conversions: Conversions): boolean {
+  if (command.lineage === undefined || command.if.some(({ at }) => at !== undefined)) return false;
+  return hasValues(command, (name) => conversions.get(name) !== undefined);
 }

@@ -290,8 +290,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #durationsOf(outcome: AttemptLabel): BoundHistogram {
-    const { name, durations } = this.#options;
-    const known = this.#durations.get(outcome) ?? durations.with({ queue: name, outcome });
+    const { writer, durations } = this.#options;
+    const known =
+      this.#durations.get(outcome) ??
+      durations.with({ queue: writer.live?.label ?? this.#options.name, outcome });
     this.#durations.set(outcome, known);
     return known;
   }

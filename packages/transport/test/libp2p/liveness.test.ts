@@ -65,6 +65,15 @@ describe('liveness', () => {
     expect(silentAtMs).not.toEqual([]);
   });
 
+  it('keeps a connection whose heartbeats it reads between long stalls', async () => {
+    const { runtime, silentAtMs } = watchedPair(side(SILENCE_MS, 1), side(SILENCE_MS, 1));
+    for (let stall = 0; stall < 10; stall++) {
+      runtime.stall(5_000);
+      await runtime.advance(100);
+    }
+    expect(silentAtMs).toEqual([]);
+  });
+
   it('omits heartbeats while other frames are read, but never three in a row', async () => {
     const { runtime, traffic, beatsAtMs } = watched();
     for (let period = 0; period < 9; period++) {

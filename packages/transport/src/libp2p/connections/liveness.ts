@@ -161,6 +161,7 @@ class Liveness {
     const isFirst = this.#echo === undefined;
     this.#receivedAtMs = nowMs;
     this.#isUnconfirmed = false;
+    this.#stalls = 0;
     this.#echo = { ofMs: message.sentAtMs, atMs: nowMs };
     if (needsAnswer(message, this.#sentAtMs)) {
       // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.

@@ -33,7 +33,15 @@ export function isValidMessage(datagram: Buffer): boolean {
   if (!(message instanceof Map) || typeof message.get('t') !== 'string') return false;
   const kind = message.get('y');
   if (kind === 'q') return QUERIES.has(message.get('q')) && hasValidFields(message.get('a'));
-  return kind === 'r' ? hasValidFields(message.get('r')) : kind === 'e';
+  if (kind === 'r') return hasValidFields(message.get('r'));
+  const error = message.get('e');
+  // The library also reads the fields of an answer in an error.
+  return (
+    kind === 'e' &&
+    !message.has('r') &&
+    Array.isArray(error) &&
+    error.every((part) => typeof part !== 'object')
+  );
 }
 
 function hasValidFields(fields: Value | undefined): boolean {

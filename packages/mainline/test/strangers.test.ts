@@ -58,6 +58,8 @@ it.each([
     'a topic of 1,000 bytes',
     query('announce_peer', `9:info_hash1000:${'a'.repeat(1_000)}4:porti5e5:token1:a`),
   ],
+  ['an error that cannot be converted to text', 'd1:eld8:toStringi1eee1:t2:aa1:y1:ee'],
+  ['an error with an answer', 'd1:eli201ee1:rd5:tokeni5ee1:t2:aa1:y1:ee'],
   ['a value to store', query('put', '5:token1:a1:vl1:ae')],
   ['a datagram of 60 KB', answer(`5:nodes60000:${'a'.repeat(60_000)}`)],
   ['a string that is longer than the message', answer('5:nodes999:')],

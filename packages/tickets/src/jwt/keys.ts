@@ -10,6 +10,10 @@ import {
 import { InvalidArgumentError, toError } from '@mosaik/primitives';
 import { algorithmNames, fits, type JwtAlgorithm } from './algorithms.ts';
 
+/** Matches keys in PEM, as JSON Web Keys, and in the formats of SSH. */
+const KEY_TEXT = /---- ?BEGIN |"kty"|^\s*(ssh-(rsa|ed25519)|ecdsa-sha2-)/;
+const DER_SEQUENCE = 0x30;
+
 /** A JSON Web Key, with its id and algorithm if it has them. */
 export type Jwk = JsonWebKey & { readonly kid?: string; readonly alg?: string };
 
@@ -102,13 +106,15 @@ function contentOf(bytes: Uint8Array): string | Jwk | KeyObject | undefined {
   if (text.includes('-----BEGIN ')) return text;
   // One in 256 random secrets begins with a brace, too.
   if (/^\s*\{/.test(text) && (isUtf8(buffer) || text.includes('"kty"'))) return JSON.parse(text) as Jwk;
-  if (/^\s*(ssh-|ecdsa-sha2-|---- BEGIN SSH2)/.test(text))
-    throw new Error('it has the format of SSH; convert it to PEM');
-  return publicKeyOf(buffer) ?? publicKeyOf(Buffer.from(text, 'base64'));
+  const decoded = Buffer.from(text, 'base64');
+  if ([buffer, decoded].some((one) => KEY_TEXT.test(one.toString('latin1').replaceAll('\0', ''))))
+    throw new Error('it contains a key in another format; convert it to PEM');
+  return publicKeyOf(buffer) ?? publicKeyOf(decoded);
 }
 
 /** Returns the public key in DER, alone or in a certificate, or undefined if the bytes contain none. */
 function publicKeyOf(der: Buffer): KeyObject | undefined {
+  if (der[0] !== DER_SEQUENCE) return undefined;
   const readers = [
     () => createPublicKey({ key: der, format: 'der', type: 'spki' }),
     () => createPublicKey({ key: der, format: 'der', type: 'pkcs1' }),

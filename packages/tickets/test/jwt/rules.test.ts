@@ -197,9 +197,12 @@ it('a public key in PKCS #1 is not used as a secret', () => {
   expect(readKey('key', file, 'verify').alg).toBe('RS256');
 });
 
-it('a public key in the format of SSH is refused', () => {
-  const file = Buffer.from(`ssh-ed25519 ${'A'.repeat(68)} operator`);
-  expect(() => readKey('key', file, 'verify')).toThrow('convert it to PEM');
+it.each([
+  ['the format of SSH', `ssh-ed25519 ${'A'.repeat(68)} operator`],
+  ['PEM in base64', btoa(`${publicKey.export({ type: 'spki', format: 'pem' })}`)],
+  ['a list of JSON Web Keys', JSON.stringify([publicKey.export({ format: 'jwk' })])],
+])('a file with a public key in %s is refused', (_, text) => {
+  expect(() => readKey('key', Buffer.from(text), 'verify')).toThrow('convert it to PEM');
 });
 
 it('rules whose keys have not arrived yet fail, so that the ticket is checked again', () => {

@@ -15,9 +15,9 @@ export function diagnose(member: Member): GroupReason {
     explainDamage(member) ??
     explainFullDisk(member) ??
     explainStalledDisk(member) ??
+    explainReversion(member) ??
     explainFounding(member) ??
     explainLeader(member) ??
-    explainReversion(member) ??
     explainMigration(member);
   const obstacle = explainObstacle(member, cause);
   if (obstacle !== undefined) return reported(member, obstacle);

@@ -213,7 +213,7 @@ export class MembershipManager {
   transferLeadership(): boolean {
     const { replica } = this.#options;
     const candidates = this.#successors();
-    const successor = candidates.find(({ id }) => this.#isNormal(id)) ?? candidates[0];
+    const successor = candidates.find((follower) => this.#isPreferred(follower)) ?? candidates[0];
     if (successor === undefined) {
       // No other voter can lead, so other members have to be promoted first.
       this.#adjust(replica.status.configuration.configuration);
@@ -245,11 +245,17 @@ export class MembershipManager {
   }
 
   #wantsToLead(): boolean {
-    const { preference, isLeaving, self } = this.#options;
+    const { preference, isLeaving } = this.#options;
     if (isLeaving()) return false;
     if (preference === 'normal') return true;
-    const { configuration } = this.#options.replica.status;
-    return !configuration.configuration.voters.some((id) => id !== self && this.#isNormal(id));
+    return !this.#successors().some((follower) => this.#isPreferred(follower));
+  }
+
+  /** Whether a voter wants to lead and can take over at once. Commands wait during a transfer, and during an election that it cannot win. */
+  #isPreferred({ id, state, match }: FollowerStatus): boolean {
+    const { replica, peers, rules } = this.#options;
+    const isCaughtUp = state === 'replicate' && replica.status.lastIndex - match <= rules.promoteWithin;
+    return isCaughtUp && this.#isNormal(id) && peers.of(id)?.status.isCutOff === false;
   }
 
   #isNormal(id: MemberId): boolean {

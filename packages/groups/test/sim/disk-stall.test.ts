@@ -94,6 +94,24 @@ describe('a blocked disk', () => {
       }
     }));
 
+  it('of a leader makes it transfer leadership although a burst has stopped its state machine', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      let durations: number[] = [];
+      let slowHost = '';
+      const syncMs = (host: string): number => (host === slowHost ? (durations.shift() ?? 1) : 1);
+      const { leader, others } = await threeOnDisks(world, { syncMs });
+      const [witness] = others as [Node];
+      [slowHost, durations] = [leader.host.name, [300, 600_000]];
+      void leader.group.execute({ put: 'first', value: 0 }).catch(() => {});
+      await world.sleep(10);
+      for (let index = 0; index < 24; index++)
+        void witness.group.execute({ put: `${index}`.repeat(200_000), value: index }).catch(() => {});
+      await world.sleep(500);
+      const sinceMs = world.now;
+      await witness.group.execute({ put: 'x', value: 1 });
+      expect(world.now - sinceMs).toBeLessThan(5_000);
+    }));
+
   it('of a follower does not delay the others', () =>
     inWorld({ seed: 2 }, async (world) => {
       const { nodes, leader, others, diskOf } = await threeOnDisks(world);

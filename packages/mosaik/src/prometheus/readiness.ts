@@ -17,6 +17,9 @@ export function problemsOf(node: Network): readonly string[] {
     const reason = group.why();
     const name = node.discovery.me.names[id] ?? shortId(id);
     if (!WORKING.has(reason.code)) problems.push(`group ${name}: ${reason.text}`);
+    // The report of a reversion hides other problems.
+    else if (reason.code === 'reverted' && !group.when().online().isMet)
+      problems.push(`group ${name}: it has no leader`);
     else if (!group.when().caughtUp().isMet) problems.push(`group ${name}: still catching up`);
   }
   return problems;

@@ -240,7 +240,9 @@ export class LogIncarnation {
       now: () => runtime.now(),
       // Corrected if most clocks agree that this one is wrong.
       wallNow: () => this.#host.options.discovery.wallNow(),
-      applied: () => replica.applied,
+      // A leader with a blocked disk stops applying. It needs a new entry to see that another disk is faster.
+      applied: () =>
+        replica.diskStalledForMs > settings.electionTimeoutMs ? replica.status.commit : replica.applied,
       isBehind: (entries) => replica.behindSinceMs(entries) !== undefined,
     });
     const server = new CatchUpServer({ runtime, log: opened, replica, leases });

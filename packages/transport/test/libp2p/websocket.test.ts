@@ -93,8 +93,12 @@ describe('frames of a WebSocket client', () => {
 
   it.each([BINARY, PING])('are refused after 100 frames of type %i without data', (first) => {
     const frames = Array.from({ length: 100 }, () => masked({ first, payload: new Uint8Array() }));
-    const data = masked({ first: BINARY, payload: Uint8Array.of(1) });
-    read(Buffer.concat([...frames, data, ...frames.slice(1)]));
+    const data = masked({ first: BINARY, payload: new Uint8Array(1_600) });
+    const byte = masked({ first: BINARY, payload: Uint8Array.of(1) });
+    read(Buffer.concat([...frames, data, ...frames]));
+    expect(() => read(Buffer.concat([...frames, byte, ...frames.slice(1)]))).toThrow(
+      'the client sends no data',
+    );
     expect(() => read(Buffer.concat([...frames, ...frames.slice(0, 1)]))).toThrow('the client sends no data');
   });
 });

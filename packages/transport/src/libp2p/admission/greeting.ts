@@ -76,7 +76,7 @@ export function greetingProtector({
  * Lets a connection fail after a few answers, until {@link endAnswerLimit} is called. libp2p answers any number of proposed protocols without a
  * pause, so a host that repeats a greeting could block the event loop.
  */
-function limitAnswers(connection: MessageStream): MessageStream {
+export function limitAnswers<Connection extends MessageStream>(connection: Connection): Connection {
   const { send } = connection;
   let answers = 0;
   connection.send = (data) => {

@@ -148,10 +148,11 @@ export class RelayedConnections {
 
   /** Accepts the connection of a peer that a relay forwards. */
   async #accept(link: Link<Uint8Array>, { peer, endpoint }: ForwardedRequest): Promise<void> {
-    const { node, scope } = this.#options;
+    const { node, scope, members } = this.#options;
     const { signal } = scope;
-    // The other side ends the link when it has noticed the direct connection.
-    if (await this.#connectDirectly(peer)) return void (await link.ended);
+    // The other side ends the link when it has noticed the direct connection. It has lost one that this node still lists.
+    if (members.connectionTo(peer) === undefined && (await this.#connectDirectly(peer)))
+      return void (await link.ended);
     this.#punch(link.peer, peer, endpoint);
     const connection = this.#wrap(link, relayedAddress(link.peer, peer), 'inbound');
     await node.services.addresses.upgrader

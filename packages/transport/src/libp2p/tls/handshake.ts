@@ -22,6 +22,8 @@ export async function untilSecure(
   const onAbort = (): void => reject(signal?.reason);
   // This listener stays: later owners add their own, and an error without a listener would end the process.
   socket.on('error', reject);
+  // After the handshake, an accepting socket without a `tls.Server` reports a damaged record only here. It would then store all further bytes.
+  socket.on('_tlsError', (error: Error) => socket.destroy(error));
   socket.once('secure', onSecure);
   socket.once('close', onClose);
   signal?.addEventListener('abort', onAbort);

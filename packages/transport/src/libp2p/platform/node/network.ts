@@ -4,6 +4,7 @@ import { type TCPComponents, tcp } from '@libp2p/tcp';
 import type { Runtime } from '@mosaik/primitives';
 import type { Libp2pOptions } from 'libp2p';
 import type { Address } from '../../../transport.ts';
+import { limitAnswers } from '../../admission/greeting.ts';
 import { isLocal } from '../../dialling/claimed-addresses.ts';
 import type { DialOptions } from '../../dialling/dial-options.ts';
 import type { CertificateFiles } from '../../options.ts';
@@ -79,7 +80,7 @@ function asInbound(upgrader: Upgrader): Upgrader {
   return {
     ...upgrader,
     upgradeOutbound: (connection, options) =>
-      upgrader.upgradeOutbound(Object.assign(connection, { direction: 'inbound' }), options),
+      upgrader.upgradeOutbound(Object.assign(limitAnswers(connection), { direction: 'inbound' }), options),
   };
 }
 

@@ -8,6 +8,8 @@ const LENGTH_16 = 126;
 const LENGTH_64 = 127;
 /** Maximum number of consecutive frames without data. Browsers send none except the last one. Each frame costs time, even if it is empty. */
 const FRAMES_WITHOUT_DATA_MAX = 100;
+/** Number of bytes of data that permit a further such frame. */
+const BYTES_PER_EMPTY_FRAME = 16;
 
 const Opcode = { Continuation: 0, Binary: 2, Close: 8, Ping: 9, Pong: 10 } as const;
 
@@ -91,14 +93,17 @@ export class FrameReader {
     this.#position += payload.length;
     this.#missingBytes -= payload.length;
     const isData = this.#opcode < Opcode.Close;
-    if (isData) this.#framesWithoutData = 0;
+    if (isData)
+      this.#framesWithoutData = Math.max(0, this.#framesWithoutData - payload.length / BYTES_PER_EMPTY_FRAME);
     else this.#control.push(...payload);
     if (this.#missingBytes === 0) this.#endFrame();
     return isData;
   }
 
   #endFrame(): void {
-    if (++this.#framesWithoutData > FRAMES_WITHOUT_DATA_MAX) throw new Error('the client sends no data');
+    const hasData = this.#opcode < Opcode.Close && this.#position > 0;
+    if (!hasData && ++this.#framesWithoutData > FRAMES_WITHOUT_DATA_MAX)
+      throw new Error('the client sends no data');
     const content = Uint8Array.from(this.#control);
     this.#control = [];
     if (this.#opcode === Opcode.Ping) this.#ping = content;

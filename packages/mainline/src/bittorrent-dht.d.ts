@@ -20,6 +20,8 @@ declare module 'bittorrent-dht' {
       readonly socket?: Socket;
       readonly maxPeers?: number;
     });
+    /** The known nodes of the DHT. */
+    readonly nodes: { closest(id: Buffer, count?: number): unknown[] };
     listen(port: number | undefined, callback?: () => void): void;
     address(): { readonly port: number };
     /** Searches for peers with a topic, 40 hexadecimal characters. Emits each as `peer`. Returns a function that stops the search. */

@@ -33,6 +33,7 @@ const ENTRY_POINTS = [
 const MAX_FOUND = 200;
 /** The node keeps up to twice this number of announcements of other hosts. An answer can contain all of them, and go to a forged address. */
 const MAX_ANNOUNCEMENTS = 64;
+const MAX_ANSWERED_NODES = 16;
 /** Length of a topic of the DHT, in hexadecimal characters. */
 const TOPIC_LENGTH = 40;
 const ADDRESS = /^\/ip4\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/;
@@ -179,6 +180,9 @@ class Mainline implements Finder {
       socket: createDhtSocket(),
       maxPeers: MAX_ANNOUNCEMENTS,
     });
+    // The library would answer a query with all known nodes, in up to 64 KB.
+    const closest = dht.nodes.closest.bind(dht.nodes);
+    dht.nodes.closest = (id, count = MAX_ANSWERED_NODES) => closest(id, count);
     // Searches fail with a reason. Without a listener, an error of the socket would end the process.
     dht.on('error', () => {});
     dht.listen(port);

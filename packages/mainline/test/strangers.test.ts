@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import { systemRuntime, type UniqueId } from '@mosaik/primitives';
@@ -41,6 +42,14 @@ it('continues after malformed messages of any host', async () => {
   send(query('ping', '', 'bb'));
   const isAnswer = (message: Buffer): boolean => message.includes('1:t2:bb1:y1:r');
   for await (const [message] of on(attacker, 'message')) if (isAnswer(message)) break;
+  // Its answers stay small although it knows many nodes.
+  for (let node = 0; node < 100; node++)
+    send(query('ping').replace(HASH, `20:${randomBytes(20).toString('latin1').replaceAll('$', '!')}`));
+  send(query('find_node', `6:target${HASH}`, 'cc'));
+  for await (const [message] of on(attacker, 'message')) {
+    expect(message.length).toBeLessThan(500);
+    if (message.includes('1:t2:cc1:y1:r')) break;
+  }
   const transaction = /1:t2:(..)/s.exec(request.toString('latin1'))?.[1];
   send(`d1:rd2:idi5e5:nodesi5e6:valuesi5ee1:t2:${transaction}1:y1:re`);
   ending.abort();

@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { on, once } from 'node:events';
 import type { PortForwarderOptions } from '@mosaik/transport';
+import { parseUrl } from './url.ts';
 
 const MULTICAST = '239.255.255.250';
 const PORT = 1900;
@@ -41,7 +42,7 @@ export async function findRouter({ runtime, signal }: PortForwarderOptions): Pro
     search();
     for await (const [message, { address }] of answers) {
       const location = locationIn(`${message}`);
-      if (location !== undefined && URL.parse(location)?.hostname === address) return location;
+      if (location !== undefined && parseUrl(location)?.hostname === address) return location;
     }
     throw new Error('the socket was closed');
   } catch (error) {

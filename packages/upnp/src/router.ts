@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv4 } from 'node:net';
 import { toError } from '@mosaik/primitives';
+import { parseUrl } from './url.ts';
 
 /** Maximum size of an answer, in bytes. */
 const MAX_ANSWER_BYTES = 256 * 1024;
@@ -37,7 +38,7 @@ export async function openRouter(description: URL, signal: AbortSignal): Promise
   if (status !== 200) throw new Error(`the device at ${description.host} has answered with HTTP ${status}`);
   const typeOf = (service: string): string => fieldIn(service, 'serviceType') ?? '';
   const service = text.split(/<service>/i).find((part) => SERVICE.test(typeOf(part)));
-  const control = URL.parse(fieldIn(service ?? '', 'controlURL') ?? '', description.href);
+  const control = parseUrl(fieldIn(service ?? '', 'controlURL') ?? '', description.href);
   if (service === undefined || control?.hostname !== description.hostname)
     throw new Error(`the device at ${description.host} cannot forward ports`);
   return new UpnpRouter(control, typeOf(service));

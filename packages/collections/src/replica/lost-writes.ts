@@ -85,7 +85,12 @@ function* ownEntries({
   for (const [name, { kind, store }] of collections)
     for (const change of store.differencesFrom(undefined)) {
       if (++searched % SEARCHED_PER_SLICE === 0) yield undefined;
-      if (change?.after?.by === by && change.after.at >= from)
+      if (change?.after?.by !== by) continue;
+      // A recovered log can end with entries that were never committed. Their positions are also those of lost writes, and lie before `from`.
+      if (
+        change.after.at >= from ||
+        discarded.leases.get(leaseKey({ in: name, key: change.key }))?.process !== undefined
+      )
         yield { in: name, kind, key: change.key, entry: change.after };
     }
 }

@@ -257,6 +257,7 @@ export class OpenGroup {
       throw new RecoveryError(`"${name}"`, 'it has a leader, so there is nothing to recover');
     this.#recovering ??= this.#recover(terms, key).finally(() => {
       this.#recovering = undefined;
+      this.replica.needsLineage = false;
     });
     await this.#recovering;
   }
@@ -265,6 +266,7 @@ export class OpenGroup {
     const { replica } = this;
     const { runtime } = this.#options.transport;
     replica.suspend();
+    replica.needsLineage = true;
     await replica.group.close({ signal: AbortSignal.abort() });
     this.#requireOpen();
     // This member is the only voter at first.

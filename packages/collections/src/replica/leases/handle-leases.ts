@@ -113,7 +113,10 @@ export class HandleLeases {
       const { lineage } = replica.state;
       try {
         // The group ignores the ending of a lease whose renewal was still pending. The second search finds that lease.
-        if (await this.#sendEndings(owners)) await this.#sendEndings(owners);
+        if (await this.#sendEndings(owners)) {
+          await yieldNow(replica.runtime);
+          await this.#sendEndings(owners);
+        }
         // The group ignores endings from another log lineage.
         if (replica.state.lineage === lineage) return;
       } catch (thrown) {

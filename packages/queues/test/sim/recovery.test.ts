@@ -1,0 +1,28 @@
+import { set, space } from '@mosaik/collections';
+import { it } from 'vitest';
+import { queue } from '../../src/index.ts';
+import { inWorld, startNode } from '../support/cluster.ts';
+
+const Shop = space('shop', { jobs: queue<string, void>('jobs'), online: set('online') });
+
+it.each([1, 2, 3])(
+  'after recover() beside a running job, the other members restore their tied entries (seed %i)',
+  (seed) =>
+    inWorld({ seed }, async (world) => {
+      const nodes = [await startNode(world, 'a'), await startNode(world, 'b'), await startNode(world, 'c')];
+      const [a, b] = await Promise.all(nodes.map(({ collections }) => collections.open(Shop)));
+      await world.until(() => a!.jobs.stats.group.voters.length === 3, { withinMs: 30_000 });
+      a!.jobs.work(
+        (_, { signal }) => new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve())),
+      );
+      await a!.jobs.add('long');
+      await world.sleep(1_000);
+      const cut = world.faults.isolate(nodes[0]!.host);
+      await world.sleep(5_000);
+      await b!.online.add('b', { whileAlive: true });
+      await world.sleep(5_000);
+      await a!.recover();
+      cut.heal();
+      await world.until(() => a!.online.has('b'), { withinMs: 120_000 });
+    }),
+);

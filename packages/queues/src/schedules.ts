@@ -22,17 +22,19 @@ const FALLBACK_MS = 2_000;
 
 const log = createLog('queues');
 
-/** @throws {InvalidArgumentError} when the expression or the time zone is invalid, or the expression matches no time. */
-export function requireCron(cron: string, timeZone: string | undefined): void {
+/** @throws {InvalidArgumentError} when the expression or the time zone is invalid, or the expression matches no future time. */
+export function requireCron(cron: string, timeZone: string | undefined, nowMs: number): void {
   try {
     new Intl.DateTimeFormat('en', { timeZone });
   } catch {
     throw new InvalidArgumentError('timeZone', 'must be an IANA time zone such as Europe/Berlin', timeZone);
   }
   try {
-    if (typeof cron !== 'string') throw new Error('For a single run, add a job with delayMs');
-    if (nextRun({ cron, timeZone: timeZone ?? null, afterMs: 0 }) === null)
-      throw new Error('No date matches the expression');
+    // The library reads any text with a colon as a date.
+    if (typeof cron !== 'string' || cron.includes(':'))
+      throw new Error('Separate the fields with spaces. For a single run, add a job with delayMs');
+    if (nextRun({ cron, timeZone: timeZone ?? null, afterMs: nowMs }) === null)
+      throw new Error('No future date matches the expression');
   } catch (thrown) {
     throw new InvalidArgumentError('cron', 'must be a cron expression that matches a date', cron, {
       remedy: toError(thrown).message,
@@ -48,6 +50,8 @@ export function nextRun({
 }: Pick<Schedule, 'cron' | 'timeZone' | 'afterMs'>): number | null {
   const job = new Cron(cron, {
     paused: true,
+    // Also treats lists and ranges of times as fixed times, which run once on the days on which the clocks change.
+    fixedTimeRule: 'no-wildcard',
     ...(timeZone === null ? { utcOffset: 0 } : { timezone: timeZone }),
   });
   return job.nextRun(new Date(afterMs))?.getTime() ?? null;

@@ -219,7 +219,7 @@ function producerWrites<Data, Result>(
     result,
     async schedule(id, cron, data, { timeZone, ...options } = {}) {
       requireText('id', id);
-      requireCron(cron, timeZone);
+      requireCron(cron, timeZone, writer.runtime.wallNow());
       const job = newJob(newId, policy, data, { ...options, id });
       await changed(sender, { type: 'setSchedule', job, cron, timeZone: timeZone ?? null }, options);
     },

@@ -157,6 +157,22 @@ describe('schedules', () => {
     expect(runs('2026-10-24T12:00Z')).toEqual(['2026-10-25T00:30:00.000Z', '2026-10-26T01:30:00.000Z']);
   });
 
+  it('keep each time of a list when the clocks change', () => {
+    const after = (time: string): string =>
+      new Date(
+        nextRun({ cron: '30 2,14 * * *', timeZone: 'Europe/Berlin', afterMs: Date.parse(time) }) ?? 0,
+      ).toISOString();
+    expect(after('2027-03-27T20:00Z')).toBe('2027-03-28T01:00:00.000Z');
+    expect(after('2026-10-25T00:30Z')).toBe('2026-10-25T13:30:00.000Z');
+  });
+
+  it.each(['0 3:30 * * *', '0 0 0 1 1 * 2020'])('refuse "%s", which would never add a job', (cron) =>
+    onNode(async ({ queues }) => {
+      const jobs = await queues.open(queue<string>('jobs'));
+      await expect(jobs.schedule('report', cron, 'x')).rejects.toThrow('must be a cron expression');
+    }),
+  );
+
   it('can be listed although the data of one is invalid', () =>
     onNode(async ({ queues }) => {
       const isValid = (value: unknown) => (value === 'bad' ? { issues: [{ message: 'bad' }] } : { value });

@@ -51,6 +51,7 @@ interface ConsumerNodeOptions<Out> {
   /** Catalog information about this node while it produces the stream itself. */
   readonly ownProducer: () => PeerInfo | undefined;
   readonly onClosing: () => void;
+  readonly isNodeClosing: () => boolean;
 }
 
 /** State of a producer that outlives its subscription. */
@@ -208,7 +209,8 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   async #release(): Promise<void> {
     this.#options.onClosing();
-    this.#inbox.acknowledge();
+    // A closing node may interrupt the work on the last datum, so another consumer of the share has to receive it.
+    if (!this.#options.isNodeClosing()) this.#inbox.acknowledge();
     this.#inbox.close();
     await this.#options.evaluations.admit();
     this.#inbox.onArrival();

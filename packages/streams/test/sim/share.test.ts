@@ -36,6 +36,18 @@ describe('consumers that share a stream', () => {
     });
   });
 
+  it('receive the datum on which a consumer was working when its node closed', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, first, second } = await startNodes(world, 'producer', 'first', 'second');
+      const items = producer.streams.producer(Items);
+      const consumer = first.streams.consumer(Items, { share: 'workers' });
+      await sendItems(items, 1);
+      await consumer.receive();
+      await first.streams.close();
+      expect(await second.streams.consumer(Items, { share: 'workers' }).receive()).toMatchObject({ n: 0 });
+    });
+  });
+
   it('do not keep flushed() waiting for an invalid datum that only a hung one has not rejected', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producer, hung, strict } = await startNodes(world, 'producer', 'hung', 'strict');

@@ -32,6 +32,8 @@ export interface Reading {
   readonly budget: TurnBudget;
   readonly onSent: (block: RetainedBlock) => void;
   readonly onDamaged: (range: DamagedRange) => void;
+  /** Called with a function that returns the offset below which everything was sent. */
+  readonly onStart: (position: () => Sequence) => void;
 }
 
 /**
@@ -47,6 +49,7 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
   const confirmed = log.replication?.confirmed;
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
   const pass = new Pass(reading, from);
+  reading.onStart(() => pass.position);
   while (!signal.aborted) {
     const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
     if (!mayBuffer) await link.flushed({ signal });

@@ -12,6 +12,7 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
+import type { Sequence } from '@mosaik/streams';
 import { NOT_IN_CATALOG } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
@@ -32,6 +33,7 @@ import {
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
 import { AdmittedLinks, type Guarded, type Served, summaryOf } from './admitted-links.ts';
+import { LastCopies } from './last-copies.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
 import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
@@ -83,6 +85,7 @@ class RequestRefusal extends Error {
 /** Answers the requests of other nodes for logs and snapshots. */
 export class LogServer {
   readonly admitted: AdmittedLinks;
+  readonly lastCopies: LastCopies = new LastCopies();
   readonly #options: LogServerOptions;
   readonly #accounts = new ReaderAccounts();
   readonly #reads: TurnBudget;
@@ -188,20 +191,26 @@ export class LogServer {
       : new RequestRefusal(StoreCode.OtherData, `the data before ${from} differs`);
   }
 
-  async #read(reading: Omit<Reading, 'onSent' | 'onDamaged'>, signal: AbortSignal): Promise<void> {
+  async #read(
+    reading: Omit<Reading, 'onSent' | 'onDamaged' | 'onStart'>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { log, link } = reading;
+    const onStart = (position: () => Sequence): void => this.lastCopies.add(link, log, position);
     const { onSent, onUnreadable } = this.#options;
     const onDamaged = ({ first, next }: DamagedRange): void =>
       onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged, or the disk fails`);
     try {
       await Promise.all([
-        serveReading({ ...reading, onSent, onDamaged }, signal),
+        serveReading({ ...reading, onSent, onDamaged, onStart }, signal),
         receiveReports(log, link, signal),
       ]);
     } catch (error) {
       if (error instanceof LogStorageError && error.reason !== 'closed')
         onUnreadable(log.identity, error.message);
       throw error;
+    } finally {
+      this.lastCopies.delete(link);
     }
   }
 

@@ -16,6 +16,7 @@ it('lets other events run while it sends thousands of small blocks of one read',
     from: 0 as Sequence,
     account: { links: 1 },
     budget: new TurnBudget(systemRuntime, ITEMS_PER_TURN),
+    onStart: () => {},
     onSent: () => ++sent === BLOCKS && ending.abort(),
   };
   const served = serveReading(reading as unknown as Reading, ending.signal);

@@ -31,6 +31,9 @@ interface Manifest {
   };
 }
 
+/** Removes the code for signals and uncaught errors of a process. */
+const NO_PROCESS = { 'typeof process': '"undefined"' };
+
 type Platform = 'node' | 'browser';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
@@ -62,7 +65,10 @@ async function bundle(platform: Platform, folder: string, files: readonly string
     external: (id) =>
       (id.startsWith('node:') && id !== 'node:process') ||
       external.some((name) => id === name || id.startsWith(`${name}/`)),
-    transform: { target: 'es2024', define: platform === 'browser' ? DISPOSE_SYMBOLS : {} },
+    transform: {
+      target: 'es2024',
+      define: platform === 'browser' ? { ...DISPOSE_SYMBOLS, ...NO_PROCESS } : {},
+    },
     plugins: [
       inlineWorkers(inlined),
       licencesOf(join(folder, 'LICENSES.txt'), inlined),

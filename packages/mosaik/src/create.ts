@@ -96,6 +96,8 @@ function assemble(parts: {
   closers.unshift(
     () => queues.close(),
     () => functions.close(),
+    // The program may have started further workers meanwhile.
+    () => queues.close(),
   );
   const { runtime } = transport;
   const inspected = { transport, startedAtMs: runtime.now(), discovery, streams, groups, functions };
@@ -157,8 +159,8 @@ function closable(
     const later = closing === undefined ? undefined : waiting.signal;
     if (later?.aborted === true) hurry();
     later?.addEventListener('abort', hurry, { once: true });
-    ignoreClosedErrors(runtime);
     closing ??= closeAll(closers, waiting);
+    ignoreClosedErrors(runtime, closing);
     closed.abort(new ClosedError('the node is closed'));
     await closing.finally(() => later?.removeEventListener('abort', hurry));
   };

@@ -59,7 +59,7 @@ function onSignal(name: Name): void {
     return;
   }
   terminatedAtMs = performance.now();
-  ignoreClosedErrors(systemRuntime);
+  ignoreClosedErrors(systemRuntime, Promise.resolve());
   termination.abort();
 }
 

@@ -43,6 +43,10 @@ if (work === 'report')
     console.error(error);
     if (process.listenerCount('uncaughtException') === 1) process.exit(1);
   });
+if (work === 'timeout') {
+  await using _ = node;
+  await node.streams.consumer(stream('silent')).receive({ signal: AbortSignal.timeout(1) });
+}
 if (work === 'domain') await import('node:domain');
 if (work === 'fail' || work === 'report' || work === 'domain') {
   await node.streams

@@ -43,6 +43,11 @@ it('a program that closes its node on SIGTERM need not catch the error with whic
   expect(departures.get(peer.peer)).toBe('left');
 });
 
+it('a program ends with an error if a timeout has closed its node through await using', async () => {
+  await using program = startPlain('terminated', [observer.local.addresses.value[0] ?? '', 'timeout'], []);
+  expect([await program.ended, program.stderr]).toEqual([1, expect.stringContaining('ERR_ABORTED')]);
+});
+
 it('a worker thread refuses handleSignals, because it receives no signals', async () => {
   const create = "({ Network }) => Network.create('signals', { handleSignals: true })";
   const worker = new Worker(`import('${import.meta.resolve('mosaik')}').then(${create})`, { eval: true });

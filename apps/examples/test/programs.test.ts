@@ -22,7 +22,7 @@ const PRINTS: Readonly<Record<string, readonly string[]>> = {
   'leader-only-job': [
     'leader 1 has done the job three times, and leaves',
     'leader 2 has done the job three times, and leaves',
-    'the last one does it alone',
+    'leader 3 has done the job three times, and leaves',
   ],
   'replicated-counter': [
     'node 1 reads 300',

@@ -2,13 +2,20 @@
  * Feature flags for many processes. An operator changes a flag, and each server sees the change within milliseconds. Servers read their own
  * copy, as fast as a local variable and also while the operator's machine is offline.
  */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { map, Network } from 'mosaik';
+import { sqlite } from 'mosaik/sqlite';
 
 const Flags = map<boolean>('feature flags');
 const listen = ['/ip4/127.0.0.1/tcp/0'];
 
 const operator = await Network.create('shop', { listen });
-const flags = await operator.collections.open(Flags);
+// The only writer keeps the flags on disk. Otherwise it could not continue them after a restart. A real one has a permanent file and `secretKey`.
+const folder = await mkdtempDisposable(join(tmpdir(), 'flags-'));
+const storage = sqlite(join(folder.path, 'flags.db'));
+const flags = await operator.collections.open(Flags, { storage, consensus: { founders: 1 } });
 await flags.set('new checkout', false);
 
 async function startServer(name: string) {
@@ -33,3 +40,4 @@ for (const { checkout, node } of servers) {
   console.log(`without the operator, ${checkout()}`);
   await node.close();
 }
+await folder.remove();

@@ -85,22 +85,21 @@ function* ownEntries({
   for (const [name, { kind, store }] of collections)
     for (const change of store.differencesFrom(undefined)) {
       if (++searched % SEARCHED_PER_SLICE === 0) yield undefined;
-      if (change?.after?.by !== by) continue;
-      // A recovered log can end with entries that were never committed. Their positions are also those of lost writes, and lie before `from`.
-      if (
-        change.after.at >= from ||
-        discarded.leases.get(leaseKey({ in: name, key: change.key }))?.process !== undefined
-      )
+      if (change?.after?.by === by && change.after.at >= from)
         yield { in: name, kind, key: change.key, entry: change.after };
     }
 }
 
-/** The entry that the surviving state has for the same key. Elements of lists have none, because ids of different lineages can be the same. */
+/** The entry that the surviving state has for the same key. Ids of list elements can be the same in different lineages, so their content must match, too. */
 function counterpartOf(
-  { kind, key }: WrittenEntry,
+  { kind, key, entry }: WrittenEntry,
   surviving: StoredCollection | undefined,
 ): EncodedEntry | undefined {
-  return kind === 'list' ? undefined : surviving?.store.get(key);
+  const current = surviving?.store.get(key);
+  // A recovered log can contain writes whose commit its member had not seen.
+  const isSameWrite =
+    current?.by === entry.by && current.at === entry.at && sameValueAs(entry.value)(current.value);
+  return kind !== 'list' || isSameWrite ? current : undefined;
 }
 
 /** Returns a command that writes an entry again. Undefined if that is not possible. */

@@ -267,6 +267,8 @@ export class OpenGroup {
     const { runtime } = this.#options.transport;
     replica.suspend();
     replica.needsLineage = true;
+    // The log may end with commands that were never committed. Lost writes have the same positions as these.
+    const from = replica.state.at + 1;
     await replica.group.close({ signal: AbortSignal.abort() });
     this.#requireOpen();
     // This member is the only voter at first.
@@ -291,7 +293,7 @@ export class OpenGroup {
     await replica.fresh();
     // Begins a new lineage, because positions of lost writes are used again.
     for (const [part, { kind, limits }] of replica.state.collections.entries().take(1))
-      await replica.create([{ in: part, kind, limits }], {});
+      await replica.create([{ in: part, kind, limits, from }], {});
   }
 
   /** A closed member is offline, too. Its recovery would replace a group that works. */

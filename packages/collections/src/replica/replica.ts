@@ -38,7 +38,7 @@ export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 export type UnsentCommand = Omit<Command, 'by'>;
 
 function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
-  return conditions.length > 0 || operations.some(({ type }) => type === 'endLease');
+  return conditions.some(({ at }) => at !== undefined) || operations.some(({ type }) => type === 'endLease');
 }
 
 const LINEAGE_BYTES = 4;

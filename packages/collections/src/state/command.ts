@@ -49,6 +49,8 @@ export interface Creation {
   readonly lineage: string;
   /** Number of recoveries of the group. Each needs a new lineage, because positions of lost commands are used again. */
   readonly epoch: number;
+  /** After a recovery, the first position that was not known to be committed. Default: that after the previous command. */
+  readonly from?: number | undefined;
 }
 
 /** Changes a table. */
@@ -218,6 +220,7 @@ const schemas = [
     limits,
     lineage: v.string(),
     epoch: v.optional(position, 0),
+    from: v.optional(position),
   }),
 ] as const;
 

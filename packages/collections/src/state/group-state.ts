@@ -353,12 +353,12 @@ export class GroupState {
     return { changed: 1 };
   }
 
-  #create(name: string, { kind, limits, lineage, epoch }: Creation, at: number): OperationResult {
+  #create(name: string, { kind, limits, lineage, epoch, from }: Creation, at: number): OperationResult {
     const existing = this.collections.get(name);
     if (existing !== undefined && existing.kind !== kind)
       throw new CommandRejectedError('other-kind', `the collection "${name}" is of another kind`);
     if (this.lineage === '' || epoch > this.epoch) {
-      Object.assign(this, { lineage, lineageFrom: this.#before + 1, epoch });
+      Object.assign(this, { lineage, lineageFrom: from ?? this.#before + 1, epoch });
     }
     if (existing !== undefined) {
       if (limits.version <= existing.limits.version) return { changed: 0 };

@@ -78,7 +78,8 @@ function assemble(parts: {
   readonly closers: Closers;
 }): Network {
   const { name, options, times, transport, discovery, closers } = parts;
-  const streams = createStreams({ transport, discovery });
+  const closed = new AbortController();
+  const streams = createStreams({ transport, discovery, closing: closed.signal });
   const store = createStore({ transport, discovery, streams });
   // Streams close before the store, which retains what they still deliver.
   closers.unshift(
@@ -128,7 +129,7 @@ function assemble(parts: {
     metrics: transport.metrics,
     why: () => explainNode(transport, discovery),
     when: () => ({ joined: () => joining.joined }),
-    ...closable(closers, { runtime, groups }, options.signal),
+    ...closable(closers, { runtime, groups, closed }, options.signal),
   };
 }
 
@@ -146,10 +147,9 @@ function withOwnSecrets(options: NetworkOptions): NetworkOptions {
 /** Returns the members that close a node. `signal` closes it, too. */
 function closable(
   closers: Closers,
-  { runtime, groups }: Pick<Network, 'runtime' | 'groups'>,
+  { runtime, groups, closed }: Pick<Network, 'runtime' | 'groups'> & { readonly closed: AbortController },
   signal: AbortSignal | undefined,
 ): Pick<Network, 'close' | 'closed' | typeof Symbol.asyncDispose> {
-  const closed = new AbortController();
   let closing: Promise<void> | undefined;
   const close = async (waiting: WaitOptions = {}): Promise<void> => {
     requireWaitOptions(waiting);

@@ -128,7 +128,7 @@ export class StreamsNode extends Closable implements Streams {
       open: (peer, wait) => this.#links.open(peer, wait),
       introductions: this.#introductions,
       ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
-      isNodeClosing: () => this.isClosing,
+      isNodeClosing: () => this.isClosing || this.#options.closing?.aborted === true,
       onClosing: () => this.#consumers.delete(consumer as ConsumerNode<unknown>),
     });
     this.#consumers.add(consumer as ConsumerNode<unknown>);

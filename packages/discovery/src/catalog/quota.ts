@@ -45,7 +45,7 @@ export class CatalogQuota {
     if (added.introducer === added.peer) return this.#fits(this.#total, { peers, bytes }, 1);
     const used = this.#byIntroducer.get(added.introducer) ?? { peers: 0, bytes: 0 };
     const charged =
-      replaced?.introducer === added.introducer ? { peers, bytes } : { peers: 1, bytes: added.bytes };
+      replaced?.introducer === added.introducer ? { peers, bytes } : { peers, bytes: added.bytes };
     return (
       this.#fits(this.#total, { peers, bytes }, 1 - RESERVED_SHARE) &&
       this.#fits(used, charged, INTRODUCER_SHARE)
@@ -74,8 +74,10 @@ export class CatalogQuota {
 
   #fits(used: Usage, added: Usage, share: number): boolean {
     const { maxPeers, maxCatalogBytes } = this.#limits;
+    // The number of peers may be above the share. That must not keep the entries of known peers outdated.
     return (
-      used.peers + added.peers <= maxPeers * share && used.bytes + added.bytes <= maxCatalogBytes * share
+      (added.peers === 0 || used.peers + added.peers <= maxPeers * share) &&
+      used.bytes + added.bytes <= maxCatalogBytes * share
     );
   }
 

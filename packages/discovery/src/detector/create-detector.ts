@@ -133,7 +133,10 @@ class SwimDetector implements Detector {
   }
 
   onReleased(peer: PeerId): void {
-    if (!this.#suspicions.has(peer)) this.#probes.forget(peer);
+    if (this.#suspicions.has(peer)) return;
+    this.#probes.forget(peer);
+    // Only an answer of the peer ends a rumour that it has not heard.
+    if (this.#suspicions.isInDoubt(peer)) this.#probes.launch(peer, 'rumour');
   }
 
   onEntry(peer: PeerId, version: EntryVersion): void {

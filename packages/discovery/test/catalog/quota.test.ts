@@ -39,6 +39,16 @@ describe('the quota of a catalog', () => {
     expect(met).toBe(100);
   });
 
+  it('accepts a larger entry of a known peer from any neighbour when it has the most peers', () => {
+    const quota = new CatalogQuota({ maxPeers: 800, maxCatalogBytes: 10_000 * KIB });
+    for (const introducer of [liar, honest]) fill(quota, introducer);
+    quota.add(entry('met', peerId('met')));
+    for (const introducer of [liar, honest])
+      expect(quota.hasRoom(entry(`${honest} 0`, introducer, 2 * KIB), entry(`${honest} 0`, honest))).toBe(
+        true,
+      );
+  });
+
   it('counts only the difference when an entry is replaced, and returns the share of removed entries', () => {
     const quota = new CatalogQuota({ maxPeers: 4, maxCatalogBytes: 8 * KIB });
     expect(fill(quota, liar, 2 * KIB)).toBe(2);

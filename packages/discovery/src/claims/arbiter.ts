@@ -73,6 +73,8 @@ export class Arbiter {
   /** Number of settling timers that have not fired yet. */
   #stepsLeft = SETTLE_STEPS;
   #hasCompared = false;
+  /** The peers that have answered at bootstrap addresses since the start. */
+  readonly #answered = new Map<Address, PeerId>();
   readonly #checking = new Set<PeerId>();
   readonly #checks: TokenBuckets<PeerId>;
   /** Keys that the operator has released, see `ignoresAway`. */
@@ -108,6 +110,20 @@ export class Arbiter {
   /** Handles a finished sync, after which this node knows the holders that the peer knew. */
   compared(): void {
     this.#hasCompared = true;
+    if (!this.#hasSettled) this.#countMissing();
+  }
+
+  /** Returns the number of bootstrap nodes that must still answer for a majority. Several addresses of one node count once. */
+  #countMissing(): number {
+    const { bootstrap, state } = this.#options;
+    for (const address of bootstrap.others) {
+      const peer = bootstrap.peerAt(address);
+      if (peer !== undefined && state.get(peer) !== undefined) this.#answered.set(address, peer);
+    }
+    const answers = bootstrap.others.map((address) => this.#answered.get(address));
+    const reached = new Set(answers.filter((peer) => peer !== undefined)).size;
+    const silent = answers.filter((peer) => peer === undefined).length;
+    return Math.max(0, Math.floor((reached + silent + 1) / 2) - reached);
   }
 
   /** Returns the node that decides, or that knows which node does; undefined when this node decides. */
@@ -115,8 +131,16 @@ export class Arbiter {
     const { bootstrap } = this.#options;
     const [first] = bootstrap.others;
     if (first === undefined) return this.#origin();
-    if (bootstrap.own !== undefined && bootstrap.own < first) return undefined;
+    if (bootstrap.own !== undefined && bootstrap.own < first) return this.#givenOrigin();
     return { address: first, peer: bootstrap.peerAt(first) };
+  }
+
+  /** Returns the bootstrap node that was started without addresses, if there is one. It decides, also if this node has a smaller address. */
+  #givenOrigin(): Redirect | undefined {
+    const { bootstrap, holders } = this.#options;
+    const origins = new Set<PeerId | undefined>(holders.origins().map(({ peer }) => peer));
+    const address = bootstrap.others.find((other) => origins.has(bootstrap.peerAt(other)));
+    return address === undefined ? undefined : { address, peer: bootstrap.peerAt(address) };
   }
 
   /** Returns the peer that lists an address without a peer id, and has answered at another bootstrap address. */
@@ -172,7 +196,9 @@ export class Arbiter {
       .origins()
       .filter(({ peer, addresses }) => peer !== self && addresses.length > 0 && placeOf(addresses) !== place);
     for (const origin of others) if (state.get(origin.peer) === undefined) this.#check(origin);
-    const oldest = others.find(isOlder);
+    // With finders, only one node may be the arbiter. One that runs has therefore replaced those that have disappeared.
+    const running = mayArbitrate ? undefined : others.find(({ peer }) => state.get(peer) !== undefined);
+    const oldest = running ?? others.find(isOlder);
     return oldest && { address: oldest.addresses[0] as Address, peer: oldest.peer };
   }
 
@@ -186,10 +212,7 @@ export class Arbiter {
     const { others } = bootstrap;
     const settleNamesMs = others.length > 0 ? SETTLE_NAMES_MS : SETTLE_ALONE_MS;
     const settleMs = Math.max(this.#options.settleMs, bootstrap.hasNames ? settleNamesMs : 0);
-    const reached = others
-      .map((address) => bootstrap.peerAt(address))
-      .filter((peer) => peer && state.get(peer));
-    const missing = Math.max(0, Math.floor((others.length + 1) / 2) - new Set(reached).size);
+    const missing = this.#countMissing();
     const ageMs = scope.runtime.now() - this.#startedAtMs;
     const connected = [...transport.connections.value.keys()];
     const isComparing =

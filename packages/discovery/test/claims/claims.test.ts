@@ -366,3 +366,40 @@ it('a claim whose onChange throws does not affect later claims', () =>
     await world.sleep(4_000);
     expect(await race(world, [node])).toEqual(['a']);
   }));
+
+describe('a node with the smallest bootstrap address', () => {
+  it('leaves the decision to a bootstrap node that was started without addresses', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const origin = await start(world, 'm', [], { claimRecord: createRecord() });
+      const added = await start(world, 'a', ['a', 'm'], { claimRecord: createRecord() });
+      await world.sleep(5_000);
+      world.faults.isolate(added.host);
+      expect(await race(world, [origin, added], 20_000)).toEqual(['m']);
+    }));
+
+  it('decides when that node has been started again with addresses', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const origin = await start(world, 'm', [], { claimRecord: createRecord() });
+      const added = await start(world, 'a', ['a', 'm'], { claimRecord: createRecord() });
+      await world.sleep(5_000);
+      origin.host.crash();
+      const again = await start(world, 'm', ['a', 'm']);
+      expect(await race(world, [again, added], 20_000)).toHaveLength(1);
+    }));
+
+  it('decides if the majority has answered once, although it has stopped since then', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const bootstrap = ['sim://a', 'sim://b'];
+      const [a, b] = [world.host('a'), world.host('b')];
+      const [{ discovery }] = await Promise.all([
+        startNode(a, { bootstrap, claimRecord: createRecord() }),
+        startNode(b, { bootstrap }),
+      ]);
+      await world.sleep(5_000);
+      b.crash();
+      await world.sleep(20_000);
+      const claim = discovery.claim({ key: KEY, isDurable: false, onChange: () => {} });
+      claim.seek(true);
+      await world.until(() => claim.state.kind === 'granted', { withinMs: 5_000 });
+    }));
+});

@@ -252,7 +252,10 @@ function willReturn(member: VoterState | undefined): boolean {
 /** Returns the learners that can be promoted, the best one first. */
 function promotableLearners(view: MembershipView, rules: MembershipRules): readonly MemberView[] {
   const { voters, learners } = view.configuration;
-  const takesAll = voters.length < SMALLEST_GROUP || memberOf(view, view.self)?.isEphemeral === true;
+  const isEphemeral = (id: MemberId): boolean => memberOf(view, id)?.isEphemeral === true;
+  // A majority on disk must remain, also while a voter in memory leads. It lets the group continue after a power failure.
+  const isInMemory = isEphemeral(view.self) && 2 * voters.filter(isEphemeral).length >= voters.length;
+  const takesAll = voters.length < SMALLEST_GROUP || isInMemory;
   return learners
     .map((id) => memberOf(view, id))
     .filter((member) => member !== undefined)

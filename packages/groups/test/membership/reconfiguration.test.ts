@@ -291,3 +291,9 @@ describe('the next configuration that a leader proposes', () => {
     );
   });
 });
+
+it('a leader in memory does not give a vote of the majority on disk to a member in memory', () => {
+  const inMemory = { isEphemeral: true };
+  const members = [view('a', inMemory), view('b'), view('c', away), view('d', inMemory)];
+  expect(plan(configuration('abc', 'd'), members)).toBe('stay');
+});

@@ -32,6 +32,7 @@ process.stderr.on('error', () => {});
 
 const code = await run(process.argv.slice(2), io);
 process.stdin.destroy();
-// Exits only after all output has been written to the pipe.
-if (io.stdout.writable) io.stdout.write('', () => process.exit(code));
-else process.exit(code);
+// Exits only after all output has been written to the pipes.
+for (const output of [io.stdout, process.stderr])
+  if (output.writable) await new Promise((resolve) => output.write('', resolve));
+process.exit(code);

@@ -1,6 +1,6 @@
 import { type Surveyed, survey, tagsOf } from '@mosaik/dashboard';
 import type { Network, PeerInfo } from 'mosaik';
-import { safeText, shortId } from 'mosaik/primitives';
+import { safeText, shortId, withTimeout } from 'mosaik/primitives';
 import type { Context } from '../context.ts';
 import { checkClocks } from '../doctor/clocks.ts';
 import { type Finding, note, ok, wrong } from '../doctor/finding.ts';
@@ -66,11 +66,10 @@ export async function doctor(context: Context, options: DoctorOptions): Promise<
 }
 
 async function waitForPeer({ settings, io }: Context, network: Network): Promise<void> {
-  const signal = AbortSignal.any([io.interrupted, AbortSignal.timeout(settings.timeoutMs)]);
-  await network.discovery
-    .watch()
-    .until(({ size }) => size > 0, { signal })
-    .catch(() => {});
+  const limits = { what: 'a peer', timeoutMs: settings.timeoutMs, signal: io.interrupted };
+  await withTimeout(network.runtime, limits, (signal) =>
+    network.discovery.watch().until(({ size }) => size > 0, { signal }),
+  ).catch(() => {});
 }
 
 async function lookAt(

@@ -137,10 +137,18 @@ export class Arbiter {
 
   /** Returns the bootstrap node that was started without addresses, if there is one. It decides, also if this node has a smaller address. */
   #givenOrigin(): Redirect | undefined {
-    const { bootstrap, holders } = this.#options;
-    const origins = new Set<PeerId | undefined>(holders.origins().map(({ peer }) => peer));
-    const address = bootstrap.others.find((other) => origins.has(bootstrap.peerAt(other)));
-    return address === undefined ? undefined : { address, peer: bootstrap.peerAt(address) };
+    const { bootstrap, holders, state } = this.#options;
+    for (const origin of holders.origins()) {
+      const listed = origin.addresses.map(withoutPeerId);
+      const address = bootstrap.others.find((other) => {
+        const peer = bootstrap.peerAt(other);
+        return peer === undefined ? listed.includes(withoutPeerId(other)) : peer === origin.peer;
+      });
+      if (address === undefined) continue;
+      if (state.get(origin.peer) === undefined) this.#check(origin);
+      return { address, peer: origin.peer };
+    }
+    return undefined;
   }
 
   /** Returns the peer that lists an address without a peer id, and has answered at another bootstrap address. */

@@ -377,6 +377,15 @@ describe('a node with the smallest bootstrap address', () => {
       expect(await race(world, [origin, added], 20_000)).toEqual(['m']);
     }));
 
+  it('decides when that node has provably ended', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const origin = await start(world, 'm', []);
+      const added = await start(world, 'a', ['a', 'm'], { claimRecord: createRecord() });
+      await world.sleep(5_000);
+      origin.host.crash();
+      expect(await race(world, [added], 30_000)).toEqual(['a']);
+    }));
+
   it('decides when that node has been started again with addresses', () =>
     inWorld({ seed: 1 }, async (world) => {
       const origin = await start(world, 'm', [], { claimRecord: createRecord() });

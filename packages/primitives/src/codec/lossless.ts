@@ -109,6 +109,7 @@ class LosslessCheck {
     }
     // The prototype of arrays is itself an array, also in another realm such as that of Jest. The prototype of a subclass is not.
     if (Array.isArray(value) && Array.isArray(prototype)) return this.#flawInArray(value, depth);
+    if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
     if (prototype === Map.prototype) return this.#flawInMap(value as Map<unknown, unknown>, depth);
     if (prototype === Set.prototype) return this.#flawInItems([...(value as Set<unknown>)], depth);
     if (prototype === Date.prototype || this.#isBytes(value, prototype)) return undefined;
@@ -120,15 +121,17 @@ class LosslessCheck {
     if (depth >= DEPTH_MAX) return flaw('a cycle, or nesting this deep,');
     if (this.#isRepeated(value)) return flaw('a second reference to the same object');
     const prototype: unknown = Object.getPrototypeOf(value);
+    if (hasIgnoredFields(value, prototype)) return flaw(IGNORED_FIELDS);
     if (Array.isArray(prototype) || prototype === Map.prototype || prototype === Set.prototype)
       return undefined;
     const isPlain = prototype !== null && isPlainPrototype(prototype);
     return isPlain ? symbolFlaw(value) : flaw('an instance of a class');
   }
 
-  /** Whether an object occurs a second time. Frozen objects may, because sharing them has no visible effect. */
+  /** Whether an object occurs a second time. Frozen objects may, except those that can still change. */
   #isRepeated(value: object): boolean {
-    return this.#seen?.add(value) === false && !Object.isFrozen(value);
+    if (this.#seen?.add(value) !== false) return false;
+    return !Object.isFrozen(value) || WITHOUT_FIELDS.has(Object.getPrototypeOf(value));
   }
 
   #isBytes(value: object, prototype: unknown): boolean {
@@ -186,9 +189,18 @@ class LosslessCheck {
   }
 }
 
+const WITHOUT_FIELDS: ReadonlySet<unknown> = new Set([Map.prototype, Set.prototype, Date.prototype]);
+const IGNORED_FIELDS = 'a Map, Set or Date with a property';
+
+/** Detects mistakes such as `map[key] = value`. The encoder would omit that property. */
+function hasIgnoredFields(value: object, prototype: unknown): boolean {
+  return WITHOUT_FIELDS.has(prototype) && Object.keys(value).length > 0;
+}
+
 /** Also accepts the prototype of plain objects from another realm, such as a `vm` context. */
 function isPlainPrototype(prototype: unknown): boolean {
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  if (prototype === null || prototype === Object.prototype) return true;
+  return Object.getPrototypeOf(prototype) === null && Object.keys(prototype as object).length === 0;
 }
 
 function symbolFlaw(object: object): Flaw | undefined {

@@ -103,6 +103,18 @@ describe('requireRestorable', () => {
     expect(pathOf(() => requireRestorable(state))).toBeUndefined();
   });
 
+  it('rejects a frozen Map in two places, which can still change', () => {
+    const map = Object.freeze(new Map());
+    expect(pathOf(() => requireRestorable([map, map]))).toEqual([1]);
+  });
+
+  it.each([
+    ['a Map with a property', Object.assign(new Map(), { total: 3 })],
+    ['inherited fields', Object.create(Object.assign(Object.create(null), { limit: 5 }))],
+  ])('rejects %s, which a snapshot would omit', (_, value) => {
+    expect(pathOf(() => requireRestorable({ value }))).toEqual(['value']);
+  });
+
   it('accepts a frozen object in two places, but not a mutable object within it', () => {
     const constant = Object.freeze({ n: 1 });
     expect(requireRestorable([constant, constant])).toBe(5);

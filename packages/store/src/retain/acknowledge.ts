@@ -1,10 +1,12 @@
-import { AbortedError, type Runtime } from '@mosaik/primitives';
+import { AbortedError, type Runtime, sleep } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { LogStorageError } from '../log/errors.ts';
 import { readBlocks } from '../serve/reading.ts';
 import type { ServedLog } from '../serve/served-log.ts';
 import { encodeStored, type StoredRun } from '../wire/messages.ts';
+
+const READ_AGAIN_MS = 500;
 
 export interface Acknowledging {
   /** This mirror's copy of the log. */
@@ -28,7 +30,12 @@ export async function acknowledge({ log, link, from, runtime }: Acknowledging): 
   let run = { from, next: from };
   try {
     while (!signal.aborted) {
-      run = await extended(run, log);
+      const longer = await extended(run, log);
+      if (longer === undefined) {
+        await sleep(runtime, READ_AGAIN_MS, { signal });
+        continue;
+      }
+      run = longer;
       await link.sendEncoded(encodeStored(run), { signal });
       await log.reaches(run.next, { signal });
       // One disk sync may store many blocks.
@@ -39,13 +46,14 @@ export async function acknowledge({ log, link, from, runtime }: Acknowledging): 
   }
 }
 
-/** Adds the next blocks to a run, or begins another one after a hole. */
-async function extended(before: StoredRun, log: ServedLog): Promise<StoredRun> {
+/** Adds the next blocks to a run, or begins another one after a hole. Returns undefined after a read error that may still pass. */
+async function extended(before: StoredRun, log: ServedLog): Promise<StoredRun | undefined> {
   const { first: kept } = log.extent;
   // Retention may have removed data that was not reported yet.
   let run = kept > before.next ? { from: kept, next: kept } : before;
   const found = await readBlocks(log, run.next);
-  if ('first' in found) return { from: found.next, next: found.next };
+  if ('first' in found)
+    return log.failedReads.add(found) ? { from: found.next, next: found.next } : undefined;
   for (const { first, next } of found) run = { from: first > run.next ? first : run.from, next };
   return run;
 }

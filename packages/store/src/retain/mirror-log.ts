@@ -57,8 +57,12 @@ export class MirrorLog implements Sink {
       waitsForProducer: isDurable,
       sink: this,
       backoff: BACKOFF,
-      onFollowing: ({ link, opened: { confirmed } }) => {
-        if (confirmed !== undefined && isDurable)
+      onFollowing: ({ link, opened: { first, confirmed } }) => {
+        if (confirmed === undefined || !isDurable) return;
+        // The producer waits for data that the source has skipped. No block follows the gap yet, so the reopened copy can fetch that data.
+        if (this.#source.position > Math.max(start, log.takenNext, confirmed, first))
+          this.fail(new Error('it has skipped data that the producer still has'));
+        else
           scope.spawn('acknowledge', () =>
             // The copy is opened again after a read error. Otherwise the producer would wait for reports without end.
             acknowledge({ log, link, from: confirmed, runtime: reach.runtime }).catch((thrown) =>

@@ -1,6 +1,7 @@
 import {
   abortable,
   activeTrace,
+  ClosedError,
   EncodeError,
   type MosaikError,
   type Runtime,
@@ -176,10 +177,12 @@ export class SendQueue<In> {
     if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(batch.next);
     const wake = (): void => batch.resume();
     this.#waiting.set(wake, batch);
+    const hadJournal = this.#target.hasJournal();
     try {
       while (!batch.isAccepted) {
         throwIfAborted(batch.signal, 'sending to a stream');
         if (this.#target.isOver()) throw this.#target.obstacle(batch.next);
+        if (hadJournal && !this.#target.hasJournal()) throw noLongerRetained();
         const isFirst = this.#waiting.keys().next().value === wake;
         const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch);
         if (pause !== undefined) await pause;
@@ -223,6 +226,7 @@ export class SendQueue<In> {
     if (isOver()) throw obstacle(datum);
     if (this.#waiting.size >= WAITING_MAX) throw tooManyWaiting(datum);
     const trace = activeTrace();
+    const hadJournal = this.#target.hasJournal();
     const accepted = waitFor<AdmittedDatum>('sending to a stream', signal, (resolve, reject) => {
       const wake = (): void => {
         this.#waiting.delete(wake);
@@ -230,7 +234,8 @@ export class SendQueue<In> {
           reject(obstacle(datum) as Error);
           return;
         }
-        resolve({ taken: put(encoded, datum, trace) });
+        if (hadJournal && !this.#target.hasJournal()) reject(noLongerRetained());
+        else resolve({ taken: put(encoded, datum, trace) });
       };
       this.#waiting.set(wake, undefined);
       return () => void this.#waiting.delete(wake);
@@ -296,4 +301,9 @@ function tooManyWaiting<T>(datum: T): UnsentError<T> {
     `${WAITING_MAX} sends already wait for room in this stream: await each of them`,
     datum,
   );
+}
+
+/** The caller expects that its datum is stored when the call resolves. */
+function noLongerRetained(): ClosedError {
+  return new ClosedError('the stream is no longer retained');
 }

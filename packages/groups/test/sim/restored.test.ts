@@ -3,6 +3,7 @@ import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type DiskCopy, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
+import type { ConsensusOptions } from '../../src/index.ts';
 import { inWorld } from '../support/world.ts';
 import { describe as describeNodes, isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -13,9 +14,11 @@ class Machines {
   readonly nodes: Node[] = [];
   readonly disks: readonly Disk[];
   readonly #world: World;
+  readonly #consensus: ConsensusOptions;
   #writes = 0;
 
-  constructor(world: World) {
+  constructor(world: World, consensus: ConsensusOptions = {}) {
+    this.#consensus = consensus;
     this.#world = world;
     setLogSink(() => {});
     this.disks = ALL.map((index) => createDisk(world.host(`n${index}`), { runtime: world.runtime }));
@@ -27,7 +30,7 @@ class Machines {
       this.nodes[index] = await startNode(this.#world, `n${index}`, {
         bootstrap: ALL.filter((other) => other !== index).map((other) => `sim://n${other}`),
         storage: simulated(this.disks[index]!),
-        consensus: { founders: 3, demoteAfterMs: 3_600_000, compareStateEvery: 0 },
+        consensus: { founders: 3, demoteAfterMs: 3_600_000, compareStateEvery: 0, ...this.#consensus },
       });
     }
   }
@@ -143,3 +146,22 @@ it('members that are restored from backups of different times reach the same sta
       expect(await machines.keys()).toEqual(expect.arrayContaining([...before, ...later]));
     }),
   ));
+
+it('a member reports lost commands although it has pruned the entries at which the restored logs end', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const machines = new Machines(world, { snapshotEvery: 20, retainEntries: 10 });
+    await machines.start(...ALL);
+    const before = await machines.write(0, 3);
+    machines.kill(...ALL);
+    const copies = machines.disks.map((disk) => disk.copy());
+    await machines.start(...ALL);
+    await machines.write(2, 300);
+    machines.kill(...ALL);
+    for (const index of [0, 1]) machines.disks[index]!.restore(copies[index]!);
+    await machines.start(0, 1);
+    const later = await machines.write(0, 1);
+    await machines.start(2);
+    const { group } = machines.nodes[2]!;
+    await world.until(() => group.reverted().length > 0, { withinMs: 30_000 });
+    expect(await machines.keys()).toEqual(expect.arrayContaining([...before, ...later]));
+  }));

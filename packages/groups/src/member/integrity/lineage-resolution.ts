@@ -305,8 +305,8 @@ export class LineageResolution {
     else log.error('%s: lineage %s is discarded for the older %s', label, lost.id, kept.id);
     this.#parts.replacement.start('revert', async (reopen) => {
       const discarded = await this.#quarantineLog(incarnation, lost, kept);
-      await reopen();
-      this.#parts.reverted(discarded);
+      // The loss must be reported also if the disk has no room for a new log.
+      await reopen().finally(() => this.#parts.reverted(discarded));
     });
   }
 

@@ -31,7 +31,7 @@ export async function staggeredRace<Candidate, Result>(
   let started = 0;
   let failed = 0;
   let isOver = false;
-  let winner: number | undefined;
+  let winner: { readonly index: number; readonly result: Result } | undefined;
   let timer: Timer | undefined;
   try {
     return await waitFor<Result>('connecting', signal, (resolve, reject) => {
@@ -43,9 +43,10 @@ export async function staggeredRace<Candidate, Result>(
         if (started < attempts.length) timer = runtime.setTimer(STAGGER_MS, startNext);
         attempt(next.candidate, next.ending.signal).then(
           (result) => {
-            if (isOver) return discard(result);
+            // Attempts through several relays can end with the same direct connection.
+            if (isOver) return result === winner?.result ? undefined : discard(result);
             isOver = true;
-            winner = index;
+            winner = { index, result };
             resolve(result);
           },
           (thrown) => {
@@ -62,7 +63,7 @@ export async function staggeredRace<Candidate, Result>(
     });
   } finally {
     isOver = true;
-    for (const [index, { ending }] of attempts.entries()) if (index !== winner) ending.abort();
+    for (const [index, { ending }] of attempts.entries()) if (index !== winner?.index) ending.abort();
   }
 }
 

@@ -27,8 +27,8 @@ class Attempts {
     });
   }
 
-  async succeed(candidate: string): Promise<void> {
-    this.#ends.get(candidate)?.resolve(candidate);
+  async succeed(candidate: string, result: string = candidate): Promise<void> {
+    this.#ends.get(candidate)?.resolve(result);
     await settle();
   }
 
@@ -39,6 +39,14 @@ class Attempts {
 }
 
 describe('a race with staggered starts', () => {
+  it('keeps its result if a later attempt has the same one', async () => {
+    const attempts = new Attempts();
+    const race = attempts.race(['a', 'b']);
+    await attempts.runtime.advance(200);
+    for (const relay of ['a', 'b']) await attempts.succeed(relay, 'direct');
+    expect([await race, attempts.discarded]).toEqual(['direct', []]);
+  });
+
   it('starts one attempt after the other while the earlier ones are silent, and aborts the losers', async () => {
     const attempts = new Attempts();
     const race = attempts.race(['a', 'b', 'c', 'd']);

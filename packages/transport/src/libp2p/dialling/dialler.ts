@@ -97,10 +97,14 @@ export class Dialler {
     if (claimedBy === undefined) this.#names.trust(address);
     else this.#requireDialable(address, claimedBy);
     const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy };
-    const raw = await this.#stagger.run(target.peer, signal, () => this.#dial(target, signal));
+    let known: Libp2pConnection | undefined;
+    const raw = await this.#stagger.run(target.peer, signal, () => {
+      known = target.peer && this.#options.members.connectionTo(target.peer);
+      return this.#dial(target, signal);
+    });
     const peer = peerOf(raw);
-    // Remembers the host name in addition to the address that it resolved to.
-    if (raw.direction === 'outbound') this.addresses.answered(peer, address);
+    // Remembers the host name in addition to the address that it resolved to. An earlier connection proves nothing about this address.
+    if (raw.direction === 'outbound' && raw !== known) this.addresses.answered(peer, address);
     return peer;
   }
 

@@ -7,6 +7,7 @@ import {
   InvalidArgumentError,
   ITEMS_PER_TURN,
   inTurns,
+  onAbort,
   type PeerId,
   type Scope,
   type StreamId,
@@ -71,6 +72,7 @@ export class StreamsNode extends Closable implements Streams {
       name: 'streams',
       onError: (error, where) => log.error('%s: %o', where, error),
     });
+    this.#scope.onClose(onAbort(options.closing, () => void this.#leaveShares()));
     const refused = transport.metrics.counter('mosaik.streams.refused', {
       description: 'Subscriptions refused, by code',
     });
@@ -155,6 +157,12 @@ export class StreamsNode extends Closable implements Streams {
         this.#produced.get(id)?.node.setJournal(undefined);
       },
     };
+  }
+
+  /** The other parts of a closing node refuse work, so a loop that catches errors would report data as processed. Own producers still need their shares. */
+  #leaveShares(): Promise<void> {
+    const leaving = [...this.#consumers].filter(({ id, isShared }) => isShared && !this.#produced.has(id));
+    return inTurns(this.#scope.runtime, leaving, (consumer) => consumer.close());
   }
 
   protected override async onClose(): Promise<void> {

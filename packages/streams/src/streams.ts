@@ -16,7 +16,7 @@ export interface StreamsOptions {
    * link, so that a node can have thousands. Default 4, at most 32.
    */
   readonly ownLinksPerPeer?: number | undefined;
-  /** Fires when the node begins to close. A consumer of a share that closes after that does not report its last datum as processed. */
+  /** Fires when the node begins to close. The consumers of shares then close, and do not report their last datum as processed. */
   readonly closing?: AbortSignal | undefined;
 }
 

@@ -181,6 +181,10 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
     return this.#inbox.isClosed;
   }
 
+  get isShared(): boolean {
+    return this.#options.settings.share !== undefined;
+  }
+
   get isOnline(): boolean {
     return this.#isOnline;
   }

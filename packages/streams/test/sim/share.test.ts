@@ -1,9 +1,10 @@
+import { createDiscovery } from '@mosaik/discovery';
 import { setLogSink } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed, isLongSimulation } from '@mosaik/testing/seeds';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { type Epoch, type Gap, stream } from '../../src/index.ts';
+import { createStreams, type Epoch, type Gap, stream } from '../../src/index.ts';
 import { ShareMember } from '../../src/producer/shares/share-member.ts';
 import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import { Items, range, type Seen, sendItems } from '../support/traffic.ts';
@@ -44,6 +45,20 @@ describe('consumers that share a stream', () => {
       await sendItems(items, 1);
       await consumer.receive();
       await first.streams.close();
+      expect(await second.streams.consumer(Items, { share: 'workers' }).receive()).toMatchObject({ n: 0 });
+    });
+  });
+
+  it('stop reading when their node begins to close, so that another one gets the rest', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, second } = await startNodes(world, 'producer', 'second');
+      const transport = world.host('first').transport();
+      const discovery = await createDiscovery({ transport, bootstrap: [addressOf(producer.host)] });
+      const closing = new AbortController();
+      const streams = createStreams({ transport, discovery, closing: closing.signal });
+      const consumer = streams.consumer(Items, { share: 'workers' });
+      await sendItems(producer.streams.producer(Items), 3);
+      for await (const _ of consumer) closing.abort();
       expect(await second.streams.consumer(Items, { share: 'workers' }).receive()).toMatchObject({ n: 0 });
     });
   });

@@ -218,6 +218,7 @@ function producerWrites<Data, Result>(
       ),
     result,
     async schedule(id, cron, data, { timeZone, ...options } = {}) {
+      requireKnownOptions(options, { timeZone, ...JOB_OPTIONS });
       requireText('id', id);
       requireCron(cron, timeZone, writer.runtime.wallNow());
       const job = newJob(newId, policy, data, { ...options, id });

@@ -95,9 +95,9 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     return this.#cursor;
   }
 
-  /** Reports that the data taken so far was processed. */
+  /** Reports that the data taken so far was processed. A read after the close reports nothing. */
   acknowledge(): void {
-    if (this.#taken.size === 0) return;
+    if (this.#taken.size === 0 || this.isClosed) return;
     for (const [report, count] of this.#taken) report.processed(count);
     this.#taken.clear();
   }

@@ -135,6 +135,7 @@ const LEASE_MIN_MS = 1_000;
 const CONCURRENCY_MAX = 10_000;
 
 const JOB_OPTIONS = { id: true, delayMs: true, priority: true, key: true, attempts: true, signal: true };
+const SCHEDULE_OPTIONS = { timeZone: true, priority: true, key: true, attempts: true, signal: true };
 
 /** Sends one operation. Returns the number of changed items. */
 async function changed(
@@ -218,7 +219,7 @@ function producerWrites<Data, Result>(
       ),
     result,
     async schedule(id, cron, data, { timeZone, ...options } = {}) {
-      requireKnownOptions(options, { timeZone, ...JOB_OPTIONS });
+      requireKnownOptions(options, SCHEDULE_OPTIONS);
       requireText('id', id);
       requireCron(cron, timeZone, writer.runtime.wallNow());
       const job = newJob(newId, policy, data, { ...options, id });

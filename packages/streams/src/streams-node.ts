@@ -47,7 +47,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #scope: Scope;
   readonly #produced = new Map<StreamId, Produced>();
   /** The last handles of producers that are closing, and still deliver their data. */
-  readonly #finishing = new Set<Closable>();
+  readonly #finishing = new Map<Closable, StreamId>();
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
   readonly #links: LinkPool;
@@ -159,9 +159,13 @@ export class StreamsNode extends Closable implements Streams {
     };
   }
 
-  /** The other parts of a closing node refuse work, so a loop that catches errors would report data as processed. Own producers still need their shares. */
+  /**
+   * Closes the consumers of shares, unless this node produces their stream. Otherwise a loop that catches the errors of a closing node would report
+   * unprocessed data as processed.
+   */
   #leaveShares(): Promise<void> {
-    const leaving = [...this.#consumers].filter(({ id, isShared }) => isShared && !this.#produced.has(id));
+    const own = new Set([...this.#produced.keys(), ...this.#finishing.values()]);
+    const leaving = [...this.#consumers].filter(({ id, isShared }) => isShared && !own.has(id));
     return inTurns(this.#scope.runtime, leaving, (consumer) => consumer.close());
   }
 
@@ -169,7 +173,7 @@ export class StreamsNode extends Closable implements Streams {
     for (const { node } of this.#produced.values()) node.stopAccepting();
     const handles = [...this.#produced.values()].flatMap((produced) => [...produced.handles]);
     const { runtime } = this.#scope;
-    await inTurns(runtime, [...handles, ...this.#finishing], (handle) => handle.close());
+    await inTurns(runtime, [...handles, ...this.#finishing.keys()], (handle) => handle.close());
     await inTurns(runtime, this.consumers, (consumer) => consumer.close());
     // Consumers that the application has closed may still wait for their turn.
     await this.#evaluations.admit();
@@ -212,7 +216,7 @@ export class StreamsNode extends Closable implements Streams {
     if (produced.handles.size > 0) return;
     this.#produced.delete(id);
     produced.advertised[Symbol.dispose]();
-    this.#finishing.add(handle);
+    this.#finishing.set(handle, id);
     await produced.node.close();
     this.#finishing.delete(handle);
     this.#evaluateConsumers(id);

@@ -1,7 +1,6 @@
 import {
   abortable,
   activeTrace,
-  ClosedError,
   EncodeError,
   type MosaikError,
   type Runtime,
@@ -182,7 +181,7 @@ export class SendQueue<In> {
       while (!batch.isAccepted) {
         throwIfAborted(batch.signal, 'sending to a stream');
         if (this.#target.isOver()) throw this.#target.obstacle(batch.next);
-        if (hadJournal && !this.#target.hasJournal()) throw noLongerRetained();
+        if (hadJournal && !this.#target.hasJournal()) throw noLongerRetained(batch.next);
         const isFirst = this.#waiting.keys().next().value === wake;
         const pause = this.#isOpen && isFirst ? this.#takeSome(batch) : this.#room(batch);
         if (pause !== undefined) await pause;
@@ -234,7 +233,7 @@ export class SendQueue<In> {
           reject(obstacle(datum) as Error);
           return;
         }
-        if (hadJournal && !this.#target.hasJournal()) reject(noLongerRetained());
+        if (hadJournal && !this.#target.hasJournal()) reject(noLongerRetained(datum));
         else resolve({ taken: put(encoded, datum, trace) });
       };
       this.#waiting.set(wake, undefined);
@@ -304,6 +303,6 @@ function tooManyWaiting<T>(datum: T): UnsentError<T> {
 }
 
 /** The caller expects that its datum is stored when the call resolves. */
-function noLongerRetained(): ClosedError {
-  return new ClosedError('the stream is no longer retained');
+function noLongerRetained<In>(datum: In): UnsentError<In> {
+  return new UnsentError('ERR_CLOSED', 'the stream is no longer retained', datum);
 }

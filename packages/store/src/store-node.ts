@@ -325,7 +325,7 @@ export class StoreNode extends Closable implements Store {
     await closeAll(this.#replays);
     // Replays that the application has closed may still wait for their turn.
     await this.#closes.admit();
-    if (!(await this.#server.lastCopies.drain(this.#scope.runtime)))
+    if (!(await this.#server.memoryLogReaders.drain(this.#scope.runtime)))
       this.#context.log.alert(
         'the store closes before a mirror or replay has read all data of a log in memory',
       );

@@ -194,8 +194,8 @@ async function saveRevocation(context: Context, options: AuthorityOptions & { re
 }
 
 /**
- * Joins the network with a temporary pass and sends all revocations that have not expired. Returns how many nodes confirmed that of
- * `revoked`. It is the last one in the file, and is sent first, because that node could delay each earlier one by not answering.
+ * Joins the network with a temporary pass and sends all revocations that have not expired. Returns how many nodes confirmed the revocation of
+ * `revoked`. That revocation is last in the file but is sent first. Otherwise the revoked node could delay it by not answering the earlier ones.
  */
 async function spread(context: Context, authority: Authority, revoked: PeerId): Promise<number> {
   const { signer, network: id } = await signerOf(authority);

@@ -12,7 +12,7 @@ const Flags = map<boolean>('feature flags');
 const listen = ['/ip4/127.0.0.1/tcp/0'];
 
 const operator = await Network.create('shop', { listen });
-// The only writer keeps the flags on disk. Otherwise it could not continue them after a restart. A real one has a permanent file and `secretKey`.
+// The only writer keeps the flags on disk. Otherwise it could not update them after a restart. In production, use a permanent file and a fixed `secretKey`.
 const folder = await mkdtempDisposable(join(tmpdir(), 'flags-'));
 const storage = sqlite(join(folder.path, 'flags.db'));
 const flags = await operator.collections.open(Flags, { storage, consensus: { founders: 1 } });

@@ -90,7 +90,7 @@ function* ownEntries({
     }
 }
 
-/** The entry that the surviving state has for the same key. Ids of list elements can be the same in different lineages, so their content must match, too. */
+/** The entry that the surviving state has for the same key. Ids of list elements can be the same in different lineages, so the writer, position and value must also match. */
 function counterpartOf(
   { kind, key, entry }: WrittenEntry,
   surviving: StoredCollection | undefined,

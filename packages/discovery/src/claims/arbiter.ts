@@ -204,7 +204,7 @@ export class Arbiter {
       .origins()
       .filter(({ peer, addresses }) => peer !== self && addresses.length > 0 && placeOf(addresses) !== place);
     for (const origin of others) if (state.get(origin.peer) === undefined) this.#check(origin);
-    // With finders, only one node may be the arbiter. One that runs has therefore replaced those that have disappeared.
+    // With finders, only one node may be the arbiter. A running arbiter therefore replaces any that have left the catalog.
     const running = mayArbitrate ? undefined : others.find(({ peer }) => state.get(peer) !== undefined);
     const oldest = running ?? others.find(isOlder);
     return oldest && { address: oldest.addresses[0] as Address, peer: oldest.peer };

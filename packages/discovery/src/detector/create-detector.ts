@@ -135,7 +135,7 @@ class SwimDetector implements Detector {
   onReleased(peer: PeerId): void {
     if (this.#suspicions.has(peer)) return;
     this.#probes.forget(peer);
-    // Only an answer of the peer ends a rumour that it has not heard.
+    // The peer cannot refute a rumour that it has not received, so this node probes it.
     if (this.#suspicions.isInDoubt(peer)) this.#probes.launch(peer, 'rumour');
   }
 

@@ -39,7 +39,7 @@ describe('the quota of a catalog', () => {
     expect(met).toBe(100);
   });
 
-  it('accepts a larger entry of a known peer from any neighbour when it has the most peers', () => {
+  it('accepts a larger entry of a known peer from any neighbour when the catalog has reached its peer limit', () => {
     const quota = new CatalogQuota({ maxPeers: 800, maxCatalogBytes: 10_000 * KIB });
     for (const introducer of [liar, honest]) fill(quota, introducer);
     quota.add(entry('met', peerId('met')));

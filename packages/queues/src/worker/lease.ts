@@ -44,7 +44,7 @@ export class WorkerLease {
   readonly #lost = new AbortController();
   /** End of the time for which the lease is certainly valid, by the monotonic clock. */
   #validUntilMs = 0;
-  /** The same by the wall clock of this machine. */
+  /** End of the full lease duration, by the wall clock of this machine. */
   #validUntilWallMs = 0;
   /** Time at which the lease has to be renewed if the worker has jobs. */
   #renewsAtMs = 0;

@@ -8,7 +8,7 @@ const DRAIN_MS = 5_000;
 const CHECK_MS = 10;
 
 /** The readers of logs that this node writes in memory. Data that they have not received when the node closes is lost. */
-export class LastCopies {
+export class MemoryLogReaders {
   /** For each link, whether it still lacks data. */
   readonly #isBehind = new Map<Link<Uint8Array>, () => boolean>();
 

@@ -33,7 +33,7 @@ import {
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { type AskSnapshot, decodeAskSnapshot } from '../wire/snapshots.ts';
 import { AdmittedLinks, type Guarded, type Served, summaryOf } from './admitted-links.ts';
-import { LastCopies } from './last-copies.ts';
+import { MemoryLogReaders } from './memory-log-readers.ts';
 import { LINKS_MAX, REQUESTS_MAX, type ReaderAccount, ReaderAccounts } from './reader-account.ts';
 import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
@@ -85,7 +85,7 @@ class RequestRefusal extends Error {
 /** Answers the requests of other nodes for logs and snapshots. */
 export class LogServer {
   readonly admitted: AdmittedLinks;
-  readonly lastCopies: LastCopies = new LastCopies();
+  readonly memoryLogReaders: MemoryLogReaders = new MemoryLogReaders();
   readonly #options: LogServerOptions;
   readonly #accounts = new ReaderAccounts();
   readonly #reads: TurnBudget;
@@ -196,7 +196,7 @@ export class LogServer {
     signal: AbortSignal,
   ): Promise<void> {
     const { log, link } = reading;
-    const onStart = (position: () => Sequence): void => this.lastCopies.add(link, log, position);
+    const onStart = (position: () => Sequence): void => this.memoryLogReaders.add(link, log, position);
     const { onSent, onUnreadable } = this.#options;
     const onDamaged = ({ first, next }: DamagedRange): void =>
       onUnreadable(log.identity, `the offsets from ${first} up to ${next} are damaged, or the disk fails`);
@@ -210,7 +210,7 @@ export class LogServer {
         onUnreadable(log.identity, error.message);
       throw error;
     } finally {
-      this.lastCopies.delete(link);
+      this.memoryLogReaders.delete(link);
     }
   }
 

@@ -75,7 +75,7 @@ const SILENCES_AFTER_DATA = 2;
 
 /** Maximum number of beats in a row that are skipped because of other traffic. The next beat measures the round-trip time again. */
 const LEFT_OUT_MAX = 2;
-/** Number of late beats in a row that excuse a silence. In a hidden tab of a browser, all beats are late. */
+/** Maximum number of consecutive late beats for which the silence timeout is ignored. In a hidden browser tab, every beat is late. */
 const STALLS_MAX = 3;
 
 export interface LivenessEvents {

@@ -150,7 +150,7 @@ export class RelayedConnections {
   async #accept(link: Link<Uint8Array>, { peer, endpoint }: ForwardedRequest): Promise<void> {
     const { node, scope, members } = this.#options;
     const { signal } = scope;
-    // The other side ends the link when it has noticed the direct connection. It has lost one that this node still lists.
+    // The other side ends the link when it has noticed the direct connection. If this node already lists a connection, the peer has lost it and needs the relay.
     if (members.connectionTo(peer) === undefined && (await this.#connectDirectly(peer)))
       return void (await link.ended);
     this.#punch(link.peer, peer, endpoint);

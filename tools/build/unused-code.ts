@@ -9,6 +9,8 @@ interface UnusedCode {
   readonly isWholeModule?: boolean;
   /** The code that replaces the whole module. The build fails if libp2p imports anything else from it. */
   readonly replacement?: string;
+  /** Code to remove that has no name. */
+  readonly pattern?: RegExp;
   /** Whether processes call them. */
   readonly onlyInBrowsers?: boolean;
   /** Whether libp2p calls them. They then return an empty object, instead of throwing the reason. */
@@ -220,6 +222,12 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: NO_NUMBERS,
   },
+  ...['@libp2p/noise/dist/src/proto/payload.js', '@libp2p/crypto/dist/src/keys/keys.js'].map((module) => ({
+    module,
+    pattern: /, function\* \(reader.*?^ {12}\}/gms,
+    onlyInBrowsers: true,
+    reason: 'libp2p decodes whole messages, and never streams their fields',
+  })),
   {
     module: '@libp2p/utils/dist/src/private-ip.js',
     isWholeModule: true,
@@ -276,6 +284,11 @@ export function removeUnused(code: string, id: string, platform: 'node' | 'brows
   if (unused === undefined) return undefined;
   const { names, reason, isWholeModule, isCalled } = unused;
   if (unused.replacement !== undefined) return unused.replacement;
+  if (unused.pattern !== undefined) {
+    if (code.search(unused.pattern) < 0)
+      throw new Error(`${id} has changed: it does not match ${unused.pattern}`);
+    return code.replace(unused.pattern, '');
+  }
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {

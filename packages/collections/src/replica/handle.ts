@@ -22,7 +22,7 @@ import { rejectLater, withPacedErrors } from './end-later.ts';
 import { FixedSource } from './fixed-source.ts';
 import { hasSetValues } from './new-values.ts';
 import type { CollectionsReplica, UnsentCommand } from './replica.ts';
-import { labelOf } from './size-metrics.ts';
+import { metricLabelOf } from './size-metrics.ts';
 
 /** Options for creating a handle. */
 export interface CollectionHandleOptions {
@@ -187,7 +187,7 @@ class LiveSource implements Writer {
       closed: AbortSignal.any([this.#closed, replica.closed]),
       closing: AbortSignal.any([this.#closed, replica.closing]),
       group: replica.group.id,
-      label: labelOf(replica.name, this.#name),
+      label: metricLabelOf(replica.name, this.#name),
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },

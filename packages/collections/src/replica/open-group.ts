@@ -257,7 +257,6 @@ export class OpenGroup {
       throw new RecoveryError(`"${name}"`, 'it has a leader, so there is nothing to recover');
     this.#recovering ??= this.#recover(terms, key).finally(() => {
       this.#recovering = undefined;
-      this.replica.needsLineage = false;
     });
     await this.#recovering;
   }
@@ -266,7 +265,6 @@ export class OpenGroup {
     const { replica } = this;
     const { runtime } = this.#options.transport;
     replica.suspend();
-    replica.needsLineage = true;
     // The log may end with commands that were never committed. Lost writes have the same positions as these.
     const from = replica.state.at + 1;
     await replica.group.close({ signal: AbortSignal.abort() });

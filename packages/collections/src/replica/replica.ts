@@ -1,5 +1,5 @@
 import type { Group, GroupReason } from '@mosaik/groups';
-import { GroupClosedError, GroupFailedError } from '@mosaik/groups/definitions';
+import { GroupFailedError } from '@mosaik/groups/definitions';
 import {
   ClosedError,
   type Condition,
@@ -69,8 +69,6 @@ export class CollectionsReplica {
   readonly #listeners = new Set<() => void>();
   readonly name: string;
   readonly #closed = new AbortController();
-  /** Whether a recovery has yet to begin its lineage. An earlier command would hide the position from which writes are lost. */
-  needsLineage = false;
   readonly #closing = new AbortController();
   #group: CollectionsGroup | undefined;
   /** One error for all waits, because creating thousands would block the event loop. */
@@ -115,7 +113,7 @@ export class CollectionsReplica {
 
   /** Whether the group is closed to be joined again. */
   get isSuspended(): boolean {
-    return this.#isSuspended || this.needsLineage;
+    return this.#isSuspended;
   }
 
   /** The state that reads show. Empty until a state has been received. */
@@ -229,8 +227,6 @@ export class CollectionsReplica {
 
   /** Runs a command, and waits until reads show it. */
   async execute(request: UnsentCommand, options: WaitOptions = {}): Promise<CommandResult> {
-    if (this.needsLineage && request.do[0]?.type !== 'create')
-      throw new GroupClosedError('the collection is being recovered');
     const lineage = mentionsPositions(request) ? { lineage: this.state.lineage } : {};
     const owner = this.handles.sending(request);
     this.tied.sending(request.do);

@@ -18,7 +18,7 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
   /** The queues by name. */
   const queues = (): (readonly [string, JobStore])[] =>
     [...replica.state.collections].flatMap(([part, { store }]) =>
-      store instanceof JobStore ? [[labelOf(name, part), store] as const] : [],
+      store instanceof JobStore ? [[metricLabelOf(name, part), store] as const] : [],
     );
   const jobs = metrics.gauge('mosaik.queues.jobs', { description: 'Jobs of a queue, by state' });
   const reportJobs = (queue: string, count: (state: StoredJobState) => number): void => {
@@ -50,6 +50,6 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
 }
 
 /** Returns the name of a collection in metrics. It contains the name of a space, because several spaces can have parts with the same name. */
-export function labelOf(group: string, part: string): string {
+export function metricLabelOf(group: string, part: string): string {
   return part === '' ? group : `${group}/${part}`;
 }

@@ -165,8 +165,8 @@ export function endsUntilConflict(
   const place = ends.findIndex(({ index: end, term }, at) => {
     const first = (ends[at - 1]?.index ?? log.lastIndex) + 1;
     // Terms never decrease, so a pruned entry has at most the term of the last one.
-    const pruned = Math.min(term, log.termAt(log.lastIndex) ?? term);
-    const differs = (index: number): boolean => (log.termAt(index as LogIndex) ?? pruned) !== term;
+    const prunedTermMax = Math.min(term, log.termAt(log.lastIndex) ?? term);
+    const differs = (index: number): boolean => (log.termAt(index as LogIndex) ?? prunedTermMax) !== term;
     return first <= log.lastIndex && (differs(first) || differs(Math.min(end, log.lastIndex)));
   });
   return place === -1 ? undefined : ends.slice(0, place + 1);

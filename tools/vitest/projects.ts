@@ -6,6 +6,7 @@ const INCLUDE = ['test/**/*.test.ts'];
 /** Tests that replace modules by `vi.mock`, or load them again after `vi.resetModules`. */
 const MOCKING = '**/*.mocking.test.ts';
 const SETUP_FILES = [fileURLToPath(new URL('./setup.ts', import.meta.url))];
+const TAGS = [{ name: 'slow', description: 'Takes seconds. `npm test` runs it, but CI has no time for it.' }];
 /**
  * Lets Node load the modules, as it does for users. Vite's module runner transforms them again for each project, and turns each use of an
  * import into a call of a getter. Without it, `vi.mock` and `vi.resetModules` do not work.
@@ -25,6 +26,7 @@ export function unitTests(name: string, include: readonly string[] = INCLUDE): U
       isolate: false,
       experimental: NATIVE_MODULES,
       setupFiles: SETUP_FILES,
+      tags: TAGS,
       testTimeout: 60_000,
       maxWorkers: Math.max(2, availableParallelism() - 1),
       sequence: { groupOrder: 0 },
@@ -40,6 +42,7 @@ export function mockingTests(): UserWorkspaceConfig {
       include: [`packages/${MOCKING}`],
       exclude: ['**/node_modules/**'],
       setupFiles: SETUP_FILES,
+      tags: TAGS,
       testTimeout: 60_000,
       maxWorkers: Math.max(2, availableParallelism() - 1),
       sequence: { groupOrder: 0 },
@@ -59,6 +62,7 @@ export function processTests(name: string, include: readonly string[] = INCLUDE)
       isolate: false,
       experimental: NATIVE_MODULES,
       setupFiles: SETUP_FILES,
+      tags: TAGS,
       testTimeout: 180_000,
       hookTimeout: 180_000,
       globalSetup: fileURLToPath(new URL('./bundles.ts', import.meta.url)),

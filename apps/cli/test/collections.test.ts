@@ -6,7 +6,7 @@ import { ExitCode } from '../src/exit-code.ts';
 import { Terminal } from './support/terminal.ts';
 
 describe('the commands for collections', () => {
-  it('read and change the collections of a running program', async () => {
+  it('read and change the collections of a running program', { tags: 'slow' }, async () => {
     using terminal = new Terminal();
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     await using node = await Network.create('cli collections', { listen });
@@ -84,7 +84,9 @@ describe('the commands for collections', () => {
     });
   });
 
-  it('leader show prints the node whose task runs, which is not the Raft leader of the group', async () => {
+  it('leader show prints the node whose task runs, which is not the Raft leader of the group', {
+    tags: 'slow',
+  }, async () => {
     using terminal = new Terminal();
     const name = 'cli elections';
     const listen = ['/ip4/127.0.0.1/tcp/0'];
@@ -119,7 +121,9 @@ describe('the commands for collections', () => {
   });
 });
 
-it('watch does not keep a program with a map in memory from starting again, and quotes line breaks', async () => {
+it('watch does not keep a program with a map in memory from starting again, and quotes line breaks', {
+  tags: 'slow',
+}, async () => {
   using terminal = new Terminal();
   const options = { listen: ['127.0.0.1:0'], preset: 'local' } as const;
   await using node = await Network.create('cli watch', options);

@@ -8,6 +8,7 @@ const ORDERS = new URL('../../demo/orders.ndjson', import.meta.url);
 
 describe('mosaik demo', () => {
   it('starts the processes, shows them forming, and ends early with a report', {
+    tags: 'slow',
     timeout: DEADLINE_MS,
   }, async () => {
     using terminal = new Terminal();

@@ -59,7 +59,7 @@ it('group inspect leaves an empty file unchanged, and recover refuses its input 
   expect(same).toMatchObject({ code: 2, stderr: expect.stringContaining('a new file') });
 });
 
-it('doctor and group forget find the one group that waits among hundreds', async () => {
+it('doctor and group forget find the one group that waits among hundreds', { tags: 'slow' }, async () => {
   using terminal = new Terminal();
   await using node = await Network.create('cli many', { listen: ['127.0.0.1:0'] });
   const join = (key: string, founders: number) =>

@@ -51,7 +51,9 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     expect((await stdout.end().toArray()).join('').slice(-8)).toBe('\n100000\n');
   });
 
-  it('takes no vote beside a program with the lock on disk, and its program ends when it is killed', async () => {
+  it('takes no vote beside a program with the lock on disk, and its program ends when it is killed', {
+    tags: 'slow',
+  }, async () => {
     const started = await startNode();
     await using node = started.node;
     using terminal = new Terminal();
@@ -80,7 +82,7 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     expect(existsSync(join(terminal.folder, 'cleaned'))).toBe(true);
   });
 
-  it('lets commands that start together take turns without any program', async () => {
+  it('lets commands that start together take turns without any program', { tags: 'slow' }, async () => {
     using terminal = new Terminal();
     const started = await startNode();
     await using _ = started.node;

@@ -103,7 +103,9 @@ describe('an invite', () => {
 });
 
 describe('a network on the command line', () => {
-  it('peers lists the nodes, doctor finds no problem, and another network sees no node', async () => {
+  it('peers lists the nodes, doctor finds no problem, and another network sees no node', {
+    tags: 'slow',
+  }, async () => {
     const { terminal, bootstrap } = await network('cli look');
     const listed = await terminal.run(['peers', '--json']);
     expect(JSON.parse(listed.stdout)).toMatchObject([{ tags: ['seed'], streams: [], groups: [] }]);
@@ -240,7 +242,9 @@ describe('a network on the command line', () => {
     await end(terminal, bootstrap);
   });
 
-  it('pub --retain serves late subscribers, mirror copies the stream, and sub --from reads it from both', async () => {
+  it('pub --retain serves late subscribers, mirror copies the stream, and sub --from reads it from both', {
+    tags: 'slow',
+  }, async () => {
     const { terminal, bootstrap } = await network('cli keep');
     const input = Readable.from([Buffer.from('a\nb\nc\n')]);
     const publishing = terminal.start(['pub', 'log', '--retain', 'log.db', '--stay'], input);
@@ -267,7 +271,7 @@ describe('a network on the command line', () => {
     await end(terminal, bootstrap);
   });
 
-  it('doctor prints the reason of a predicate that refuses a consumer', async () => {
+  it('doctor prints the reason of a predicate that refuses a consumer', { tags: 'slow' }, async () => {
     const { terminal, bootstrap } = await network('cli doctor');
     const subscribing = terminal.start(['sub', 'log', '--with-tag', 'gold']);
     const publishing = terminal.start(['pub', 'log', '--tag', 'lead'], new PassThrough());
@@ -308,7 +312,9 @@ describe('a network on the command line', () => {
 });
 
 describe('a map on the command line', () => {
-  it('can be written, read, listed, watched and deleted by everyone who has its key', async () => {
+  it('can be written, read, listed, watched and deleted by everyone who has its key', {
+    tags: 'slow',
+  }, async () => {
     const { terminal, bootstrap } = await network('cli kv');
     await terminal.run(['keygen', 'map.key']);
     const key = ['--write-key', 'map.key'];
@@ -350,7 +356,7 @@ describe('a map on the command line', () => {
     await end(terminal, watching, ...members, bootstrap);
   });
 
-  it('is stored in a file and survives a restart of all its members', async () => {
+  it('is stored in a file and survives a restart of all its members', { tags: 'slow' }, async () => {
     const { terminal, bootstrap } = await network('cli kv file');
     await terminal.run(['keygen', 'node.key']);
     const serve = ['kv', 'serve', '--file', 'map.db', '--key', 'node.key'];

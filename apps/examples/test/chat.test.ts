@@ -49,6 +49,7 @@ afterEach(() => {
 });
 
 it('the chat shows messages, present users, and users whose process was killed', {
+  tags: 'slow',
   timeout: 100_000,
 }, async () => {
   onTestFailed(() => console.log(terminals.map(({ report }) => report).join('\n')));

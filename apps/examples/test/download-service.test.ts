@@ -72,7 +72,9 @@ async function* eventsOf(url: string): AsyncGenerator<Event> {
   }
 }
 
-it('the download service completes a job although its worker is killed in the middle', async () => {
+it('the download service completes a job although its worker is killed in the middle', {
+  tags: 'slow',
+}, async () => {
   const api = start('api.ts', 'data-1', '0', '127.0.0.1:0');
   const address = await lastWordOf(api);
   start('worker.ts', 'data-2', address);

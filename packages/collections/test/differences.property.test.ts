@@ -71,7 +71,7 @@ function changesOf(store: EntryStore, earlier: EntryStore): string[] {
 }
 
 describe.for(['map', 'list', 'priorityQueue', 'queue'] as const)('the differences of a large %s', (kind) => {
-  it('from its clone are those from an unrelated copy', async () => {
+  it('from its clone are those from an unrelated copy', { tags: 'slow' }, async () => {
     const { store, write } = createCollection(kind);
     const writes = fc.array(fc.tuple(fc.nat(3), fc.nat(SIZE + 500)), {
       minLength: 1,

@@ -68,7 +68,9 @@ function change(
 }
 
 describe('the elements of a list', () => {
-  it('behave like an array while pages are divided and joined, also after they were cloned', async () => {
+  it('behave like an array while pages are divided and joined, also after they were cloned', {
+    tags: 'slow',
+  }, async () => {
     await fc.assert(
       fc.property(steps, (all) => {
         const [elements, array] = [new Elements(), [] as Element[]];

@@ -186,7 +186,7 @@ it('finds current entries only, also in a table that is too large to cache all o
   check();
 });
 
-it('has room for each write among entries that are about as large as a page', async () => {
+it('has room for each write among entries that are about as large as a page', { tags: 'slow' }, async () => {
   const write = fc.tuple(fc.nat(13), fc.constantFrom(1, 30_000, 70_000, 140_000), fc.nat(1_000));
   await fc.assert(
     fc.property(fc.array(write, { minLength: 40, maxLength: 40 }), (writes) => {

@@ -43,5 +43,9 @@ describe('the commands of a guide', () => {
     ]);
   });
 
-  it.each(sessions())('in $name work, and print the documented output', { timeout: SESSION_MS }, playSession);
+  it.each(sessions())(
+    'in $name work, and print the documented output',
+    { tags: 'slow', timeout: SESSION_MS },
+    playSession,
+  );
 });

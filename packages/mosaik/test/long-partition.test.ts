@@ -11,7 +11,9 @@ const Totals = space('totals', {
 const BY_SNAPSHOT = { consensus: { snapshotEvery: 100, retainEntries: 0, retainBytes: 100 } };
 const HOUR_MS = 3_600_000;
 
-it('a waiting lock and processOnce continue when their session has expired during a partition', async () => {
+it('a waiting lock and processOnce continue when their session has expired during a partition', {
+  tags: 'slow',
+}, async () => {
   const world = createWorld({ seed: 1, networkName: 'demo' });
   await world.run(
     async () => {

@@ -66,7 +66,7 @@ describe('the snapshot of a state machine', () => {
     ['is a generator function', lateChunks],
     ['returns a generator', (state: Count) => lateChunks(state)],
     ['returns another iterator', (state: Count) => lateChunks(state).map((chunk) => chunk)],
-  ])('contains no later command if the function %s', (_, snapshot) =>
+  ])('contains no later command if the function %s', { tags: 'slow' }, (_, snapshot) =>
     run(async ({ join }) => {
       const group = await join({ snapshot });
       for (let index = 0; index < 22; index++) await group.execute(1);

@@ -89,7 +89,9 @@ const step = fc.record({
   size: fc.constantFrom(0, 100, 30_000, 65_536, 65_537),
 });
 
-it('reusing memory changes neither the entries of a log nor those that were read earlier', async () => {
+it('reusing memory changes neither the entries of a log nor those that were read earlier', {
+  tags: 'slow',
+}, async () => {
   const property = fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
     const log = new ModelledLog();
     const reads = steps.flatMap(({ kind, count, size }) => {

@@ -191,7 +191,7 @@ describe('kill -9 of a process that writes', () => {
 
   it.each(OPEN_POINTS)(
     'that opens a log, right when it is %s, changes nothing',
-    { timeout: 60_000 },
+    { tags: 'slow', timeout: 60_000 },
     (point) =>
       // The second time there is something to clean up.
       killAgainAndAgain([

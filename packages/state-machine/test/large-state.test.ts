@@ -41,7 +41,7 @@ const Journal = machine({
 });
 
 describe('a large state', () => {
-  it('is restored from its pieces exactly', async () => {
+  it('is restored from its pieces exactly', { tags: 'slow' }, async () => {
     const value = fc.anything({
       withMap: true,
       withSet: true,

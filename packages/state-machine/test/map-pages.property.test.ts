@@ -134,7 +134,9 @@ describe('the replicated map with many pages', () => {
     );
   });
 
-  it('keeps the state of each snapshot while commands run between its chunks, and other snapshots are abandoned', async () => {
+  it('keeps the state of each snapshot while commands run between its chunks, and other snapshots are abandoned', {
+    tags: 'slow',
+  }, async () => {
     const few = fc.record({
       keys: keys.map((some) => ({ ...some, prefix: '', count: some.count % 8 })),
       length: fc.constantFrom(undefined, 1, 700, 900),

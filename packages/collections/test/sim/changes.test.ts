@@ -143,7 +143,7 @@ describe('the changes of a collection', () => {
       expect(copy.notices).toEqual([]);
     }));
 
-  it('are kept up to a common size for all collections of a process', () =>
+  it('are kept up to a common size for all collections of a process', { tags: 'slow' }, () =>
     onNode(async ({ collections }) => {
       const value = new Uint8Array(500_000);
       // Each collection alone stays below its own limit.
@@ -161,7 +161,8 @@ describe('the changes of a collection', () => {
       const kept = firsts.filter(([first]) => first?.type === 'set').length;
       expect(kept * value.length).toBeGreaterThan(48 * 1024 ** 2);
       expect(kept * value.length).toBeLessThan(64 * 1024 ** 2);
-    }));
+    }),
+  );
 
   it('begin with all entries when the version is too old', () =>
     inWorld({ seed: 3 }, async (world) => {
@@ -290,18 +291,22 @@ describe('the changes of large values', { timeout: 60_000 }, () => {
       expect(types).toEqual([...Array(17).fill('reset'), ...Array(18).fill('set')]);
     }));
 
-  it('are the differences for a reader that is 64 MiB behind, and complete for one that keeps up', () =>
-    onNode(async ({ collections }) => {
-      const files = await collections.open(Files);
-      const [slow, fast] = [files.changes(), files.changes()];
-      for (let count = 0; count < 75; count++) {
-        await files.set('file', FILE);
-        expect((await fast.next()).value?.type).toBe('set');
-      }
-      expect((await take(slow, 71)).map(({ type }) => type)).toEqual([
-        ...Array(69).fill('set'),
-        'reset',
-        'set',
-      ]);
-    }));
+  it(
+    'are the differences for a reader that is 64 MiB behind, and complete for one that keeps up',
+    { tags: 'slow' },
+    () =>
+      onNode(async ({ collections }) => {
+        const files = await collections.open(Files);
+        const [slow, fast] = [files.changes(), files.changes()];
+        for (let count = 0; count < 75; count++) {
+          await files.set('file', FILE);
+          expect((await fast.next()).value?.type).toBe('set');
+        }
+        expect((await take(slow, 71)).map(({ type }) => type)).toEqual([
+          ...Array(69).fill('set'),
+          'reset',
+          'set',
+        ]);
+      }),
+  );
 });

@@ -8,60 +8,67 @@ const MINUTE_MS = 60_000;
 const Sessions = map<number>('sessions');
 
 describe('an entry that lasts longer than each process', () => {
-  it.each([1, 2])('expires on time while nodes with wrong clocks replace each other (seed %d)', (seed) =>
-    inWorld({ seed }, async (world) => {
-      const nodes: { node: Node; sessions: Awaited<ReturnType<typeof open>> }[] = [];
-      const open = ({ collections }: Node) => collections.open(Sessions, { consensus: { founders: 1 } });
-      const add = async (): Promise<void> => {
-        const bootstrap = nodes.map(({ node }) => `sim://${node.host.name}`);
-        const node = await startNode(world, `node${world.hosts.length}`, bootstrap);
-        node.host.setClock((node.host.runtime.random() - 0.5) * 24 * 60 * MINUTE_MS);
-        nodes.push({ node, sessions: await open(node) });
-      };
-      for (let count = 0; count < 3; count++) await add();
-      await nodes.at(-1)?.sessions.set('ada', 1, { forMs: 20 * MINUTE_MS });
-      const startMs = world.now;
-      for (let checks = 1; nodes.at(-1)?.sessions.has('ada') && checks < 300; checks++) {
-        await world.sleep(10_000);
-        if (checks % 12 !== 0) continue;
-        await add();
-        await nodes.shift()?.sessions.close();
-      }
-      expect(world.now - startMs).toBeGreaterThanOrEqual(20 * MINUTE_MS);
-      expect(world.now - startMs).toBeLessThan(23 * MINUTE_MS);
-    }),
+  it.each([1, 2])(
+    'expires on time while nodes with wrong clocks replace each other (seed %d)',
+    { tags: 'slow' },
+    (seed) =>
+      inWorld({ seed }, async (world) => {
+        const nodes: { node: Node; sessions: Awaited<ReturnType<typeof open>> }[] = [];
+        const open = ({ collections }: Node) => collections.open(Sessions, { consensus: { founders: 1 } });
+        const add = async (): Promise<void> => {
+          const bootstrap = nodes.map(({ node }) => `sim://${node.host.name}`);
+          const node = await startNode(world, `node${world.hosts.length}`, bootstrap);
+          node.host.setClock((node.host.runtime.random() - 0.5) * 24 * 60 * MINUTE_MS);
+          nodes.push({ node, sessions: await open(node) });
+        };
+        for (let count = 0; count < 3; count++) await add();
+        await nodes.at(-1)?.sessions.set('ada', 1, { forMs: 20 * MINUTE_MS });
+        const startMs = world.now;
+        for (let checks = 1; nodes.at(-1)?.sessions.has('ada') && checks < 300; checks++) {
+          await world.sleep(10_000);
+          if (checks % 12 !== 0) continue;
+          await add();
+          await nodes.shift()?.sessions.close();
+        }
+        expect(world.now - startMs).toBeGreaterThanOrEqual(20 * MINUTE_MS);
+        expect(world.now - startMs).toBeLessThan(23 * MINUTE_MS);
+      }),
   );
 
-  it('expires on time although its only node is killed again and again, whenever it was written', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const host = world.host('node');
-      const disk = createDisk(host, { runtime: world.runtime });
-      const Site = space('site', { sessions: Sessions });
-      const writtenAtMs = new Map<string, number>();
-      const lifetimesMs: number[] = [];
-      const collectExpired = (sessions: { has(key: string): boolean }): void => {
-        for (const [key, atMs] of writtenAtMs)
-          if (!sessions.has(key) && writtenAtMs.delete(key)) lifetimesMs.push(world.now - atMs);
-      };
-      for (let start = 0; start < 12; start++) {
-        const { collections } = await startNode(world, 'node');
-        const { sessions } = await collections.open(Site, {
-          storage: simulated(disk),
-          consensus: { founders: 1 },
-        });
-        for (let minute = 0; minute < 20; minute++) {
-          writtenAtMs.set(`${start} ${minute}`, world.now);
-          await sessions.set(`${start} ${minute}`, 1, { forMs: 60 * MINUTE_MS });
-          await world.sleep(MINUTE_MS);
-          collectExpired(sessions);
+  it(
+    'expires on time although its only node is killed again and again, whenever it was written',
+    { tags: 'slow' },
+    () =>
+      inWorld({ seed: 1 }, async (world) => {
+        const host = world.host('node');
+        const disk = createDisk(host, { runtime: world.runtime });
+        const Site = space('site', { sessions: Sessions });
+        const writtenAtMs = new Map<string, number>();
+        const lifetimesMs: number[] = [];
+        const collectExpired = (sessions: { has(key: string): boolean }): void => {
+          for (const [key, atMs] of writtenAtMs)
+            if (!sessions.has(key) && writtenAtMs.delete(key)) lifetimesMs.push(world.now - atMs);
+        };
+        for (let start = 0; start < 12; start++) {
+          const { collections } = await startNode(world, 'node');
+          const { sessions } = await collections.open(Site, {
+            storage: simulated(disk),
+            consensus: { founders: 1 },
+          });
+          for (let minute = 0; minute < 20; minute++) {
+            writtenAtMs.set(`${start} ${minute}`, world.now);
+            await sessions.set(`${start} ${minute}`, 1, { forMs: 60 * MINUTE_MS });
+            await world.sleep(MINUTE_MS);
+            collectExpired(sessions);
+          }
+          host.crash();
+          host.restart();
         }
-        host.crash();
-        host.restart();
-      }
-      expect(lifetimesMs.length).toBeGreaterThan(160);
-      expect(Math.min(...lifetimesMs)).toBeGreaterThanOrEqual(60 * MINUTE_MS);
-      expect(Math.max(...lifetimesMs)).toBeLessThan(75 * MINUTE_MS);
-    }));
+        expect(lifetimesMs.length).toBeGreaterThan(160);
+        expect(Math.min(...lifetimesMs)).toBeGreaterThanOrEqual(60 * MINUTE_MS);
+        expect(Math.max(...lifetimesMs)).toBeLessThan(75 * MINUTE_MS);
+      }),
+  );
 });
 
 it('a map writes no checkpoints after its last long entry has expired', () =>

@@ -75,6 +75,7 @@ it('writes more entries again than may be pending at once, in their order, excep
 
 it.each([10, 3_000])(
   'writes %i entries again whose log is discarded right after a restart from disk',
+  { tags: 'slow' },
   (count) =>
     inWorld({ seed: 65 }, async (world) => {
       const old = await (await startNode(world, 'old')).collections.open(Shared);

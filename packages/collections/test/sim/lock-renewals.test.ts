@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { type HeldLock, lock, map, space } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
-it('two nodes with 40 held locks receive fewer than 10 packets a second each', () =>
+it('two nodes with 40 held locks receive fewer than 10 packets a second each', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const nodes = [await startNode(world, 'a'), await startNode(world, 'b')];
     const definitions = Array.from({ length: 40 }, (_, index) => lock(`lock ${index}`));
@@ -22,7 +22,8 @@ it('two nodes with 40 held locks receive fewer than 10 packets a second each', (
     await world.sleep(60_000);
     expect((world.stats.packets - packets) / 60 / nodes.length).toBeLessThan(10);
     expect(held.filter(({ signal }) => signal.aborted)).toEqual([]);
-  }));
+  }),
+);
 
 it.each(['a signal', 'closing'])('a thousand waiters that %s ends are rejected over several turns', (cause) =>
   inWorld({ seed: 1 }, async (world) => {

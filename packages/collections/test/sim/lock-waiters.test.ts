@@ -35,7 +35,7 @@ async function untilWaiting(world: World, { door }: Member, count: number): Prom
 }
 
 describe('processes that wait for a lock', () => {
-  it('send no renewals, and keep their order for many leases', () =>
+  it('send no renewals, and keep their order for many leases', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const [first, ...others] = await startMembers(world, 8);
       const held = await first.door.acquire({ leaseMs });
@@ -57,7 +57,8 @@ describe('processes that wait for a lock', () => {
       await held.release();
       await Promise.all(waits);
       expect(order).toEqual(others.map((_, index) => index));
-    }));
+    }),
+  );
 
   it('keep their positions in an election without renewals', () =>
     inWorld({ seed: 2 }, async (world) => {

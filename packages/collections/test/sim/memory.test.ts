@@ -27,33 +27,36 @@ async function bufferBytes(): Promise<number> {
 it.each([
   ['one after the other', 1],
   ['at once', COLLECTIONS],
-])('collections that two nodes open %s and close together do not stay in memory', (_, batch) =>
-  inWorld({ seed: 1 }, async (world) => {
-    const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
-    const replicas: WeakRef<object>[] = [];
-    // A spy would keep the replicas in its list of calls.
-    const { joined } = CollectionsReplica.prototype;
-    CollectionsReplica.prototype.joined = function (...given) {
-      replicas.push(new WeakRef(this));
-      joined.apply(this, given);
-    };
-    using _restore = { [Symbol.dispose]: () => Object.assign(CollectionsReplica.prototype, { joined }) };
-    const use = async (index: number): Promise<void> => {
-      const definition = map<number>(`temporary ${index}`);
-      const handles = await Promise.all(nodes.map(({ collections }) => collections.open(definition)));
-      await Promise.all(handles.map((handle) => handle.set('key', index)));
-      await Promise.all(handles.map((handle) => handle.close()));
-    };
-    for (let first = 0; first < COLLECTIONS; first += batch)
-      await Promise.all(Array.from({ length: batch }, (_, place) => use(first + place)));
-    await world.sleep(60_000);
-    // A node may still refer to the last one.
-    expect(replicas).toHaveLength(COLLECTIONS * nodes.length);
-    expect(await countLive(replicas)).toBeLessThanOrEqual(nodes.length);
-  }),
+])(
+  'collections that two nodes open %s and close together do not stay in memory',
+  { tags: 'slow' },
+  (_, batch) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const nodes = [await startNode(world, 'first'), await startNode(world, 'second')];
+      const replicas: WeakRef<object>[] = [];
+      // A spy would keep the replicas in its list of calls.
+      const { joined } = CollectionsReplica.prototype;
+      CollectionsReplica.prototype.joined = function (...given) {
+        replicas.push(new WeakRef(this));
+        joined.apply(this, given);
+      };
+      using _restore = { [Symbol.dispose]: () => Object.assign(CollectionsReplica.prototype, { joined }) };
+      const use = async (index: number): Promise<void> => {
+        const definition = map<number>(`temporary ${index}`);
+        const handles = await Promise.all(nodes.map(({ collections }) => collections.open(definition)));
+        await Promise.all(handles.map((handle) => handle.set('key', index)));
+        await Promise.all(handles.map((handle) => handle.close()));
+      };
+      for (let first = 0; first < COLLECTIONS; first += batch)
+        await Promise.all(Array.from({ length: batch }, (_, place) => use(first + place)));
+      await world.sleep(60_000);
+      // A node may still refer to the last one.
+      expect(replicas).toHaveLength(COLLECTIONS * nodes.length);
+      expect(await countLive(replicas)).toBeLessThanOrEqual(nodes.length);
+    }),
 );
 
-it('a closed handle keeps neither the log nor the recent changes in memory', () =>
+it('a closed handle keeps neither the log nor the recent changes in memory', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));
     const before = await bufferBytes();
@@ -61,7 +64,8 @@ it('a closed handle keeps neither the log nor the recent changes in memory', () 
     await images.close();
     expect((await bufferBytes()) - before).toBeLessThan(5_000_000);
     expect(images.stats.entries).toBe(1);
-  }));
+  }),
+);
 
 it.runIf(isLongSimulation)(
   'a dropped iterator of changes collects no further ones, but answers a pending read',

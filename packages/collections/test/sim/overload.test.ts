@@ -9,7 +9,7 @@ function startNodes(world: World) {
   return Promise.all([0, 1, 2].map((index) => startNode(world, `n${index}`)));
 }
 
-it('many processes that poll a lock with tryAcquire keep it in use, one at a time', () =>
+it('many processes that poll a lock with tryAcquire keep it in use, one at a time', { tags: 'slow' }, () =>
   inWorld({ seed: 1, network: NETWORK }, async (world) => {
     const nodes = await startNodes(world);
     const doors = await Promise.all(nodes.map(({ collections }) => collections.open(lock('door'))));
@@ -28,7 +28,8 @@ it('many processes that poll a lock with tryAcquire keep it in use, one at a tim
     await Promise.all(doors.flatMap((door) => Array.from({ length: 14 }, (_, at) => poll(door, 40 + at))));
     expect(holds.length).toBeGreaterThan(60);
     expect(new Set(holds)).toEqual(new Set([1]));
-  }));
+  }),
+);
 
 it('tryAcquire gets a lock whose release this node has not received yet', () =>
   inWorld({ seed: 1, network: NETWORK }, async (world) => {

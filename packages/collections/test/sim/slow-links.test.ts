@@ -57,6 +57,7 @@ it.each([
   { maps: 1, values: 100, bytesPerSecond: 1_000_000, resetAtMs: 4_950 },
 ])(
   'the only writer in memory passes on $maps maps at $bytesPerSecond B/s, with a reset of the connection at $resetAtMs',
+  { tags: 'slow' },
   ({ maps, values, bytesPerSecond, resetAtMs }) =>
     inWorld({ seed: 1 }, async (world) => {
       const [old, next] = [await startNode(world, 'a'), await startNode(world, 'b')];

@@ -6,7 +6,9 @@ import { peerId } from '../support/entries.ts';
 
 const runtime = { ...systemRuntime, now: () => 0, wallNow: () => 0 };
 
-it('the corrected time is the median of all clocks after each reading, however many peers there are', async () => {
+it('the corrected time is the median of all clocks after each reading, however many peers there are', {
+  tags: 'slow',
+}, async () => {
   const readings = fc.array(fc.tuple(fc.nat(30), fc.integer({ min: 1, max: 1_000 })), { size: 'large' });
   await fc.assert(
     fc.property(readings, fc.constantFrom(-1, 1), (all, sign) => {

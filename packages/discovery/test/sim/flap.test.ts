@@ -7,18 +7,22 @@ function verifiedBy({ transport }: Node): number {
   return counts.reduce((sum, { value }) => sum + Number(value), 0);
 }
 
-it.each([1, 2])('a node that is cut off for 7 s causes few announcements (seed %i)', async (seed) => {
-  await inWorld({ seed }, async (world) => {
-    const nodes = await startCluster(world, 30);
-    await world.sleep(10_000);
-    const [witness, flapping] = nodes.slice(6) as [Node, Node];
-    const before = verifiedBy(witness);
-    const fault = world.faults.isolate(flapping.host);
-    await world.sleep(7_000);
-    fault.heal();
-    await world.sleep(10_000);
-    expect(knowEachOther(nodes)).toBe(true);
-    // The node itself refutes, and so do the peers that it probed first.
-    expect(verifiedBy(witness) - before).toBeLessThanOrEqual(5);
-  });
-});
+it.each([1, 2])(
+  'a node that is cut off for 7 s causes few announcements (seed %i)',
+  { tags: 'slow' },
+  async (seed) => {
+    await inWorld({ seed }, async (world) => {
+      const nodes = await startCluster(world, 30);
+      await world.sleep(10_000);
+      const [witness, flapping] = nodes.slice(6) as [Node, Node];
+      const before = verifiedBy(witness);
+      const fault = world.faults.isolate(flapping.host);
+      await world.sleep(7_000);
+      fault.heal();
+      await world.sleep(10_000);
+      expect(knowEachOther(nodes)).toBe(true);
+      // The node itself refutes, and so do the peers that it probed first.
+      expect(verifiedBy(witness) - before).toBeLessThanOrEqual(5);
+    });
+  },
+);

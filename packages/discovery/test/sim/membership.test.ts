@@ -254,20 +254,24 @@ it('members whose passes have expired together find each other after the renewal
     await world.until(() => knowEachOther(members), { withinMs: 120_000, everyMs: 50 });
   }));
 
-it('a node that has adopted the wrong clocks of two neighbours joins again when they are corrected', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const network = new PassNetwork(world, 7);
-    await network.startAll();
-    const hosts = network.nodes.map(({ host }) => host);
-    const wrong = hosts.slice(1, 3);
-    for (const host of wrong) {
-      host.setClock(86_400_000);
-      await world.sleep(60_000);
-    }
-    const cut = world.faults.partition(hosts.slice(0, 1), hosts.slice(3));
-    await world.sleep(180_000);
-    cut.heal();
-    for (const host of wrong) host.setClock(0);
-    await world.sleep(120_000);
-    await network.untilKnown(network.nodes);
-  }));
+it(
+  'a node that has adopted the wrong clocks of two neighbours joins again when they are corrected',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const network = new PassNetwork(world, 7);
+      await network.startAll();
+      const hosts = network.nodes.map(({ host }) => host);
+      const wrong = hosts.slice(1, 3);
+      for (const host of wrong) {
+        host.setClock(86_400_000);
+        await world.sleep(60_000);
+      }
+      const cut = world.faults.partition(hosts.slice(0, 1), hosts.slice(3));
+      await world.sleep(180_000);
+      cut.heal();
+      for (const host of wrong) host.setClock(0);
+      await world.sleep(120_000);
+      await network.untilKnown(network.nodes);
+    }),
+);

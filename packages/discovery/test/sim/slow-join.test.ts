@@ -22,6 +22,7 @@ async function joinSlowly(world: World, bytesPerSecond: number) {
 
 it.each(isLongSimulation ? [100_000, 20_000] : [20_000])(
   'a node that joins at %i bytes a second receives the catalog once',
+  { tags: 'slow' },
   async (speed) => {
     await inWorld({ seed: 1 }, async (world) => {
       const { nodes, newcomer, bytesBefore } = await joinSlowly(world, speed);
@@ -34,7 +35,9 @@ it.each(isLongSimulation ? [100_000, 20_000] : [20_000])(
   },
 );
 
-it('a node whose bootstrap node stalls during the first sync fetches the rest from other nodes', async () => {
+it('a node whose bootstrap node stalls during the first sync fetches the rest from other nodes', {
+  tags: 'slow',
+}, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, newcomer } = await joinSlowly(world, 100_000);
     const { discovery } = newcomer;
@@ -46,6 +49,7 @@ it('a node whose bootstrap node stalls during the first sync fetches the rest fr
 
 it.each(isLongSimulation ? [14_000, 10_000] : [10_000])(
   'a node whose fetch at %i bytes a second exceeds the time limit continues it, and gossips none of it',
+  { tags: 'slow' },
   async (speed) => {
     await inWorld({ seed: 2 }, async (world) => {
       const { nodes, newcomer, bytesBefore } = await joinSlowly(world, speed);
@@ -57,7 +61,9 @@ it.each(isLongSimulation ? [14_000, 10_000] : [10_000])(
   },
 );
 
-it('a node that is cut off during its first sync fetches the rest from one node', async () => {
+it('a node that is cut off during its first sync fetches the rest from one node', {
+  tags: 'slow',
+}, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, newcomer, bytesBefore } = await joinSlowly(world, 50_000);
     await world.until(() => newcomer.discovery.catalog.size > COUNT / 3, { withinMs: 10_000 });
@@ -137,7 +143,9 @@ it.each([2, 3, 8])(
   },
 );
 
-it('20 distant nodes that were all cut off from each other reunite within 5 s', async () => {
+it('20 distant nodes that were all cut off from each other reunite within 5 s', {
+  tags: 'slow',
+}, async () => {
   await inWorld({ seed: 1, network: { latencyMs: 150, jitterMs: 30 } }, async (world) => {
     const nodes = await startCluster(world, 20);
     await world.until(() => knowEachOther(nodes), { withinMs: 30_000, everyMs: 100 });

@@ -66,7 +66,7 @@ describe('the size of a sync', () => {
     }
   });
 
-  it('follows the difference between two catalogs of 1,000 entries', async () => {
+  it('follows the difference between two catalogs of 1,000 entries', { tags: 'slow' }, async () => {
     const costs = new Map<number, number>();
     for (const differences of [1, 5, 10, 20, 40, 80]) {
       const { bytes, rounds } = await meanOf(differences);

@@ -60,7 +60,9 @@ function expected(a: Knowledge, b: Knowledge): EntryVersion | undefined {
 
 // Hundreds of sessions take seconds on a busy machine.
 describe('a sync session', { timeout: 60_000 }, () => {
-  it('leaves both sides with the newest entries, and none that a tombstone covers', async () => {
+  it('leaves both sides with the newest entries, and none that a tombstone covers', {
+    tags: 'slow',
+  }, async () => {
     await fc.assert(
       fc.property(worlds, async ({ common, different }) => {
         const a = catalogOf(

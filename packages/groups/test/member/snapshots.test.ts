@@ -111,7 +111,9 @@ it('takes fewer snapshots of a small state for which commands have to wait long'
   expect(await snapshotsOf({ ...small, captureSteps: 1e6, snapshotEvery: 1 })).toEqual([1, 32, 64]);
 });
 
-it('keeps more entries for a member that fetches a large state, as this takes longer', async () => {
+it('keeps more entries for a member that fetches a large state, as this takes longer', {
+  tags: 'slow',
+}, async () => {
   const fetched = { entries: 65, retainFetchedEntries: 10 };
   expect(await snapshotsOf({ ...fetched, stateBytes: 64 * MIB })).toEqual([32, 65, { removed: 12 }]);
 });

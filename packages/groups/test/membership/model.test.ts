@@ -35,10 +35,10 @@ const mutants: Readonly<Record<string, Plan>> = {
 describe('the group has a quorum whenever plain Raft with fixed voters has one', () => {
   it.each(SIZES)(
     'for %i nodes that lose %i disks',
+    { tags: 'slow', timeout: 120_000 },
     (nodes, lostDisks) => {
       expect(exploreModel({ nodes, lostDisks }).counterexample).toBeUndefined();
     },
-    120_000,
   );
 
   it.each(SIZES)(

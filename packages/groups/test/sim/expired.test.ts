@@ -33,12 +33,15 @@ async function start(world: World, way: keyof typeof CATCHING_UP) {
 }
 
 describe('a member whose session has expired while it was suspended', () => {
-  it.each(['entries', 'a snapshot'] as const)('executes a new command while it catches up by %s', (way) =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { group, suspend } = await start(world, way);
-      await suspend();
-      expect(await group.execute({ put: 'x', value: 1 })).toMatchObject(WRITTEN);
-    }),
+  it.each(['entries', 'a snapshot'] as const)(
+    'executes a new command while it catches up by %s',
+    { tags: 'slow' },
+    (way) =>
+      inWorld({ seed: 1 }, async (world) => {
+        const { group, suspend } = await start(world, way);
+        await suspend();
+        expect(await group.execute({ put: 'x', value: 1 })).toMatchObject(WRITTEN);
+      }),
   );
 
   it('executes an earlier command once if it catches up by entries', () =>
@@ -50,7 +53,7 @@ describe('a member whose session has expired while it was suspended', () => {
       expect(await call).toMatchObject(WRITTEN);
     }));
 
-  it('reports that an earlier command may be applied if it catches up by a snapshot', () =>
+  it('reports that an earlier command may be applied if it catches up by a snapshot', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const { group, suspend } = await start(world, 'a snapshot');
       const call = group.execute({ put: 'x', value: 1 }).catch((error: unknown) => error);
@@ -59,5 +62,6 @@ describe('a member whose session has expired while it was suspended', () => {
       expect(await call).toBeInstanceOf(SessionExpiredError);
       expect(await call).toMatchObject({ effect: 'unknown', command: { put: 'x', value: 1 } });
       expect(await group.execute({ put: 'x', value: 2 })).toMatchObject(WRITTEN);
-    }));
+    }),
+  );
 });

@@ -133,15 +133,18 @@ describe('an idle group with learners', () => {
       await world.until(() => leaderOf([...voters, ...learners]) !== undefined, { withinMs: 50 });
     }));
 
-  it.each([1, 2, 3, 4, 5])('takes a learner offline that cannot reach any member (seed %d)', (seed) =>
-    inWorld({ seed }, async (world) => {
-      const { nodes, learners } = await startIdleGroup(world, 9);
-      const [learner] = learners as [Node];
-      const cut = world.faults.isolate(learner.host);
-      await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 7_200 });
-      cut.heal();
-      await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
-    }),
+  it.each([1, 2, 3, 4, 5])(
+    'takes a learner offline that cannot reach any member (seed %d)',
+    { tags: 'slow' },
+    (seed) =>
+      inWorld({ seed }, async (world) => {
+        const { nodes, learners } = await startIdleGroup(world, 9);
+        const [learner] = learners as [Node];
+        const cut = world.faults.isolate(learner.host);
+        await world.until(() => learner.group.why().code === 'noQuorum', { withinMs: 7_200 });
+        cut.heal();
+        await world.until(() => nodes.every(({ group }) => group.stats.bonds === 8), { withinMs: 30_000 });
+      }),
   );
 
   it.each([0, 1])('replaces voter %d in time to survive the next failure', (first) =>

@@ -48,6 +48,7 @@ it('a member on a slow connection fetches entries although it is cut off every 2
 
 it.each([0, 30])(
   'a member that is cut off for 20 s continues its fetch of a snapshot while %d commands follow it',
+  { tags: 'slow' },
   (count) =>
     inWorld({ seed: 1 }, async (world) => {
       const pruning = { ...consensus, snapshotEvery: 20, retainEntries: 0, retainBytes: 1, maxVoters: 1 };
@@ -72,20 +73,23 @@ it.each([
   ['a snapshot', { snapshotEvery: 20, retainEntries: 0 }, 4_500],
   ['small entries', {}, 2_400],
   ['large entries', {}, 3_200],
-])('a member in another region fetches %s with many requests in each round trip', (what, pruning, withinMs) =>
-  inWorld({ seed: 1 }, async (world) => {
-    const options = { consensus: { ...consensus, ...pruning, retainBytes: 1, maxVoters: 1 } };
-    const leader = await startNode(world, 'leader', options);
-    if (what !== 'small entries') await putValues(leader, 160);
-    else for (let value = 0; value < 9_000; value++) await leader.group.execute({ put: 'x', value });
-    await world.sleep(1_000);
-    world.faults.slow(leader.host, world.host('joiner'), { latencyMs: 100 });
-    const joiner = await startNode(world, 'joiner', { ...options, bootstrap: ['sim://leader'] });
-    await world.until(() => joiner.group.stats.leader !== undefined, { withinMs: 20_000 });
-    const startMs = world.runtime.now();
-    await untilApplied(world, joiner, leader.group.stats.log.applied);
-    expect(world.runtime.now() - startMs).toBeLessThan(withinMs);
-  }),
+])(
+  'a member in another region fetches %s with many requests in each round trip',
+  { tags: 'slow' },
+  (what, pruning, withinMs) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const options = { consensus: { ...consensus, ...pruning, retainBytes: 1, maxVoters: 1 } };
+      const leader = await startNode(world, 'leader', options);
+      if (what !== 'small entries') await putValues(leader, 160);
+      else for (let value = 0; value < 9_000; value++) await leader.group.execute({ put: 'x', value });
+      await world.sleep(1_000);
+      world.faults.slow(leader.host, world.host('joiner'), { latencyMs: 100 });
+      const joiner = await startNode(world, 'joiner', { ...options, bootstrap: ['sim://leader'] });
+      await world.until(() => joiner.group.stats.leader !== undefined, { withinMs: 20_000 });
+      const startMs = world.runtime.now();
+      await untilApplied(world, joiner, leader.group.stats.log.applied);
+      expect(world.runtime.now() - startMs).toBeLessThan(withinMs);
+    }),
 );
 
 it('a member that connects again does not repeat large commands that the group has committed', () =>

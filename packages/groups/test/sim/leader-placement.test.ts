@@ -68,9 +68,12 @@ function movesOnce(seed: number): Promise<void> {
 }
 
 describe('the leader of a group whose members are far apart', () => {
-  it('moves once to the region from which the commands come', async () => {
+  it('moves once to the region from which the commands come', {
+    tags: 'slow',
+    timeout: 600_000,
+  }, async () => {
     await eachSeed({ count: 1, long: 200 }, movesOnce);
-  }, 600_000);
+  });
 
   it(
     'moves once, also if the first survey has favoured a voter in between',

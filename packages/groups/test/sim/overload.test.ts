@@ -32,17 +32,20 @@ async function durationOf(world: World, run: () => Promise<unknown>): Promise<nu
 it.each([
   ['the leader', 0],
   ['a follower', 1],
-] as const)('a group recovers within seconds after %s has sent five times what its links carry', (_, index) =>
-  inWorld({ seed: 1, network: { bytesPerSecond: 200_000 } }, async (world) => {
-    const nodes = await startGroup(world);
-    const put = ({ group }: Node): Promise<number> =>
-      durationOf(world, () => group.execute({ put: 'y', value: 1 }));
-    const load = overload(world, nodes[index], 20_000);
-    await world.sleep(15_000);
-    expect(await put(nodes[2])).toBeLessThan(4_000);
-    await load;
-    expect(await put(nodes[index])).toBeLessThan(5_000);
-  }),
+] as const)(
+  'a group recovers within seconds after %s has sent five times what its links carry',
+  { tags: 'slow' },
+  (_, index) =>
+    inWorld({ seed: 1, network: { bytesPerSecond: 200_000 } }, async (world) => {
+      const nodes = await startGroup(world);
+      const put = ({ group }: Node): Promise<number> =>
+        durationOf(world, () => group.execute({ put: 'y', value: 1 }));
+      const load = overload(world, nodes[index], 20_000);
+      await world.sleep(15_000);
+      expect(await put(nodes[2])).toBeLessThan(4_000);
+      await load;
+      expect(await put(nodes[index])).toBeLessThan(5_000);
+    }),
 );
 
 it('a member sends large batches again after an overload', () =>

@@ -173,6 +173,7 @@ describe('an idle group without heartbeats', () => {
 
   it.each(['kill', 'powerLoss'] as const)(
     'executes a command soon after the loss of its leader by %s',
+    { tags: 'slow', timeout: 60_000 },
     async (mode) => {
       const recoveredAfterMs: number[] = [];
       for (let seed = 1; seed <= 20; seed++) {
@@ -191,7 +192,6 @@ describe('an idle group without heartbeats', () => {
       expect(sorted[Math.floor(sorted.length * 0.7)]).toBeLessThan(within);
       expect(sorted.at(-1)).toBeLessThan(3 * within);
     },
-    60_000,
   );
 
   it('detects a suspended leader, and accepts it as a follower later', () =>

@@ -25,7 +25,7 @@ async function startRefused(world: World, groupCount = 1) {
   return { members, refused, rule };
 }
 
-it('a node that 40 groups refuse causes little traffic, and keeps naming the refusal', () =>
+it('a node that 40 groups refuse causes little traffic, and keeps naming the refusal', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { refused } = await startRefused(world, 40);
     const measure = async (): Promise<{ packets: number; bytes: number }> => {
@@ -42,7 +42,8 @@ it('a node that 40 groups refuse causes little traffic, and keeps naming the ref
     const without = await measure();
     expect(withRefused.packets - without.packets).toBeLessThan(5);
     expect(withRefused.bytes - without.bytes).toBeLessThan(1_500);
-  }));
+  }),
+);
 
 it('the groups of a refused node start fewer than five timers a second', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -55,18 +55,22 @@ async function slowestMs(world: World, { group }: Node): Promise<number> {
   return longestMs;
 }
 
-it('a reluctant leader accepts commands while the member that is not reluctant catches up', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { nodes, normal } = await withOneNormal(world, 3);
-    const [first] = nodes as [Node];
-    const cut = world.faults.isolate(normal.host);
-    for (let value = 0; value < 1_000; value++)
-      await first.group.execute({ put: `${value} `.repeat(1_000), value });
-    for (const { host } of nodes.slice(0, 2))
-      world.faults.slow(host, normal.host, { bytesPerSecond: 300_000 });
-    cut.heal();
-    expect(await slowestMs(world, first)).toBeLessThan(500);
-  }));
+it(
+  'a reluctant leader accepts commands while the member that is not reluctant catches up',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, normal } = await withOneNormal(world, 3);
+      const [first] = nodes as [Node];
+      const cut = world.faults.isolate(normal.host);
+      for (let value = 0; value < 1_000; value++)
+        await first.group.execute({ put: `${value} `.repeat(1_000), value });
+      for (const { host } of nodes.slice(0, 2))
+        world.faults.slow(host, normal.host, { bytesPerSecond: 300_000 });
+      cut.heal();
+      expect(await slowestMs(world, first)).toBeLessThan(500);
+    }),
+);
 
 it('a reluctant leader does not transfer leadership to a member that reaches no majority', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -36,6 +36,7 @@ describe.each(['leader', 'voter'])('a %s with a log on disk that closes', (role)
 
   it.each(cases)(
     'leaves a quorum if another voter has just failed by $mode and a learner runs (maxVoters $maxVoters)',
+    { tags: 'slow' },
     ({ maxVoters, mode }) =>
       eachSeed({ count: 3, long: 100 }, (seed) =>
         inWorld({ seed }, async (world) => {

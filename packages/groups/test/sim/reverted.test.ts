@@ -95,6 +95,7 @@ describe('pending commands when two log lineages meet', () => {
 
   it.each([1, 2, 3, 4, 5])(
     'are, with the reported ones, all that a member has to send again: each is applied once (seed %i)',
+    { tags: 'slow' },
     (seed) =>
       inWorld({ seed }, async (world) => {
         const { old, young, third } = await foundTwice(world);

@@ -5,6 +5,7 @@ import { isFormed, type Node, startCluster, startNode } from './cluster.ts';
 
 it.each([1, 2, 3])(
   'three permanent members in memory keep their votes while short-lived ones lose their power (seed %d)',
+  { tags: 'slow' },
   (seed) =>
     inWorld({ seed }, async (world) => {
       const permanent = await startCluster(world, 3);

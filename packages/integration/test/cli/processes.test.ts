@@ -35,6 +35,7 @@ async function hashOf({ stdout }: CliProcess): Promise<string> {
 
 // Started alone, because a command that waits longer for a producer reports it.
 it(`pub delivers ${LINES} lines of a pipe to two others, once and in order`, {
+  tags: 'slow',
   timeout: 180_000,
 }, async () => {
   await using network = new CliNetwork('lines');
@@ -53,7 +54,7 @@ it(`pub delivers ${LINES} lines of a pipe to two others, once and in order`, {
   console.log(`${LINES} lines to two in ${summary.seconds.toFixed(2)} s`);
 });
 
-it.concurrent('the pipe slows down with a slow consumer, and no line is lost', async () => {
+it.concurrent('the pipe slows down with a slow consumer, and no line is lost', { tags: 'slow' }, async () => {
   await using network = new CliNetwork('slow');
   await network.bootstrap();
   const count = 200_000;
@@ -100,7 +101,7 @@ it.runIf(isLongSimulation).concurrent(
   },
 );
 
-it.concurrent('sub --until-end reports a producer that was killed', async () => {
+it.concurrent('sub --until-end reports a producer that was killed', { tags: 'slow' }, async () => {
   await using network = new CliNetwork('crash');
   await network.bootstrap();
   const reading = network.start('sub', 'access-log', '--until-end');
@@ -112,7 +113,9 @@ it.concurrent('sub --until-end reports a producer that was killed', async () => 
   expect(reading.stderr).toContain('has disappeared before its end was received');
 });
 
-it.concurrent('sub --from start --until-end ends when the only replica was killed', async () => {
+it.concurrent('sub --from start --until-end ends when the only replica was killed', {
+  tags: 'slow',
+}, async () => {
   await using network = new CliNetwork('lost replica');
   await network.bootstrap();
   const publishing = network.start('pub', 'access-log', '--retain', 'memory', '--stay');
@@ -126,7 +129,7 @@ it.concurrent('sub --from start --until-end ends when the only replica was kille
   expect(reading.stderr).toContain('the end of the retained data was not reached');
 });
 
-it.concurrent('Ctrl-C ends every running command cleanly and at once', async () => {
+it.concurrent('Ctrl-C ends every running command cleanly and at once', { tags: 'slow' }, async () => {
   await using network = new CliNetwork('interrupt');
   const node = await network.bootstrap();
   const subscribing = network.start('sub', 'nothing', '--tag', 'sub');
@@ -148,7 +151,9 @@ it.concurrent('Ctrl-C ends every running command cleanly and at once', async () 
   expect(await within('they have ended', 5_000, Promise.all([watching.code, node.code]))).toEqual([0, 0]);
 });
 
-it.concurrent('a command ends without an error when the reader of its output closes the pipe', async () => {
+it.concurrent('a command ends without an error when the reader of its output closes the pipe', {
+  tags: 'slow',
+}, async () => {
   await using network = new CliNetwork('head');
   await network.bootstrap();
   const reading = network.start('sub', 'access-log');
@@ -165,7 +170,9 @@ it.concurrent('a command ends without an error when the reader of its output clo
   await sending;
 });
 
-it.concurrent('a map works after the leading member is killed, and keeps acknowledged writes', async () => {
+it.concurrent('a map works after the leading member is killed, and keeps acknowledged writes', {
+  tags: 'slow',
+}, async () => {
   await using network = new CliNetwork('map');
   await network.bootstrap();
   const members = [1, 2, 3].map(() => network.start('kv', 'serve', '--founders', '3'));

@@ -10,6 +10,7 @@ const PORT = 4747;
 
 it.skipIf(refused !== undefined)(
   `a node whose machine gets another IP address announces it, and is connected again${refused ? ` (not here: ${refused})` : ''}`,
+  { tags: 'slow' },
   async () => {
     await using wires = await Wires.create(2);
     const start = (host: number, bootstrap: readonly string[]) => {

@@ -72,7 +72,9 @@ it('every catalog loses a killed process within 5 s and a leaving one at once, a
   }
 });
 
-it('a process that is suspended for two seconds is not removed, and removes no other one', async () => {
+it('a process that is suspended for two seconds is not removed, and removes no other one', {
+  tags: 'slow',
+}, async () => {
   await using cluster = new Cluster();
   const nodes = await cluster.startAll('still', 4);
   await untilEqual(nodes, 10_000);
@@ -94,7 +96,9 @@ it('a process that is suspended for two seconds is not removed, and removes no o
   }
 });
 
-it('when the bootstrap node is killed the others stay, and new nodes join through any other address', async () => {
+it('when the bootstrap node is killed the others stay, and new nodes join through any other address', {
+  tags: 'slow',
+}, async () => {
   await using cluster = new Cluster();
   const nodes = await cluster.startAll('bootstrap', 4);
   await untilEqual(nodes, 10_000);

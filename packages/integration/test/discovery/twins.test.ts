@@ -8,7 +8,10 @@ import {
   untilEqual,
 } from '../support/discovery.ts';
 
-it('one key in two processes: both report it, and the others see no joins and departures', async () => {
+it('one key in two processes: both report it, and the others see no joins and departures', {
+  tags: 'slow',
+  timeout: 60_000,
+}, async () => {
   await using cluster = new Cluster();
   const others = await cluster.startAll('twins', 3);
   await untilEqual(others, 10_000);
@@ -40,4 +43,4 @@ it('one key in two processes: both report it, and the others see no joins and de
     const reports = (await twin.events()).filter(({ type }) => type === 'identityConflict');
     expect(reports).toHaveLength(1);
   }
-}, 60_000);
+});

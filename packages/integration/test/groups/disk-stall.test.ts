@@ -48,6 +48,7 @@ async function hold({ gate }: Member): Promise<void> {
 const bondsOf = ({ group }: Member): readonly number[] => group.bonds().value.map((bond) => bond.bondedAtMs);
 
 it('a blocked disk delays neither the process nor its heartbeats, and a leader transfers leadership', {
+  tags: 'slow',
   timeout: 60_000,
 }, async () => {
   const leader = members.find(({ group }) => group.stats.role === 'leader') as Member;

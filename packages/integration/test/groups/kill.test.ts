@@ -86,11 +86,11 @@ const five = { count: 5, kills: 20 };
 describe('kill -9 of the leader under load', () => {
   it.each(isLongSimulation ? [three, five] : [three])(
     'loses and repeats nothing, $kills times, of $count with logs in memory',
+    { tags: 'slow', timeout: 600_000 },
     async ({ count, kills }) => {
       await using cluster = new GroupCluster(count);
       await killLeaders(cluster, kills, false);
     },
-    600_000,
   );
 
   // `npm test` kills all members with logs on disk, see below.

@@ -171,33 +171,30 @@ async function flipBits(file: string, intact: number): Promise<void> {
 }
 
 describe('a leader that leaves', () => {
-  it(
-    'transfers leadership first, and no command fails',
-    () =>
-      underLoad(async ({ cluster, load, leader }) => {
-        const leaving = cluster.members[leader] as MemberProcess;
-        const staying = cluster.members.filter((member) => member !== leaving);
-        load.through(staying);
-        await untilWritten(load, 300);
-        load.takeLongestPauseMs();
-        const waited = await cpuWaits(staying);
-        const left = await within('the leader leaves', 20_000, leaving.call<Leave>('leave'));
-        await untilWritten(load, 300);
-        const pauseMs = load.takeLongestPauseMs();
-        const waitedMs = await waited.longestMs();
-        console.log(
-          `the longest pause of writes while the leader left: ${pauseMs.toFixed(0)} ms, ` +
-            `of which ${waitedMs.toFixed(0)} at most for the machine`,
-        );
-        expect(left.wasLeader).toBe(true);
-        // It has handed over, so no follower had to notice its absence by a timeout.
-        expect(pauseMs - waitedMs).toBeLessThan(ELECTION_TIMEOUT_MS);
-        await kill(leaving);
-        await cluster.restart(leader);
-        await cluster.untilWhole(30_000);
-        await expectKept(cluster, load);
-      }),
-    120_000,
+  it('transfers leadership first, and no command fails', { tags: 'slow', timeout: 120_000 }, () =>
+    underLoad(async ({ cluster, load, leader }) => {
+      const leaving = cluster.members[leader] as MemberProcess;
+      const staying = cluster.members.filter((member) => member !== leaving);
+      load.through(staying);
+      await untilWritten(load, 300);
+      load.takeLongestPauseMs();
+      const waited = await cpuWaits(staying);
+      const left = await within('the leader leaves', 20_000, leaving.call<Leave>('leave'));
+      await untilWritten(load, 300);
+      const pauseMs = load.takeLongestPauseMs();
+      const waitedMs = await waited.longestMs();
+      console.log(
+        `the longest pause of writes while the leader left: ${pauseMs.toFixed(0)} ms, ` +
+          `of which ${waitedMs.toFixed(0)} at most for the machine`,
+      );
+      expect(left.wasLeader).toBe(true);
+      // It has handed over, so no follower had to notice its absence by a timeout.
+      expect(pauseMs - waitedMs).toBeLessThan(ELECTION_TIMEOUT_MS);
+      await kill(leaving);
+      await cluster.restart(leader);
+      await cluster.untilWhole(30_000);
+      await expectKept(cluster, load);
+    }),
   );
 });
 
@@ -230,17 +227,18 @@ describe('a leader that is suspended', () => {
 describe('a member that returns', () => {
   it(
     'without its disk is a new one, and catches up before it votes',
+    { tags: 'slow', timeout: 120_000 },
     () =>
       underLoad(async (scene) => {
         await comesBackAsAnother(scene, async (file) => {
           for (const ending of ['', '-wal', '-shm', '-mark']) await rm(file + ending, { force: true });
         });
       }),
-    120_000,
   );
 
   it.each(isLongSimulation ? ['database', 'write-ahead log'] : ['database'])(
     'with a damaged %s quarantines its log, reports it, and fetches everything from the others',
+    { tags: 'slow', timeout: 120_000 },
     (part) =>
       underLoad(async (scene) => {
         const place = await comesBackAsAnother(scene, async (file, victim) => {
@@ -255,6 +253,5 @@ describe('a member that returns', () => {
         });
         await expectPutAside(scene, place);
       }),
-    120_000,
   );
 });

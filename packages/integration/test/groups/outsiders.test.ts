@@ -107,7 +107,7 @@ describe('a peer outside the group', () => {
 });
 
 describe('the log of another group', () => {
-  it('is refused by name, and not changed', () =>
+  it('is refused by name, and not changed', { tags: 'slow' }, () =>
     inFolder(async (folder) => {
       const fileOf = (member: number): string => join(folder, `${member}.db`);
       await using cluster = new GroupCluster(COUNT, { fileOf });
@@ -128,5 +128,6 @@ describe('the log of another group', () => {
       await cluster.restart(0);
       await cluster.untilWhole(30_000);
       expect((await cluster.members[0]?.view())?.member).toBe(member);
-    }));
+    }),
+  );
 });

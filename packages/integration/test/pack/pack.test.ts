@@ -197,6 +197,7 @@ describe('the published packages', () => {
   );
 
   it('`npm install @mosaik/testing` brings the simulator, also without vitest', {
+    tags: 'slow',
     timeout: 300_000,
   }, async () => {
     const project = await projectWith('@mosaik/testing');
@@ -206,6 +207,7 @@ describe('the published packages', () => {
   });
 
   it('`npm install @mosaik/cli` brings a command that starts a node, and the demo', {
+    tags: 'slow',
     timeout: 300_000,
   }, async () => {
     const project = await projectWith('@mosaik/cli');

@@ -23,7 +23,10 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-it('a network with guests, renewed tickets, full disks and wrong clocks works after an hour as at the start, in the same memory', async () => {
+it('a network with guests, renewed tickets, full disks and wrong clocks works after an hour as at the start, in the same memory', {
+  tags: 'slow',
+  timeout: 3_600_000,
+}, async () => {
   const world = createWorld({ seed: 'soak', networkName: 'soak' });
   const disk = new LogDisk();
   const start = (host: Host, secretKey: string): Promise<Network> =>
@@ -100,4 +103,4 @@ it('a network with guests, renewed tickets, full disks and wrong clocks works af
     { maxVirtualMs: 2 * MINUTES * MINUTE_MS, maxEvents: 1e9 },
   );
   expect(world.errors).toEqual([]);
-}, 3_600_000);
+});

@@ -58,7 +58,9 @@ async function expectApart(nodes: readonly StackProcess[]): Promise<void> {
   }
 }
 
-it('two networks on one machine with addresses of each other form separately and never mix', async () => {
+it('two networks on one machine with addresses of each other form separately and never mix', {
+  tags: 'slow',
+}, async () => {
   const red = await startNetwork('stack red', []);
   const blue: StackProcess[] = [];
   try {

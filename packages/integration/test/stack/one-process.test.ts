@@ -49,7 +49,7 @@ it('a producer and a consumer of one node find each other', async () => {
   expect(await consumer.receive(soon())).toBe('to myself');
 });
 
-it('each worker of node:cluster listens on a separate port', async () => {
+it('each worker of node:cluster listens on a separate port', { tags: 'slow' }, async () => {
   await using program = startPlain('cluster', []);
   expect([await program.ended, program.stderr]).toEqual([0, '']);
   expect(new Set(program.stdout.trim().split(' ')).size).toBe(3);

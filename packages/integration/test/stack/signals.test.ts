@@ -66,6 +66,7 @@ describe('a program with handleSignals', () => {
     ['other', 'SIGTERM'],
   ] as const)(
     'that has a loop or a wait of the kind "%s" says goodbye on %s and ends with 0',
+    { tags: 'slow' },
     async (work, signal) => {
       const { program, peer } = await start(work);
       await using _ = program;

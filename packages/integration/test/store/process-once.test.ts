@@ -5,6 +5,7 @@ import type { Processed } from '../support/processing.ts';
 import { until } from '../support/wait.ts';
 
 it('processOnce counts each datum once, although its process is killed twice', {
+  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   await inFolder(async (folder) => {

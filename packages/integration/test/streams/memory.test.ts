@@ -50,7 +50,10 @@ class Reader {
   }
 }
 
-it('data that consumers keep stays unchanged while the producer reuses its memory', async () => {
+it('data that consumers keep stays unchanged while the producer reuses its memory', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
   await using stack = new AsyncDisposableStack();
   const { streams: own, address } = await startStreams(stack, 'producer', []);
   const producer = own.producer(Parcels, { disconnectLagging: false });
@@ -74,4 +77,4 @@ it('data that consumers keep stays unchanged while the producer reuses its memor
     readers.every(({ count }, index) => count === (index === 2 ? COUNT / 2 : COUNT)),
   );
   for (const { bent } of readers) expect(bent).toEqual([]);
-}, 120_000);
+});

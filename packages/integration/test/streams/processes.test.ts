@@ -30,7 +30,9 @@ async function untilSeen(
   });
 }
 
-it('a producer that waits for two consumers sends when both are subscribed, and both receive everything', async () => {
+it('a producer that waits for two consumers sends when both are subscribed, and both receive everything', {
+  tags: 'slow',
+}, async () => {
   await using cluster = new StreamsCluster();
   const producer = await cluster.start('streams 0');
   await producer.call('produce', { minimum: 2 });
@@ -54,7 +56,9 @@ it('a producer that waits for two consumers sends when both are subscribed, and 
   }
 });
 
-it('a producer that is killed and returns is found again, and the missing data is reported as a gap', async () => {
+it('a producer that is killed and returns is found again, and the missing data is reported as a gap', {
+  tags: 'slow',
+}, async () => {
   await using cluster = new StreamsCluster();
   const consumer = await cluster.start('killed 0');
   await consumer.call('consume');
@@ -79,7 +83,9 @@ it('a producer that is killed and returns is found again, and the missing data i
   expect(misplaced).toEqual([]);
 });
 
-it('a suspended consumer is dropped, returns by itself with the gap, and does not affect others', async () => {
+it('a suspended consumer is dropped, returns by itself with the gap, and does not affect others', {
+  tags: 'slow',
+}, async () => {
   await using cluster = new StreamsCluster();
   const producer = await cluster.start('stopped 0');
   const bufferBytes = 2 * MIB;

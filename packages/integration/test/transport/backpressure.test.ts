@@ -19,7 +19,9 @@ interface FloodStats {
   readonly rssBytes: number;
 }
 
-it('a producer that outruns a reader that does not read holds a bounded number of bytes, and loses none', async () => {
+it('a producer that outruns a reader that does not read holds a bounded number of bytes, and loses none', {
+  tags: 'slow',
+}, async () => {
   await using reader = await startNodeProcess({ secretKey: 'reader' });
   await using producer = await startNodeProcess({ secretKey: 'producer' });
   await producer.call('connect', reader.address);

@@ -55,7 +55,7 @@ describe('a peer in another process', () => {
     expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
   });
 
-  it('that is suspended counts as silent when an idle link sends data', async () => {
+  it('that is suspended counts as silent when an idle link sends data', { tags: 'slow' }, async () => {
     await using stage = await setUp();
     const { here, there, link } = stage;
     link.setIdle(true);
@@ -65,7 +65,9 @@ describe('a peer in another process', () => {
     expect(await disconnected).toMatchObject({ peer: there.peerId, reason: 'silent' });
   });
 
-  it('that is suspended counts as silent when a background link is opened beside an idle link', async () => {
+  it('that is suspended counts as silent when a background link is opened beside an idle link', {
+    tags: 'slow',
+  }, async () => {
     await using stage = await setUp();
     const { here, there, link } = stage;
     link.setIdle(true);

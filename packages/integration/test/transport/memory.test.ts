@@ -88,7 +88,9 @@ describe('memory that is lent to a link', () => {
     await exchange('tls', sizes.filter((size) => size > ASKED_BYTES).length);
   });
 
-  it('does not return over Noise, which does not report writes, and the received data is intact', async () => {
+  it('does not return over Noise, which does not report writes, and the received data is intact', {
+    tags: 'slow',
+  }, async () => {
     await exchange('noise', 0);
   });
 });

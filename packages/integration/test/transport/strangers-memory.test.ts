@@ -15,7 +15,7 @@ const ROUNDS = 6;
 const AT_ONCE = { pauseMs: 0, untilMs: Number.POSITIVE_INFINITY };
 const network = networkId(NETWORK);
 
-it('a node keeps no objects of strangers and of former members', async () => {
+it('a node keeps no objects of strangers and of former members', { tags: 'slow' }, async () => {
   const authority = await identityOf('authority');
   const { peerId: peer } = await identityOf('member');
   const expiresAtMs = Date.now() + 3_600_000;

@@ -56,7 +56,9 @@ function createRegions(seed: number, jitterMs: number, bytesPerSecond?: number):
   return createWorld({ seed, networkName: 'demo', network });
 }
 
-it('a group of three regions needs one round trip to the leader and one to the next region, and the leader follows the commands', async () => {
+it('a group of three regions needs one round trip to the leader and one to the next region, and the leader follows the commands', {
+  tags: 'slow',
+}, async () => {
   const world = createRegions(1, JITTER_MS);
   await world.run(async () => {
     const { members, leaderNow } = await startGroup(world);
@@ -99,7 +101,9 @@ it('a group of three regions needs one round trip to the leader and one to the n
   expect(world.errors).toEqual([]);
 });
 
-it('one stream uses at least 90 % of a link of 100 Mbit/s between two regions', async () => {
+it('one stream uses at least 90 % of a link of 100 Mbit/s between two regions', {
+  tags: 'slow',
+}, async () => {
   const bytesPerSecond = 12.5e6;
   const world = createRegions(1, JITTER_MS, bytesPerSecond);
   await world.run(async () => {

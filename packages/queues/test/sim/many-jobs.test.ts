@@ -8,7 +8,7 @@ import { inWorld, onNode, startNode } from '../support/cluster.ts';
 const MANY = 2_500;
 const JOBS = Array.from({ length: MANY }, (_, data) => ({ data }));
 
-it('a retry of all jobs starts each one once, although they fail again while it runs', () =>
+it('a retry of all jobs starts each one once, although they fail again while it runs', { tags: 'slow' }, () =>
   inWorld({ seed: 3 }, async (world) => {
     const Tasks = queue('tasks', { attempts: 1 });
     const leader = await (await startNode(world, 'leader')).queues.open(Tasks);
@@ -24,7 +24,8 @@ it('a retry of all jobs starts each one once, although they fail again while it 
     expect(await tasks.retry(undefined, { signal: limit.signal })).toBe(MANY);
     await world.until(() => tasks.counts.failed === MANY);
     expect(new Set(tasks.jobs().map(({ attempt }) => attempt))).toEqual(new Set([2]));
-  }));
+  }),
+);
 
 it('a transaction retries and drains any number of jobs', () =>
   onNode(async ({ collections }) => {
@@ -56,25 +57,29 @@ it('schedules add their jobs although their next times do not fit into one comma
     await world.until(() => tasks.counts.waiting === 2 * ids.length, { withinMs: 121_000 });
   }));
 
-it('a drain ends although another handle adds more jobs during each command than that deletes', () =>
-  inWorld({ seed: 3 }, async (world) => {
-    const Tasks = queue('tasks');
-    const { queues } = await startNode(world, 'node');
-    const [tasks, other] = [await queues.open(Tasks), await queues.open(Tasks)];
-    await (await startNode(world, 'second')).queues.open(Tasks);
-    await (await startNode(world, 'third')).queues.open(Tasks);
-    await world.until(() => tasks.stats.group.voters.length === 3);
-    await tasks.add('delayed', { id: 'old', delayMs: 3_600_000 });
-    await tasks.addAll(JOBS);
-    let isDrained = false;
-    const drained = tasks.drain().then(() => {
-      isDrained = true;
-    });
-    for (let round = 0; round < 15 && !isDrained; round++) await other.addAll(JOBS);
-    expect(isDrained).toBe(true);
-    expect(tasks.get('old')).toBeUndefined();
-    await drained;
-  }));
+it(
+  'a drain ends although another handle adds more jobs during each command than that deletes',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 3 }, async (world) => {
+      const Tasks = queue('tasks');
+      const { queues } = await startNode(world, 'node');
+      const [tasks, other] = [await queues.open(Tasks), await queues.open(Tasks)];
+      await (await startNode(world, 'second')).queues.open(Tasks);
+      await (await startNode(world, 'third')).queues.open(Tasks);
+      await world.until(() => tasks.stats.group.voters.length === 3);
+      await tasks.add('delayed', { id: 'old', delayMs: 3_600_000 });
+      await tasks.addAll(JOBS);
+      let isDrained = false;
+      const drained = tasks.drain().then(() => {
+        isDrained = true;
+      });
+      for (let round = 0; round < 15 && !isDrained; round++) await other.addAll(JOBS);
+      expect(isDrained).toBe(true);
+      expect(tasks.get('old')).toBeUndefined();
+      await drained;
+    }),
+);
 
 it('a drain keeps its commands small while another handle adds fewer jobs than they delete', () =>
   inWorld({ seed: 3 }, async (world) => {

@@ -271,20 +271,24 @@ describe('a job', () => {
       await world.until(() => after.get(id)?.state === 'completed', { withinMs: 1_000 });
     }));
 
-  it('that no worker can read is offered less and less often, also among a thousand of its kind', () =>
-    onNode(async ({ queues }, world) => {
-      collectAlerts();
-      const before = await queues.open(queue('tasks', { schema: z.string() }));
-      const after = await queues.open(queue('tasks', { schema: z.number() }));
-      for (let count = 0; count < 2; count++) before.work(() => {}, { concurrency: 10 });
-      const { id } = await after.add(0);
-      await world.sleep(60_000);
-      expect(after.get(id)).toMatchObject({ state: 'delayed', attempt: 6 * 16, failures: 0 });
-      const jobs = await after.addAll(Array.from({ length: 1_000 }, (_, data) => ({ data })));
-      await world.sleep(60_000);
-      const attempts = jobs.reduce((sum, job) => sum + (after.get(job.id)?.attempt ?? 0), 0);
-      expect(attempts / jobs.length).toBeLessThan(20);
-    }));
+  it(
+    'that no worker can read is offered less and less often, also among a thousand of its kind',
+    { tags: 'slow' },
+    () =>
+      onNode(async ({ queues }, world) => {
+        collectAlerts();
+        const before = await queues.open(queue('tasks', { schema: z.string() }));
+        const after = await queues.open(queue('tasks', { schema: z.number() }));
+        for (let count = 0; count < 2; count++) before.work(() => {}, { concurrency: 10 });
+        const { id } = await after.add(0);
+        await world.sleep(60_000);
+        expect(after.get(id)).toMatchObject({ state: 'delayed', attempt: 6 * 16, failures: 0 });
+        const jobs = await after.addAll(Array.from({ length: 1_000 }, (_, data) => ({ data })));
+        await world.sleep(60_000);
+        const attempts = jobs.reduce((sum, job) => sum + (after.get(job.id)?.attempt ?? 0), 0);
+        expect(attempts / jobs.length).toBeLessThan(20);
+      }),
+  );
 
   it('is not given to the idle workers of a node that has lost another job', () =>
     inWorld({ seed: 4 }, async (world) => {

@@ -90,6 +90,7 @@ it.each([
   { maxItems: 10_000, mirrorLatencyMs: 1 },
 ])(
   'a replay with a slow path to a producer that retains $maxItems datums keeps up through a mirror',
+  { tags: 'slow' },
   async ({ maxItems, mirrorLatencyMs }) => {
     await inWorld({ seed: 1 }, async (world) => {
       const { count, maxLagMs } = await readOverSlowPath(world, maxItems, mirrorLatencyMs);

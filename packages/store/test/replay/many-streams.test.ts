@@ -29,13 +29,14 @@ async function manyViews(world: World, count: number) {
   return { producerNode, readerNode, producers, views };
 }
 
-it('a node follows 600 retained streams of one peer within a second', () =>
+it('a node follows 600 retained streams of one peer within a second', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producers, views } = await manyViews(world, 600);
     await world.until(() => views.every(({ state }) => state === 1), { withinMs: 1_000 });
     await Promise.all(producers.map((producer) => producer.send(2)));
     await world.until(() => views.every(({ state }) => state === 3), { withinMs: 100 });
-  }));
+  }),
+);
 
 const Numbers = stream<number>('numbers');
 
@@ -81,21 +82,25 @@ it('a replay on a shared link reports a refusal, and is served when its node has
     expect(dataIn(await takeToMark(replay))).toEqual([1]);
   }));
 
-it('views on a shared link recover from a lost connection without sending the entry of their node for each', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producerNode, readerNode, producers, views } = await manyViews(world, 300);
-    await world.until(() => views.every(({ state }) => state === 1));
-    await world.sleep(6_000);
-    const before = world.stats.bytes;
-    await readerNode.transport.disconnect(producerNode.transport.local.peerId);
-    await Promise.all(producers.map((producer) => producer.send(2)));
-    await world.until(() => views.every(({ state }) => state === 3), { withinMs: 2_000 });
-    expect(world.stats.bytes - before).toBeLessThan(
-      (views.length / 2) * readerNode.discovery.signedMe.length,
-    );
-  }));
+it(
+  'views on a shared link recover from a lost connection without sending the entry of their node for each',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, readerNode, producers, views } = await manyViews(world, 300);
+      await world.until(() => views.every(({ state }) => state === 1));
+      await world.sleep(6_000);
+      const before = world.stats.bytes;
+      await readerNode.transport.disconnect(producerNode.transport.local.peerId);
+      await Promise.all(producers.map((producer) => producer.send(2)));
+      await world.until(() => views.every(({ state }) => state === 3), { withinMs: 2_000 });
+      expect(world.stats.bytes - before).toBeLessThan(
+        (views.length / 2) * readerNode.discovery.signedMe.length,
+      );
+    }),
+);
 
-it('short replays at a high rate do not exceed the limits of the replica', () =>
+it('short replays at a high rate do not exceed the limits of the replica', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
     await producerNode.store.retain(Numbers, { storage: memory() });
@@ -107,7 +112,8 @@ it('short replays at a high rate do not exceed the limits of the replica', () =>
       await takeToMark(replay);
       expect(world.now - startMs).toBeLessThan(50);
     }
-  }));
+  }),
+);
 
 /** Starts a producer that retains the last 10 of 100 datums, and a mirror that has all. */
 async function startTrimmedProducer(world: World) {

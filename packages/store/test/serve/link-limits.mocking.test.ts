@@ -91,19 +91,23 @@ it('replays that may not read further logs from a replica name the limit, and pr
     for (const { stats } of waiting) expect(stats.datums).toBe(2);
   }));
 
-it('as many replays as a replica allows keep their links while their node sends its entry again', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producerNode } = await startPair(world);
-    const options = { bootstrap: ['sim://producerNode'], ownLinksPerPeer: 0 };
-    const { store } = await startNode(world.host('other'), options);
-    const replays = range(0, LINKS_MAX).map(() => store.replay(Numbers));
-    await Promise.all(replays.map(takeToMark));
-    const producer = producerNode.streams.producer(Numbers);
-    for (const value of range(0, 1_200)) {
-      await Promise.all([producer.send(value), world.sleep(10)]);
-      expect(replays.filter((replay) => replay.why().facts['answered'] !== 1)).toHaveLength(0);
-    }
-  }));
+it(
+  'as many replays as a replica allows keep their links while their node sends its entry again',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producerNode } = await startPair(world);
+      const options = { bootstrap: ['sim://producerNode'], ownLinksPerPeer: 0 };
+      const { store } = await startNode(world.host('other'), options);
+      const replays = range(0, LINKS_MAX).map(() => store.replay(Numbers));
+      await Promise.all(replays.map(takeToMark));
+      const producer = producerNode.streams.producer(Numbers);
+      for (const value of range(0, 1_200)) {
+        await Promise.all([producer.send(value), world.sleep(10)]);
+        expect(replays.filter((replay) => replay.why().facts['answered'] !== 1)).toHaveLength(0);
+      }
+    }),
+);
 
 it('replays that may not read further logs from a replica no longer call it busy after it has crashed', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -80,10 +80,14 @@ describe('kill -9 of a process that writes', () => {
     expect(statSync(`${place.path}-wal`).size).toBeLessThan(size);
   });
 
-  it.each(POINTS)('right when it is %s leaves them as well', { timeout: 300_000 }, async (point) => {
-    const visits = { created: [1, 1], checkpointed: [1, 2, 5], swept: [1, 3, 10] };
-    const every = point in visits ? visits[point as keyof typeof visits] : [1, 2, 7, 30];
-    const all = isLongSimulation ? every : every.slice(-1);
-    await killAgainAndAgain(all.map((visit) => ({ point, visit })));
-  });
+  it.each(POINTS)(
+    'right when it is %s leaves them as well',
+    { tags: 'slow', timeout: 300_000 },
+    async (point) => {
+      const visits = { created: [1, 1], checkpointed: [1, 2, 5], swept: [1, 3, 10] };
+      const every = point in visits ? visits[point as keyof typeof visits] : [1, 2, 7, 30];
+      const all = isLongSimulation ? every : every.slice(-1);
+      await killAgainAndAgain(all.map((visit) => ({ point, visit })));
+    },
+  );
 });

@@ -8,7 +8,9 @@ import { createPlace } from './place.ts';
 
 const STORES = 12;
 
-it('many stores share a few threads, and one with a full disk does not affect the others', async () => {
+it('many stores share a few threads, and one with a full disk does not affect the others', {
+  tags: 'slow',
+}, async () => {
   await using stack = new AsyncDisposableStack();
   const producer = randomId(systemRuntime) as PeerId;
   const open = (options = {}) =>

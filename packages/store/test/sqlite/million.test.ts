@@ -19,6 +19,7 @@ function* blocksOf(count: number): Generator<RetainedBlock, void, void> {
 }
 
 it('a million data are stored, found and read back in order, also by another store', {
+  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   await using place = createPlace();

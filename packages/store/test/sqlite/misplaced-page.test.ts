@@ -58,7 +58,7 @@ describe.each([
   ['the last page', 40, BLOCKS - 1],
   ['a later page at its start', 0, 70],
 ])('a log in which %s has overwritten another one', { timeout: 60_000 }, (_, to, from) => {
-  it('has a gap only for the blocks of the overwritten page', async () => {
+  it('has a gap only for the blocks of the overwritten page', { tags: 'slow' }, async () => {
     await using place = createPlace();
     const lost = await misplacePage(place, to, from);
     expect(lost).not.toContain(from);
@@ -67,7 +67,7 @@ describe.each([
       expect(await readable(log, start)).toEqual(NUMBERS.slice(start).filter((one) => !lost.includes(one)));
   });
 
-  it('skips no block in searches by time or by size', async () => {
+  it('skips no block in searches by time or by size', { tags: 'slow' }, async () => {
     await using place = createPlace();
     const lost = await misplacePage(place, to, from);
     const log = await place.open().openOwn(STREAM, PRODUCER, newLog);

@@ -42,7 +42,7 @@ it('the write-ahead log stays small while small data is appended in a transactio
 });
 
 describe('a log that is trimmed', () => {
-  it('uses the space again', { timeout: 60_000 }, async () => {
+  it('uses the space again', { tags: 'slow', timeout: 60_000 }, async () => {
     await using place = createPlace();
     const log = await place.open({ checkpointBytes: 500_000 }).openOwn(STREAM, PRODUCER, newLog);
     await grow(log, 40);

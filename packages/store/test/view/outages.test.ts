@@ -63,26 +63,30 @@ it('a running view keeps what it has applied if the other one lacks a part of it
     expect(view.state % 1_000).toBe(301);
   }));
 
-it('a view on a narrow link continues after an outage if a download would take longer than the retention', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producer, slow } = await startNodes(world, 'producer', 'slow');
-    await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 50 } });
-    const numbers = producer.streams.producer(Numbers);
-    const large = {
-      ...count,
-      snapshotEvery: 100,
-      initial: () => ({ count: 0, padding: new Uint8Array(2_000_000) }),
-      apply: (state: { count: number; padding: Uint8Array }) => ({ ...state, count: state.count + 1 }),
-    };
-    const view = slow.store.view(Numbers, large);
-    view.events.subscribe();
-    await view.when().caughtUp();
-    await producer.store.view(Numbers, large).when().caughtUp();
-    world.faults.slow(producer.host, slow.host, { bytesPerSecond: 100_000 });
-    slow.host.stall(15_000);
-    for (const n of range(0, 900)) {
-      await numbers.send(n);
-      await world.sleep(100);
-    }
-    expect([view.offset, view.stats.restored]).toEqual([900, 0]);
-  }));
+it(
+  'a view on a narrow link continues after an outage if a download would take longer than the retention',
+  { tags: 'slow' },
+  () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, slow } = await startNodes(world, 'producer', 'slow');
+      await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 50 } });
+      const numbers = producer.streams.producer(Numbers);
+      const large = {
+        ...count,
+        snapshotEvery: 100,
+        initial: () => ({ count: 0, padding: new Uint8Array(2_000_000) }),
+        apply: (state: { count: number; padding: Uint8Array }) => ({ ...state, count: state.count + 1 }),
+      };
+      const view = slow.store.view(Numbers, large);
+      view.events.subscribe();
+      await view.when().caughtUp();
+      await producer.store.view(Numbers, large).when().caughtUp();
+      world.faults.slow(producer.host, slow.host, { bytesPerSecond: 100_000 });
+      slow.host.stall(15_000);
+      for (const n of range(0, 900)) {
+        await numbers.send(n);
+        await world.sleep(100);
+      }
+      expect([view.offset, view.stats.restored]).toEqual([900, 0]);
+    }),
+);

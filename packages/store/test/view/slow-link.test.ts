@@ -102,7 +102,7 @@ describe('a view adopts the snapshot of another node', () => {
       expect(view.stats).toMatchObject({ restored: 1, applied: 0 });
     }));
 
-  it('while so many others do that a chunk for each would take 40 s', () =>
+  it('while so many others do that a chunk for each would take 40 s', { tags: 'slow' }, () =>
     inWorld({ seed: 1 }, async (world) => {
       const { replica, joiner } = await start(world, 200_000);
       const many = Array.from({ length: 30 }, (_, index) => ({ ...padded, name: `padded ${index}` }));
@@ -115,5 +115,6 @@ describe('a view adopts the snapshot of another node', () => {
       const views = many.map((options) => joiner.store.view(Lengths, options));
       for (const view of views) await view.when().reaches(1);
       expect(views.map(({ stats }) => stats.restored)).toEqual(many.map(() => 1));
-    }));
+    }),
+  );
 });

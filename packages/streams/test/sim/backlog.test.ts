@@ -14,6 +14,7 @@ const cases = [2_000, 7_000, 20_000, 100_000].flatMap((bytes) => [
 // Each datum gets a block of its own. The producer has moved on to other memory when the block is sent, so sending it frees its memory.
 it.each(cases)(
   'a consumer that was behind receives the last datums of $bytes bytes, with the criteria $criteria',
+  { tags: 'slow' },
   async ({ bytes, criteria }) => {
     await inWorld({ seed: 1 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

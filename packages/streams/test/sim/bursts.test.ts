@@ -38,7 +38,7 @@ describe('a consumer that the producer waits for', () => {
       'the copies of the data that a journal was still writing',
       { consumers: 10, datums: 60, datumBytes: 100_000, bufferBytes: 4 * MIB, hasJournal: true },
     ],
-  ])('is not disconnected because of %s', (_, burst) =>
+  ])('is not disconnected because of %s', { tags: 'slow' }, (_, burst) =>
     inWorld({ seed: 1 }, async (world) => {
       const { consumers, datums, datumBytes, bufferBytes, hasJournal } = burst;
       const { source, gateway } = await startNodes(world, 'source', 'gateway');

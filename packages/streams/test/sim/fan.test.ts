@@ -19,7 +19,10 @@ function names(count: number, prefix: string): string[] {
 }
 
 describe('fan-out', () => {
-  it('of one producer reaches 50 consumers, completely, once and in order', async () => {
+  it('of one producer reaches 50 consumers, completely, once and in order', {
+    tags: 'slow',
+    timeout: 30_000,
+  }, async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const nodes = Object.values(await startNodes(world, ...names(51, 'n')));
       const [first, ...others] = nodes as [Node, ...Node[]];
@@ -33,7 +36,7 @@ describe('fan-out', () => {
       expect(seen.flatMap(gapsOf)).toEqual([]);
       expect(producer.consumers).toHaveLength(50);
     });
-  }, 30_000);
+  });
 
   it('keeps 40 consumers of one node whose criteria all match, although their copies of a full block exceed its limit', async () => {
     await inWorld({ seed: 2 }, async (world) => {

@@ -180,7 +180,7 @@ describe('many consumers on one node', () => {
 });
 
 describe('a producer with a fixed pace', () => {
-  it('keeps it, whether a consumer is suspended or not', async () => {
+  it('keeps it, whether a consumer is suspended or not', { tags: 'slow' }, async () => {
     await inWorld({ seed: 9 }, async (world) => {
       const { producerNode, firstConsumerNode, secondConsumerNode } = await startNodes(
         world,
@@ -264,7 +264,7 @@ describe('a consumer that does not read', () => {
 });
 
 describe('new consumers of equal speed', () => {
-  it('do not cause others to be dropped', async () => {
+  it('do not cause others to be dropped', { tags: 'slow', timeout: 30_000 }, async () => {
     await inWorld({ seed: 7, network: { bytesPerSecond: 4_000_000 } }, async (world) => {
       const names = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
       const nodes = await startNodes(world, 'producer', ...names);
@@ -284,7 +284,7 @@ describe('new consumers of equal speed', () => {
         requireExact(records);
       }
     });
-  }, 30_000);
+  });
 
   it('with criteria that match little do not cause a consumer of everything to be dropped', async () => {
     await inWorld({ seed: 8, network }, async (world) => {

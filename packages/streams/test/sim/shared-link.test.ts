@@ -121,7 +121,9 @@ describe('subscriptions that share a link', () => {
     });
   });
 
-  it('let a stream with large datums continue while many others send small ones', async () => {
+  it('let a stream with large datums continue while many others send small ones', {
+    tags: 'slow',
+  }, async () => {
     await inWorld({ seed: 2, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
       const { producerNode, consumerNode } = await startSharing(world);
       for (const definition of numbered) readAll(consumerNode.streams.consumer(definition));

@@ -146,7 +146,9 @@ const CASES = 5_000;
 describe.each(subjects)('random histories of %s', (_name, subject) => {
   const { model } = subject;
 
-  it('get the result that the definition requires, and witnesses that are valid', async () => {
+  it('get the result that the definition requires, and witnesses that are valid', {
+    tags: 'slow',
+  }, async () => {
     const counts = { linearizable: 0, violation: 0, unknown: 0 };
     await fc.assert(
       fc.property(historyArbitrary(subject), (history) => {

@@ -230,12 +230,9 @@ export class LogSource {
       );
     try {
       const isDone = await withLink(reach, { peer, signal: either }, async (link) => {
-        const session = await ask(
-          reach,
-          link,
-          { identity, from: this.position, lastMs: this.#delivery.lastMs },
-          either,
-        );
+        const { position: from, lastMs } = this.#delivery;
+        const lastHash = lastMs === undefined ? undefined : await this.#options.hashBefore?.(from);
+        const session = await ask(reach, link, { identity, from, lastMs, lastHash }, either);
         // After the data of a mirror, the source still needs the busy producer.
         if (plan.isLast || this.#overload?.peer === peer) this.#overload = undefined;
         if (peer === identity.producer) this.#detour.onLink(session);

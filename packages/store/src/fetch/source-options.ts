@@ -13,6 +13,8 @@ export interface LogSourceOptions {
   readonly start: Sequence;
   /** Time of the block that ends at `start`, if it is known. */
   readonly lastMs?: number | undefined;
+  /** Returns the hash of the block that ends at an offset, if the sink still has it. */
+  readonly hashBefore?: (offset: Sequence) => Promise<Uint8Array | undefined>;
   /** Whether the start comes from a cursor. If the log no longer exists, this is then an error and not a gap. */
   readonly isResumed: boolean;
   /** Whether missing data is awaited without a limit while the producer is busy. */

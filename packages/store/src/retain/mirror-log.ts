@@ -7,6 +7,7 @@ import type { Sink } from '../fetch/sink.ts';
 import type { RetainedBlock } from '../log/log-storage.ts';
 import type { ServedLog } from '../serve/served-log.ts';
 import type { Trimmer } from '../serve/trimmer.ts';
+import { hashOfBlock } from '../wire/messages.ts';
 import { acknowledge } from './acknowledge.ts';
 
 /** Maximum number of bytes that may be pending in the storage before the source has to wait. */
@@ -24,7 +25,8 @@ export interface MirrorLogOptions {
   readonly failures: number;
   readonly onRetained: (block: RetainedBlock) => void;
   readonly onGap: () => void;
-  readonly onFailed: (error: Error) => void;
+  /** `isPlanned` is true if the storage works, and the copy only has to be opened again. */
+  readonly onFailed: (error: Error, isPlanned: boolean) => void;
   readonly onMisbehaviour: (peer: PeerId, error: Error) => void;
 }
 
@@ -53,6 +55,7 @@ export class MirrorLog implements Sink {
       identity: log.identity,
       start: mayLackStart ? log.extent.next : start,
       lastMs: log.extent.newestMs || undefined,
+      hashBefore: (offset) => hashBefore(log, offset),
       isResumed: false,
       waitsForProducer: isDurable,
       sink: this,
@@ -61,7 +64,7 @@ export class MirrorLog implements Sink {
         if (confirmed === undefined || !isDurable) return;
         // The producer waits for data that the source has skipped. No block follows the gap yet, so the reopened copy can fetch that data.
         if (this.#source.position > Math.max(start, log.takenNext, confirmed, first))
-          this.fail(new Error('it has skipped data that the producer still has'));
+          this.fail(new Error('it has skipped data that the producer still has'), { isPlanned: true });
         else
           scope.spawn('acknowledge', () =>
             // The copy is opened again after a read error. Otherwise the producer would wait for reports without end.
@@ -117,11 +120,17 @@ export class MirrorLog implements Sink {
 
   caughtUp(): undefined {}
 
-  fail(error: Error): void {
+  fail(error: Error, { isPlanned = false } = {}): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     // Otherwise the source would fetch and discard each further block.
     void this.#source.close();
-    this.#options.onFailed(error);
+    this.#options.onFailed(error, isPlanned);
   }
+}
+
+/** Hashes the block that ends at an offset. Without a readable block, the replica compares only the times. */
+async function hashBefore(log: ServedLog, offset: Sequence): Promise<Uint8Array | undefined> {
+  const [block] = await Promise.resolve(log.read(offset - 1, 1)).catch(() => []);
+  return block?.next === offset ? hashOfBlock(block) : undefined;
 }

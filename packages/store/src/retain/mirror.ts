@@ -287,8 +287,8 @@ export class Mirror {
       failures: former?.failures ?? 0,
       onRetained,
       onGap,
-      onFailed: (error) => {
-        this.#reportFailure(identity.producer, error);
+      onFailed: (error, isPlanned) => {
+        if (!isPlanned) this.#reportFailure(identity.producer, error);
         this.#beginAgain(identity, copy);
       },
       onMisbehaviour,

@@ -1,4 +1,4 @@
-import type { TurnBudget } from '@mosaik/primitives';
+import { equalBytes, type TurnBudget } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
@@ -8,6 +8,7 @@ import {
   encodeReached,
   encodeSkipped,
   encodeTime,
+  hashOfBlock,
   type ReadLogRequest,
 } from '../wire/messages.ts';
 import { BUFFERING_LINKS_MAX, type ReaderAccount } from './reader-account.ts';
@@ -80,11 +81,25 @@ export async function readBlocks(
   throw new LogStorageError('damaged', `nothing can be read from ${position} on`);
 }
 
-/** Whether the last block that a reader has received differs from the one in this log. False if that block cannot be read. */
-export async function hasOtherData(log: ServedLog, { from, lastMs }: ReadLogRequest): Promise<boolean> {
+/**
+ * Whether the last block that a reader has received differs from the one in this log. False if that block is removed or permanently damaged.
+ *
+ * @throws {LogStorageError} when a read error may still pass. The reader then tries again.
+ */
+export async function hasOtherData(
+  log: ServedLog,
+  { from, lastMs, lastHash }: ReadLogRequest,
+): Promise<boolean> {
   if (lastMs === undefined || from <= log.extent.first) return false;
-  const [block] = await Promise.resolve(log.read(from - 1, 1)).catch(() => []);
-  return block !== undefined && block.first < from && block.timeMs !== lastMs;
+  const found = await readBlocks(log, from - 1, 1);
+  if ('first' in found) {
+    if (log.failedReads.add(found)) return false;
+    throw new LogStorageError('io', `the data before ${from} cannot be read`);
+  }
+  const [block] = found;
+  if (block === undefined || block.first >= from) return false;
+  log.failedReads.succeeded(block);
+  return block.timeMs !== lastMs || (lastHash !== undefined && !equalBytes(lastHash, hashOfBlock(block)));
 }
 
 /** The state of one reader. */

@@ -183,7 +183,9 @@ export class LogServer {
     const served = await this.#admitToStream(link, request.entry, identity.stream);
     const log = findLog(served, request);
     const { next } = log.extent;
-    if (from <= next && !(await hasOtherData(log, request))) return { log, from };
+    const differs =
+      from > next || (await hasOtherData(log, request).catch((error) => this.#rethrow(log, error)));
+    if (!differs) return { log, from };
     if (log.isOwn && lastMs !== undefined)
       this.#options.onContradicted(identity, log.contradictedBy(link.peer));
     throw from > next
@@ -206,12 +208,17 @@ export class LogServer {
         receiveReports(log, link, signal),
       ]);
     } catch (error) {
-      if (error instanceof LogStorageError && error.reason !== 'closed')
-        onUnreadable(log.identity, error.message);
-      throw error;
+      this.#rethrow(log, error);
     } finally {
       this.memoryLogReaders.delete(link);
     }
+  }
+
+  /** Throws an error again, and reports it if the storage has failed. */
+  #rethrow(log: ServedLog, error: unknown): never {
+    if (error instanceof LogStorageError && error.reason !== 'closed')
+      this.#options.onUnreadable(log.identity, error.message);
+    throw error;
   }
 
   async #snapshot(link: Link<Uint8Array>, request: AskSnapshot, signal: AbortSignal): Promise<void> {

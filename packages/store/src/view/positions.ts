@@ -107,7 +107,7 @@ export class ViewPositions {
     const uncovered = other.covers(own) ? 0 : own.reduce((sum, position) => sum + uncoveredOf(position), 0);
     const hasMore = other.offset - other.lacked > this.offset - this.lacked;
     // The other node may have an outdated schema. But this view would usually skip the same data, which must not prevent the repair of a gap.
-    const isAsValid = other.#invalid <= this.#invalid || this.missing > 0;
+    const isAsValid = other.#invalid <= this.#invalid || other.missing + uncovered < this.missing;
     return hasMore && isAsValid && other.missing + uncovered <= this.missing;
   }
 

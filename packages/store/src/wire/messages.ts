@@ -1,6 +1,7 @@
 import { DecodeError, idToBytes, type PeerId, readId, readInteger, type StreamId } from '@mosaik/primitives';
 import type { Epoch, Sequence } from '@mosaik/streams';
-import type { LogExtent, LogIdentity } from '../log/log-storage.ts';
+import { blake3 } from '@noble/hashes/blake3.js';
+import type { LogExtent, LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import { decodeBody, encodeMessage, malformed, readArray, readBytes, readLog } from './fields.ts';
 
 /**
@@ -46,6 +47,8 @@ export interface ReadLogRequest {
   readonly from: Sequence;
   /** Time of the block that ends at `from`, if the reader has received it. A replica with another time has other data. */
   readonly lastMs?: number | undefined;
+  /** Hash of that block, if the reader still has it. After a clock was ahead, all blocks of a log have the same time. */
+  readonly lastHash?: Uint8Array | undefined;
 }
 
 /** A log that a replica offers. */
@@ -74,6 +77,9 @@ export interface StoredRun {
   readonly next: Sequence;
 }
 
+const BLOCK_HASH_BYTES = 8;
+/** Only the start of a larger block is hashed, so that a request cannot block the event loop. */
+const HASHED_BYTES_MAX = 64 * 1024;
 const ENTRY_BYTES_MAX = 80 * 1024;
 const REQUEST_LIMITS = { maxBytes: ENTRY_BYTES_MAX, maxDepth: 2, maxItems: 16 } as const;
 const SMALL_LIMITS = { maxBytes: 64, maxDepth: 1, maxItems: 4 } as const;
@@ -102,20 +108,31 @@ export function decodeList(message: Uint8Array): ListRequest {
   };
 }
 
-export function encodeRead({ identity, entry, from, lastMs }: ReadLogRequest): Uint8Array {
+export function encodeRead({ identity, entry, from, lastMs, lastHash }: ReadLogRequest): Uint8Array {
   const { stream, producer, log } = identity;
-  return encodeMessage(Kind.Read, [idToBytes(stream), entry, idToBytes(producer), log, from, lastMs ?? null]);
+  const fields = [idToBytes(stream), entry, idToBytes(producer), log, from, lastMs ?? null];
+  return encodeMessage(Kind.Read, lastHash === undefined ? fields : [...fields, lastHash]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeRead(message: Uint8Array): ReadLogRequest {
-  const [stream, entry, producer, log, from, lastMs = null] = decodeBody(message, 5, REQUEST_LIMITS);
+  const [stream, entry, producer, log, from, lastMs = null, lastHash] = decodeBody(
+    message,
+    5,
+    REQUEST_LIMITS,
+  );
   return {
     identity: { stream: readId(stream), producer: readId(producer), log: readLog(log) },
     entry: readBytes(entry),
     from: readInteger(from),
     lastMs: lastMs === null ? undefined : readInteger(lastMs),
+    lastHash: lastHash === undefined ? undefined : readBytes(lastHash, BLOCK_HASH_BYTES),
   };
+}
+
+/** Computes {@link ReadLogRequest.lastHash}. */
+export function hashOfBlock({ bytes }: RetainedBlock): Uint8Array {
+  return blake3(bytes.subarray(0, HASHED_BYTES_MAX), { dkLen: BLOCK_HASH_BYTES });
 }
 
 export function encodeIntroduce(entry: Uint8Array): Uint8Array {

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
@@ -35,8 +36,10 @@ it('sends that wait for room fail when the stream is no longer retained', () =>
     expect((await sends).filter(({ status }) => status === 'fulfilled')).toEqual([]);
   }));
 
-it('sends resolve after a mirror has skipped the end of the log during a partition', () =>
+it('sends resolve without an alert after a mirror has skipped the end of the log during a partition', () =>
   inWorld({ seed: 1 }, async (world) => {
+    const alerts: string[] = [];
+    using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
     const { mirroring, caching, producing } = await startNodes(world, 'mirroring', 'caching', 'producing');
     await producing.store.retain(Lines, {
       storage: new LogDisk().mount(producing.host.runtime),
@@ -60,4 +63,5 @@ it('sends resolve after a mirror has skipped the end of the log during a partiti
     await world.sleep(600_000);
     cut.heal();
     await world.until(() => isSent, { withinMs: 120_000 });
+    expect(alerts).not.toContainEqual(expect.stringContaining('cannot store the log'));
   }));

@@ -122,6 +122,27 @@ describe('a new view', () => {
       expect(after.state).toBe(1_004);
     }));
 
+  it('keeps its stored state with a gap if a node that is ahead has the same gap and more invalid data', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { producer, outdated, returning } = await startNodes(world, 'producer', 'outdated', 'returning');
+      using _ = { [Symbol.dispose]: setLogSink(() => {}) };
+      await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 3 } });
+      const numbers = producer.streams.producer(Numbers);
+      await numbers.sendMany([1, 1, 1, 1]);
+      const stored = { ...sum, storage: memory() };
+      const [lacking, before] = [outdated.store.view(OnlyOnes, sum), returning.store.view(Numbers, stored)];
+      await Promise.all([lacking, before].map((view) => view.when().caughtUp()));
+      await numbers.send(1_000);
+      await before.when().reaches(5);
+      await before.close();
+      await numbers.sendMany([1, 1]);
+      await lacking.when().reaches(7);
+      await lacking.snapshot();
+      const after = returning.store.view(Numbers, stored);
+      await after.when().caughtUp();
+      expect([after.state, after.stats.missing]).toEqual([1_005, 1]);
+    }));
+
   it('finds the last state in its storage, although the first attempt to save it had failed', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { producer, viewer } = await startNodes(world, 'producer', 'viewer');

@@ -95,6 +95,7 @@ describe('messages', () => {
       identity,
       entry,
       from: offset,
+      lastHash: fc.option(fc.uint8Array({ minLength: 8, maxLength: 8 }), { nil: undefined }),
     });
     await fc.assert(
       fc.property(reads, (request) => {

@@ -74,6 +74,8 @@ export interface Written {
   /** The encoded value that was compared with the failed condition. */
   readonly found: Uint8Array | undefined;
   readonly results: readonly OperationResult[];
+  /** Version of the definition in which the values of the result are encoded. Default: that of the writer. */
+  readonly dataVersion?: number | undefined;
 }
 
 /** A condition on the collection that a write changes. */

@@ -60,8 +60,9 @@ export function kindWithValues<Value, Reads, Writes, Change>(
       });
     return {
       encode: values.encode,
+      sameAs: values.sameAs,
       mayConvert: true,
-      fixed: () => storedIn({ dataVersion: source.dataVersion }),
+      fixed: (dataVersion = source.dataVersion) => storedIn({ dataVersion }),
       decode: (bytes) => values.decode(newest(bytes)),
       read: (entry) =>
         source.dataVersion === version ? values.read(entry) : values.decode(newest(entry.value)),

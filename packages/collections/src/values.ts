@@ -4,6 +4,7 @@ import {
   checkedSchema,
   copyingCodec,
   DecodeError,
+  equalBytes,
   inPlaceOf,
   requireLossless,
   toError,
@@ -28,20 +29,22 @@ export interface Values<Value> {
   decode(bytes: Uint8Array): Value;
   /** Decodes a copy of an entry's value. Throws like `decode`. */
   read(entry: EncodedEntry): Value;
-  /** Returns values that keep the current version of the stored data, for bytes that are decoded later. Only with a migration. */
-  fixed?(): Values<Value>;
+  /** Returns values that keep one version of the stored data, by default the current one. Only with a migration. */
+  fixed?(dataVersion?: number): Values<Value>;
+  /** Returns a function that checks whether encoded bytes contain the same value as `wanted`. Ignores the schema. */
+  sameAs(wanted: Uint8Array): (encoded: Uint8Array) => boolean;
   /** Whether a read may return another value than the one that was written, because of a schema or a migration. */
   readonly mayConvert: boolean;
 }
 
 /** Returns values for bytes that are decoded later, possibly after the stored data was migrated. */
-export function fixedValues<Value>(values: Values<Value>): Values<Value> {
-  return values.fixed?.() ?? values;
+export function fixedValues<Value>(values: Values<Value>, dataVersion?: number): Values<Value> {
+  return values.fixed?.(dataVersion) ?? values;
 }
 
 /** Returns a function that checks whether a read of stored bytes returns the value with this encoding. */
 export function readAs<Value>(wanted: Uint8Array, values: Values<Value>): (stored: Uint8Array) => boolean {
-  const isWanted = sameValueAs(wanted);
+  const isWanted = values.sameAs(wanted);
   return (stored) => {
     try {
       return isWanted(values.encode(values.decode(stored)));
@@ -106,6 +109,7 @@ export function valuesOf<Value>({
         return bytes;
       });
     },
+    sameAs: own === undefined ? sameValueAs : (wanted) => sameDecodedAs(wanted, codec),
     mayConvert: schema !== undefined,
     decode: decodeStored,
     read(entry) {
@@ -116,6 +120,24 @@ export function valuesOf<Value>({
         return decodeStored(entry.value);
       }
     },
+  };
+}
+
+/** Like {@link sameValueAs}, for another codec than CBOR. */
+function sameDecodedAs(
+  wanted: Uint8Array,
+  codec: Pick<Codec<unknown>, 'decode'>,
+): (encoded: Uint8Array) => boolean {
+  let isWanted: ((asCbor: Uint8Array) => boolean) | undefined;
+  return (encoded) => {
+    if (equalBytes(encoded, wanted)) return true;
+    try {
+      isWanted ??= sameValueAs(lossless.encode(codec.decode(wanted)));
+      return isWanted(lossless.encode(codec.decode(encoded)));
+    } catch {
+      // CBOR cannot represent one of the values, so only equal bytes count.
+      return false;
+    }
   };
 }
 

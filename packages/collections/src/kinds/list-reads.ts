@@ -3,7 +3,6 @@ import type { Source } from '../definition.ts';
 import type { Element } from '../state/elements.ts';
 import type { ListStore } from '../state/list-store.ts';
 import { idOf } from '../state/place.ts';
-import { sameValueAs } from '../state/same-value.ts';
 import { fixedValues, readAs, type Values } from '../values.ts';
 import { versionOf } from '../version.ts';
 import type { CollectionEntry } from './map-reads.ts';
@@ -75,7 +74,7 @@ export function listReads<Value>(source: Source, values: Values<Value>): ListRea
     },
     indexOf(value) {
       const wanted = values.encode(value);
-      const [isWanted, isReadAsWanted] = [sameValueAs(wanted), readAs(wanted, values)];
+      const [isWanted, isReadAsWanted] = [values.sameAs(wanted), readAs(wanted, values)];
       let index = 0;
       for (const element of store().elements()) {
         if (isWanted(element.value) || (values.mayConvert && isReadAsWanted(element.value))) return index;

@@ -129,9 +129,9 @@ export function listWrites<Value>(writer: Writer, values: Values<Value>): ListWr
     },
     async swap(a, b, options) {
       requireElements({ a, b });
-      const { version, results } = await run({ type: 'swap', a, b }, options);
+      const { version, results, dataVersion } = await run({ type: 'swap', a, b }, options);
       const swapped = results[0]?.swapped;
-      const stored = fixedValues(values);
+      const stored = fixedValues(values, dataVersion);
       return withLazyField(
         { version, done: swapped !== undefined },
         'before',

@@ -1,6 +1,6 @@
 import { requireInteger, requireKnownOptions, type WaitOptions } from '@mosaik/primitives';
 import type { Writer, Written } from '../definition.ts';
-import type { StoreOperation, TakenEntry } from '../state/command.ts';
+import type { StoreOperation } from '../state/command.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
 import { fixedValues } from '../values.ts';
 import { withLazyField } from './lazy-field.ts';
@@ -59,9 +59,9 @@ export function queueWrites<Value, Key, Priority>(
   writer: Writer,
   { keys, priorities, values }: QueueTypes<Value, Key, Priority>,
 ): PriorityQueueWrites<Value, Key, Priority> {
-  const entriesOf = (taken: readonly TakenEntry[] = []): PriorityEntry<Value, Key, Priority>[] => {
-    const stored = fixedValues(values);
-    return taken.map(([key, priority, value]) => {
+  const entriesOf = ({ results, dataVersion }: Written): PriorityEntry<Value, Key, Priority>[] => {
+    const stored = fixedValues(values, dataVersion);
+    return (results[0]?.taken ?? []).map(([key, priority, value]) => {
       const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
       return withLazyField(place, 'value', () => stored.decode(value));
     });
@@ -76,8 +76,8 @@ export function queueWrites<Value, Key, Priority>(
     const { count: most = 1, signal } = options;
     requireKnownOptions(options, { count: most, signal });
     requireInteger('count', 0, most);
-    const { version, results } = await writer.run([{ type, count: most }], { signal });
-    return { version, entries: entriesOf(results[0]?.taken) };
+    const written = await writer.run([{ type, count: most }], { signal });
+    return { version: written.version, entries: entriesOf(written) };
   };
   return {
     async put(given, priority, value, options = {}) {
@@ -90,7 +90,7 @@ export function queueWrites<Value, Key, Priority>(
         },
       );
       const done = entryWritten(true, written, values);
-      const evicted = entriesOf(written.results[0]?.taken);
+      const evicted = entriesOf(written);
       return withLazyField({ version: done.version, done: true, evicted }, 'before', () => done.before);
     },
     setPriority: async (key, priority, options) =>

@@ -75,21 +75,24 @@ export interface ValueTaken<Value> extends WriteResult {
   readonly value: Value | undefined;
 }
 
-export function valueTaken<Value>({ version, results }: Written, values: Values<Value>): ValueTaken<Value> {
+export function valueTaken<Value>(
+  { version, results, dataVersion }: Written,
+  values: Values<Value>,
+): ValueTaken<Value> {
   const taken = results[0]?.before;
-  const stored = fixedValues(values);
+  const stored = fixedValues(values, dataVersion);
   return withLazyField({ version }, 'value', () => taken && stored.decode(taken));
 }
 
 export function entryWritten<Value>(
   done: boolean,
-  { version, found, results }: Written,
+  { version, found, results, dataVersion }: Written,
   values: Values<Value>,
 ): EntryWritten<Value> {
   const before = results[0] === undefined ? found : results[0].before;
   // A lazy field takes as long to create as the rest of a write in a transaction.
   if (before === undefined) return { version, done, before };
-  const stored = fixedValues(values);
+  const stored = fixedValues(values, dataVersion);
   return withLazyField({ version, done }, 'before', () => stored.decode(before));
 }
 

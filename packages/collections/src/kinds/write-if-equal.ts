@@ -1,6 +1,7 @@
 import type { WaitOptions } from '@mosaik/primitives';
 import type { Writer, Written } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
+import { sameValueAs } from '../state/same-value.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
 import { readAs, type Values } from '../values.ts';
 import { positionOf } from '../version.ts';
@@ -15,7 +16,7 @@ interface ComparedWrite<Value> {
 /**
  * Applies an operation if an entry has the expected value.
  *
- * A schema may add defaults, or remove and reorder fields. The group knows no schema, so the result of a read may differ from the stored bytes.
+ * A schema may add defaults, or remove and reorder fields. The group knows no schema and no codec, so the result of a read may differ from the stored bytes.
  * If the bytes that the group has found are read as the expected value, the write is therefore repeated with them as its condition.
  */
 export async function writeIfEqual<Value>(
@@ -24,16 +25,17 @@ export async function writeIfEqual<Value>(
   options: WaitOptions | undefined,
 ): Promise<Written> {
   const wanted = values.encode(expected);
-  const written = await writer.run([operation], options, [{ key, value: wanted }]);
+  const isWanted = values.sameAs(wanted);
+  const stored = writer.live && writer.store.get(key)?.value;
+  // The group compares as CBOR, which may confuse two values of another codec. No entry has the position -1, so that command only reads.
+  const isConfused = stored !== undefined && !isWanted(stored) && sameValueAs(wanted)(stored);
+  const written = await writer.run([operation], options, [
+    isConfused ? { key, at: -1 } : { key, value: wanted },
+  ]);
   const { found } = written;
   // A transaction has already ended its attempt.
-  if (
-    found === undefined ||
-    writer.live === undefined ||
-    !values.mayConvert ||
-    !readAs(wanted, values)(found)
-  )
-    return written;
+  if (found === undefined || writer.live === undefined) return written;
+  if (!isWanted(found) && !(values.mayConvert && readAs(wanted, values)(found))) return written;
   // The position keeps the repetition from overwriting a later write of the same bytes.
   const { at } = positionOf(written.version);
   return await writer.run([operation], options, [

@@ -291,10 +291,16 @@ class LiveSource implements Writer {
         this.#waiting--;
       }
     }
-    // Keeps converted values out of another log with an earlier version, see `hasNewValues`.
-    if (this.#kind.convert !== undefined) command = { lineage: this.lineage, ...command };
-    const { at, lineage, failed, found, results } = await this.#replica.execute(command, options);
-    return { version: versionOf({ lineage, at }), failed, found, results };
+    const result = await this.#replica.execute(this.#marked(command), options);
+    const { failed, found, results, dataVersion = 1 } = result;
+    return { version: versionOf(result), failed, found, results, dataVersion };
+  }
+
+  /** Keeps converted values out of another log with an earlier version, see `hasNewValues`. Deletions before a migration need no mark. */
+  #marked(command: UnsentCommand): UnsentCommand {
+    if (this.#kind.convert === undefined) return command;
+    const isConverted = this.#replica.isMigrated || this.#mustMigrate(command);
+    return isConverted ? { lineage: this.lineage, ...command } : command;
   }
 
   /** @throws {ClosedError} when the handle is closed, and an `InvalidArgumentError` inside a transaction. */

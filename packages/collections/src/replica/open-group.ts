@@ -360,6 +360,12 @@ export class OpenGroup {
     if (isWriter && this.#closing === undefined) {
       const leases = new LeaseKeeper(this.replica, discovery, ticketRules);
       this.#keepers = [leases, new JobKeeper(this.replica, discovery, leases.ages)];
+    } else if (!key.isReadOnly) {
+      const end = (): Promise<void> => this.replica.handles.endAbandoned(discovery.me.process);
+      void this.replica
+        .loaded({})
+        .then(end)
+        .catch(() => {});
     }
     return group;
   }

@@ -28,6 +28,7 @@ export class TransactionAttempt {
   readonly conditions: CommandCondition[] = [];
   readonly operations: CommandOperation[] = [];
   readonly #pending: Promise<unknown>[] = [];
+  readonly #writers: PartWriter[] = [];
   readonly #wasMigrated: boolean;
   isOver = false;
 
@@ -55,6 +56,15 @@ export class TransactionAttempt {
   /** @throws the error of a write that was rejected. */
   async written(): Promise<void> {
     await Promise.all(this.#pending);
+    for (const writer of this.#writers) writer.requireValidReads();
+  }
+
+  /** Whether the private copy has the limits of the replicated state. No condition covers them. */
+  get hasCurrentLimits(): boolean {
+    const { collections } = this.context.replica.state;
+    return this.own.collections
+      .entries()
+      .every(([name, { limits }]) => collections.get(name)?.limits.version === limits.version);
   }
 
   get hasWrites(): boolean {
@@ -73,6 +83,7 @@ export class TransactionAttempt {
 
   #handleOf({ name, kind }: SpaceParts[string]): object {
     const part = new PartWriter(this, name);
+    this.#writers.push(part);
     const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
       const start = (...options: unknown[]): void => {
         if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
@@ -99,6 +110,8 @@ class PartWriter implements Writer {
   #hasReadAll = false;
   /** Whether the effect of an earlier write depends on entries that were not read. A read of one entry then depends on them, too. */
   #dependsOnAll = false;
+  /** The error of the first write that the private copy has rejected. */
+  #rejection: CommandRejectedError | undefined;
   #copy: StoredCollection | undefined;
   /** The puts from before the private copy exists, by their keys. */
   readonly #deferred = new Map<SortKey, CommandOperation>();
@@ -142,6 +155,11 @@ class PartWriter implements Writer {
 
   isCommitted(key: SortKey): boolean {
     return this.#base.store.get(key) !== undefined;
+  }
+
+  /** @throws {CommandRejectedError} when reads lack a rejected write. The group would accept both if it has higher limits by then. */
+  requireValidReads(): void {
+    if (this.#rejection !== undefined && this.#hasReadAll) throw this.#rejection;
   }
 
   async until(): Promise<void> {
@@ -210,7 +228,8 @@ class PartWriter implements Writer {
       return { failed, found, results };
     } catch (thrown) {
       if (!(thrown instanceof CommandRejectedError)) throw thrown;
-      // The group decides with its own, possibly newer state.
+      // Without dependent reads, the group decides with its own, possibly newer state.
+      this.#rejection ??= thrown;
       this.#dependsOnAll = true;
       return NO_RESULTS;
     }

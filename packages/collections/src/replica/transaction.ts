@@ -42,7 +42,8 @@ export class Transactions {
       turn[Symbol.dispose]();
       isFresh = true;
       const reads = limitReads(attempt.conditions, positionOf(attempt.version).at);
-      return (await areCurrent(replica, reads, { signal })) ? attempt.version : undefined;
+      const isCurrent = (await areCurrent(replica, reads, { signal })) && attempt.hasCurrentLimits;
+      return isCurrent ? attempt.version : undefined;
     };
     while (true) {
       if (!this.#isReady()) await this.#untilReady(signal);

@@ -150,6 +150,8 @@ export interface CommandResult {
   /** The encoded value that was compared with the failed condition. */
   readonly found?: Uint8Array | undefined;
   readonly results: readonly OperationResult[];
+  /** Version of the definition in which the values of the result are encoded. Decoding adds it, so it is not stored. Default 1. */
+  readonly dataVersion?: number | undefined;
 }
 
 const name = v.string();

@@ -5,7 +5,7 @@ import type {
   StateChunks,
   StateMachine,
 } from '@mosaik/groups';
-import { cborCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
+import { type Codec, cborCodec, runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import { type Conversions, hasValues } from './conversion.ts';
@@ -89,6 +89,12 @@ const CODECS: CollectionsMachine['codecs'] = {
   answer: cborCodec(),
 };
 
+/** The group decodes each result with the codec of the version that has applied its command, also after a switch. */
+function resultCodecOf(dataVersion: number): Codec<CommandResult> {
+  const { name, encode, decode } = resultCodec;
+  return { name, encode, decode: (bytes) => ({ ...decode(bytes), dataVersion }) };
+}
+
 /** The state machine of a group of collections. */
 export function collectionsMachine(options: MachineOptions): CollectionsMachine {
   const { kind, isObserver, onCreated, version = 1, conversions } = options;
@@ -98,7 +104,7 @@ export function collectionsMachine(options: MachineOptions): CollectionsMachine 
     // Stored commands must keep their effect, including tokens. A new signature is a new group, and `version` belongs to the definition.
     signature: `mosaik.collections.${kind}/${kind === 'queue' || kind === 'space' ? 7 : 4}`,
     leadership: isObserver ? 'observer' : 'normal',
-    codecs: CODECS,
+    codecs: version === 1 ? CODECS : { ...CODECS, result: resultCodecOf(version) },
     create(use) {
       const instance = new CollectionsInstance(version);
       if (use !== 'temporary') onCreated(instance);
@@ -149,8 +155,8 @@ function upgradeTo(
     >,
     migrate: (previous) => runAtOnce(migrateInSlices(previous)),
     migrateInSlices,
-    // All nodes have the new version by then, so their values wait for the switch. Renewals of leases must not wait.
-    allowsCommandsDuringTrial: true,
+    // A tool without the definition may write a value that cannot be converted. The switch would then stop all members.
+    allowsCommandsDuringTrial: conversions.values().every((convert) => convert === undefined),
     command: (command) => (hasNewValues(command, conversions) ? undefined : command),
     query: (query) => query,
   };
@@ -159,9 +165,13 @@ function upgradeTo(
 /**
  * Whether the switch would convert the values of a command a second time. Such a command is pending when this member's log is discarded for one
  * with an earlier version. Handles mark it with their lineage. Repeated writes have old values and no mark, and a condition on a position fails
- * in the other log anyway.
+ * in the other log anyway. The keys of a set are its values, so deletions count as well.
  */
 function hasNewValues(command: Command, conversions: Conversions): boolean {
   if (command.lineage === undefined || command.if.some(({ at }) => at !== undefined)) return false;
-  return hasValues(command, (name) => conversions.get(name) !== undefined);
+  const isConverted = (name: string): boolean => conversions.get(name) !== undefined;
+  return (
+    hasValues(command, isConverted) ||
+    command.do.some(({ in: name, type }) => (type === 'delete' || type === 'deleteAll') && isConverted(name))
+  );
 }

@@ -1,3 +1,4 @@
+import { memory } from '@mosaik/groups';
 import { setLogSink } from '@mosaik/primitives';
 import { workPerTurn } from '@mosaik/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -62,3 +63,25 @@ describe('a migration that fails for one value', () => {
       expect(calls).toBeLessThanOrEqual(numbers.length);
     }));
 });
+
+it('a value that a tool writes during the last trial of a migration does not stop the members', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections, host } = await startNode(world, 'program');
+    const [Old, storage] = [map<unknown, number>('numbers'), memory()];
+    const old = await collections.open(Old, { storage });
+    // Each value takes a slice of the migration.
+    for (const key of [1, 2, 3]) await old.set(key, new Uint8Array(64 * 1024));
+    const tool = await (await startNode(world, 'tool')).collections.open(Old, { mustExist: true });
+    await old.close();
+    // A slice takes longer than a round trip.
+    host.runtime.yieldTo = (callback) => void host.runtime.setTimer(20, callback);
+    let calls = 0;
+    const migrate = migrationWith(() => calls++);
+    const now = await collections.open(map('numbers', { version: 2, migrate }), { storage });
+    // The first trial converts each value once.
+    await world.until(() => calls > now.size);
+    await tool.set(LAST, LAST).catch(() => {});
+    await world.sleep(5_000);
+    await now.fresh();
+    expect([now.stats.group.version.active, now.size]).toEqual([2, 3]);
+  }));

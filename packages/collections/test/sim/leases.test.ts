@@ -212,6 +212,22 @@ describe('an entry that is tied to a closed handle', () => {
       await world.until(() => online.size === 0, { withinMs: 1_000 });
     }));
 
+  it('is removed if its handle was closed without a quorum, and the process opens a reader', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const [a, b] = [await startNode(world, 'a'), await startNode(world, 'b')];
+      const online = await a.collections.open(Online);
+      const closed = await b.collections.open(Online, { consensus: { mayVote: false } });
+      await closed.set('ann', 'here', { whileAlive: true, graceMs: 300_000 });
+      const cut = world.faults.isolate(b.host);
+      // The connection ends, so the ending of the lease cannot arrive later.
+      await world.sleep(60_000);
+      await closed.close();
+      const opened = b.collections.open(Online, { role: 'reader' });
+      cut.heal();
+      await opened;
+      await world.until(() => online.size === 0, { withinMs: 60_000 });
+    }));
+
   it('is not written again with the other entries of a discarded log', () =>
     inWorld({ seed: 1 }, async (world) => {
       const old = await (await startNode(world, 'old')).collections.open(Online);

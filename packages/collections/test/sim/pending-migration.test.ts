@@ -1,3 +1,4 @@
+import { memory } from '@mosaik/groups';
 import type { World } from '@mosaik/testing';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
@@ -93,4 +94,38 @@ it('a transaction that empties a set in a loop waits for a migration', () =>
     await Promise.all([old.close(), emptied]);
     expect(users.ids.size).toBe(0);
     expect(rounds).toBeLessThan(10);
+  }));
+
+it('a value that was taken before a migration is converted if the result arrives after it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { collections } = await startNode(world, 'leader');
+    const storage = memory();
+    const old = await collections.open(First, { storage });
+    await old.sales.push(1);
+    const behind = await startNode(world, 'behind');
+    const shop = await behind.collections.open(Second, { consensus: { mayVote: false } });
+    await shop.fresh();
+    const popped = shop.sales.pop();
+    await world.until(() => old.sales.size === 0);
+    const cut = world.faults.isolate(behind.host);
+    await old.close();
+    await (await collections.open(Second, { storage })).stock.set('new', { count: 0 });
+    cut.heal();
+    expect((await popped).value).toEqual({ count: 1 });
+  }));
+
+it('a deletion of a converted value of a set never enters a group that has the earlier version', () =>
+  inWorld({ seed: 46 }, async (world) => {
+    const old = await (await startNode(world, 'old')).collections.open(set<number>('ids'));
+    await old.add(1);
+    await world.sleep(100);
+    const { collections, discovery } = await startNode(world, 'young', []);
+    const young = await collections.open(set<number>('ids', { version: 2, migrate: (id) => Number(id) + 1 }));
+    void discovery.dial('sim://old');
+    for (let index = 0; index < 500; index++) {
+      young.delete(1).catch(() => {});
+      await world.sleep(1);
+    }
+    await world.sleep(10_000);
+    expect([[...old], [...young]]).toEqual([[1], [2]]);
   }));

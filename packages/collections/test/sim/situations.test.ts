@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import * as v from 'valibot';
@@ -76,6 +77,22 @@ describe('a collection without a quorum', () => {
         await reader.when().reaches(version);
         expect([...reader.keys()]).toEqual(['ann', 'bob']);
       }
+    }));
+
+  it('names the remedy when its only writer restarts in memory beside a reader, and opens after it', () =>
+    inWorld({ seed: 13 }, async (world) => {
+      const alerts: string[] = [];
+      setLogSink(({ message }) => void alerts.push(message));
+      const { collections, host } = await startNode(world, 'writer');
+      await (await collections.open(Scores)).set('ann', 1);
+      const reader = await (await startNode(world, 'reader')).collections.open(Scores, { role: 'reader' });
+      host.crash();
+      host.restart();
+      const opened = (await startNode(world, 'writer')).collections.open(Scores);
+      await world.until(() => alerts.length > 0, { withinMs: 11_000 });
+      expect(alerts).toEqual([expect.stringMatching(/^opening "scores" waits: .* call recover\(\)/)]);
+      await reader.recover();
+      expect((await opened).get('ann')).toBe(1);
     }));
 });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { map, priorityQueue, space } from '../../src/index.ts';
-import { onNode } from '../support/cluster.ts';
+import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 it('a transaction takes the entry of a priority queue that it has seen as the first one', () =>
   onNode(async ({ collections }) => {
@@ -70,4 +70,35 @@ it('a transaction whose write is rejected does not run again for changes that it
     });
     await Promise.all([changed, expect(full).rejects.toMatchObject({ reason: 'full' })]);
     expect(runs).toBe(1);
+  }));
+
+it('a transaction that has read its own write runs again if the limit of a full map is raised by then', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const sized = (version: number) =>
+      space('shop', { stock: map<number>('stock', { maxEntries: version, version }) });
+    const { collections } = await startNode(world, 'a');
+    await (await collections.open(sized(1))).stock.set('desk', 1);
+    const behind = await startNode(world, 'b');
+    const shop = await behind.collections.open(sized(1), { consensus: { mayVote: false } });
+    await shop.fresh();
+    const cut = world.faults.isolate(behind.host);
+    await collections.open(sized(2));
+    const written = shop.transact(({ stock }) => {
+      stock.set('lamp', 1);
+      stock.update('lamp', (count = 0) => count + 1);
+    });
+    cut.heal();
+    await written;
+    expect(shop.stock.get('lamp')).toBe(2);
+  }));
+
+it('a transaction that has read its own write is rejected if the map stays full', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { stock: map<number>('stock', { maxEntries: 1 }) }));
+    await shop.stock.set('desk', 1);
+    const written = shop.transact(({ stock }) => {
+      stock.set('lamp', 1);
+      return stock.get('lamp');
+    });
+    await expect(written).rejects.toMatchObject({ reason: 'full', effect: 'notApplied' });
   }));

@@ -95,27 +95,41 @@ export class HandleLeases {
     await (owner === undefined ? Promise.all(this.#endings) : this.#end([owner]));
   }
 
+  /** Removes the entries that closed handles of this process have left. For readers, which have no `LeaseKeeper`. */
+  async endAbandoned(processId: number): Promise<void> {
+    const { by } = this.#replica;
+    await this.#endLeases(
+      [],
+      (lease) => lease.by === by && lease.process?.[1] === processId && !this.isAlive(lease),
+    );
+  }
+
   /** Several handles share one search of all leases. */
   async #end(closed: readonly LeaseOwner[]): Promise<void> {
     const owners = closed.filter(({ hasLeases }) => hasLeases);
     if (owners.length === 0) return;
     const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
-    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owners)).catch(() => {});
+    const ids = new Map(owners.map(({ process: [, id, handle] }) => [handle, id]));
+    const isOwn = ({ by, process }: Lease): boolean =>
+      by === this.#replica.by && process !== undefined && ids.get(process[2]) === process[1];
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owners, isOwn)).catch(
+      () => {},
+    );
     this.#endings.add(ending);
     await ending;
     this.#endings.delete(ending);
   }
 
   /** Tries until the leases have ended or the group is closed. The leader does not end them while this node is a member. */
-  async #endLeases(owners: readonly LeaseOwner[]): Promise<void> {
+  async #endLeases(owners: readonly LeaseOwner[], isOwn: (lease: Lease) => boolean): Promise<void> {
     const replica = this.#replica;
     while (true) {
       const { lineage } = replica.state;
       try {
         // The group ignores the ending of a lease whose renewal was still pending. The second search finds that lease.
-        if (await this.#sendEndings(owners)) {
+        if (await this.#sendEndings(owners, isOwn)) {
           await yieldNow(replica.runtime);
-          await this.#sendEndings(owners);
+          await this.#sendEndings(owners, isOwn);
         }
         // The group ignores endings from another log lineage.
         if (replica.state.lineage === lineage) return;
@@ -127,13 +141,10 @@ export class HandleLeases {
   }
 
   /** Returns whether it has found leases. */
-  async #sendEndings(owners: readonly LeaseOwner[]): Promise<boolean> {
+  async #sendEndings(owners: readonly LeaseOwner[], isOwn: (lease: Lease) => boolean): Promise<boolean> {
     const replica = this.#replica;
     // The commands of a member are applied in order, so the state shows all leases after an empty one.
     if (owners.some(({ unconfirmed }) => unconfirmed > 0)) await replica.execute({ if: [], do: [] });
-    const ids = new Map(owners.map(({ process: [, id, handle] }) => [handle, id]));
-    const isOwn = ({ by, process }: Lease): boolean =>
-      by === replica.by && process !== undefined && ids.get(process[2]) === process[1];
     let hasFound = false;
     for (const operations of endingsOf(replica.state.leases.clone(), isOwn)) {
       hasFound ||= operations !== undefined;

@@ -1,5 +1,6 @@
 import type { Collection, Collections, Notice, OpenCollectionOptions } from '@mosaik/collections';
 import { closeWorkers } from '@mosaik/collections/extension';
+import { InvalidArgumentError } from '@mosaik/primitives';
 import type { QueueDefinition } from './definition.ts';
 import type { JobEvent } from './events.ts';
 import type { JobReads } from './reads.ts';
@@ -21,6 +22,7 @@ export interface Queues extends AsyncDisposable {
   /**
    * Opens a queue, and creates it if it does not exist. Resolves when this node has received its state.
    *
+   * @throws {InvalidArgumentError} when the definition is not that of a queue.
    * @throws the same errors as `collections.open`.
    */
   open<Data, Result>(
@@ -35,7 +37,20 @@ export interface Queues extends AsyncDisposable {
 export function createQueues({ collections }: { readonly collections: Collections }): Queues {
   const close = (): Promise<void> => closeWorkers(collections);
   return {
-    open: (definition, options) => collections.open(definition, options),
+    async open(definition, options) {
+      // Programs without types may pass another definition, or a name.
+      const type: string | undefined = definition?.kind?.type;
+      if (type !== 'queue')
+        throw new InvalidArgumentError(
+          'definition',
+          'must be a queue, such as queue("emails")',
+          type ?? definition,
+          {
+            remedy: 'Open other collections and spaces with collections.open',
+          },
+        );
+      return await collections.open(definition, options);
+    },
     close,
     [Symbol.asyncDispose]: close,
   };

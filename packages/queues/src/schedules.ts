@@ -15,10 +15,16 @@ import {
   toError,
   untraced,
 } from '@mosaik/primitives';
-import { Cron } from 'croner';
+import { Cron, CronDate, CronPattern } from 'croner';
 
 /** Time after which a node that does not lead computes the next time of a schedule, because the leader may not have the queue open. */
 const FALLBACK_MS = 2_000;
+
+/** Number of skipped minutes in a row after which an expression counts as never matching. This is a whole hour in eight years. */
+const SKIPPED_MINUTES_MAX = 480;
+
+/** Also treats lists and ranges of times as fixed times, which run once on the days on which the clocks change. */
+const CRON_RULES = { fixedTimeRule: 'no-wildcard' } as const;
 
 const log = createLog('queues');
 
@@ -48,13 +54,27 @@ export function nextRun({
   timeZone,
   afterMs,
 }: Pick<Schedule, 'cron' | 'timeZone' | 'afterMs'>): number | null {
+  if (timeZone !== null && isAlwaysSkipped(cron, timeZone, afterMs)) return null;
   const job = new Cron(cron, {
     paused: true,
-    // Also treats lists and ranges of times as fixed times, which run once on the days on which the clocks change.
-    fixedTimeRule: 'no-wildcard',
+    ...CRON_RULES,
     ...(timeZone === null ? { utcOffset: 0 } : { timezone: timeZone }),
   });
   return job.nextRun(new Date(afterMs))?.getTime() ?? null;
+}
+
+/** Whether changes to summer time skip all times of an expression. The library would try each of them for 400 years, which takes minutes. */
+function isAlwaysSkipped(cron: string, timeZone: string, afterMs: number): boolean {
+  const pattern = new CronPattern(cron, timeZone, CRON_RULES);
+  if (pattern.isFixedTime) return false;
+  const local = new CronDate(new Date(afterMs), timeZone);
+  for (let count = 0; count < SKIPPED_MINUTES_MAX; count++) {
+    if (local.increment(pattern, {}, false) === null) return count > 0;
+    const shown = new CronDate(local.getDate(), timeZone);
+    if (shown.hour === local.hour && shown.minute === local.minute) return false;
+    local.second = 59;
+  }
+  return true;
 }
 
 /**
@@ -85,16 +105,23 @@ export class SchedulePlanner {
   }
 
   async #plan(): Promise<void> {
-    const { table } = this.#writer.store as JobStore;
+    const { table, settings } = this.#writer.store as JobStore;
+    const { nowMs } = table;
     const unplanned = [...table.schedules()].filter(({ nextMs }) => nextMs === null);
-    const operations: JobOperation[] = [];
+    const older: JobOperation[] = [];
+    const newest: JobOperation[] = [];
     // Thousands of schedules may be due together, and computing a time in a time zone takes 0.2 ms.
     await new TurnBudget(this.#writer.runtime).forEach(unplanned, (schedule) =>
-      operations.push(...planOf(schedule)),
+      (schedule.afterMs < nowMs ? older : newest).push(...planOf(schedule)),
     );
+    // The group recognises a replaced schedule by its `afterMs`, which stays the same until the time of the log advances.
+    const sameSchedules = [{ at: Number.MAX_SAFE_INTEGER, value: settings }];
     const isDone =
-      operations.length > 0 &&
-      (await sendInParts(operations, (part) => this.#writer.run(part)).then(
+      older.length + newest.length > 0 &&
+      (await Promise.all([
+        sendInParts(older, (part) => this.#writer.run(part)),
+        sendInParts(newest, (part) => this.#writer.run(part, {}, sameSchedules)),
+      ]).then(
         () => true,
         () => false,
       ));

@@ -48,6 +48,8 @@ export class WorkerLease {
   #validUntilWallMs = 0;
   /** Time at which the lease has to be renewed if the worker has jobs. */
   #renewsAtMs = 0;
+  /** The epoch of the group in which the last confirmed renewal was applied. */
+  #epoch: number | undefined;
   #active = 0;
   readonly #leaving = new AbortController();
   /** The capacity that the group has registered. */
@@ -94,6 +96,11 @@ export class WorkerLease {
     const nowMs = this.#writer.runtime.now();
     const isOverdue = this.#active === 0 && this.#renewing === undefined && nowMs > this.#renewsAtMs;
     return this.isValid && nowMs < this.#validUntilMs - leaseMs / (isOverdue ? 2 : 10);
+  }
+
+  /** Whether an idle lease has lapsed, and the group was recovered. The lost commands may have started its jobs again, with larger tokens. */
+  get isSuperseded(): boolean {
+    return this.isJoined && this.#active === 0 && this.#epoch !== this.#writer.live?.epoch && !this.isValid;
   }
 
   /** Whether the group has registered the worker. */
@@ -209,6 +216,7 @@ export class WorkerLease {
       return;
     }
     this.#capacity = capacity;
+    this.#epoch = this.#writer.live?.epoch;
     this.#validUntilMs = sentAtMs + leaseRules.safeShare * leaseMs;
     this.#validUntilWallMs = sentAtWallMs + leaseMs;
     const nowMs = runtime.now();

@@ -156,7 +156,13 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
     const capacity = (): number => Math.max(0, concurrency - (this.#running.size - lease.active));
     const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, results });
-    const unsubscribe = assignments.subscribe(lease.id, (jobs) => this.#update(jobs));
+    const unsubscribe = assignments.subscribe(lease.id, (jobs) => {
+      if (jobs === undefined && lease.isSuperseded) {
+        void this.#leave(lease, []);
+        lease.lose();
+      }
+      this.#update(jobs);
+    });
     lease.signal.addEventListener('abort', () => {
       unsubscribe();
       // Closing has stopped all attempts.

@@ -1,6 +1,7 @@
+import { map } from '@mosaik/collections';
 import type { JobOperation, Writer } from '@mosaik/collections/extension';
 import { setLogSink } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { type QueueOptions, queue } from '../../src/index.ts';
 import { nextRun } from '../../src/schedules.ts';
@@ -166,6 +167,40 @@ describe('schedules', () => {
     expect(after('2026-10-25T00:30Z')).toBe('2026-10-25T13:30:00.000Z');
   });
 
+  it('have no time if all times of the expression are skipped by the change to summer time', () => {
+    const after = (cron: string): number | null =>
+      nextRun({ cron, timeZone: 'Europe/Berlin', afterMs: Date.parse('2027-01-01T00:00Z') });
+    // The clocks change on the last Sunday of March, which is the fourth one until 2029.
+    expect(after('* 2 * 3 0#4')).toBe(Date.parse('2030-03-24T01:00Z'));
+    expect(after('30 2 * 3 0L')).toBe(Date.parse('2027-03-28T01:00Z'));
+    const formats = vi.spyOn(Intl.DateTimeFormat.prototype, 'formatToParts');
+    onTestFinished(() => formats.mockRestore());
+    expect(after('* 2 * 3 0L')).toBeNull();
+    expect(formats.mock.calls.length).toBeLessThan(5_000);
+  });
+
+  it('do not get a time of the expression that they have replaced in the same millisecond', () =>
+    onNode(async ({ queues, host }, world) => {
+      let plans = 0;
+      const start = (writer: Writer): void => {
+        const run = writer.run.bind(writer);
+        writer.run = (operations, ...rest) => {
+          if (operations[0]?.type === 'planSchedule' && ++plans === 1) void run([yearly]);
+          return run(operations, ...rest);
+        };
+        Tasks.kind.start?.(writer);
+      };
+      const job = { id: 'a', value: Uint8Array.of(0), priority: 0, key: null, attempts: 1, delayMs: 0 };
+      const yearly = { type: 'setSchedule', job, cron: '0 0 1 7 *', timeZone: null } as const;
+      const racing = await queues.open({ ...Tasks, kind: { ...Tasks.kind, start } });
+      // The time of the log stands still until the clock has caught up.
+      host.setClock(-5_000);
+      await racing.schedule('a', '* * * * *', 'x');
+      await world.sleep(120_000);
+      expect([racing.schedules[0]?.cron, racing.size]).toEqual([yearly.cron, 0]);
+      expect(racing.schedules[0]?.nextMs).toBeDefined();
+    }));
+
   it.each(['0 3:30 * * *', '0 0 0 1 1 * 2020'])('refuse "%s", which would never add a job', (cron) =>
     onNode(async ({ queues }) => {
       const jobs = await queues.open(queue<string>('jobs'));
@@ -318,4 +353,11 @@ it('a worker reports a progress that is too large, and completes the job', () =>
     });
     expect(await (await tasks.add('job')).result()).toBe('done');
     expect(alerts).toEqual([expect.stringContaining('is not published: a command of 2000')]);
+  }));
+
+it('queues.open refuses the definition of another kind of collection', () =>
+  onNode(async ({ queues }) => {
+    await expect(queues.open(map('tasks') as never)).rejects.toThrow(
+      /^definition must be a queue, such as queue\("emails"\), got .?map\b/,
+    );
   }));

@@ -1,5 +1,5 @@
 import { StorageGroupError, StorageLockedError } from './errors.ts';
-import { createIncarnation } from './incarnation.ts';
+import { createMemoryIncarnation } from './incarnation.ts';
 import { LogState } from './log-state.ts';
 import { StateLog } from './state-log.ts';
 import type { LogStorage, OpenOptions, Storage } from './storage.ts';
@@ -22,7 +22,7 @@ class MemoryStorage implements Storage {
 
   async open(options: OpenOptions): Promise<LogStorage> {
     this.#requireClosed();
-    this.#kept ??= new LogState(options.group, createIncarnation(options.runtime));
+    this.#kept ??= new LogState(options.group, createMemoryIncarnation(options.runtime));
     const { group } = this.#kept;
     if (group !== options.group)
       throw new StorageGroupError(WHERE, { expected: options.group, found: group });

@@ -11,7 +11,7 @@ export type Durability = 'fsync' | 'memory';
 
 /**
  * Identifies one log: 16 random bytes as 32 lowercase hexadecimal characters, drawn when the log is created and stored
- * in it.
+ * in it. For a log in memory, the last 4 bytes are 0.
  *
  * A member is identified by its peer id and this incarnation. A node that has lost its log is therefore a new member,
  * and cannot vote a second time in the same term.

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { type GroupId, type Runtime, shortId } from '@mosaik/primitives';
+import { abortable, type GroupId, type Runtime, shortId } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
 import { freeWhenSent } from '@mosaik/transport';
@@ -98,6 +98,11 @@ export abstract class MemberContext {
   isEphemeral(): boolean {
     const isInMemory = this.options.storage.durability === 'memory' || this.current?.damaged !== undefined;
     return isInMemory || this.leavesForGood;
+  }
+
+  /** Starts a task that writes to the disk. A node that closes does not wait for it, because the disk may have stalled. */
+  spawnOnDisk(name: string, task: () => Promise<void>): void {
+    this.options.scope.spawn(name, (signal) => abortable(task(), name, { signal }));
   }
 
   /** Whether a member with a bond belongs to the same log lineage. */

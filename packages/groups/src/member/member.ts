@@ -333,8 +333,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     if (this.failure === undefined) this.standing.value = 'closed';
     this.bonds?.leave('leaving the group');
     this.lineages.release();
-    await this.replacement.idle();
-    await closeUnlessStalled(this);
+    await closeUnlessStalled(this, this.replacement);
     this.changed();
   }
 

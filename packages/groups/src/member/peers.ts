@@ -1,11 +1,12 @@
 import { DecodeError, type PeerId, setNewest } from '@mosaik/primitives';
 import type { Configuration, MemberId } from '@mosaik/raft';
+import { isMemoryIncarnation } from '@mosaik/raft-log/incarnation';
 import { CloseCode } from '@mosaik/transport';
 import type { Bond, BondEnd } from '../bonds/bond.ts';
 import { GroupCode } from '../codes.ts';
 import { DuplicateMemberError } from '../errors.ts';
 import type { Lineage } from '../wire/lineage.ts';
-import { firstPeerOf } from '../wire/member.ts';
+import { firstPeerOf, incarnationOf } from '../wire/member.ts';
 import { decodeStatus, type MemberStatus } from '../wire/status.ts';
 
 /** A member with a bond, and its status. */
@@ -138,6 +139,11 @@ export class Peers {
     const peer = this.peerOf(member);
     const status = this.#byPeer.get(peer)?.status ?? this.#gone.get(peer)?.status;
     return status?.member === member ? status : undefined;
+  }
+
+  /** Whether a member does not return once its process has ended. Without a status, its id shows whether its log is in memory. */
+  isEphemeral(member: MemberId): boolean {
+    return this.lastStatusOf(member)?.isEphemeral ?? isMemoryIncarnation(incarnationOf(member));
   }
 
   /** Whether a member is leaving or has left, also if its node now runs another member. */

@@ -320,7 +320,7 @@ export class MembershipManager {
     const isVoter = replica.status.configuration.configuration.voters.includes(id);
     const bonded = peers.of(id);
     const isBonded = bonded !== undefined && isOurs(id);
-    const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+    const isEphemeral = peers.isEphemeral(id);
     // Observers do not wait for their removal. If they stayed, each configuration would list all readers of the last minute.
     const hasLeft = isEphemeral && peers.isLeaving(id);
     return {

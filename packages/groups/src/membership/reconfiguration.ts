@@ -98,9 +98,20 @@ function planVoters(view: MembershipView, rules: MembershipRules): Configuration
     ...planVacating(view, rules),
     ...planPromotion(view, rules),
     ...planDemotions(view, rules),
-    ...planShutdown(view),
+    ...planEphemeralVoters(view),
   ];
-  return changes.find((next) => hasQuorum(view, next.voters, rules));
+  return changes.find((next) => hasQuorum(view, next.voters, rules) && !awaitsCatchUp(view, next, rules));
+}
+
+/** Whether commits would wait for a voter that catches up. This does not delay a change while a voter leaves, because that one ends anyway. */
+function awaitsCatchUp(view: MembershipView, next: Configuration, rules: MembershipRules): boolean {
+  const { voters } = view.configuration;
+  if (voters.some((id) => memberOf(view, id)?.isLeaving)) return false;
+  const storedByQuorum = (ids: readonly MemberId[]): number => {
+    const matches = ids.map((id) => (isResponding(view, id, rules) ? (memberOf(view, id)?.match ?? 0) : 0));
+    return matches.sort((a, b) => b - a)[Math.floor(ids.length / 2)] ?? 0;
+  };
+  return storedByQuorum(voters) - storedByQuorum(next.voters) > rules.promoteWithin;
 }
 
 /**
@@ -219,10 +230,16 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
   return [...away, ...well.reverse()].map(({ id }) => demote(configuration, id));
 }
 
-/** Demotes the ephemeral voters if {@link endangersRestart} holds. The leader comes last, because its leadership ends with its vote. */
-function planShutdown(view: MembershipView): Configuration[] {
+/**
+ * Demotes the ephemeral voters if {@link endangersRestart} holds, or if the only other voter is on disk, see {@link takesSecondVoter}. The leader
+ * comes last, because its leadership ends with its vote.
+ */
+function planEphemeralVoters(view: MembershipView): Configuration[] {
   const voters = [...otherVoters(view), ...view.members.filter(({ id }) => id === view.self)];
-  if (!endangersRestart(voters)) return [];
+  const isPairWithDisk =
+    voters.length === 2 &&
+    voters.some(({ isEphemeral, preference }) => !isEphemeral && preference !== 'observer');
+  if (!isPairWithDisk && !endangersRestart(voters)) return [];
   return voters.filter(({ isEphemeral }) => isEphemeral).map(({ id }) => demote(view.configuration, id));
 }
 

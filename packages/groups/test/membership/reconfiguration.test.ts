@@ -42,9 +42,9 @@ const configuration = (voters: string, learners = ''): Configuration => ({
 });
 
 /** Voters and learners, such as `ab+c`, and seats if some are vacant. The first voter leads. */
-function plan(before: Configuration, members: readonly MemberView[]): string {
+function plan(before: Configuration, members: readonly MemberView[], rules = RULES): string {
   const self = before.voters[0] as MemberId;
-  const next = planConfiguration({ self, configuration: before, members, lastIndex: LAST }, RULES);
+  const next = planConfiguration({ self, configuration: before, members, lastIndex: LAST }, rules);
   if (next === undefined) return 'stay';
   return `${next.voters.join('')}+${next.learners.join('')}${next.seats === undefined ? '' : ` ${next.seats}`}`;
 }
@@ -296,4 +296,26 @@ it('a leader in memory does not give a vote of the majority on disk to a member 
   const inMemory = { isEphemeral: true };
   const members = [view('a', inMemory), view('b'), view('c', away), view('d', inMemory)];
   expect(plan(configuration('abc', 'd'), members)).toBe('stay');
+});
+
+describe('while a voter catches up, a leader', () => {
+  const behind = { match: (LAST - 500) as LogIndex };
+
+  it('with a lower maxVoters demotes that voter, and not one that the quorum needs', () => {
+    const members = [view('a'), view('b', behind), view('c')];
+    expect(plan(configuration('abc'), members, { ...RULES, maxVoters: 1 })).toBe('ac+b');
+    const five = [view('a'), view('b', behind), view('c', behind), ...views('de')];
+    expect(plan(configuration('abcde'), five, { ...RULES, maxVoters: 3 })).toBe('abde+c');
+  });
+
+  it('keeps the vote of an observer that the quorum needs', () => {
+    const members = [view('a'), view('b', behind), view('c', { preference: 'observer' })];
+    expect(plan(configuration('abc'), members)).toBe('stay');
+  });
+});
+
+it('a leader with a lower maxVoters demotes a voter although all followers lag under load', () => {
+  const behind = { match: (LAST - 500) as LogIndex };
+  const members = [view('a'), view('b', behind), view('c', behind)];
+  expect(plan(configuration('abc'), members, { ...RULES, maxVoters: 1 })).toBe('ab+c');
 });

@@ -298,30 +298,70 @@ function isLeading({ group }: Node): boolean {
   return group.stats.role === 'leader';
 }
 
-it('a member closes its log although its disk has filled up during a snapshot', () =>
+it.each(['keeps', 'replaces'])(
+  'a member that %s its log closes although its disk has filled up during a snapshot',
+  (what) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const old = await startNode(world, 'old');
+      await old.group.execute({ put: 'x', value: 1 });
+      await world.sleep(100);
+      const inner = simulated(createDisk(world.host('n0'), { runtime: world.runtime }));
+      const closed = Promise.withResolvers<never>();
+      let isFull = false;
+      const storage: Storage = {
+        description: inner.description,
+        durability: inner.durability,
+        quarantine: (reason) => inner.quarantine(reason),
+        open: async (options) => {
+          const log = await inner.open(options);
+          const [close, stage] = [log.close.bind(log), log.stageSnapshot.bind(log)];
+          log.stageSnapshot = (meta, ...rest) => {
+            isFull = meta.index >= 5;
+            return isFull ? closed.promise : stage(meta, ...rest);
+          };
+          log.close = () => close().finally(() => closed.reject(new Error('the disk is full')));
+          return Object.defineProperty(log, 'fullForMs', { get: () => (isFull ? 1 : undefined) });
+        },
+      };
+      const consensus = { founders: 1, snapshotEvery: 5, leaveTimeoutMs: 100 };
+      const { group } = await startNode(world, 'n0', { bootstrap: ['sim://n0'], storage, consensus });
+      while (!isFull) await group.execute({ put: 'x', value: 1 });
+      if (what === 'replaces') await old.discovery.dial('sim://n0');
+      await world.sleep(1_000);
+      const closingAtMs = world.now;
+      await group.close();
+      expect(world.now - closingAtMs).toBeLessThan(1_000);
+    }),
+);
+
+it('a node closes although its disk has stalled while its member replaces its log', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const inner = simulated(createDisk(world.host('n0'), { runtime: world.runtime }));
-    const closed = Promise.withResolvers<never>();
-    let isFull = false;
-    const storage: Storage = {
-      description: inner.description,
-      durability: inner.durability,
-      quarantine: (reason) => inner.quarantine(reason),
-      open: async (options) => {
-        const log = await inner.open(options);
-        const [close, stage] = [log.close.bind(log), log.stageSnapshot.bind(log)];
-        log.stageSnapshot = (meta, ...rest) => {
-          isFull = meta.index >= 5;
-          return isFull ? closed.promise : stage(meta, ...rest);
-        };
-        log.close = () => close().finally(() => closed.reject(new Error('the disk is full')));
-        return Object.defineProperty(log, 'fullForMs', { get: () => (isFull ? 1 : undefined) });
-      },
-    };
-    const consensus = { founders: 1, snapshotEvery: 5 };
-    const { group } = await startNode(world, 'n0', { bootstrap: ['sim://n0'], storage, consensus });
-    while (!isFull) await group.execute({ put: 'x', value: 1 });
-    const closingAtMs = world.now;
-    await group.close();
-    expect(world.now - closingAtMs).toBeLessThan(1_000);
+    const old = await startNode(world, 'old');
+    await old.group.execute({ put: 'x', value: 1 });
+    await world.sleep(100);
+    const disk = createDisk(world.host('young'), { runtime: world.runtime });
+    const young = await startNode(world, 'young', { storage: simulated(disk), consensus: { founders: 1 } });
+    await young.group.execute({ put: 'x', value: 2 });
+    disk.stall(600_000);
+    await old.discovery.dial('sim://young');
+    await world.sleep(1_000);
+    const sinceMs = world.now;
+    await young.close();
+    expect(world.now - sinceMs).toBeLessThan(40_000);
+    // The log closes in the background.
+    await world.sleep(600_000);
+    await (await simulated(disk).open({ group: young.group.id, runtime: world.runtime })).close();
+  }));
+
+it('a node closes although its disk has stalled while its member writes the beginning of its log', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const disk = createDisk(world.host('late'), { runtime: world.runtime });
+    const late = await startNode(world, 'late', { bootstrap: ['sim://n0'], storage: simulated(disk) });
+    disk.stall(600_000);
+    await startNode(world, 'n0');
+    await world.until(() => late.group.stats.bonds === 1, { withinMs: 20_000 });
+    await world.sleep(1_000);
+    const sinceMs = world.now;
+    await late.close();
+    expect(world.now - sinceMs).toBeLessThan(40_000);
   }));

@@ -28,6 +28,7 @@ async function startGroup(world: World, count: number, leaderLog: 'on disk' | 'i
     await world.until(() => isFormed([...nodes, third], 3), { withinMs: 10_000 });
     await third.close();
   }
+  // Two voters are only a transition: the one in memory is about to be demoted.
   await world.until(() => isFormed(nodes, count), { withinMs: 10_000 });
   const [onDisk, ...inMemory] = (leaderLog === 'on disk' ? nodes : nodes.toReversed()) as [Node, ...Node[]];
   return { onDisk, inMemory, restart: (known?: string) => start('disk', known) };
@@ -126,11 +127,11 @@ it('a voter on disk explains how to recover if two voters in memory have continu
     expect(group.why().remedy).toMatch(/in memory.*mosaik group recover/);
   }));
 
-it('a voter on disk explains how to recover if a voter in memory has left during an outage', () =>
+it('a voter on disk explains how to recover if the voters in memory have left during an outage', () =>
   inWorld({ seed: 1 }, async (world) => {
-    const { onDisk, inMemory } = await startGroup(world, 2, 'on disk');
+    const { onDisk, inMemory } = await startGroup(world, 3, 'on disk');
     world.faults.isolate(onDisk.host);
-    await inMemory[0]?.close();
+    await Promise.all(inMemory.map((node) => node.close()));
     await world.until(() => onDisk.group.why().code === 'noQuorum', { everyMs: 100 });
     expect(onDisk.group.why().remedy).toMatch(/in memory.*mosaik group recover/);
   }));
@@ -163,3 +164,35 @@ it.each([0, 20, 40, 60, 80])(
       expect(await Promise.race([written, world.sleep(100)])).toMatchObject({ result: { before: 1 } });
     }),
 );
+
+it.each(['on disk', 'in memory'] as const)(
+  'a voter on disk survives the crash of a member in memory after the third voter has left (leader %s)',
+  (leaderLog) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { onDisk, inMemory } = await startGroup(world, 3, leaderLog);
+      await inMemory[0]?.close();
+      await world.sleep(1_000);
+      inMemory[1]?.host.crash({ mode: 'kill' });
+      const written = onDisk.group.execute({ put: 'x', value: 1 });
+      expect(await Promise.race([written, world.sleep(100)])).toMatchObject({ result: { done: true } });
+    }),
+);
+
+it('a leader removes a voter in memory that has crashed before the leader started', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const options = { bootstrap: ['sim://a', 'sim://b'], consensus: { forgetAfterMs: 5_000 } };
+    const disks = ['a', 'b'].map(
+      (name) => [name, createDisk(world.host(name), { runtime: world.runtime })] as const,
+    );
+    const startOnDisks = (): Promise<Node[]> =>
+      Promise.all(
+        disks.map(([name, disk]) => startNode(world, name, { ...options, storage: simulated(disk) })),
+      );
+    const nodes = [...(await startOnDisks()), await startNode(world, 'memory', options)];
+    await world.until(() => isFormed(nodes, 3), { withinMs: 10_000 });
+    await nodes[0]?.group.execute({ put: 'x', value: 1 });
+    for (const { host } of nodes) host.crash({ mode: 'kill' });
+    for (const { host } of nodes) host.restart();
+    const restarted = await startOnDisks();
+    await world.until(() => isFormed(restarted, 2), { withinMs: 15_000 });
+  }));

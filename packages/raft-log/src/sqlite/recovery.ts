@@ -32,6 +32,7 @@ import type { OpenedState, OpenWork } from './messages.ts';
 import { claim } from './owner.ts';
 import { readAhead } from './read-ahead.ts';
 import { chunkRange, createTables, prepareAll, type RunRow, type Statements, snapshotOf } from './schema.ts';
+import { shrink } from './shrink.ts';
 
 /** An open and verified database. */
 export interface RecoveredDatabase {
@@ -167,6 +168,7 @@ function verified(
   // must become durable first.
   database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   reach('checkpointed');
+  shrink(database, work.path);
   const { incarnation, hardState, base, lastIndex, sequence } = head;
   const commit = head.commit;
   const content = { format: FORMAT_VERSION, owner: incarnation, sequence };

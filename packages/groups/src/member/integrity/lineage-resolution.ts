@@ -276,7 +276,7 @@ export class LineageResolution {
     this.#isUnannounced = true;
     // A founder stores the group before announcing it. Otherwise a crash would make the arbiter wait for a log that never existed.
     if (voters.length === 0) this.#announce();
-    this.#member.options.scope.spawn('begin history', async () => {
+    this.#member.spawnOnDisk('begin history', async () => {
       try {
         await incarnation.begin(lineage, voters);
         this.#announce();

@@ -24,11 +24,10 @@ export class LogReplacement {
 
   /** Starts a replacement. `replace` must close the log, quarantine it and then call `reopen`. */
   start(name: string, replace: (reopen: () => Promise<void>) => Promise<void>): void {
-    const { scope } = this.#member.options;
-    if (scope.isClosing) return;
+    if (this.#member.options.scope.isClosing) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#running = promise;
-    scope.spawn(name, async () => {
+    this.#member.spawnOnDisk(name, async () => {
       try {
         await replace(this.#reopen);
       } catch (thrown) {

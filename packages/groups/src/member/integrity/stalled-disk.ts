@@ -1,5 +1,6 @@
 import { createLog, type Timer, toError, waitFor } from '@mosaik/primitives';
 import type { MemberContext } from '../context.ts';
+import type { LogReplacement } from './log-replacement.ts';
 
 const log = createLog('groups:member');
 
@@ -18,14 +19,15 @@ export function reviewDisk(member: MemberContext): boolean {
 }
 
 /**
- * Closes the log of a member that leaves. If its disk has stalled, the log closes in the background, so that the program can finish its
- * shutdown. Nothing that the member has acknowledged depends on the pending writes.
+ * Closes the log of a member that leaves, after a running replacement. If its disk has stalled, the log closes in the background, so that the
+ * program can finish its shutdown. Nothing that the member has acknowledged depends on the pending writes.
  */
-export function closeUnlessStalled(member: MemberContext): Promise<void> {
-  const { incarnation, runtime, options, label } = member;
+export function closeUnlessStalled(member: MemberContext, replacement: LogReplacement): Promise<void> {
+  const { runtime, options, label } = member;
   return waitFor<void>('closing the log', undefined, (resolve, reject) => {
     let timer: Timer;
     const check = (checks: number): void => {
+      const { incarnation } = member;
       // A snapshot that waits for room on the disk ends only when its log is closed.
       if (incarnation?.opened.log.fullForMs !== undefined) incarnation.opened.log.close().catch(() => {});
       // The disk must be stalled at two successive checks, because the process may have been suspended.
@@ -42,7 +44,10 @@ export function closeUnlessStalled(member: MemberContext): Promise<void> {
       resolve();
     };
     check(0);
-    Promise.resolve(incarnation?.close()).then(resolve, (thrown) => reject(toError(thrown)));
+    replacement
+      .idle()
+      .then(() => member.incarnation?.close())
+      .then(resolve, (thrown) => reject(toError(thrown)));
     return () => timer.cancel();
   });
 }

@@ -14,7 +14,7 @@ export function voterState(member: MemberContext, id: MemberId): VoterState {
   const { peers, incarnation } = member;
   if (id === incarnation?.member)
     return { isLeaving: true, isEphemeral: member.isEphemeral(), preference: incarnation.preference };
-  const isEphemeral = peers.lastStatusOf(id)?.isEphemeral === true;
+  const isEphemeral = peers.isEphemeral(id);
   return peers.of(id)?.status ?? { isLeaving: false, isEphemeral, preference: 'normal' };
 }
 

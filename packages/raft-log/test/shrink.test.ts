@@ -1,0 +1,50 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemRuntime } from '@mosaik/primitives';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { sqlite } from '../src/sqlite/index.ts';
+import type { LogStorage } from '../src/storage.ts';
+import { entry, GROUP, index, readAll } from './compliance/kit.ts';
+
+const MIB = 1024 ** 2;
+const KEPT = entry(1, 1, 200_000);
+
+let folder: string;
+let path: string;
+
+const open = (): Promise<LogStorage> => sqlite(path).open({ group: GROUP, runtime: systemRuntime });
+
+// Leaves a file that consists mostly of free pages.
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'mosaik-shrink-'));
+  path = join(folder, 'log.db');
+  await using log = await open();
+  await log.append({ entries: [KEPT] });
+  await log.append({ entries: [{ ...entry(2), data: new Uint8Array(17 * MIB) }] });
+  await log.append({ truncateFrom: index(2) });
+});
+
+afterEach(() => rmSync(folder, { recursive: true }));
+
+it('the file of a log shrinks when it is opened and most of its pages are free', async () => {
+  expect(statSync(path).size).toBeGreaterThan(17 * MIB);
+  {
+    await using log = await open();
+    expect(statSync(path).size).toBeLessThan(MIB);
+    await log.append({ entries: [entry(2)] });
+  }
+  await using log = await open();
+  expect(await readAll(log, 1)).toEqual([KEPT, entry(2)]);
+});
+
+it('a log opens although there is no room to shrink its file', async () => {
+  const program = new URL('./programs/log-opener.ts', import.meta.url).pathname;
+  const command = ['-c', 'ulimit -f 100 && exec "$0" "$@"', process.execPath, program, path, GROUP];
+  const { stdout, stderr } = spawnSync('bash', command, { encoding: 'utf8' });
+  expect([stdout, stderr]).toEqual(['last entry 1\n', '']);
+  expect(statSync(path).size).toBeGreaterThan(17 * MIB);
+  await using log = await open();
+  expect(await readAll(log, 1)).toEqual([KEPT]);
+});

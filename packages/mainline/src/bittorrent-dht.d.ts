@@ -22,6 +22,17 @@ declare module 'bittorrent-dht' {
     });
     /** The known nodes of the DHT. */
     readonly nodes: { closest(id: Buffer, count?: number): unknown[] };
+    /** Private part of the library. */
+    readonly _rpc: {
+      /** Runs a search of any kind. It asks no further nodes after `onAnswer` has returned false. */
+      _closest(
+        target: Buffer,
+        query: unknown,
+        isBackground: boolean,
+        onAnswer: ((answer: unknown, node: unknown) => boolean | undefined) | null,
+        onEnd: unknown,
+      ): void;
+    };
     listen(port: number | undefined, callback?: () => void): void;
     address(): { readonly port: number };
     /** Searches for peers with a topic, 40 hexadecimal characters. Emits each as `peer`. Returns a function that stops the search. */

@@ -24,6 +24,8 @@ import { createDhtSocket } from './udp-socket.ts';
 const ANNOUNCE_MS = 15 * 60_000;
 /** Delay before an announcement that has failed is repeated, such as when the entry points did not answer. */
 const RETRY_MS = 10_000;
+/** Interval at which the wall clock is read between announcements, because timers stop while the machine sleeps. */
+const CLOCK_CHECK_MS = 60_000;
 /** Entry points of the DHT, operated by authors of BitTorrent clients. */
 const ENTRY_POINTS = [
   'router.bittorrent.com:6881',
@@ -34,6 +36,8 @@ const MAX_FOUND = 200;
 /** The node keeps up to twice this number of announcements of other hosts. An answer can contain all of them, and go to a forged address. */
 const MAX_ANNOUNCEMENTS = 64;
 const MAX_ANSWERED_NODES = 16;
+/** Number of answers after which a search asks no further nodes. It needs about 20 for each step towards its target. */
+const MAX_SEARCH_ANSWERS = 300;
 /** Length of a topic of the DHT, in hexadecimal characters. */
 const TOPIC_LENGTH = 40;
 const ADDRESS = /^\/ip4\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/;
@@ -119,17 +123,21 @@ class Mainline implements Finder {
     const { dht, release } = this.#use();
     let timer: Timer | undefined;
     let isEnded = false;
-    const repeat = (delayMs: number): void => {
+    const repeat = (delayMs: number, dueAtMs = runtime.wallNow() + delayMs): void => {
       timer?.cancel();
-      if (!isEnded) timer = runtime.setTimer(jitter(runtime, delayMs), announce);
+      if (isEnded) return;
+      timer = runtime.setTimer(Math.min(delayMs, CLOCK_CHECK_MS), () => {
+        if (delayMs <= CLOCK_CHECK_MS || runtime.wallNow() >= dueAtMs) announce();
+        else repeat(delayMs - CLOCK_CHECK_MS, dueAtMs);
+      });
     };
     const announce = (): void => {
       // Before the result is known, because a malformed answer can prevent it.
-      repeat(ANNOUNCE_MS);
+      repeat(jitter(runtime, ANNOUNCE_MS));
       const port = this.#portIn(addresses.value);
       if (port === undefined) return;
       dht.announce(rendezvous.slice(0, TOPIC_LENGTH), port, (error) => {
-        if (error !== null) repeat(RETRY_MS);
+        if (error !== null) repeat(jitter(runtime, RETRY_MS));
       });
     };
     const unsubscribe = addresses.subscribe(announce);
@@ -183,6 +191,14 @@ class Mainline implements Finder {
     // The library would answer a query with all known nodes, in up to 64 KB.
     const closest = dht.nodes.closest.bind(dht.nodes);
     dht.nodes.closest = (id, count = MAX_ANSWERED_NODES) => closest(id, count);
+    // The library would continue for as long as the answers name closer nodes, also when it joins the DHT or announces.
+    const search = dht._rpc._closest.bind(dht._rpc);
+    dht._rpc._closest = (...[target, query, isBackground, onAnswer, onEnd]) => {
+      let answers = 0;
+      const onLimited: typeof onAnswer = (answer, node) =>
+        onAnswer?.(answer, node) !== false && ++answers < MAX_SEARCH_ANSWERS;
+      search(target, query, isBackground, onLimited, onEnd);
+    };
     // Searches fail with a reason. Without a listener, an error of the socket would end the process.
     dht.on('error', () => {});
     dht.listen(port);

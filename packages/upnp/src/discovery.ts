@@ -1,5 +1,5 @@
 import { createSocket } from 'node:dgram';
-import { on, once } from 'node:events';
+import { onAbort, Queue } from '@mosaik/primitives';
 import type { PortForwarderOptions } from '@mosaik/transport';
 import { parseUrl } from './url.ts';
 
@@ -10,6 +10,7 @@ const ANSWER_SECONDS = 2;
 /** Interval between searches, because messages can be lost. */
 const REPEAT_MS = 1_000;
 const TIMEOUT_MS = 5_000;
+const MAX_DEVICES = 8;
 
 const SEARCH = [
   'M-SEARCH * HTTP/1.1',
@@ -22,32 +23,36 @@ const SEARCH = [
 ].join('\r\n');
 
 /**
- * Searches for a router on the local network. Returns the address of its description.
+ * Searches for routers on the local network. Yields the addresses of their descriptions, and throws if there is none.
  *
  * Any host can answer. An answer is ignored if it leads to another host, because nodes could otherwise be made to send requests to any server.
  */
-export async function findRouter({ runtime, signal }: PortForwarderOptions): Promise<string> {
+export async function* findRouters({ runtime, signal }: PortForwarderOptions): AsyncGenerator<string> {
+  signal.throwIfAborted();
+  const seen = new Set<string>();
+  const found = new Queue<string>();
+  let failure = new Error('no router has answered');
   const socket = createSocket('udp4');
+  socket.on('message', (message, { address }) => {
+    const location = locationIn(`${message}`) ?? '';
+    if (seen.size >= MAX_DEVICES || seen.has(location) || parseUrl(location)?.hostname !== address) return;
+    seen.add(location);
+    found.tryPush(location);
+  });
+  socket.on('error', (error) => {
+    failure = error;
+    found.close();
+  });
   const search = (): void => socket.send(SEARCH, PORT, MULTICAST);
-  const ending = new AbortController();
-  const timers = [
-    runtime.setTimer(REPEAT_MS, search),
-    runtime.setTimer(TIMEOUT_MS, () => ending.abort(new Error('no router has answered'))),
-  ];
-  const until = { signal: AbortSignal.any([signal, ending.signal]) };
+  const timers = [runtime.setTimer(REPEAT_MS, search), runtime.setTimer(TIMEOUT_MS, () => found.close())];
+  const unsubscribe = onAbort(signal, () => found.close());
   try {
-    socket.bind(0);
-    await once(socket, 'listening', until);
-    const answers = on(socket, 'message', until);
-    search();
-    for await (const [message, { address }] of answers) {
-      const location = locationIn(`${message}`);
-      if (location !== undefined && parseUrl(location)?.hostname === address) return location;
-    }
-    throw new Error('the socket was closed');
-  } catch (error) {
-    throw ending.signal.aborted ? ending.signal.reason : error;
+    socket.bind(0, search);
+    yield* found;
+    signal.throwIfAborted();
+    if (seen.size === 0) throw failure;
   } finally {
+    unsubscribe();
     for (const timer of timers) timer.cancel();
     socket.close();
   }

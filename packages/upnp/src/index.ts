@@ -1,7 +1,13 @@
 /** `@mosaik/upnp`: asks the router to forward the port on which a node listens, by UPnP. */
-import { type AllOptions, InvalidArgumentError, requireKnownOptions } from '@mosaik/primitives';
+import {
+  type AllOptions,
+  InvalidArgumentError,
+  requireKnownOptions,
+  toError,
+  withTimeout,
+} from '@mosaik/primitives';
 import type { PortForwarder, PortForwarderOptions } from '@mosaik/transport';
-import { findRouter } from './discovery.ts';
+import { findRouters } from './discovery.ts';
 import { openRouter, type PortForwardingRouter } from './router.ts';
 
 /** Options of {@link upnp}. */
@@ -14,6 +20,8 @@ export interface UpnpOptions {
 }
 
 const OPTIONS: AllOptions<UpnpOptions> = { router: true };
+/** Time for the description of a device. Otherwise a silent device would use up the time of the others. */
+const DESCRIPTION_TIMEOUT_MS = 5_000;
 
 /**
  * Asks the router to forward the port on which a node listens. Other nodes then connect to it directly.
@@ -37,24 +45,36 @@ export function upnp(options: UpnpOptions = {}): PortForwarder {
 class Upnp implements PortForwarder {
   readonly name = 'UPnP';
   readonly #options: UpnpOptions;
-  /** The router that forwards the ports. */
-  #router: PortForwardingRouter | undefined;
+  /** The routers that forward the port. All but the last one have no address on the internet. */
+  #routers: readonly PortForwardingRouter[] = [];
 
   constructor(options: UpnpOptions) {
     this.#options = options;
   }
 
   async forward(port: number, options: PortForwarderOptions): Promise<string> {
-    const { signal } = options;
+    const { runtime, signal } = options;
+    const { router: given } = this.#options;
+    const limit = { what: 'reading the description of a device', timeoutMs: DESCRIPTION_TIMEOUT_MS, signal };
+    const forwarding: PortForwardingRouter[] = [];
+    const errors: Error[] = [];
     // The node may have moved to another network since the last time.
-    const description = this.#options.router ?? (await findRouter(options));
-    const router = await openRouter(new URL(description), signal);
-    await router.forward(port, signal);
-    this.#router = router;
-    return router.externalAddress(signal);
+    for await (const description of given === undefined ? findRouters(options) : [given]) {
+      try {
+        const router = await withTimeout(runtime, limit, (until) => openRouter(new URL(description), until));
+        await router.forward(port, signal);
+        forwarding.push(router);
+        this.#routers = forwarding;
+        return await router.externalAddress(signal);
+      } catch (thrown) {
+        if (signal.aborted) throw thrown;
+        errors.push(toError(thrown));
+      }
+    }
+    throw new AggregateError(errors, [...new Set(errors.map(({ message }) => message))].join('; '));
   }
 
   async remove(port: number, { signal }: PortForwarderOptions): Promise<void> {
-    await this.#router?.remove(port, signal);
+    await Promise.all(this.#routers.map((router) => router.remove(port, signal)));
   }
 }

@@ -1,8 +1,9 @@
+import { Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { systemRuntime } from '@mosaik/primitives';
-import { expect, it, onTestFinished } from 'vitest';
+import { type Runtime, systemRuntime } from '@mosaik/primitives';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { upnp } from '../src/index.ts';
 
 const SERVICE = 'urn:schemas-upnp-org:service:WANIPConnection:1';
@@ -16,6 +17,10 @@ interface RouterOptions {
   readonly externalAddress?: string;
   /** HTTP status of the description. */
   readonly status?: number;
+  /** Services in the description before the one that forwards ports. */
+  readonly services?: string;
+  /** Called instead of sending the description. */
+  readonly hang?: () => void;
 }
 
 /** Starts a router that forwards ports. Returns the address of its description, and the received requests. */
@@ -24,9 +29,10 @@ async function startRouter(options: RouterOptions = {}) {
   const requests: string[] = [];
   const server = createServer(async (message, answer) => {
     if (message.method === 'GET') {
+      if (options.hang !== undefined) return options.hang();
       answer.statusCode = status;
       answer.end(
-        `<root><service><serviceType>${SERVICE}</serviceType><controlURL>${control}</controlURL></service></root>`,
+        `<root>${options.services ?? ''}<service><serviceType>${SERVICE}</serviceType><controlURL>${control}</controlURL></service></root>`,
       );
       return;
     }
@@ -70,11 +76,85 @@ it.each<[string, RouterOptions, string]>([
   ['that does not permit it', { refuse: () => 606 }, 'the router has refused, with error 606: no'],
   ['whose requests would go to another host', { control: 'http://192.0.2.1/' }, 'cannot forward ports'],
   ['without an IP address', { externalAddress: 'x' }, 'no address on the internet'],
+  ['that is not connected', { externalAddress: '0.0.0.0' }, 'no address on the internet'],
+  ['whose URL for requests is too long', { control: `/${'x'.repeat(512)}` }, 'cannot forward ports'],
   ['whose description is missing', { status: 500 }, 'has answered with HTTP 500'],
   ['whose answer is too long', { externalAddress: 'x'.repeat(1e6) }, 'too long'],
 ])('fails at a router %s', async (_, options, problem) => {
   const { router } = await startRouter(options);
   await expect(upnp({ router }).forward(4747, OPTIONS)).rejects.toThrow(problem);
+});
+
+it('parses no URL of the services that cannot forward ports', async () => {
+  const services = '<service><controlURL>/other</controlURL></service>'.repeat(1_000);
+  const { router } = await startRouter({ services });
+  using parse = vi.spyOn(URL, 'parse');
+  expect(await upnp({ router }).forward(4747, OPTIONS)).toBe('192.0.2.7');
+  expect(parse.mock.calls.filter(([url]) => url === '/other')).toHaveLength(0);
+});
+
+/** Answers each search from 127.0.0.1 with the addresses of descriptions. Returns options whose timers run only by `expire`. */
+function answerSearches(locations: readonly string[]) {
+  const send = vi.spyOn(Socket.prototype, 'send').mockImplementation(function (this: Socket) {
+    for (const location of locations)
+      this.emit('message', Buffer.from(`LOCATION: ${location}\r\n`), { address: '127.0.0.1' });
+  });
+  onTestFinished(() => send.mockRestore());
+  const timers = new Set<() => void>();
+  const runtime: Runtime = {
+    ...systemRuntime,
+    setTimer: (_, callback) => {
+      timers.add(callback);
+      return { cancel: () => void timers.delete(callback) };
+    },
+  };
+  const expire = (): void => {
+    for (const callback of [...timers]) callback();
+  };
+  return { options: { ...OPTIONS, runtime }, expire, send };
+}
+
+it.each<[string, RouterOptions]>([
+  ['cannot forward ports', { status: 404 }],
+  ['refuses', { refuse: () => 606 }],
+  ['is not connected', { externalAddress: '0.0.0.0' }],
+])('uses the second device that answers if the first one %s', async (_, first) => {
+  const devices = [await startRouter(first), await startRouter()];
+  const { options } = answerSearches(devices.map(({ router }) => router));
+  const forwarder = upnp();
+  expect(await forwarder.forward(4747, options)).toBe('192.0.2.7');
+  await forwarder.remove(4747, options);
+  const hasRemoved = devices.map(({ requests }) => requests.join().includes('<u:DeletePortMapping'));
+  expect(hasRemoved).toEqual([first.externalAddress !== undefined, true]);
+});
+
+it('uses the second device that answers if the first one does not send its description', async () => {
+  const devices = [await startRouter({ hang: () => expire() }), await startRouter()];
+  const { options, expire } = answerSearches(devices.map(({ router }) => router));
+  expect(await upnp().forward(4747, options)).toBe('192.0.2.7');
+});
+
+it('asks up to eight devices once each, and reports their problems', async () => {
+  const { router, requests } = await startRouter({ refuse: () => 606 });
+  const locations = Array.from({ length: 100 }, (_, index) => `${router}?${index >> 1}`);
+  const { options, expire, send } = answerSearches(locations);
+  const forwarding = upnp().forward(4747, options);
+  await vi.waitUntil(() => requests.length >= 8, { interval: 5 });
+  expire();
+  await expect(forwarding).rejects.toThrow(/^the router has refused, with error 606: no$/);
+  expect([send.mock.calls.length, requests.length]).toEqual([2, 8]);
+});
+
+it('ignores answers that lead to another host, or whose URL is too long', async () => {
+  const { router } = await startRouter();
+  const { options, expire, send } = answerSearches([
+    router.replace('127.0.0.1', 'localhost'),
+    `${router}?${'x'.repeat(512)}`,
+  ]);
+  const forwarding = upnp().forward(4747, options);
+  await vi.waitUntil(() => send.mock.calls.length > 0, { interval: 5 });
+  expire();
+  await expect(forwarding).rejects.toThrow('no router has answered');
 });
 
 it('reports a router that refuses connections', async () => {

@@ -4,6 +4,8 @@ import type { Finder } from './finder.ts';
 
 /** Port of names without one. `mosaik bootstrap` listens on it by default. */
 const DEFAULT_PORT = 4747;
+/** Maximum number of SRV records that are used. Each one needs a lookup, and an answer can contain thousands. */
+const MAX_RECORDS = 32;
 const SERVICE = /^_[^.]+\._tcp\.[^:]+$/;
 const HOST = /^[^\s:/]+(:\d{1,5})?$/;
 
@@ -36,7 +38,9 @@ export function dns(name: string, { resolveSrv = resolveWithNode }: DnsOptions =
     isAuthoritative: true,
     async *find(): AsyncGenerator<Address> {
       if (!isService) yield /:\d+$/.test(name) ? name : `${name}:${DEFAULT_PORT}`;
-      else for (const { name: host, port } of inOrder(await resolveSrv(name))) yield `${host}:${port}`;
+      else
+        for (const { name: host, port } of inOrder(await resolveSrv(name)).slice(0, MAX_RECORDS))
+          yield `${host}:${port}`;
     },
   };
 }

@@ -30,3 +30,10 @@ it.each(['', 'http://example.org', 'a b', '_mosaik._udp.example.org:1:2'])(
     expect(() => dns(name)).toThrow('must be a host name, host:port, or _service._tcp.domain');
   },
 );
+
+it('returns only the first 32 hosts of a service, in whatever order the name server sends them', async () => {
+  const record = (priority: number) => ({ name: `host${priority}`, port: 4747, priority, weight: 0 });
+  const records = Array.from({ length: 2_000 }, (_, index) => record(index));
+  const found = await find(SERVICE, { resolveSrv: async () => records.toReversed() });
+  expect(found).toEqual(records.slice(0, 32).map(({ name }) => `${name}:4747`));
+});

@@ -84,6 +84,16 @@ describe('names that only a peer has announced', () => {
     expect(asked).toHaveLength(2);
   });
 
+  it('include a configured name after 1,024 newer ones, because a name server can invent any number', async () => {
+    const { asked, lookUp } = nameServer();
+    const names = new NameResolver(manualRuntime(), lookUp);
+    for (let index = 0; index <= 1_024; index++) names.trust(`${named(`${index}.example.org`)}`);
+    for (const host of ['slow.example.net', '0.example.org', '1.example.org'])
+      void names.resolve(named(host), { signal, claimedBy: attacker });
+    await settle();
+    expect(asked).toEqual(['1.example.org', 'slow.example.net']);
+  });
+
   it('are not looked up for ten times as long as the last lookup took, if that was slow', async () => {
     const runtime = manualRuntime();
     const { answers, asked, lookUp } = nameServer();

@@ -1,4 +1,4 @@
-import { type Runtime, withTimeout } from '@mosaik/primitives';
+import { type Runtime, setNewest, withTimeout } from '@mosaik/primitives';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { canLookUp, lookup } from '#platform/names';
 import type { Address, AddressSource } from '../../transport.ts';
@@ -12,6 +12,8 @@ type Family = (typeof FAMILIES)[keyof typeof FAMILIES];
 const LOOKUP_TIMEOUT_MS = 5_000;
 /** After a lookup that took too long, the names of that peer are not looked up for this multiple of the time. */
 const PAUSE_FACTOR = 10;
+/** Maximum number of trusted names. They include the hosts in SRV records, which a name server can change in each answer. */
+const MAX_CONFIGURED = 1_024;
 
 interface HostAddress {
   readonly address: string;
@@ -56,7 +58,7 @@ export function hasHostName(address: Address): boolean {
 export class NameResolver {
   readonly #runtime: Runtime;
   readonly #lookUp: AddressLookup;
-  readonly #configured = new Set<string>();
+  readonly #configured = new Map<string, true>();
   readonly #running = new Map<string, Promise<readonly HostAddress[]>>();
   /** Resolves when the last lookup of an announced name has ended. */
   #lastClaimed: Promise<unknown> = Promise.resolve();
@@ -71,7 +73,7 @@ export class NameResolver {
   /** Removes the limits for the host name in an address, because the configuration of this node contains it. */
   trust(address: Address): void {
     const [, , host] = NAMED.exec(address) ?? [];
-    if (host !== undefined) this.#configured.add(host.toLowerCase());
+    if (host !== undefined) setNewest(this.#configured, host.toLowerCase(), true, MAX_CONFIGURED);
   }
 
   /**

@@ -141,6 +141,10 @@ export class StoreNode extends Closable implements Store {
     });
   }
 
+  get failedViews(): readonly View<unknown>[] {
+    return [...this.#views.values()].filter((view) => view.failure !== undefined);
+  }
+
   get stats(): StoreStats {
     return {
       retained: this.#retained.size,

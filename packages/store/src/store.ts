@@ -58,6 +58,8 @@ export interface Store extends AsyncDisposable {
    * @throws {InvalidArgumentError} when an option is out of range, or when this node already has a view of that name and version.
    */
   view<In, Out, State>(definition: StreamDefinition<In, Out>, options: ViewOptions<State, Out>): View<State>;
+  /** The views that have failed and are not closed yet. */
+  readonly failedViews: readonly View<unknown>[];
   readonly stats: StoreStats;
   /** Closes all replays, views, retained streams and their storages. Close the streams first. The transport and discovery stay open. */
   close(): Promise<void>;

@@ -6,8 +6,8 @@ import { isHealthy } from '../why.ts';
 const WORKING: ReadonlySet<string> = new Set(['ok', 'reverted', 'migration']);
 
 /**
- * Returns why a node is not ready for work. Empty if it is: it has found its network, and its groups have a quorum, a leader, and all committed
- * entries.
+ * Returns why a node is not ready for work. Empty if it is: it has found its network, its groups have a quorum, a leader, and all committed
+ * entries, and no open view has failed.
  */
 export function problemsOf(node: Network): readonly string[] {
   if (node.closed.aborted) return ['the node is closing'];
@@ -22,6 +22,7 @@ export function problemsOf(node: Network): readonly string[] {
       problems.push(`group ${name}: it has no leader`);
     else if (!group.when().caughtUp().isMet) problems.push(`group ${name}: still catching up`);
   }
+  for (const view of node.store.failedViews) problems.push(`view ${view.name}: ${view.why().text}`);
   return problems;
 }
 

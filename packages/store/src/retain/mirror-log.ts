@@ -120,7 +120,7 @@ export class MirrorLog implements Sink {
 
   caughtUp(): undefined {}
 
-  fail(error: Error, { isPlanned = false } = {}): void {
+  fail(error: Error, { isPlanned = false }: { readonly isPlanned?: boolean } = {}): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     // Otherwise the source would fetch and discard each further block.

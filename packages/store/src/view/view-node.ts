@@ -81,7 +81,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   #isNextServed = false;
   /** The snapshot of the current state, if one exists. */
   #current: ViewSnapshot | undefined;
-  #failure: Error | undefined;
+  failure: Error | undefined;
   readonly #stats = { applied: 0, snapshots: 0, gaps: 0, invalid: 0, divergences: 0, restored: 0 };
 
   constructor(options: ViewNodeOptions<State, Out>) {
@@ -146,18 +146,18 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
     return mapGenerator(this.#versions.values(options), () => {
-      if (this.#failure !== undefined) throw this.#failure;
+      if (this.failure !== undefined) throw this.failure;
       return this.#state;
     });
   }
 
   when(): ViewWhen {
     const { name } = this;
-    const source = { closed: `the view ${name} is closed`, failure: () => this.#failure };
+    const source = { closed: `the view ${name} is closed`, failure: () => this.failure };
     const conditionOf = (check: () => boolean, description: string): Condition =>
       watchCondition({ ...source, watch: this.#versions, check, description });
     return {
-      caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.#failure, `the view ${name} is caught up`),
+      caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.failure, `the view ${name} is caught up`),
       reaches: (place) => {
         const wanted = typeof place === 'number' ? place : checkCursor(place, this.#options.definition.id);
         return conditionOf(() => this.#covers(wanted), `the view ${name} reaches a place`);
@@ -166,7 +166,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   why(): Why {
-    if (this.#failure !== undefined) return { isOnline: false, text: this.#failure.message, facts: {} };
+    if (this.failure !== undefined) return { isOnline: false, text: this.failure.message, facts: {} };
     return whyView(this.#replay?.why(), { ...this.stats, isCaughtUp: this.#isCaughtUp });
   }
 
@@ -181,12 +181,12 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   /** Closing makes the last snapshot. After a failure, the state may contain a part of a datum. */
   get #maySnapshot(): boolean {
-    return !this.isClosing && this.#failure === undefined;
+    return !this.isClosing && this.failure === undefined;
   }
 
   async snapshot(): Promise<void> {
     await this.#loaded;
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.failure !== undefined) throw this.failure;
     // Closing makes the last snapshot. A later one would open the storage again.
     await (this.isClosing ? this.close() : this.#makeSnapshot());
     await this.#slot.saving;
@@ -196,7 +196,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#options.onClosing();
     await this.#replay?.close();
     await this.#making?.catch(() => {});
-    if (this.settings.storage !== undefined && this.#stats.applied > 0 && this.#failure === undefined)
+    if (this.settings.storage !== undefined && this.#stats.applied > 0 && this.failure === undefined)
       await this.#makeSnapshot().catch((error) => this.#slot.reportUnsaved(error));
     await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
@@ -223,9 +223,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       while (!signal.aborted && !this.isClosing) await this.#follow(unofferedWaitMs, signal);
     } catch (thrown) {
       if (signal.aborted || this.isClosing) return;
-      this.#failure = toError(thrown);
-      if (this.events.subscribers === 0) context.log.alert(STOPPED, this.name, this.#failure.message);
-      this.events.emit({ type: 'failed', error: this.#failure });
+      this.failure = toError(thrown);
+      if (this.events.subscribers === 0) context.log.alert(STOPPED, this.name, this.failure.message);
+      this.events.emit({ type: 'failed', error: this.failure });
       this.#changed();
       throw thrown;
     }
@@ -343,7 +343,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       this.#state = this.settings.apply(this.#state, datum, { producer, log, offset, timeMs });
     } catch (thrown) {
       // No snapshot may begin while the replay closes.
-      this.#failure = toError(thrown);
+      this.failure = toError(thrown);
       throw thrown;
     }
     this.#positions.set({ producer, log, next: offset + 1, isOver: false });

@@ -56,7 +56,7 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   sendEncoded(payload: Uint8Array, options?: WaitOptions): Promise<void>;
   /** Like {@link Link.trySend}, for an encoded message. */
   trySendEncoded(payload: Uint8Array): boolean;
-  /** Resolves when everything accepted so far has been passed to the connection. */
+  /** Resolves when all messages have been passed to the connection, including those that other tasks send while it waits. */
   flushed(options?: WaitOptions): Promise<void>;
   /** Resolves with the next message, or `undefined` when the link has ended cleanly. */
   receive(options?: WaitOptions): Promise<M | undefined>;

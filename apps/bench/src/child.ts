@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { takeLongestPause } from './pauses.ts';
+import { takeLongestPause, takeLongestWork } from './pauses.ts';
 
 /** A child process of the benchmark. It ends when this process ends, even after a crash. */
 export interface Child extends AsyncDisposable {
@@ -27,6 +27,8 @@ export type Requests = Readonly<Record<string, (...numbers: number[]) => Promise
 interface Reply {
   /** Longest pause of the child's event loop since its last reply, in ms. */
   readonly pauseMs: number;
+  /** See {@link takeLongestWork}. Go programs omit it. */
+  readonly workMs?: number;
   readonly result?: unknown;
   readonly error?: string;
 }
@@ -40,14 +42,14 @@ const common: Requests = {
   },
 };
 
-/** The longest pause that any child has reported since {@link takeLongestPauseOfAll}, in ms. */
-let longestPauseMs = 0;
+/** The highest values that any child has reported since {@link takeLongestPauseOfAll}. */
+let longest = { pauseMs: 0, workMs: 0 };
 
-/** Returns the longest pause of an event loop that any child with a mosaik node has reported since the last call, in ms. */
-export function takeLongestPauseOfAll(): number {
-  const longestMs = longestPauseMs;
-  longestPauseMs = 0;
-  return longestMs;
+/** Returns the longest pause and the longest work that any child with a mosaik node has reported since the last call, in ms. */
+export function takeLongestPauseOfAll(): { readonly pauseMs: number; readonly workMs: number } {
+  const taken = longest;
+  longest = { pauseMs: 0, workMs: 0 };
+  return taken;
 }
 
 /**
@@ -68,7 +70,8 @@ export async function startChild(program: URL | string, args: readonly string[] 
     if (typeof reply !== 'object' || reply === null)
       throw new Error(`${name} ended with code ${String(reply)} while it was to ${what}`);
     pauseMs = Math.max(pauseMs, reply.pauseMs);
-    longestPauseMs = Math.max(longestPauseMs, reply.pauseMs);
+    longest.pauseMs = Math.max(longest.pauseMs, reply.pauseMs);
+    longest.workMs = Math.max(longest.workMs, reply.workMs ?? 0);
     if (reply.error !== undefined) throw new Error(reply.error);
     return reply.result;
   };
@@ -110,7 +113,8 @@ export function reportReady(text: string, requests: Requests = {}): void {
   process.on('disconnect', () => process.exit(0));
   process.on('message', ({ what, numbers }: { what: string; numbers: number[] }) => {
     const answer = (reply: Omit<Reply, 'pauseMs'>): unknown =>
-      process.connected && process.send?.({ ...reply, pauseMs: takeLongestPause() } satisfies Reply);
+      process.connected &&
+      process.send?.({ ...reply, pauseMs: takeLongestPause(), workMs: takeLongestWork() } satisfies Reply);
     const work =
       (requests[what] ?? common[what])?.(...numbers) ?? Promise.reject(new Error(`no child does "${what}"`));
     work.then(
@@ -120,6 +124,7 @@ export function reportReady(text: string, requests: Requests = {}): void {
   });
   // Pauses while the program was loaded do not count.
   takeLongestPause();
+  takeLongestWork();
   // The parent may have ended before this process was ready.
   process.send?.(text, undefined, undefined, (error) => {
     if (error !== null) process.exit(0);

@@ -5,9 +5,32 @@ const RESOLUTION_MS = 5;
 
 const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
 
+let longestWorkMs = 0;
+
 /** Starts to measure the pauses of this process's event loop. */
 export function watchPauses(): void {
-  delay.enable();
+  if (!delay.enable()) return;
+  let beforeMs = threadMs();
+  setInterval(() => {
+    const nowMs = threadMs();
+    longestWorkMs = Math.max(longestWorkMs, nowMs - beforeMs);
+    beforeMs = nowMs;
+  }, RESOLUTION_MS).unref();
+}
+
+/**
+ * Returns the most CPU time that the main thread has used without running a timer since the last call, in ms. Unlike a pause, it excludes
+ * the time in which the thread waits for a core, a disk or other threads.
+ */
+export function takeLongestWork(): number {
+  const longestMs = longestWorkMs;
+  longestWorkMs = 0;
+  return longestMs;
+}
+
+function threadMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
 }
 
 /** Returns the longest pause of this process's event loop since the last call, in ms. 0 unless pauses are measured. */

@@ -12,6 +12,8 @@ export interface Result {
   readonly ratio: number;
   /** Longest pause of the event loop of any process with a mosaik node during the measurement, in ms. Undefined if there was none. */
   readonly pauseMs?: number | undefined;
+  /** Most CPU time that the main thread of such a process has used without running a timer, in ms. */
+  readonly workMs?: number | undefined;
   /** All runs of mosaik and the peer, in the order in which they were measured. */
   readonly runs: readonly Run[];
 }

@@ -37,9 +37,9 @@ export async function runSuites(
       await attempt(names.join(', '), async () => {
         takeLongestPauseOfAll();
         const taken = await work();
-        const pauseMs = takeLongestPauseOfAll() || undefined;
+        const { pauseMs, workMs } = takeLongestPauseOfAll();
         const wanted = taken.filter((result) => wants(result.name) && isMeasured(result));
-        results.push(...wanted.map((result) => ({ ...result, pauseMs })));
+        results.push(...wanted.map((result) => ({ ...result, ...(pauseMs > 0 && { pauseMs, workMs }) })));
         // The table only follows at the end, and a session can take an hour.
         for (const result of wanted) context.progress(describe(result));
       });

@@ -13,12 +13,13 @@ export function formatTable(results: readonly Result[]): string {
       'range of mosaik',
       'range of the peer',
       'pause, ms',
+      'work, ms',
       'peer is',
     ],
-    colAligns: ['left', 'left', 'right', 'right', 'right', 'right', 'right', 'right', 'left'],
+    colAligns: ['left', 'left', 'right', 'right', 'right', 'right', 'right', 'right', 'right', 'left'],
     style: { head: [], border: [], compact: true },
   });
-  for (const { name, unit, ours, peer, ratio, runs, pauseMs, peerName } of results) {
+  for (const { name, unit, ours, peer, ratio, runs, pauseMs, workMs, peerName } of results) {
     table.push([
       name,
       unit,
@@ -28,6 +29,7 @@ export function formatTable(results: readonly Result[]): string {
       formatRange(runs.map((run) => run.ours)),
       formatRange(runs.map((run) => run.peer)),
       formatNumber(pauseMs ?? Number.NaN),
+      formatNumber(workMs ?? Number.NaN),
       peerName,
     ]);
   }

@@ -54,15 +54,25 @@ func produce(connection *nats.Conn, payload payload) (worker.Requests, error) {
 
 func consume(connection *nats.Conn, payload payload) (worker.Requests, error) {
 	arrivals := newArrivals()
-	subscription, err := connection.Subscribe(subject, func(message *nats.Msg) {
-		payload.decode(message.Data)
-		arrivals.arrived()
-	})
-	if err != nil {
-		return nil, err
+	add := func(count int) error {
+		for range count {
+			subscription, err := connection.Subscribe(subject, func(message *nats.Msg) {
+				payload.decode(message.Data)
+				arrivals.arrived()
+			})
+			if err != nil {
+				return err
+			}
+			if err := subscription.SetPendingLimits(-1, -1); err != nil {
+				return err
+			}
+		}
+		return connection.Flush()
 	}
-	receive := func(numbers []int) (any, error) { return nil, arrivals.next(numbers[0]) }
-	return worker.Requests{"receive": receive}, subscription.SetPendingLimits(-1, -1)
+	return worker.Requests{
+		"add":     func(numbers []int) (any, error) { return nil, add(numbers[0]) },
+		"receive": func(numbers []int) (any, error) { return nil, arrivals.next(numbers[0]) },
+	}, add(1)
 }
 
 func request(connection *nats.Conn, payload payload) (worker.Requests, error) {

@@ -5,33 +5,40 @@ import type { World } from '@mosaik/testing';
 /** Shorter events are not recorded, in ms. */
 const SHORT_MS = 1;
 
-/** Difference between the two clocks. A running world forbids `performance.now`, which dates the garbage collections. */
+/** Difference between the two clocks. A running world forbids `performance.now`, which dates the garbage excluded. */
 const offsetMs = performance.now() - 1_000 * process.uptime();
 
 type Span = Pick<PerformanceEntry, 'startTime' | 'duration'>;
 
 /**
  * Runs `work` in a world. Returns its result and the real time of the longest event, in ms. An event is one task of one node, so this is the
- * pause of its event loop. Garbage collections do not count, because they examine the heap of all simulated nodes.
+ * pause of its event loop. Garbage collections do not count, because they examine the heap of all simulated nodes. Neither
+ * do the checks that `work` runs through `unmeasured`.
  */
 export async function withLongestEvent<T extends object>(
   world: World,
-  work: () => Promise<T>,
+  work: (unmeasured: (check: () => boolean) => boolean) => Promise<T>,
 ): Promise<T & { readonly pauseMs: number }> {
   const events: Span[] = [];
-  const collections: Span[] = [];
-  const observer = new PerformanceObserver((list) => collections.push(...list.getEntries()));
+  const excluded: Span[] = [];
+  const observer = new PerformanceObserver((list) => excluded.push(...list.getEntries()));
   observer.observe({ type: 'gc' });
-  const result = await world.run(() => recordEvents(world, work, events), {
+  const unmeasured = (check: () => boolean): boolean => {
+    const [startTime, isMet] = [realMs(), check()];
+    excluded.push({ startTime, duration: realMs() - startTime });
+    return isMet;
+  };
+  const result = await world.run(() => recordEvents(world, () => work(unmeasured), events), {
     maxEvents: Number.POSITIVE_INFINITY,
   });
   // Node reports a collection in a later turn.
   await setImmediate();
-  collections.push(...observer.takeRecords());
+  excluded.push(...observer.takeRecords());
   observer.disconnect();
   const ownMs = (event: Span): number =>
-    collections.reduce((ms, one) => ms - overlapMs(event, one), event.duration);
-  return { ...result, pauseMs: events.reduce((ms, event) => Math.max(ms, ownMs(event)), SHORT_MS) };
+    excluded.reduce((ms, one) => ms - overlapMs(event, one), event.duration);
+  const longer = (ms: number, event: Span): number => (event.duration > ms ? Math.max(ms, ownMs(event)) : ms);
+  return { ...result, pauseMs: events.reduce(longer, SHORT_MS) };
 }
 
 async function recordEvents<T>(world: World, work: () => Promise<T>, events: Span[]): Promise<T> {

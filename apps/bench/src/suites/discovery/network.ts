@@ -1,6 +1,7 @@
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import type { PeerId } from '@mosaik/primitives';
 import { createWorld, type World } from '@mosaik/testing';
+import { withLongestEvent } from './longest-event.ts';
 
 /** Interval at which nodes join, in virtual ms. */
 const JOIN_EVERY_MS = 5;
@@ -14,6 +15,8 @@ export interface Measured {
   readonly realSeconds: number;
   /** CPU time of this process for the joins. */
   readonly cpuSeconds: number;
+  /** Real time of the longest event of any node, in ms. */
+  readonly pauseMs: number;
   /** Average traffic of a node from the first join until all catalogs are equal. */
   readonly joining: { readonly messages: number; readonly bytes: number };
 }
@@ -21,9 +24,8 @@ export interface Measured {
 /** Lets `count` nodes join, each with one random address. */
 export async function measureNetwork(count: number, seed: number): Promise<Measured> {
   const world = createWorld({ seed });
-  const nodes: Discovery[] = [];
   const [beganAtMs, before] = [performance.now(), process.cpuUsage()];
-  const joined = await world.run(() => join(world, nodes, count));
+  const joined = await withLongestEvent(world, (unmeasured) => join(world, count, unmeasured));
   const realSeconds = (performance.now() - beganAtMs) / 1_000;
   const { user, system } = process.cpuUsage(before);
   const cpuSeconds = (user + system) / 1_000_000;
@@ -32,9 +34,10 @@ export async function measureNetwork(count: number, seed: number): Promise<Measu
 
 async function join(
   world: World,
-  nodes: Discovery[],
   count: number,
+  unmeasured: (check: () => boolean) => boolean,
 ): Promise<Pick<Measured, 'joinMs' | 'joining'>> {
+  const nodes: Discovery[] = [];
   for (let index = 0; index < count; index++) {
     const known = Math.floor(world.runtime.random() * index);
     const bootstrap = index > 0 ? [`sim://n${known}`] : [];
@@ -44,7 +47,8 @@ async function join(
   }
   const lastAtMs = world.now;
   const options = { withinMs: 60_000, what: 'equal catalogs', everyMs: CHECK_EVERY_MS };
-  await world.until(equality(nodes), options);
+  const areEqual = equality(nodes);
+  await world.until(() => unmeasured(areEqual), options);
   const { packets, bytes } = world.stats;
   return { joinMs: world.now - lastAtMs, joining: { messages: packets / count, bytes: bytes / count } };
 }

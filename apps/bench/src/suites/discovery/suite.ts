@@ -30,6 +30,7 @@ const measures: readonly Measure<Measured>[] = [
   ['join', 'virtual ms', 'equal after, virtual ms', ({ joinMs }) => joinMs],
   ['join-messages', 'a node', 'messages a node', ({ joining }) => joining.messages],
   ['join-bytes', 'bytes a node', 'bytes a node', ({ joining }) => joining.bytes],
+  ['join-pause', 'ms', 'pause, ms', ({ pauseMs }) => pauseMs],
   ['join-cpu', 's', 'CPU, s', ({ cpuSeconds }) => cpuSeconds],
   ['join-real', 's', 'real, s', ({ realSeconds }) => realSeconds],
 ];

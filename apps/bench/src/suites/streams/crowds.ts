@@ -2,7 +2,7 @@ import { resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
 import { pairsWith, takeTurns } from '../../turns.ts';
 import { openSession, type Session } from './session.ts';
-import type { Contender } from './stage.ts';
+import { type Contender, openAll } from './stage.ts';
 
 /** Numbers of consumers of one producer, and of the processes among which they are distributed. */
 const CROWDS = [
@@ -13,19 +13,22 @@ const CROWDS = [
 
 type Crowd = (typeof CROWDS)[number];
 
-const nameOf = ({ consumers }: Crowd): string => `streams/1to${consumers}-75B`;
+/** Returns the names of the comparisons with the JavaScript client and the Go client of NATS. */
+const namesOf = ({ consumers }: Crowd): string[] =>
+  ['', '-nats-go'].map((suffix) => `streams/1to${consumers}-75B${suffix}`);
 
-export const crowdNames: readonly string[] = CROWDS.map(nameOf);
+export const crowdNames: readonly string[] = CROWDS.flatMap(namesOf);
 
 /** Measures one producer with many consumers. A run ends only when all consumers have received all data. */
 export async function measureCrowds(
   context: SuiteContext,
   ours: Contender,
-  peer: Contender | undefined,
+  peers: readonly [javaScript: Contender | undefined, go: Contender | undefined],
 ): Promise<void> {
-  for (const crowd of CROWDS)
-    await context.measure([nameOf(crowd)], async () => {
-      context.progress(`${nameOf(crowd)}: ${crowd.consumers} consumers in ${crowd.processes} processes`);
+  for (const crowd of CROWDS) {
+    const names = namesOf(crowd);
+    await context.measure(names, async () => {
+      context.progress(`${names[0]}: ${crowd.consumers} consumers in ${crowd.processes} processes`);
       await using stack = new AsyncDisposableStack();
       const open = async (contender: Contender): Promise<Session> => {
         const workload = { name: 'crowd', payload: '75B', producers: 1, consumers: 1 } as const;
@@ -33,12 +36,18 @@ export async function measureCrowds(
         await session.grow(crowd.consumers, crowd.processes);
         return session;
       };
-      const rounds = await takeTurns([await open(ours), peer && (await open(peer))], {
+      const wanted = names.map((name, index) => (context.wants(name) ? peers[index] : undefined));
+      const rounds = await takeTurns(await openAll([ours, ...wanted], open), {
         runs: context.runs,
         take: async (session) => (await session.run()).perSecond,
         warmUp: (session) => session.warmUp(),
       });
-      const about = { name: nameOf(crowd), unit: 'datums/s', peerName: 'NATS, nats.js' };
-      return [resultOf(about, pairsWith(rounds, 0))];
+      return names.map((name, index) =>
+        resultOf(
+          { name, unit: 'datums/s', peerName: peers[index]?.name ?? 'NATS' },
+          pairsWith(rounds, index),
+        ),
+      );
     });
+  }
 }

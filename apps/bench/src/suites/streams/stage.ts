@@ -48,3 +48,13 @@ export function openStage({ system, address, program }: Contender, payload: Payl
     [Symbol.asyncDispose]: () => stack.disposeAsync(),
   };
 }
+
+/** Starts the processes of all systems, so that their runs can alternate. Waiting processes use no CPU time. */
+export async function openAll<T>(
+  contenders: readonly (Contender | undefined)[],
+  open: (contender: Contender) => Promise<T>,
+): Promise<(T | undefined)[]> {
+  const opened: (T | undefined)[] = [];
+  for (const contender of contenders) opened.push(contender && (await open(contender)));
+  return opened;
+}

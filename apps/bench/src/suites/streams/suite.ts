@@ -8,7 +8,7 @@ import { consumersGrowth, measureGrowth } from './growth.ts';
 import { laggingNames, measureLagging } from './lagging.ts';
 import { manyGrowth, manyNames, measureMany } from './many.ts';
 import { costOfRun, openRoundTrips, openSession, type Workload } from './session.ts';
-import type { Contender } from './stage.ts';
+import { type Contender, openAll } from './stage.ts';
 
 const workloads: readonly Workload[] = [
   { name: '1to1-75B', payload: '75B', producers: 1, consumers: 1 },
@@ -138,7 +138,7 @@ export const streamsSuite: Suite = {
     await measureArrays(context, server?.url);
     await context.measure(roundTripsNames, () => roundTrips(context, present));
     await context.measure(laggingNames, () => measureLagging(context, ours, present(nats)));
-    await measureCrowds(context, ours, present(nats));
+    await measureCrowds(context, ours, [present(nats), present(natsGo)]);
     await context.measure(growthNames, () => measureGrowth(context, ours));
     await context.measure(manyNames, () => measureMany(context));
   },
@@ -152,8 +152,8 @@ async function throughput(context: SuiteContext, workload: Workload, present: Pr
   const wanted = comparisonsOf(name).filter((comparison) => context.wants(nameBeside(comparison)));
   context.progress(`streams/${name}: ${producers} × ${payload} to ${consumers}`);
   await using stack = new AsyncDisposableStack();
-  const open = (contender: Contender) => openSession(contender, workload);
-  const rounds = await takeTurns(await openAll([ours, ...wanted.map(present)], stack, open), {
+  const open = async (contender: Contender) => stack.use(await openSession(contender, workload));
+  const rounds = await takeTurns(await openAll([ours, ...wanted.map(present)], open), {
     runs: context.runs,
     take: async (session) => (await session.run()).perSecond,
     warmUp: (session) => session.warmUp(),
@@ -170,8 +170,8 @@ async function throughput(context: SuiteContext, workload: Workload, present: Pr
 async function cpuTime(context: SuiteContext): Promise<Result[]> {
   context.progress(`${CPU_NAME}: CPU time of the producer and the consumer`);
   await using stack = new AsyncDisposableStack();
-  const open = (contender: Contender) => openSession(contender, CPU_WORKLOAD);
-  const rounds = await takeTurns(await openAll([ours, bytes.contender], stack, open), {
+  const open = async (contender: Contender) => stack.use(await openSession(contender, CPU_WORKLOAD));
+  const rounds = await takeTurns(await openAll([ours, bytes.contender], open), {
     runs: context.runs,
     take: async (session) => (await costOfRun(session)).cpuMicros,
     warmUp: (session) => session.warmUp(),
@@ -184,8 +184,8 @@ async function roundTrips(context: SuiteContext, present: Present): Promise<Resu
   const wanted = comparisonsOf(RTT).filter((comparison) => context.wants(...roundTripNamesOf(comparison)));
   context.progress(`streams/rtt: ${ROUND_TRIPS} round trips of 75 bytes`);
   await using stack = new AsyncDisposableStack();
-  const open = (contender: Contender) => openRoundTrips(contender, '75B');
-  const rounds = await takeTurns(await openAll([ours, ...wanted.map(present)], stack, open), {
+  const open = async (contender: Contender) => stack.use(await openRoundTrips(contender, '75B'));
+  const rounds = await takeTurns(await openAll([ours, ...wanted.map(present)], open), {
     runs: context.runs,
     take: (session) => session.roundTrips(ROUND_TRIPS),
     warmUp: (session) => session.roundTrips(WARM_UP_ROUND_TRIPS),
@@ -193,16 +193,4 @@ async function roundTrips(context: SuiteContext, present: Present): Promise<Resu
   return wanted.flatMap(({ roundTripsName, suffix }, index) =>
     roundTripResults('streams', roundTripsName, pairsWith(rounds, index), suffix),
   );
-}
-
-/** Starts the processes of all systems, so that their runs can alternate. Waiting processes use no CPU time. */
-async function openAll<T extends AsyncDisposable>(
-  contenders: readonly (Contender | undefined)[],
-  stack: AsyncDisposableStack,
-  open: (contender: Contender) => Promise<T>,
-): Promise<(T | undefined)[]> {
-  const opened: (T | undefined)[] = [];
-  for (const contender of contenders)
-    opened.push(contender === undefined ? undefined : stack.use(await open(contender)));
-  return opened;
 }

@@ -1,4 +1,4 @@
-import { fstatSync, writeFileSync } from 'node:fs';
+import { fstatSync, write, writeFileSync } from 'node:fs';
 import { type Readable, Writable } from 'node:stream';
 import { Network } from 'mosaik';
 
@@ -43,4 +43,24 @@ function fileOutput(descriptor: number): Output {
       done();
     },
   });
+}
+
+/**
+ * Makes a stream of this process write in another thread. Otherwise a slow reader blocks the event loop if the stream is a terminal, or a pipe
+ * that a child process has inherited, as with `2>&1`.
+ */
+export function writeInBackground(output: Output & { readonly fd?: number }): void {
+  const { fd } = output;
+  // The console of Windows would not decode the bytes as UTF-8.
+  if (fd === undefined || (output.isTTY === true && process.platform === 'win32')) return;
+  const writeWhenReady = output._write.bind(output);
+  const writeAll = (bytes: Uint8Array, done: (error?: Error | null) => void): void =>
+    write(fd, bytes, (error, count) => {
+      // Node's own stream can wait for a pipe that does not block.
+      if (error?.code === 'EAGAIN') writeWhenReady(bytes, 'buffer' as BufferEncoding, done);
+      else if (error !== null || count === bytes.length) done(error);
+      else writeAll(bytes.subarray(count), done);
+    });
+  Object.assign(output, { _writev: null });
+  output._write = (chunk, encoding, done) => writeAll(Buffer.from(chunk, encoding), done);
 }

@@ -57,6 +57,8 @@ it('group inspect leaves an empty file unchanged, and recover refuses its input 
   writeFileSync(join(terminal.folder, 'log'), 'content');
   const same = await terminal.run(['group', 'recover', 'log', '--into', './log']);
   expect(same).toMatchObject({ code: 2, stderr: expect.stringContaining('a new file') });
+  const inMemory = await terminal.run(['group', 'recover', 'log', '--into', ':memory:']);
+  expect(inMemory).toMatchObject({ code: 2, stderr: expect.stringContaining('a new file, got :memory:') });
 });
 
 it('doctor and group forget find the one group that waits among hundreds', { tags: 'slow' }, async () => {

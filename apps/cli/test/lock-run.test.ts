@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { PassThrough, type Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { lock, Network } from 'mosaik';
 import { sqlite } from 'mosaik/sqlite';
 import { describe, expect, it, vi } from 'vitest';
@@ -49,6 +50,42 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     interrupt.abort();
     expect(await code).toBe(7);
     expect((await stdout.end().toArray()).join('').slice(-8)).toBe('\n100000\n');
+  });
+
+  it.each([
+    ['below a file', join(import.meta.filename, 'program'), 126],
+    ['without a name', '', 126],
+    ['that does not exist', 'mosaik-missing-program', 127],
+  ])('reports that a program %s cannot be started', async (_, command, exitCode) => {
+    const { signal } = new AbortController();
+    const io = { ...processIo(signal), stdout: new PassThrough() };
+    await expect(runGuarded([command], { io, env: process.env, lost: signal })).rejects.toMatchObject({
+      exitCode,
+      message: expect.stringContaining(`${command} cannot be started: `),
+    });
+  });
+
+  it('waits for its program although the watchdog cannot be started', async ({ onTestFinished }) => {
+    const { signal } = new AbortController();
+    const io = { ...processIo(signal), stdout: new PassThrough() };
+    // Only the watchdog inherits this variable, which is too long for a new process.
+    vi.stubEnv('MOSAIK_TOO_LONG', 'x'.repeat(4_000_000));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await runGuarded(['/bin/sh', '-c', 'exit 7'], { io, env: {}, lost: signal })).toBe(7);
+  });
+
+  it.each([
+    ['a pipe', ''],
+    ['a pipe that is also its standard error', '2>&1'],
+  ])('keeps its event loop running while %s is full, and loses no output', async (_, redirect) => {
+    const program = join(import.meta.dirname, 'programs/print-guarded.ts');
+    const words = ['-c', `exec "$@" ${redirect}`, 'sh', process.execPath, ...process.execArgv, program];
+    const command = spawn('sh', words, { stdio: ['ignore', 'pipe', 'ignore', 'ipc'] });
+    const output = command.stdout as Readable;
+    using _kill = { [Symbol.dispose]: () => void command.kill('SIGKILL') };
+    await once(command, 'message', { signal: AbortSignal.timeout(10_000) });
+    const lines = Array.from({ length: 300_000 }, (_, index) => `${index + 1}\n`);
+    expect((await text(output)) === lines.join('')).toBe(true);
   });
 
   it('takes no vote beside a program with the lock on disk, and its program ends when it is killed', {

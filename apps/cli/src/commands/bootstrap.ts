@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import { relative } from 'node:path';
 import type { Address, Network } from 'mosaik';
 import { systemRuntime } from 'mosaik/primitives';
@@ -9,6 +10,8 @@ import { inviteFileOf, stateFileOf, writeInvite } from '../settings/invite.ts';
 import { interrupted } from '../waiting.ts';
 
 const DEFAULT_LISTEN = ['/ip4/0.0.0.0/tcp/4747'];
+/** Names of the bridges of Docker, Podman, LXC and libvirt. Other machines often have the same addresses on theirs. */
+const BRIDGE = /^((docker|podman|lxcbr|lxdbr|virbr)\d+|docker_gwbridge|br-[\da-f]{12})$/;
 
 export interface BootstrapOptions {
   /** Addresses to announce and to write to the invite, instead of those listened on. */
@@ -32,7 +35,7 @@ export async function bootstrap(context: Context, { announce }: BootstrapOptions
   });
   const file = isFirst ? inviteFileOf(settings.network, io) : undefined;
   if (file !== undefined)
-    writeInvite(file, { name: settings.network, addresses: addressesToPrint(network), secrets });
+    writeInvite(file, { name: settings.network, addresses: addressesToPrint(network, announce), secrets });
   if (settings.secretKey === undefined)
     console.note(
       'without --key FILE, this node has a new identity after each restart (mosaik keygen creates a key)',
@@ -49,13 +52,25 @@ export async function bootstrap(context: Context, { announce }: BootstrapOptions
 }
 
 /**
- * Returns the addresses for the invite. They omit the peer id, as the node may get another key. Loopback addresses are only included if the
- * node has no others.
+ * Returns the addresses for the invite. They omit the peer id, as the node may get another key. Addresses of container bridges, and then
+ * loopback addresses, are only included if the node has no better ones.
  */
-function addressesToPrint(network: Network): readonly Address[] {
+function addressesToPrint(network: Network, announce: BootstrapOptions['announce']): readonly Address[] {
   const addresses = network.local.addresses.value.map((address) => address.replace(/\/p2p\/[^/]+$/, ''));
   const elsewhere = addresses.filter((address) => !/^\/(ip4\/127\.|ip6\/::1\/)/.test(address));
-  return elsewhere.length > 0 ? elsewhere : addresses;
+  const bridges = announce === undefined ? bridgeHosts() : [];
+  const useful = elsewhere.filter((address) => !bridges.some((host) => address.includes(`/${host}/`)));
+  return [useful, elsewhere].find(({ length }) => length > 0) ?? addresses;
+}
+
+function bridgeHosts(): readonly string[] {
+  try {
+    const bridges = Object.entries(networkInterfaces()).filter(([name]) => BRIDGE.test(name));
+    return bridges.flatMap(([, own = []]) => own.map(({ address }) => address));
+  } catch {
+    // Some sandboxes do not permit listing the interfaces.
+    return [];
+  }
 }
 
 function introduction(

@@ -26,6 +26,7 @@ export async function recoverGroupLog(
   const source = requireFile(resolve(io.folder, file));
   const target = resolve(io.folder, into);
   if (target === source) throw usage('--into must name a new file, got the log itself');
+  if (into === ':memory:') throw usage('--into must name a new file, got :memory:');
   const log = await recoverGroup({ from: sqlite(source), to: sqlite(target), runtime: systemRuntime });
   await console.show({ ...log, file: target }, () => `${positionText(log)}, in ${into}`);
 }

@@ -1,12 +1,13 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { onAbort, sleep, systemRuntime, type Timer, throwIfAborted } from 'mosaik/primitives';
 import type { ExitCode } from '../exit-code.ts';
 import { Failure } from '../failure.ts';
-import type { ProcessIo } from '../io.ts';
+import { type ProcessIo, writeInBackground } from '../io.ts';
 
 /** Exit codes of a shell for programs that it cannot start. */
 const NOT_FOUND = 127;
@@ -42,11 +43,8 @@ export async function runGuarded(
   const stopped = AbortSignal.any([lost, io.interrupted]);
   throwIfAborted(stopped, `starting ${command}`);
   const marker = `MOSAIK_RUN_${randomBytes(8).toString('hex')}`;
-  const child = spawn(command, args, {
-    cwd: io.folder,
-    env: { ...env, [marker]: '1' },
-    stdio: ['inherit', 'pipe', 'inherit'],
-  });
+  const child = await start(command, args, { cwd: io.folder, env: { ...env, [marker]: '1' } });
+  writeInBackground(io.stdout);
   child.stdout.pipe(io.stdout, { end: false });
   // A failed output ends the pipe. The program must not block then, because it may print while it cleans up.
   const discard = (): void => void child.stdout.resume();
@@ -81,16 +79,26 @@ export async function runGuarded(
   return exitCode;
 }
 
+/** Starts a program. Node throws some errors of this, and emits the others. */
+async function start(command: string, args: readonly string[], options: Pick<SpawnOptions, 'cwd' | 'env'>) {
+  try {
+    const child = spawn(command, args, { ...options, stdio: ['inherit', 'pipe', 'inherit'] });
+    if (child.pid === undefined) await once(child, 'spawn');
+    // A signal cannot be sent to a program that runs as another user.
+    return child.on('error', () => {});
+  } catch (thrown) {
+    const { code, message } = thrown as NodeJS.ErrnoException;
+    const exitCode = code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
+    throw new Failure(exitCode, `${command} cannot be started: ${message}`, { cause: thrown });
+  }
+}
+
+/** Node reports the end by a real-time signal exactly like the exit code 0. */
 function exitOf(child: ChildProcess): Promise<ExitCode> {
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     child.once('exit', (own, signal) =>
       resolve(signal === null ? (own ?? 0) : 128 + constants.signals[signal]),
     );
-    child.on('error', (error: NodeJS.ErrnoException) => {
-      if (child.pid !== undefined) return;
-      const code = error.code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
-      reject(new Failure(code, `${child.spawnfile} cannot be started: ${error.message}`, { cause: error }));
-    });
   });
 }
 
@@ -119,15 +127,13 @@ function attempt<T>(action: () => T): T | undefined {
 
 /** Starts a shell that kills the processes of a program when this process ends. Returns a function that ends the shell without this effect. */
 function startWatchdog({ pid }: ChildProcess, marker: string): () => void {
-  if (pid === undefined) return () => {};
   const marked = `$(grep -ls ${marker} /proc/[0-9]*/environ | cut -d/ -f3)`;
   // The processes may start further ones during a search.
   const script = `read line && exit; kill -s KILL ${pid}; for round in 1 2 3 4 5 6 7 8; do kill -s KILL ${marked}; done`;
-  const shell = spawn('/bin/sh', ['-c', script], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  // Windows and some containers have no such shell.
-  for (const emitter of [shell, shell.stdin]) emitter.on('error', () => {});
-  return () => void shell.stdin.end('\n');
+  // Windows and some containers have no such shell. The program already runs, so no failure may release its lock.
+  const shell = attempt(() =>
+    spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true }),
+  );
+  for (const emitter of [shell, shell?.stdin]) emitter?.on('error', () => {});
+  return () => void shell?.stdin?.end('\n');
 }

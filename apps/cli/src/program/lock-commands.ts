@@ -15,7 +15,7 @@ Only one of these programs runs at a time, on any machine of the network. The ot
 
 The program receives the fencing token in MOSAIK_LOCK_TOKEN. Each token is larger than all earlier ones, unless the clock
 was set back while no process had the lock open. The exit code is that of the program, or 128 plus the number of the signal
-that ended it.
+that ended it. Node.js cannot report real-time signals, so the code is 0 after one of them.
 
 If the lock is lost, the program gets SIGTERM, and SIGKILL after half a second. It also ends if this command is killed. On
 Linux, this includes its child processes, unless they run as another user, or replace their environment or title.

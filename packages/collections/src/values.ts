@@ -126,12 +126,13 @@ export function valuesOf<Value>({
 /** Like {@link sameValueAs}, for another codec than CBOR. */
 function sameDecodedAs(
   wanted: Uint8Array,
-  codec: Pick<Codec<unknown>, 'decode'>,
+  codec: Pick<Codec<unknown>, 'decode' | 'encode'>,
 ): (encoded: Uint8Array) => boolean {
   let isWanted: ((asCbor: Uint8Array) => boolean) | undefined;
   return (encoded) => {
     if (equalBytes(encoded, wanted)) return true;
     try {
+      if (equalBytes(codec.encode(codec.decode(encoded)), wanted)) return true;
       isWanted ??= sameValueAs(lossless.encode(codec.decode(wanted)));
       return isWanted(lossless.encode(codec.decode(encoded)));
     } catch {

@@ -2,19 +2,21 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemRuntime } from '@mosaik/primitives';
+import { type PeerId, systemRuntime } from '@mosaik/primitives';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { sqlite } from '../src/sqlite/index.ts';
 import type { LogStorage } from '../src/storage.ts';
 import { entry, GROUP, index, readAll } from './compliance/kit.ts';
 
 const MIB = 1024 ** 2;
+const PEER = 'ab'.repeat(32) as PeerId;
 const KEPT = entry(1, 1, 200_000);
 
 let folder: string;
 let path: string;
 
-const open = (): Promise<LogStorage> => sqlite(path).open({ group: GROUP, runtime: systemRuntime });
+const open = (): Promise<LogStorage> =>
+  sqlite(path).open({ group: GROUP, peer: PEER, runtime: systemRuntime });
 
 // Leaves a file that consists mostly of free pages.
 beforeEach(async () => {
@@ -41,10 +43,15 @@ it('the file of a log shrinks when it is opened and most of its pages are free',
 
 it('a log opens although there is no room to shrink its file', async () => {
   const program = new URL('./programs/log-opener.ts', import.meta.url).pathname;
-  const command = ['-c', 'ulimit -f 100 && exec "$0" "$@"', process.execPath, program, path, GROUP];
+  const command = ['-c', 'ulimit -f 100 && exec "$0" "$@"', process.execPath, program, path, GROUP, PEER];
   const { stdout, stderr } = spawnSync('bash', command, { encoding: 'utf8' });
   expect([stdout, stderr]).toEqual(['last entry 1\n', '']);
   expect(statSync(path).size).toBeGreaterThan(17 * MIB);
   await using log = await open();
   expect(await readAll(log, 1)).toEqual([KEPT]);
+});
+
+it('a tool that opens a log does not rewrite its file', async () => {
+  await using _log = await sqlite(path).open({ group: GROUP, runtime: systemRuntime });
+  expect(statSync(path).size).toBeGreaterThan(17 * MIB);
 });

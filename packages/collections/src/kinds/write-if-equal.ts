@@ -26,7 +26,8 @@ export async function writeIfEqual<Value>(
 ): Promise<Written> {
   const wanted = values.encode(expected);
   const isWanted = values.sameAs(wanted);
-  const stored = writer.live && writer.store.get(key)?.value;
+  const hasOwnCodec = values.sameAs !== sameValueAs;
+  const stored = hasOwnCodec ? writer.live && writer.store.get(key)?.value : undefined;
   // The group compares as CBOR, which may confuse two values of another codec. No entry has the position -1, so that command only reads.
   const isConfused = stored !== undefined && !isWanted(stored) && sameValueAs(wanted)(stored);
   const written = await writer.run([operation], options, [
@@ -35,7 +36,8 @@ export async function writeIfEqual<Value>(
   const { found } = written;
   // A transaction has already ended its attempt.
   if (found === undefined || writer.live === undefined) return written;
-  if (!isWanted(found) && !(values.mayConvert && readAs(wanted, values)(found))) return written;
+  if (!(hasOwnCodec && isWanted(found)) && !(values.mayConvert && readAs(wanted, values)(found)))
+    return written;
   // The position keeps the repetition from overwriting a later write of the same bytes.
   const { at } = positionOf(written.version);
   return await writer.run([operation], options, [

@@ -155,8 +155,8 @@ function upgradeTo(
     >,
     migrate: (previous) => runAtOnce(migrateInSlices(previous)),
     migrateInSlices,
-    // A tool without the definition may write a value that cannot be converted. The switch would then stop all members.
-    allowsCommandsDuringTrial: conversions.values().every((convert) => convert === undefined),
+    // Programs with the new version write no values before the switch. Renewals of leases must not wait.
+    allowsCommandsDuringTrial: true,
     command: (command) => (hasNewValues(command, conversions) ? undefined : command),
     query: (query) => query,
   };

@@ -98,7 +98,7 @@ function planVoters(view: MembershipView, rules: MembershipRules): Configuration
     ...planVacating(view, rules),
     ...planPromotion(view, rules),
     ...planDemotions(view, rules),
-    ...planEphemeralVoters(view),
+    ...planEphemeralVoters(view, rules),
   ];
   return changes.find((next) => hasQuorum(view, next.voters, rules) && !awaitsCatchUp(view, next, rules));
 }
@@ -227,18 +227,21 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
     .sort((a, b) => Number(b.isLeaving) - Number(a.isLeaving));
   // A leaving leader is the surplus voter itself, and its successor demotes it.
   const well = memberOf(view, view.self)?.isLeaving ? [] : others.filter(isFine).sort(byRank(view));
-  return [...away, ...well.reverse()].map(({ id }) => demote(configuration, id));
+  // If the group still needs the voter with the lowest rank, the demotion waits. A better voter would not get its vote back.
+  return [...away, ...well.slice(-1)].map(({ id }) => demote(configuration, id));
 }
 
 /**
  * Demotes the ephemeral voters if {@link endangersRestart} holds, or if the only other voter is on disk, see {@link takesSecondVoter}. The leader
  * comes last, because its leadership ends with its vote.
  */
-function planEphemeralVoters(view: MembershipView): Configuration[] {
+function planEphemeralVoters(view: MembershipView, rules: MembershipRules): Configuration[] {
   const voters = [...otherVoters(view), ...view.members.filter(({ id }) => id === view.self)];
   const isPairWithDisk =
     voters.length === 2 &&
-    voters.some(({ isEphemeral, preference }) => !isEphemeral && preference !== 'observer');
+    voters.some(({ isEphemeral, preference }) => !isEphemeral && preference !== 'observer') &&
+    // A learner that is about to become the third voter may lag for a moment.
+    !view.members.some((each) => !voters.includes(each) && each.isBonded && isWell(view, each, rules));
   if (!isPairWithDisk && !endangersRestart(voters)) return [];
   return voters.filter(({ isEphemeral }) => isEphemeral).map(({ id }) => demote(view.configuration, id));
 }

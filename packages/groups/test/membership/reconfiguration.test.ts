@@ -301,11 +301,11 @@ it('a leader in memory does not give a vote of the majority on disk to a member 
 describe('while a voter catches up, a leader', () => {
   const behind = { match: (LAST - 500) as LogIndex };
 
-  it('with a lower maxVoters demotes that voter, and not one that the quorum needs', () => {
+  it('with a lower maxVoters demotes no voter that the quorum needs, and no better one instead', () => {
     const members = [view('a'), view('b', behind), view('c')];
-    expect(plan(configuration('abc'), members, { ...RULES, maxVoters: 1 })).toBe('ac+b');
+    expect(plan(configuration('abc'), members, { ...RULES, maxVoters: 1 })).toBe('stay');
     const five = [view('a'), view('b', behind), view('c', behind), ...views('de')];
-    expect(plan(configuration('abcde'), five, { ...RULES, maxVoters: 3 })).toBe('abde+c');
+    expect(plan(configuration('abcde'), five, { ...RULES, maxVoters: 3 })).toBe('stay');
   });
 
   it('keeps the vote of an observer that the quorum needs', () => {
@@ -318,4 +318,12 @@ it('a leader with a lower maxVoters demotes a voter although all followers lag u
   const behind = { match: (LAST - 500) as LogIndex };
   const members = [view('a'), view('b', behind), view('c', behind)];
   expect(plan(configuration('abc'), members, { ...RULES, maxVoters: 1 })).toBe('ab+c');
+});
+
+it('a leader on disk keeps the only other voter in memory while a learner is about to become the third', () => {
+  const inMemory = { isEphemeral: true };
+  const pair = [view('a'), view('b', inMemory)];
+  expect(plan(configuration('ab'), pair)).toBe('a+b');
+  const lagging = view('c', { ...inMemory, match: (LAST - 500) as LogIndex });
+  expect(plan(configuration('ab', 'c'), [...pair, lagging])).toBe('stay');
 });

@@ -168,7 +168,8 @@ function verified(
   // must become durable first.
   database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   reach('checkpointed');
-  shrink(database, work.path);
+  // Tools open a log without a peer id, and must not rewrite what may be the last copy.
+  if (work.peer !== undefined) shrink(database, work.path);
   const { incarnation, hardState, base, lastIndex, sequence } = head;
   const commit = head.commit;
   const content = { format: FORMAT_VERSION, owner: incarnation, sequence };

@@ -6,6 +6,8 @@ import { numberOf } from '@mosaik/sqlite';
 const FREE_BYTES_MIN = 16 * 1024 ** 2;
 /** Minimum ratio of free to used pages. Half of a file is normally free after a snapshot has replaced the previous one. */
 const FREE_RATIO_MIN = 3;
+/** A larger copy would delay the other logs of the worker, and could fill a temporary folder in memory. */
+const USED_BYTES_MAX = 64 * 1024 ** 2;
 /** SQLite writes the used pages to a temporary file, the write-ahead log and the database. A copy-on-write file system needs room for all three. */
 const COPIES = 3;
 
@@ -17,7 +19,7 @@ export function shrink(database: DatabaseSync, path: string): void {
   const pageBytes = numberOf(database, 'PRAGMA page_size');
   const freeBytes = pageBytes * numberOf(database, 'PRAGMA freelist_count');
   const usedBytes = pageBytes * numberOf(database, 'PRAGMA page_count') - freeBytes;
-  if (freeBytes < Math.max(FREE_BYTES_MIN, FREE_RATIO_MIN * usedBytes)) return;
+  if (usedBytes > USED_BYTES_MAX || freeBytes < Math.max(FREE_BYTES_MIN, FREE_RATIO_MIN * usedBytes)) return;
   try {
     const { bavail, bsize } = statfsSync(path);
     if (bavail * bsize < COPIES * usedBytes) return;

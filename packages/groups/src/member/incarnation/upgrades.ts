@@ -80,10 +80,9 @@ export class Upgrades {
    * commands have to wait for this decision, or for the last trial before a switch.
    */
   begin(): boolean {
-    const { applier, replica, machine } = this.#options;
+    const { applier, replica } = this.#options;
     if (applier.version === this.#newest) return true;
-    if (!applier.isUnused)
-      return !this.#isHolding || (this.#isTrying && machine.upgrade?.allowsCommandsDuringTrial === true);
+    if (!applier.isUnused) return !this.#isHolding || (this.#isTrying && this.#allowsCommands);
     const { term, isEstablished, commit } = replica.status;
     // Commands of an earlier leader may not be applied yet.
     if (!isEstablished || replica.applied < commit) return false;
@@ -92,6 +91,13 @@ export class Upgrades {
     if (version === applier.version) this.#proposed = { term, version };
     else this.#propose(version);
     return this.#proposed?.term === term;
+  }
+
+  /** The state machine knows only the commands of programs with its version. Tools report another one, and may write anything. */
+  get #allowsCommands(): boolean {
+    const { machine, peers } = this.#options;
+    if (machine.upgrade?.allowsCommandsDuringTrial !== true) return false;
+    return peers.all().every(({ status }) => status.version === this.#newest);
   }
 
   /** Tries the migration, or starts the switch, if it is time. Must be called regularly. */

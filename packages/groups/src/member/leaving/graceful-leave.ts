@@ -85,8 +85,10 @@ export class GracefulLeave {
   /** Whether ephemeral voters still have to lose their votes, so that the voters on disk can restart the group. This needs a quorum. */
   awaitsDemotions({ configuration: { voters }, isCommitted }: ConfigurationInForce): boolean {
     const isEndangered = endangersRestart(voters.map((id) => voterState(this.#member, id)));
+    const { incarnation } = this.#member;
+    const demotesItself = incarnation?.isLeader === true && !voters.includes(incarnation.member);
     // The last demotion counts once it is committed.
-    this.#awaitsDemotions = isEndangered || (this.#awaitsDemotions && !isCommitted);
+    this.#awaitsDemotions = isEndangered || ((this.#awaitsDemotions || demotesItself) && !isCommitted);
     return this.#awaitsDemotions && this.#member.peers.missingForQuorum(voters).length === 0;
   }
 

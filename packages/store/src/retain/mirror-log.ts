@@ -38,6 +38,7 @@ export class MirrorLog implements Sink {
   readonly #source: LogSource;
   readonly #nextAtOpen: Sequence;
   #failure: Error | undefined;
+  #lastWrite: Promise<void> | undefined;
 
   constructor(options: MirrorLogOptions) {
     const { scope, reach, replicas, log, start } = options;
@@ -55,7 +56,7 @@ export class MirrorLog implements Sink {
       identity: log.identity,
       start: mayLackStart ? log.extent.next : start,
       lastMs: log.extent.newestMs || undefined,
-      hashBefore: (offset) => hashBefore(log, offset),
+      hashBefore: (offset) => this.#hashBefore(offset),
       isResumed: false,
       waitsForProducer: isDurable,
       sink: this,
@@ -110,7 +111,7 @@ export class MirrorLog implements Sink {
     // The source has retained only a part of its first block.
     const stored = isFirst ? Promise.resolve(pending).then(() => this.log.storage.trim(from)) : pending;
     // A write error fails the copy. Otherwise the source would count it against its replica, and skip the block.
-    stored?.catch((thrown) => this.fail(toError(thrown)));
+    this.#lastWrite = stored?.catch((thrown) => this.fail(toError(thrown)));
     return isFirst || this.log.pendingBytes >= PENDING_BYTES_MAX ? stored : undefined;
   }
 
@@ -127,10 +128,12 @@ export class MirrorLog implements Sink {
     void this.#source.close();
     this.#options.onFailed(error, isPlanned);
   }
-}
 
-/** Hashes the block that ends at an offset. Without a readable block, the replica compares only the times. */
-async function hashBefore(log: ServedLog, offset: Sequence): Promise<Uint8Array | undefined> {
-  const [block] = await Promise.resolve(log.read(offset - 1, 1)).catch(() => []);
-  return block?.next === offset ? hashOfBlock(block) : undefined;
+  /** Hashes the block that ends at an offset. Without a readable block, the replica compares only the times. */
+  async #hashBefore(offset: Sequence): Promise<Uint8Array | undefined> {
+    // A log returns only blocks that are on the disk.
+    await this.#lastWrite;
+    const [block] = await Promise.resolve(this.log.read(offset - 1, 1)).catch(() => []);
+    return block?.next === offset ? hashOfBlock(block) : undefined;
+  }
 }

@@ -91,9 +91,12 @@ export async function hasOtherData(
   { from, lastMs, lastHash }: ReadLogRequest,
 ): Promise<boolean> {
   if (lastMs === undefined || from <= log.extent.first) return false;
-  const found = await readBlocks(log, from - 1, 1);
+  const found = await Promise.resolve(log.read(from - 1, 1)).catch((error) => {
+    if (error instanceof LogStorageError && error.damaged !== undefined) return error.damaged;
+    throw error;
+  });
   if ('first' in found) {
-    if (log.failedReads.add(found)) return false;
+    if (found.first >= from || log.failedReads.add(found)) return false;
     throw new LogStorageError('io', `the data before ${from} cannot be read`);
   }
   const [block] = found;

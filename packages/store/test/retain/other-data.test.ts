@@ -81,3 +81,11 @@ it('a mirror confirms new data although its last block stays damaged at the prod
     using _reads = failReads(world, DAMAGED, Number.POSITIVE_INFINITY);
     expect(await isConfirmed(world, restarted, disk)).toBe(true);
   }));
+
+it('a mirror confirms new data if the producer lacks its last block, and reports damage after it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { disk, restarted } = await withBackup(world);
+    const later = new LogStorageError('damaged', 'a bad block', { damaged: { first: 20, next: 30 } });
+    using _reads = failReads(world, later, Number.POSITIVE_INFINITY);
+    expect(await isConfirmed(world, restarted, disk)).toBe(true);
+  }));

@@ -10,7 +10,7 @@ const ANSWER_SECONDS = 2;
 /** Interval between searches, because messages can be lost. */
 const REPEAT_MS = 1_000;
 const TIMEOUT_MS = 5_000;
-const MAX_DEVICES = 8;
+export const MAX_DEVICES = 8;
 
 const SEARCH = [
   'M-SEARCH * HTTP/1.1',

@@ -3,11 +3,12 @@ import {
   type AllOptions,
   InvalidArgumentError,
   requireKnownOptions,
+  setNewest,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
 import type { PortForwarder, PortForwarderOptions } from '@mosaik/transport';
-import { findRouters } from './discovery.ts';
+import { findRouters, MAX_DEVICES } from './discovery.ts';
 import { openRouter, type PortForwardingRouter } from './router.ts';
 
 /** Options of {@link upnp}. */
@@ -45,8 +46,8 @@ export function upnp(options: UpnpOptions = {}): PortForwarder {
 class Upnp implements PortForwarder {
   readonly name = 'UPnP';
   readonly #options: UpnpOptions;
-  /** The routers that forward the port. All but the last one have no address on the internet. */
-  #routers: readonly PortForwardingRouter[] = [];
+  /** The routers that have forwarded the port, by the address of their description. */
+  readonly #routers = new Map<string, PortForwardingRouter>();
 
   constructor(options: UpnpOptions) {
     this.#options = options;
@@ -56,15 +57,13 @@ class Upnp implements PortForwarder {
     const { runtime, signal } = options;
     const { router: given } = this.#options;
     const limit = { what: 'reading the description of a device', timeoutMs: DESCRIPTION_TIMEOUT_MS, signal };
-    const forwarding: PortForwardingRouter[] = [];
     const errors: Error[] = [];
     // The node may have moved to another network since the last time.
     for await (const description of given === undefined ? findRouters(options) : [given]) {
       try {
         const router = await withTimeout(runtime, limit, (until) => openRouter(new URL(description), until));
         await router.forward(port, signal);
-        forwarding.push(router);
-        this.#routers = forwarding;
+        setNewest(this.#routers, description, router, MAX_DEVICES);
         return await router.externalAddress(signal);
       } catch (thrown) {
         if (signal.aborted) throw thrown;
@@ -75,6 +74,9 @@ class Upnp implements PortForwarder {
   }
 
   async remove(port: number, { signal }: PortForwarderOptions): Promise<void> {
-    await Promise.all(this.#routers.map((router) => router.remove(port, signal)));
+    const removals = Array.from(this.#routers.values(), (router) => router.remove(port, signal));
+    // The process may end right after a rejection.
+    await Promise.allSettled(removals);
+    await Promise.all(removals);
   }
 }

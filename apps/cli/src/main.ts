@@ -15,11 +15,14 @@ const SAME_SIGNAL_MS = 500;
 let interruptedAtMs = 0;
 
 /** The first signal ends the command gracefully. A second one ends the process immediately. */
-const onSignal = (): void => {
+const onSignal = (signal: NodeJS.Signals): void => {
   if (!interruption.signal.aborted) {
     interruptedAtMs = performance.now();
     interruption.abort(new Error('interrupted'));
   } else if (performance.now() - interruptedAtMs > SAME_SIGNAL_MS) {
+    // An exit waits for the thread pool, in which a write to a stalled reader can block.
+    if (process.getActiveResourcesInfo().includes('FSReqCallback'))
+      process.off(signal, onSignal).kill(process.pid, signal);
     process.exit(ExitCode.Interrupted);
   }
 };

@@ -44,7 +44,7 @@ export async function runGuarded(
   throwIfAborted(stopped, `starting ${command}`);
   const marker = `MOSAIK_RUN_${randomBytes(8).toString('hex')}`;
   const child = await start(command, args, { cwd: io.folder, env: { ...env, [marker]: '1' } });
-  writeInBackground(io.stdout);
+  for (const output of [io.stdout, io.stderr]) writeInBackground(output);
   child.stdout.pipe(io.stdout, { end: false });
   // A failed output ends the pipe. The program must not block then, because it may print while it cleans up.
   const discard = (): void => void child.stdout.resume();

@@ -6,16 +6,14 @@ const RESOLUTION_MS = 5;
 const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
 
 let longestWorkMs = 0;
+/** CPU time of this thread at the last sample. Undefined unless pauses are measured. */
+let sampledAtMs: number | undefined;
 
 /** Starts to measure the pauses of this process's event loop. */
 export function watchPauses(): void {
   if (!delay.enable()) return;
-  let beforeMs = threadMs();
-  setInterval(() => {
-    const nowMs = threadMs();
-    longestWorkMs = Math.max(longestWorkMs, nowMs - beforeMs);
-    beforeMs = nowMs;
-  }, RESOLUTION_MS).unref();
+  sampledAtMs = threadMs();
+  setInterval(sampleWork, RESOLUTION_MS).unref();
 }
 
 /**
@@ -23,9 +21,17 @@ export function watchPauses(): void {
  * the time in which the thread waits for a core, a disk or other threads.
  */
 export function takeLongestWork(): number {
+  sampleWork();
   const longestMs = longestWorkMs;
   longestWorkMs = 0;
   return longestMs;
+}
+
+function sampleWork(): void {
+  if (sampledAtMs === undefined) return;
+  const nowMs = threadMs();
+  longestWorkMs = Math.max(longestWorkMs, nowMs - sampledAtMs);
+  sampledAtMs = nowMs;
 }
 
 function threadMs(): number {

@@ -67,7 +67,6 @@ describe('the determinism guard', () => {
     ['Promise.then()', () => void Promise.resolve(1).finally(() => {})],
     ['AbortSignal.timeout()', () => AbortSignal.timeout(1)],
     ['fetch()', () => fetch('http://127.0.0.1:1/')],
-    ['WebSocket', () => new WebSocket('ws://127.0.0.1:1/')],
     ['BroadcastChannel', () => new BroadcastChannel('a')],
     ['fs.readFileSync()', () => readFileSync('/')],
     ['fs.existsSync()', () => fs.existsSync('/')],

@@ -53,7 +53,7 @@ void Network.create('packed', { listen: ['/ip4/127.0.0.1/tcp/0'] })
   .then(() => console.log('closed'));
 `;
 
-/** Prints whether the code of groups is loaded, before and after the first collection is opened. */
+/** Prints whether the code of groups is loaded, before and after the first collection is opened, and whether the HTTP client of Node is. */
 const USE_ON_DEMAND = `
 import { registerHooks } from 'node:module';
 let isLoaded = false;
@@ -68,7 +68,7 @@ const node = await Network.create('packed', { listen: ['/ip4/127.0.0.1/tcp/0'] }
 const scores = map('scores');
 const before = isLoaded;
 await node.collections.open(scores);
-console.log(before, isLoaded);
+console.log(before, isLoaded, process.moduleLoadList.some((name) => name.includes('undici')));
 await node.close();
 `;
 
@@ -174,7 +174,7 @@ describe('the published packages', () => {
     await checkTypes(project, 'nodenext');
     await checkTypes(project, 'preserve');
     await writeFile(join(project, 'on-demand.mjs'), USE_ON_DEMAND);
-    expect(await runNode(project, ['on-demand.mjs'])).toBe('false true\n');
+    expect(await runNode(project, ['on-demand.mjs'])).toBe('false true false\n');
 
     const elsewhere = await mkdtemp(join(folder, 'bundled-'));
     await bundle(project, 'use.ts', join(elsewhere, 'program.mjs'));

@@ -17,7 +17,9 @@ const FUNCTIONS: readonly GuardedGlobal[] = [
   [() => Promise.prototype, 'then', 'Promise.then()', LATER],
   [() => AbortSignal, 'timeout', 'AbortSignal.timeout()', LATER],
   ...ofGlobal(OUTSIDE, '()', ['fetch']),
-  ...ofGlobal(OUTSIDE, '', ['WebSocket', 'XMLHttpRequest', 'EventSource', 'BroadcastChannel', 'Worker']),
+  ...ofGlobal(OUTSIDE, '', ['XMLHttpRequest', 'BroadcastChannel', 'Worker']),
+  // In Node, any access to these loads the HTTP client, which blocks the event loop for 40 ms.
+  ...ofGlobal(OUTSIDE, '', 'process' in globalThis ? [] : ['WebSocket', 'EventSource']),
 ];
 
 /** Properties to replace. Their values are not read here, because some platforms print a warning on access. */

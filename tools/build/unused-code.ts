@@ -49,9 +49,9 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
     module: '@noble/curves/abstract/modular.js',
-    names: ['sqrt3mod4', 'sqrt9mod16', 'tonelliShanks'],
+    names: ['FpSqrt', 'tonelliShanks'],
     onlyInBrowsers: true,
-    reason: ED25519_ONLY,
+    reason: 'Ed25519 has its own function for square roots',
   },
   {
     module: '@libp2p/peer-store/dist/src/index.js',

@@ -58,7 +58,12 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
 
   get writable(): WritableStream<In> {
     this.#writable ??= new WritableStream<In>({
-      write: (datum, controller) => this.send(datum, abortOf(controller)),
+      // After a failed write, a Web Stream calls neither `close` nor `abort`.
+      write: (datum, controller) =>
+        this.send(datum, abortOf(controller)).catch(async (error) => {
+          await this.close();
+          throw error;
+        }),
       close: () => this.close(),
       abort: () => this.close(),
     });

@@ -86,6 +86,8 @@ export abstract class Reader<
     gaps: 0,
     invalid: 0,
   };
+  /** Whether a cancellation of `readable` has closed this reader. The destination of the last datum may have failed. */
+  protected isInterrupted = false;
   readonly #options: ReaderOptions<Out, Place, Gap, Mark>;
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
@@ -108,7 +110,10 @@ export abstract class Reader<
 
   get readable(): ReadableStream<Out> {
     const iterate = (): AsyncIterator<Out, void> => this[Symbol.asyncIterator]();
-    this.#readable ??= readableOf(iterate, () => this.close());
+    this.#readable ??= readableOf(iterate, () => {
+      this.isInterrupted = !this.isClosing;
+      return this.close();
+    });
     return this.#readable;
   }
 

@@ -204,7 +204,8 @@ export class Attempt<Data, Result> {
   }
 
   #requireLease(): void {
-    if (!this.#options.lease.isValidByBothClocks || this.#stopped.signal.aborted)
+    // The lease of a worker without attempts lapses, and checking it would end it.
+    if (this.#stopped.signal.aborted || !this.#options.lease.isValidByBothClocks)
       throw new JobLostError(this.#job.id);
   }
 

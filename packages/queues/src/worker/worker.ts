@@ -264,9 +264,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
       };
       const postponed: Job[] = [];
       const start = (job: Job): void => {
-        if (!this.#isWaiting(job, lease)) return;
-        if (postponed.length > 0 || !lease.canStart) postponed.push(job);
-        else this.#start(job, options);
+        const waiting = this.#waitingAs(job, lease);
+        if (waiting === undefined) return;
+        if (postponed.length > 0 || !lease.canStart) postponed.push(waiting);
+        else this.#start(waiting, options);
       };
       const jobs = this.#received.splice(0);
       for (let first = 0; first < jobs.length; first += STARTS_AT_ONCE)
@@ -279,11 +280,11 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     this.#isStarting = false;
   }
 
-  /** Whether the worker still has a job, and has not started it. */
-  #isWaiting(job: Job, lease: WorkerLease): boolean {
-    if (this.#isOver || lease.signal.aborted || this.#running.has(keyOf(job))) return false;
+  /** Returns a job if the worker still has it, and has not started it. The command that assigned it may have replaced it by another with its id. */
+  #waitingAs(job: Job, lease: WorkerLease): Job | undefined {
+    if (this.#isOver || lease.signal.aborted || this.#running.has(keyOf(job))) return undefined;
     const current = (this.#options.writer.store as JobStore).table.job(job.id);
-    return current?.worker === lease.id && current.token === job.token;
+    return current?.worker === lease.id && current.token === job.token ? current : undefined;
   }
 
   #start(job: Job, options: AttemptOptions<Data, Result>): void {

@@ -38,7 +38,7 @@ import { retainSettings } from './retain/settings.ts';
 import { ALL_LINKS_MAX, LogServer } from './serve/server.ts';
 import { TailBudget } from './serve/tail.ts';
 import type { Store, StoreOptions, StoreStats } from './store.ts';
-import { viewSettings } from './view/settings.ts';
+import { requireOwnSlot, viewSettings } from './view/settings.ts';
 import type { View, ViewOptions } from './view/view.ts';
 import { ViewNode } from './view/view-node.ts';
 import { logProtocol, storeIdOf, viewIdOf } from './wire/protocol.ts';
@@ -282,6 +282,7 @@ export class StoreNode extends Closable implements Store {
           remedy: 'Choose another name, or close the other view first',
         },
       );
+    requireOwnSlot(this.#views.values(), definition.id, settings);
     const scope = this.#scope.child(`view ${settings.name}`);
     scope.onClose(this.#useStorage(settings.storage));
     const view: ViewNode<State, Out> = closingOnError(

@@ -32,6 +32,7 @@ export class GapRepair {
   readonly #options: GapRepairOptions;
   /** Number of missing datums at the last attempt of a view that is starting. The next one is made when it has doubled. */
   #askedAtMissing = 0;
+  #hasAskedForEnd = false;
   /** Monotonic time of the last records. Undefined until the view has caught up. */
   #receivedAtMs: number | undefined;
   /** Monotonic time of the last records of this node's own producer. */
@@ -59,14 +60,17 @@ export class GapRepair {
   async avoids(gap: ReplayGap, signal: AbortSignal): Promise<boolean> {
     const { positions, restore } = this.#options;
     const { from, to = from, isInvalid } = gap;
-    if (isInvalid || to === from) return false;
+    // The end of a lost log has an unknown size, so a view that is starting asks once.
+    const asksForEnd = gap.to === undefined && this.#receivedAtMs === undefined && !this.#hasAskedForEnd;
+    if (isInvalid || (to === from && !asksForEnd)) return false;
+    this.#hasAskedForEnd ||= asksForEnd;
     const before = positions();
     const skipped = (): ViewPositions => new ViewPositions(before.forSnapshot()).skip(gap);
     const missing = before.missing + to - from;
     if (this.#receivedAtMs !== undefined) {
       this.received([gap]);
       if (gap.producer !== this.#options.self) await this.#repairOutage(skipped, signal);
-    } else if (missing > 2 * this.#askedAtMissing) {
+    } else if (asksForEnd || missing > 2 * this.#askedAtMissing) {
       this.#askedAtMissing = missing;
       await restore(skipped(), signal);
     }

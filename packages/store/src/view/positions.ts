@@ -119,6 +119,18 @@ export class ViewPositions {
     });
   }
 
+  /**
+   * Adds the logs that only an earlier state had, at their start. A replay then reads them again, or reports that they are lost. Returns whether
+   * there were any. After logs were dropped, an unknown log may be one of them.
+   */
+  addLogsOf(earlier: ViewPositions): boolean {
+    const { size } = this.#positions;
+    for (const [key, { producer, log, next }] of earlier.#positions)
+      if (this.#dropped === 0 && next > 0 && !this.#positions.has(key))
+        this.set({ producer, log, next: 0, isOver: false });
+    return this.#positions.size > size;
+  }
+
   /** Continues after a gap. */
   skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
     const next = to ?? from;

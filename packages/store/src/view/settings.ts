@@ -4,6 +4,7 @@ import {
   InvalidArgumentError,
   requireKnownOptions,
   requireSynchronous,
+  type StreamId,
   typeText,
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '@mosaik/streams';
@@ -76,3 +77,24 @@ function checkedApply<State, Out>({
     });
   };
 }
+
+/** @throws {InvalidArgumentError} when another version of a view is open in the same storage. Each would overwrite the snapshot of the other. */
+export function requireOwnSlot(
+  open: Iterable<{ readonly settings: Slot; readonly cursor: { readonly stream: StreamId } }>,
+  stream: StreamId,
+  { name, storage }: Slot,
+): void {
+  if (storage === undefined) return;
+  for (const other of open)
+    if (other.settings.storage === storage && other.settings.name === name && other.cursor.stream === stream)
+      throw new InvalidArgumentError(
+        'storage',
+        `must have only one open version of the view "${name}"`,
+        'two',
+        {
+          remedy: 'Close the other version first, or give this one another storage',
+        },
+      );
+}
+
+type Slot = Pick<ViewSettings<unknown, never>, 'name' | 'storage'>;

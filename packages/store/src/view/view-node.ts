@@ -260,15 +260,15 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const decoding = this.settings.codec.decode(state);
     const decoded = await runInSlices(this.#options.scope.runtime, decoding, { signal });
     while (this.#making !== undefined) await this.#making.catch(() => {});
-    this.#state = decoded;
-    const { lacked } = this.#positions;
-    this.#positions = new ViewPositions(positions);
-    if (from !== 'storage' && this.#positions.lacked > lacked && this.events.subscribers === 0)
+    const before = this.#positions;
+    [this.#state, this.#positions] = [decoded, new ViewPositions(positions)];
+    if (from !== 'storage' && this.#positions.lacked > before.lacked && this.events.subscribers === 0)
       this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.lacked);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
-    if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
+    if (this.#positions.addLogsOf(before)) this.#current = undefined;
+    else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
     this.events.emit({ type: 'restored', from, offset: this.offset });
     this.#changed();

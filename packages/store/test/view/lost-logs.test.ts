@@ -1,0 +1,73 @@
+import { setLogSink } from '@mosaik/primitives';
+import { stream } from '@mosaik/streams';
+import { expect, it } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const sum = { name: 'sum', version: 1, initial: () => 0, apply: (total: number, one: number) => total + one };
+
+/** Starts a log in memory. It is lost when the result is disposed. */
+async function produce({ store, streams }: Node, maxItems = 1_000) {
+  const retained = await store.retain(Numbers, { storage: memory(), retention: { maxItems } });
+  const producer = streams.producer(Numbers);
+  return { producer, [Symbol.asyncDispose]: () => producer.close().then(() => retained.close()) };
+}
+
+it('a view reports a gap if it restores the state of a node that has never seen one of its lost logs', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const alerts: string[] = [];
+    using _sink = { [Symbol.dispose]: setLogSink(({ message }) => alerts.push(message)) };
+    const { producing, restarting, other } = await startNodes(world, 'producing', 'restarting', 'other');
+    const saved = { ...sum, storage: memory() };
+    {
+      await using first = await produce(producing);
+      await first.producer.sendMany([1_000, 1_000, 1_000]);
+      await using view = restarting.store.view(Numbers, saved);
+      await view.when().reaches(3);
+    }
+    await world.sleep(5_000);
+    const { producer } = await produce(producing, 5);
+    await other.store.view(Numbers, sum).when().caughtUp();
+    for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
+    await world.sleep(20_000);
+    const view = restarting.store.view(Numbers, saved);
+    await world.sleep(60_000);
+    expect([view.state, view.stats.gaps]).toEqual([20, 1]);
+    expect(alerts).toContainEqual(expect.stringContaining('"sum"'));
+  }));
+
+it('a restarted view takes the end of a lost log from the state of another node', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+    const { producing, restarting, other } = await startNodes(world, 'producing', 'restarting', 'other');
+    const saved = { ...sum, storage: memory() };
+    {
+      await using first = await produce(producing);
+      const running = other.store.view(Numbers, sum);
+      await running.when().caughtUp();
+      await first.producer.send(1);
+      const view = restarting.store.view(Numbers, saved);
+      await view.when().reaches(1);
+      await view.close();
+      await first.producer.sendMany([100, 100, 100]);
+      await running.when().reaches(4);
+    }
+    await world.sleep(5_000);
+    await produce(producing);
+    await world.sleep(120_000);
+    const view = restarting.store.view(Numbers, saved);
+    await world.sleep(60_000);
+    expect(view.state).toBe(301);
+  }));
+
+it('two versions of a view cannot be open in one storage', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { store } = (await startNodes(world, 'node')).node;
+    const storage = memory();
+    const first = store.view(Numbers, { ...sum, storage });
+    store.view(stream<number>('others'), { ...sum, version: 2, storage });
+    expect(() => store.view(Numbers, { ...sum, version: 2, storage })).toThrow('only one open version');
+    await first.close();
+    store.view(Numbers, { ...sum, version: 2, storage });
+  }));

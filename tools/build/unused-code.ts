@@ -180,7 +180,10 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/transport-manager.js',
-    names: ['remove', 'removeAll', 'unlisten', 'closeListener'],
+    names: ['remove', 'removeAll', 'unlisten', 'closeListener', 'ipv6Unsupported'],
+    // A tab listens on no IP addresses, and tolerates no failure.
+    pattern:
+      /^ {8}if \(this\.(ipv6Unsupported|faultTolerance).*?^ {8}\}|, you may need to remove.*?NO_FATAL/gms,
     onlyInBrowsers: true,
     reason: 'mosaik removes no transports and no listeners',
   },
@@ -276,19 +279,18 @@ const METHODS = /^( {4}(?:static )?(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
  *
  * @throws {Error} when an update of the library no longer contains a function to remove.
  */
-export function removeUnused(code: string, id: string, platform: 'node' | 'browser'): string | undefined {
+export function removeUnused(source: string, id: string, platform: 'node' | 'browser'): string | undefined {
   const unused = UNUSED.find(
     ({ module, onlyInBrowsers }) =>
       id.endsWith(`/node_modules/${module}`) && !(onlyInBrowsers && platform === 'node'),
   );
   if (unused === undefined) return undefined;
-  const { names, reason, isWholeModule, isCalled } = unused;
+  const { names, pattern, reason, isWholeModule, isCalled } = unused;
   if (unused.replacement !== undefined) return unused.replacement;
-  if (unused.pattern !== undefined) {
-    if (code.search(unused.pattern) < 0)
-      throw new Error(`${id} has changed: it does not match ${unused.pattern}`);
-    return code.replace(unused.pattern, '');
-  }
+  if (pattern !== undefined && source.search(pattern) < 0)
+    throw new Error(`${id} has changed: it does not match ${pattern}`);
+  const code = pattern === undefined ? source : source.replace(pattern, '');
+  if (pattern !== undefined && names === undefined) return code;
   const body = isCalled ? ' return {}; ' : ` throw new Error(${JSON.stringify(reason)}); `;
   const removed = new Map<string, string>();
   const remove = (whole: string, head: string, name: string): string => {

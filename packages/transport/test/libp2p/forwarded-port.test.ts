@@ -1,6 +1,6 @@
 import { createScope } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
-import { ForwardedPort } from '../../src/libp2p/dialling/forwarded-port.ts';
+import { ForwardedPort } from '../../src/libp2p/platform/node/forwarded-port.ts';
 import { manualRuntime } from '../kit/manual-runtime.ts';
 
 it('renews a forwarded port every two minutes', async () => {

@@ -8,7 +8,7 @@ import {
   type Timer,
   withTimeout,
 } from '@mosaik/primitives';
-import { machineAddresses } from '#platform/network';
+import { forwardPort, machineAddresses } from '#platform/network';
 import { isLoopback } from '../../address.ts';
 import { type DialBack, encodeRequest, NONCE_BYTES, relayProtocol } from '../../relay/protocol.ts';
 import { Reservations } from '../../relay/reservations.ts';
@@ -20,7 +20,6 @@ import type { Libp2pNode } from '../node.ts';
 import type { Libp2pTransportOptions } from '../options.ts';
 import { isRelayed, relayedAddress } from '../relay/address.ts';
 import { isAllowedFromRelay } from './claimed-addresses.ts';
-import { ForwardedPort } from './forwarded-port.ts';
 
 const HOST = /^\/ip[46]\/([^/]+)/;
 const MAPPED = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/;
@@ -105,7 +104,7 @@ export class OwnReachability {
   /** Scope of the reservations at relays. Undefined while none are needed. */
   #relaying: Scope | undefined;
   #leaving: Timer | undefined;
-  #forwarded: ForwardedPort | undefined;
+  #forwarded: ReturnType<typeof forwardPort>;
   #isChecking = false;
   #isBlocked = false;
 
@@ -146,7 +145,7 @@ export class OwnReachability {
     const port = this.#port;
     if (settings.portForwarder === undefined) return;
     const onForwarded = (host: string): void => this.#onForwarded(`/ip4/${host}/tcp/${port}`);
-    this.#forwarded = new ForwardedPort({ scope, port, forwarder: settings.portForwarder, onForwarded });
+    this.#forwarded = forwardPort({ scope, port, forwarder: settings.portForwarder, onForwarded });
   }
 
   /** Handles a greeting that this node has received. If a relay has sent it on request, other nodes can connect to this one. */

@@ -10,6 +10,8 @@ export const canDial: typeof Node.canDial = (address) => isWebSocket(address) ||
 
 export const machineAddresses: typeof Node.machineAddresses = () => [];
 
+export const forwardPort: typeof Node.forwardPort = () => undefined;
+
 export const transportsOf: typeof Node.transportsOf = async ({ runtime }) => [
   ({ logger }) => webSocketTransport({ runtime, logger }),
 ];

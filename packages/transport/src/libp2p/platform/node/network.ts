@@ -10,6 +10,7 @@ import type { DialOptions } from '../../dialling/dial-options.ts';
 import type { CertificateFiles } from '../../options.ts';
 import { isSecure } from '../../websocket/address.ts';
 import { webSocketTransport } from '../../websocket/transport.ts';
+import { ForwardedPort, type ForwardedPortOptions } from './forwarded-port.ts';
 import { acceptWebSocket } from './websocket/accept.ts';
 import { tlsServer } from './websocket/certificate.ts';
 import { webSocketListener } from './websocket/listener.ts';
@@ -135,4 +136,9 @@ export async function transportsOf({
           }),
       }),
   ];
+}
+
+/** Keeps a port of the router forwarded. Undefined on platforms that have no ports. */
+export function forwardPort(options: ForwardedPortOptions): ForwardedPort | undefined {
+  return new ForwardedPort(options);
 }

@@ -1,5 +1,5 @@
 import { createLog, type Scope, safeText, sleep, toError, withTimeout } from '@mosaik/primitives';
-import type { PortForwarder } from '../../port-forwarder.ts';
+import type { PortForwarder } from '../../../port-forwarder.ts';
 
 /** Interval at which the forwarding is renewed. It is short, because a router forgets the port when it restarts, and the address of this machine may change. */
 const RENEW_MS = 2 * 60_000;
@@ -11,7 +11,7 @@ const REMOVE_TIMEOUT_MS = 3_000;
 
 const log = createLog('transport:ports');
 
-interface ForwardedPortOptions {
+export interface ForwardedPortOptions {
   readonly scope: Scope;
   readonly forwarder: PortForwarder;
   /** Undefined if no other machine can connect to this node, so that there is nothing to forward. */

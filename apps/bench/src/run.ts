@@ -39,7 +39,13 @@ export async function runSuites(
         const taken = await work();
         const { pauseMs, workMs } = takeLongestPauseOfAll();
         const wanted = taken.filter((result) => wants(result.name) && isMeasured(result));
-        results.push(...wanted.map((result) => ({ ...result, pauseMs: pauseMs || undefined, workMs: workMs || undefined })));
+        results.push(
+          ...wanted.map((result) => ({
+            ...result,
+            pauseMs: pauseMs || undefined,
+            workMs: workMs || undefined,
+          })),
+        );
         // The table only follows at the end, and a session can take an hour.
         for (const result of wanted) context.progress(describe(result));
       });

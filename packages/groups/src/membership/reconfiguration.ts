@@ -241,7 +241,13 @@ function planEphemeralVoters(view: MembershipView, rules: MembershipRules): Conf
     voters.length === 2 &&
     voters.some(({ isEphemeral, preference }) => !isEphemeral && preference !== 'observer') &&
     // A learner that is about to become the third voter may lag for a moment.
-    !view.members.some((each) => !voters.includes(each) && each.isBonded && isWell(view, each, rules));
+    !view.members.some(
+      (each) =>
+        !voters.includes(each) &&
+        each.isStreaming &&
+        isResponding(view, each.id, rules) &&
+        isWell(view, each, rules),
+    );
   if (!isPairWithDisk && !endangersRestart(voters)) return [];
   return voters.filter(({ isEphemeral }) => isEphemeral).map(({ id }) => demote(view.configuration, id));
 }

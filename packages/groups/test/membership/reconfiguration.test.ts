@@ -326,4 +326,5 @@ it('a leader on disk keeps the only other voter in memory while a learner is abo
   expect(plan(configuration('ab'), pair)).toBe('a+b');
   const lagging = view('c', { ...inMemory, match: (LAST - 500) as LogIndex });
   expect(plan(configuration('ab', 'c'), [...pair, lagging])).toBe('stay');
+  expect(plan(configuration('ab', 'c'), [...pair, { ...lagging, isStreaming: false }])).toBe('a+bc');
 });

@@ -50,6 +50,8 @@ export class Upgrades {
   #isTrying = false;
   /** Whether commands wait, so that the switch finds the state on which this leader tries the migration. */
   #isHolding = false;
+  /** Whether a tool was connected while commands waited. Its commands stay when it leaves. */
+  #holdsForTool = false;
   #isReviewDue = false;
   /** Whether the migration was tried on a copy of the state. */
   #hasTried = false;
@@ -82,7 +84,7 @@ export class Upgrades {
   begin(): boolean {
     const { applier, replica } = this.#options;
     if (applier.version === this.#newest) return true;
-    if (!applier.isUnused) return !this.#isHolding || (this.#isTrying && this.#allowsCommands);
+    if (!applier.isUnused) return !this.#isHolding || (this.#allowsCommands() && this.#isTrying);
     const { term, isEstablished, commit } = replica.status;
     // Commands of an earlier leader may not be applied yet.
     if (!isEstablished || replica.applied < commit) return false;
@@ -94,10 +96,10 @@ export class Upgrades {
   }
 
   /** The state machine knows only the commands of programs with its version. Tools report another one, and may write anything. */
-  get #allowsCommands(): boolean {
+  #allowsCommands(): boolean {
     const { machine, peers } = this.#options;
-    if (machine.upgrade?.allowsCommandsDuringTrial !== true) return false;
-    return peers.all().every(({ status }) => status.version === this.#newest);
+    this.#holdsForTool ||= peers.all().some(({ status }) => status.version !== this.#newest);
+    return machine.upgrade?.allowsCommandsDuringTrial === true && !this.#holdsForTool;
   }
 
   /** Tries the migration, or starts the switch, if it is time. Must be called regularly. */
@@ -151,6 +153,7 @@ export class Upgrades {
   #hold(isHolding: boolean): void {
     if (this.#isHolding && !isHolding) this.#options.replica.poke();
     this.#isHolding = isHolding;
+    this.#holdsForTool &&= isHolding;
   }
 
   /** Switches after a last trial. All entries must be applied. */

@@ -33,7 +33,7 @@ export interface Functions extends AsyncDisposable {
    */
   handler<Request, Response, Side extends StreamSide, Errors extends ErrorData, Received, Returned>(
     definition: FunctionDefinition<Request, Response, Side, Errors, Received, Returned>,
-    run: HandlerFunction<Received, Returned, Side>,
+    run: NoInfer<HandlerFunction<Received, Returned, Side>>,
     options?: HandlerOptions,
   ): Handler;
   /** Creates a caller. It does not have to be closed. */

@@ -46,3 +46,15 @@ describe('a definition', () => {
     expect(Ping.isError(thrown)).toBe(false);
   });
 });
+
+it('a handler must not return more than the response type of its function', () => {
+  const handle = (functions: Functions): void => {
+    functions.handler(fn<number, 'a' | 'b'>('letter'), async (count) => (count > 0 ? 'a' : 'b'));
+    functions.handler(fn<number, { ok: true }>('check'), async () => ({ ok: true }));
+    // @ts-expect-error: 'z' is not a response.
+    functions.handler(fn<number, 'a' | 'b'>('letter'), () => 'z');
+    // @ts-expect-error: the map may lack the key.
+    functions.handler(fn<number, number>('lookup'), (key) => new Map<number, number>().get(key));
+  };
+  expectTypeOf(handle).toBeFunction();
+});

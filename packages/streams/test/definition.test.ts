@@ -4,6 +4,7 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 import * as z from 'zod';
 import {
   type Consumer,
+  type Criteria,
   type Producer,
   type StreamDefinition,
   type StreamInput,
@@ -102,4 +103,10 @@ describe('the definition of a stream', () => {
     };
     expectTypeOf(consume).toBeFunction();
   });
+});
+
+it('the type of criteria accepts an element of a list, and the fields of each member of a union', () => {
+  type Message = { kind: 'mail'; to: string[] } | { kind: 'ping'; count: number };
+  expectTypeOf<{ to: 'ann'; count: { $gt: 1 } }>().toExtend<Criteria<Message>>();
+  expectTypeOf<{ to: 5 }>().not.toExtend<Criteria<Message>>();
 });

@@ -15,6 +15,16 @@ export interface FieldCriteria<V = unknown> {
   readonly $not?: FieldCriteria<V>;
 }
 
+/** The fields of all members of a union. */
+type FieldOf<T> = T extends unknown ? keyof T & string : never;
+
+/** The values that match a field. A list also matches each of its elements. */
+type ValueOf<T, Field> = T extends unknown
+  ? Field extends keyof T
+    ? T[Field] | Extract<T[Field], readonly unknown[]>[number]
+    : never
+  : never;
+
 interface Combined<T> {
   readonly $and?: readonly Criteria<T>[];
   readonly $or?: readonly Criteria<T>[];
@@ -26,7 +36,7 @@ interface Combined<T> {
  * and `$nor`, and write nested fields as `'order.side'`. The producer evaluates them, so data that does not match is never sent.
  */
 export type Criteria<T = unknown> = {
-  readonly [Field in keyof T & string]?: T[Field] | FieldCriteria<T[Field]>;
+  readonly [Field in FieldOf<T>]?: ValueOf<T, Field> | FieldCriteria<ValueOf<T, Field>>;
 } & {
   readonly [path: `${string}.${string}`]: unknown;
 } & Combined<T>;

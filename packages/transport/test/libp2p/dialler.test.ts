@@ -1,7 +1,8 @@
 import { createScope, createWatch, type PeerId } from '@mosaik/primitives';
 import type { Multiaddr } from '@multiformats/multiaddr';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Dialler } from '../../src/libp2p/dialling/dialler.ts';
+import { toLibp2pPeerId } from '../../src/libp2p/keys.ts';
 import { manualRuntime, settle } from '../kit/manual-runtime.ts';
 
 const peer = 'a'.repeat(64) as PeerId;
@@ -101,4 +102,36 @@ it('a single address can be checked after dials to its peer have used up their l
   const { dialler, useUpLimit } = start([FIRST]);
   await useUpLimit();
   expect(dialler.mayDial(peer, FIRST)).toBe(true);
+});
+
+/** Starts a dialler that lists a connection to the peer. The peer answers at any address. */
+function startConnected() {
+  const remotePeer = toLibp2pPeerId(peer);
+  const listed = { status: 'open', direction: 'outbound', remotePeer, remoteAddr: FIRST };
+  const check = vi.fn();
+  const dial = async (remoteAddr: Multiaddr) => ({ ...listed, remoteAddr, abort: () => {} });
+  const dialler = new Dialler({
+    members: { connectionTo: () => listed, check },
+    joins: { joined: async () => peer },
+    self: 'b'.repeat(64),
+    scope: createScope({ runtime: manualRuntime(), name: 'test', onError: () => {} }),
+    node: { getConnections: () => [listed], services: { addresses: { dial, own: () => [] } } },
+    dialTimeoutMs: 10_000,
+  } as unknown as ConstructorParameters<typeof Dialler>[0]);
+  return { dialler, check };
+}
+
+it('an address does not count as proven if an earlier connection made its dial unnecessary', async () => {
+  const { dialler } = startConnected();
+  expect(await dialler.connect(`${SECOND}/p2p/${toLibp2pPeerId(peer)}`, {})).toBe(peer);
+  expect(dialler.addresses.isProven(peer, SECOND)).toBe(false);
+});
+
+it.each([
+  ['with', `${SECOND}/p2p/${toLibp2pPeerId(peer)}`],
+  ['without', SECOND],
+])('connecting to an address %s a peer id checks the listed connection to that peer', async (_, address) => {
+  const { dialler, check } = startConnected();
+  await dialler.connect(address, {});
+  expect(check.mock.calls).toEqual([[peer]]);
 });

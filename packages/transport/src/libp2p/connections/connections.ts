@@ -42,6 +42,8 @@ interface MemberConnection {
   rttMs: number | undefined;
   shortestRttMs: number | undefined;
   reason: DisconnectReason | undefined;
+  /** Whether a much newer connection to the peer has opened, and no beat has arrived on this one since. */
+  isSuspect?: boolean;
 }
 
 /** State that the streams of a connection share. */
@@ -156,7 +158,10 @@ export class Connections {
       reason: undefined,
     };
     // The peer may have dialled again because it has lost the other connection, which this side has not noticed.
-    for (const other of this.#trafficWith(peer)) other.onActive();
+    this.check(peer);
+    // Connections of about the same age come from simultaneous dials.
+    for (const other of this.#membersOf(peer))
+      other.isSuspect = member.connection.openedAtMs - other.connection.openedAtMs > silenceMs;
     this.#members.set(raw.id, member);
     this.#setMembersOf(peer, [...this.#membersOf(peer), member]);
     const { traffic } = this.#sharedOf(raw);
@@ -167,6 +172,8 @@ export class Connections {
         rtt: (rttMs) => {
           member.shortestRttMs = Math.min(rttMs, member.shortestRttMs ?? rttMs);
           member.rttMs = smoothedRtt(member.rttMs, rttMs);
+          member.isSuspect = false;
+          this.#publish(peer);
         },
         seen: (address) => this.#options.onSeen(raw, `${address}`),
         silent: () => this.#declareSilent(member),
@@ -178,6 +185,11 @@ export class Connections {
     this.#publish(peer);
     this.#reportLimit();
     return peer;
+  }
+
+  /** Applies the short timeout to the connections to a peer until they receive data. */
+  check(peer: PeerId): void {
+    for (const traffic of this.#trafficWith(peer)) traffic.onActive();
   }
 
   /** libp2p refuses further connections without an event, and the other nodes do not learn why. */
@@ -284,7 +296,7 @@ export class Connections {
 
   /**
    * Prefers direct connections to relayed ones. If both sides have dialled each other, both use the connection that the node with the smaller
-   * id has dialled.
+   * id has dialled. A suspect connection is used only if there is no other.
    */
   #preferred(peer: PeerId): MemberConnection | undefined {
     const dialler = this.#options.self < peer ? 'outbound' : 'inbound';
@@ -294,7 +306,8 @@ export class Connections {
       const isDirect = connection.relay === undefined;
       const isPreferredDirect = preferred !== undefined && preferred.connection.relay === undefined;
       const isBetter = isDirect === isPreferredDirect ? connection.direction === dialler : isDirect;
-      if (preferred === undefined || isBetter) preferred = member;
+      if (preferred === undefined || preferred.isSuspect || (isBetter && !member.isSuspect))
+        preferred = member;
     }
     return preferred;
   }

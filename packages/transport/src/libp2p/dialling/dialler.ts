@@ -204,13 +204,19 @@ export class Dialler {
   async #join(target: Target, signal: AbortSignal, onAnswer: () => void): Promise<Libp2pConnection> {
     const { joins, scope } = this.#options;
     const known = await this.#existing(target.peer);
-    if (known !== undefined) return known;
+    if (known !== undefined) return this.#reuse(known);
     const addresses = target.permitted?.() ?? target.addresses;
     if (addresses.length === 0) throw new PeerUnreachableError(target.who, target.addresses);
     const until = AbortSignal.any([signal, scope.signal]);
     const raw = await this.#connect({ ...target, addresses }, until, onAnswer);
     await joins.joined(raw);
     return raw;
+  }
+
+  /** Starts a check of a connection that takes the place of a new one. Otherwise a dead one could stay listed for a minute. */
+  #reuse(known: Libp2pConnection): Libp2pConnection {
+    this.#options.members.check(peerOf(known));
+    return known;
   }
 
   /** Returns the addresses that the limits permit now. */
@@ -268,7 +274,7 @@ export class Dialler {
       const known = members.connectionTo(found);
       if (known === undefined || known === raw) return raw;
       dropConnection(raw, 'there is a connection to this peer already');
-      return known;
+      return this.#reuse(known);
     } catch (cause) {
       if (signal.aborted) throw new AbortedError(`connecting to ${who} was aborted`, { cause });
       throw dialError(who, addresses, toError(cause));

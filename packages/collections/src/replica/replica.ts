@@ -22,6 +22,7 @@ import { positionOf, type Version, versionOf } from '../version.ts';
 import { ChangeFeed } from './changes/change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
+import { hiddenWrite, LIMITS_CHANGE, mayDropEntries } from './hidden-entries.ts';
 import { HandleLeases } from './leases/handle-leases.ts';
 import { isRenewal } from './leases/renewals.ts';
 import { TiedEntries } from './leases/tied-entries.ts';
@@ -82,8 +83,8 @@ export class CollectionsReplica {
   readonly #migrations = new SlowWaits(() => this.#reportIfSlow(`wait until ${this.#migrationGoal}`));
   #newest: CollectionsInstance | undefined;
   #shown: CollectionsInstance | undefined;
-  /** The state from the disk, if its log was replaced before reads could show it. */
-  #unshown: GroupState | undefined;
+  /** The instance with the state from the disk, if its log was replaced before reads could show it. */
+  #unshown: CollectionsInstance | undefined;
 
   constructor(options: {
     readonly by: PeerId;
@@ -169,7 +170,7 @@ export class CollectionsReplica {
 
   /** Must be called by the state machine for each new instance. */
   created(instance: CollectionsInstance): void {
-    if (this.#shown === undefined && this.#newest?.state.lineage) this.#unshown = this.#newest.state;
+    if (this.#shown === undefined && this.#newest?.state.lineage) this.#unshown = this.#newest;
     this.#newest = instance;
     if (this.#group !== undefined) void this.#showNewest().catch(() => {});
   }
@@ -273,7 +274,12 @@ export class CollectionsReplica {
     const lineage = bytesToHex(this.runtime.randomBytes(LINEAGE_BYTES));
     const { epoch } = this.group.stats;
     const operations = wanted.map((creation) => ({ ...creation, type: 'create', lineage, epoch }) as const);
-    await this.execute({ if: [], do: operations }, options);
+    // Only the parts of a space have names and transactions.
+    const isChange = wanted.some(
+      (one) => one.in !== '' && one.limits.version > 1 && mayDropEntries(one.kind),
+    );
+    const mark = isChange ? hiddenWrite(LIMITS_CHANGE, new Uint8Array(0), lineage) : [];
+    await this.execute({ if: [], do: [...operations, ...mark] }, options);
   }
 
   subscribe(listener: () => void): () => void {
@@ -359,9 +365,9 @@ export class CollectionsReplica {
     this.#shown = newest;
     this.#onEvent({ type: 'replaced', before: before?.state, after: newest.state.clone() });
     if (before !== undefined) before.onEvent = undefined;
-    const former = before?.state ?? this.#unshown;
+    const former = before ?? this.#unshown;
     this.#unshown = undefined;
-    if (former?.lineage && former.lineage !== newest.state.lineage)
+    if (former?.state.lineage && former.state.lineage !== newest.state.lineage)
       void this.repetition.run(former, { wasShown: before !== undefined }).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();

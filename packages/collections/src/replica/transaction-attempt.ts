@@ -13,6 +13,7 @@ import { TableStore } from '../state/table-store.ts';
 import { createTree } from '../state/tree.ts';
 import { type Version, versionOf } from '../version.ts';
 import { type CollectionHandleOptions, compose } from './handle.ts';
+import { limitsUnchanged, mayDropEntries } from './hidden-entries.ts';
 import { lazyParts } from './lazy-parts.ts';
 
 type Context = Pick<CollectionHandleOptions, 'replica' | 'process'>;
@@ -30,6 +31,7 @@ export class TransactionAttempt {
   readonly #pending: Promise<unknown>[] = [];
   readonly #writers: PartWriter[] = [];
   readonly #wasMigrated: boolean;
+  readonly #limitsUnchanged: CommandCondition;
   isOver = false;
 
   constructor(context: Context) {
@@ -37,6 +39,7 @@ export class TransactionAttempt {
     this.base = context.replica.state;
     this.version = versionOf(this.base);
     this.#wasMigrated = context.replica.isMigrated;
+    this.#limitsUnchanged = limitsUnchanged(this.base);
     const { at, lineage, leases, tokenOffset } = this.base;
     this.own = new GroupState({ at, lineage, leases: leases.clone(), tokenOffset });
   }
@@ -57,9 +60,12 @@ export class TransactionAttempt {
   async written(): Promise<void> {
     await Promise.all(this.#pending);
     for (const writer of this.#writers) writer.requireValidReads();
+    // With other limits, the group would drop other entries than the private copy, and the reads would be wrong.
+    if (this.conditions.some((read) => mayDropEntries(this.own.collections.get(read.in)?.kind)))
+      this.conditions.push(this.#limitsUnchanged);
   }
 
-  /** Whether the private copy has the limits of the replicated state. No condition covers them. */
+  /** Whether the private copy has the limits of the replicated state. No condition covers those that reject writes. */
   get hasCurrentLimits(): boolean {
     const { collections } = this.context.replica.state;
     return this.own.collections

@@ -113,3 +113,30 @@ describe('a transaction', () => {
       expect(bank.accounts.size).toBe(0);
     }));
 });
+
+it.each([
+  { change: 'raised the limit', limits: [1, 2], expected: ['old', 'new!'] },
+  { change: 'lowered the limit', limits: [2, 1], expected: ['new!'] },
+  { change: 'changed the limit a second time', limits: [3, 1, 2], expected: ['old', 'new!'] },
+])('a transaction that drops elements runs again if another node has $change', ({ limits, expected }) =>
+  inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+    const deskOf = (version: number) =>
+      space('desk', {
+        notes: list<string>('notes', { maxEntries: limits[version - 1], whenFull: 'dropFirst', version }),
+      });
+    const [leader, follower] = [await startNode(world, 'leader'), await startNode(world, 'follower')];
+    for (let version = 1; version < limits.length; version++) await leader.collections.open(deskOf(version));
+    const lagging = await follower.collections.open(deskOf(limits.length - 1));
+    await lagging.notes.push('old');
+    const cut = world.faults.oneWay(leader.host, follower.host);
+    const opened = leader.collections.open(deskOf(limits.length));
+    await world.sleep(5);
+    const transaction = lagging.transact(({ notes }) => {
+      notes.push('new');
+      notes.set(notes.indexOf('new'), 'new!');
+    });
+    cut.heal();
+    await Promise.all([opened, transaction]);
+    expect([...lagging.notes]).toEqual(expected);
+  }),
+);

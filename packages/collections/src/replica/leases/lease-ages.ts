@@ -1,6 +1,7 @@
 import { decodeCbor, encodeCbor, type Timer, untraced } from '@mosaik/primitives';
 import * as v from 'valibot';
 import { LEASE_AGES, type Lease } from '../../state/lease.ts';
+import { hiddenWrite } from '../hidden-entries.ts';
 import type { CollectionsReplica } from '../replica.ts';
 
 /** Leases up to this duration have no checkpoints. A process rarely ends before them. */
@@ -15,7 +16,6 @@ const MARKS_MAX = 64;
 const GAIN_MIN_MS = 1_000;
 const NONE = { forMs: Number.POSITIVE_INFINITY, untilMs: Number.NEGATIVE_INFINITY };
 const KEY = 'checkpoint';
-const LIMITS = { version: 1, maxEntries: 1, maxBytes: 64 * 1024, whenFull: 'reject' } as const;
 
 /** All commands up to a log position were applied when the clock of the checkpoints showed this time. */
 type Mark = readonly [at: number, clockMs: number];
@@ -134,11 +134,7 @@ export class LeaseAges {
     await this.#replica.execute({
       // Positions mean nothing in another log lineage.
       if: [{ in: LEASE_AGES, at: state.at }],
-      do: [
-        // The entries of a lock are not written again after their log was discarded.
-        { in: LEASE_AGES, type: 'create', kind: 'lock', limits: LIMITS, lineage: state.lineage, epoch: 0 },
-        { in: LEASE_AGES, type: 'enqueue', key: KEY, priority: 0, value: encodeCbor(checkpoint) },
-      ],
+      do: hiddenWrite(KEY, encodeCbor(checkpoint), state.lineage),
     });
   }
 }

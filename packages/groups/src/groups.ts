@@ -44,7 +44,7 @@ import {
   type JoinOptions,
 } from './options.ts';
 import { Ticker, type Ticking } from './ticker.ts';
-import { admission, memberRules, pendingTickets, ticketTerms, writerRules } from './tickets.ts';
+import { admission, memberRules, ticketTerms, writerRules } from './tickets.ts';
 
 const log = createLog('groups');
 
@@ -252,7 +252,6 @@ class GroupsNode implements Groups {
       writers: { keys: key.writers, hasTicket },
       mayHaveWriterTicket: (peer) => [undefined, TICKET_PENDING].includes(writerTickets.refusalOf(peer)),
       mayWrite: () => !key.isReadOnly && isAllowed(writerTickets),
-      pendingTickets: () => (key.isReadOnly ? undefined : pendingTickets(discovery, writerTickets)),
       self: transport.local.peerId,
       scope,
       metrics: transport.metrics,

@@ -93,7 +93,6 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
       codec: member.machine.codecs.command,
       maxPending: member.settings.maxPendingCommands,
       maxBytes: member.settings.maxCommandBytes,
-      pendingTickets: member.options.pendingTickets,
       requireOpen: (unsent) => {
         requireWriter(member);
         this.#requireOpen(unsent);

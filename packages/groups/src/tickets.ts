@@ -1,13 +1,4 @@
-import {
-  type AllTicketRules,
-  type Discovery,
-  listTicketRules,
-  type PeerInfo,
-  peerInfo,
-  TICKET_PENDING,
-  type TicketCheck,
-  type TicketRules,
-} from '@mosaik/discovery';
+import { type AllTicketRules, listTicketRules, type PeerInfo, type TicketRules } from '@mosaik/discovery';
 import { checkedPredicate } from '@mosaik/primitives';
 
 /** The options of a group that decide which peers may be members and which may write. */
@@ -48,12 +39,4 @@ export function admission(
   if (!tickets.isNeeded && accepts === undefined) return undefined;
   return (peer) =>
     tickets.refusalOf(peer) ?? (accepts?.(peer) === false ? 'acceptIf does not accept it' : undefined);
-}
-
-/** Resolves when the tickets of this node are announced and checked. Undefined if it has valid ones, or if nothing is pending. */
-export function pendingTickets(discovery: Discovery, check: TicketCheck): Promise<void> | undefined {
-  const refusal = check.isNeeded ? check.refusalOf(peerInfo(discovery.me, undefined)) : undefined;
-  if (refusal === undefined) return undefined;
-  const settled = (): Promise<void> => check.settled(discovery.me.peer);
-  return discovery.pendingAnnouncement?.then(settled) ?? (refusal === TICKET_PENDING ? settled() : undefined);
 }

@@ -80,35 +80,6 @@ describe('a collection whose writers need a ticket', () => {
       await second.set('news', 'five');
       await world.until(() => first.get('news') === 'five');
     }));
-
-  it.each([0, 500])(
-    'accepts writes in order right after the first ticket is added, if its check takes %d ms',
-    (checkMs) =>
-      inWorld({ seed: 33 }, async (world) => {
-        const slow: TicketRules = {
-          ...editor,
-          isValid: (...args) => world.sleep(checkMs).then(() => editor.isValid(...args)),
-        };
-        const Notes = map<string>('notes', { writersNeed: checkMs === 0 ? editor : slow });
-        const [founder, joiner] = [await startNode(world, 'founder'), await startNode(world, 'joiner')];
-        appoint(founder);
-        await (await founder.collections.open(Notes)).set('news', 'one');
-        const notes = await joiner.collections.open(Notes);
-
-        joiner.discovery.addTicket({ class: editor.class, data: Uint8Array.of(0) });
-        const readOnly = { code: 'ERR_READ_ONLY', effect: 'notApplied' };
-        await expect(notes.set('forged', '')).rejects.toMatchObject(readOnly);
-
-        appoint(joiner);
-        const controller = new AbortController();
-        const aborted = notes.set('aborted', '', { signal: controller.signal });
-        const writes = [notes.set('news', 'two'), notes.set('news', 'three')];
-        controller.abort();
-        await expect(aborted).rejects.toMatchObject({ name: 'CommandAbortedError', effect: 'notApplied' });
-        await Promise.all(writes);
-        expect([...notes]).toEqual([['news', 'three']]);
-      }),
-  );
 });
 
 it('a member whose ticket has expired loses its tied entries, even if it keeps a check pending', () =>

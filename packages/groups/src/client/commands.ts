@@ -36,8 +36,6 @@ interface CommandsOptions {
   readonly maxBytes: number;
   /** Throws if the group is closed. Receives the commands that were not sent. */
   readonly requireOpen: (unsent: readonly unknown[]) => void;
-  /** Resolves when `requireOpen` can decide whether this member may write. Undefined if it can now. */
-  readonly pendingTickets?: () => Promise<void> | undefined;
 }
 
 /** Encodes the commands of calls, submits them to the session, and returns their results to the callers. */
@@ -46,9 +44,6 @@ export class Commands {
   readonly #codec: Codec<unknown>;
   readonly #calls = new InFlightSet<ManyCall>();
   #ended: Promise<unknown> | undefined;
-  /** The pending check of this node's tickets, and the number of calls that wait for it. */
-  #tickets: Promise<void> | undefined;
-  #waiting = 0;
 
   constructor(options: CommandsOptions) {
     this.#options = options;
@@ -57,54 +52,37 @@ export class Commands {
 
   /** Runs several commands. Either all are accepted or none. */
   async run(commands: readonly unknown[], options: ExecuteOptions = {}): Promise<readonly Settled[]> {
-    let call: ManyCall;
+    let encoded: Uint8Array[];
     try {
-      requireArguments(commands, options);
-      const mustWait = options.signal?.aborted !== true && this.#mustWait();
-      // The caller may reuse its array, and the outcomes of an error are derived from it.
-      const own = [...commands];
-      if (!mustWait) this.#requireAccepted(own, options);
-      const encoded = own.map((_, place) => this.#encode(own, place));
-      if (mustWait) {
-        await this.#untilChecked(options.signal);
-        this.#waiting--;
-        this.#requireAccepted(own, options);
-      }
-      if (own.length === 0) return [];
-      call = new ManyCall(own, encoded, options.isUrgent);
+      encoded = this.#encodeAll(commands, options);
     } catch (thrown) {
       return await rejectPaced(this.#options.runtime, thrown);
     }
-    return await this.#start(call, options.signal);
-  }
-
-  /** Whether a call has to wait for the check of a new ticket. Calls also wait behind earlier ones, to keep their order. */
-  #mustWait(): boolean {
-    if (this.#waiting === 0) this.#tickets = this.#options.pendingTickets?.();
-    return this.#tickets !== undefined;
-  }
-
-  /** Also resolves when the signal is aborted. The caller must then decrement `#waiting`. */
-  #untilChecked(signal: AbortSignal | undefined): Promise<void> {
-    this.#waiting++;
-    return new Promise((resolve) => {
-      const cancel = onAbort(signal, () => resolve());
-      void this.#tickets?.then(cancel).then(resolve);
-    });
+    if (commands.length === 0) return [];
+    // The caller may reuse its array, and the outcomes of an error are derived from it.
+    return await this.#start(new ManyCall([...commands], encoded, options.isUrgent), options.signal);
   }
 
   /** Throws unless all commands can be sent. */
-  #requireAccepted(commands: readonly unknown[], { signal, isUrgent }: ExecuteOptions): void {
+  #encodeAll(commands: readonly unknown[], options: ExecuteOptions): Uint8Array[] {
+    if (!Array.isArray(commands))
+      throw new InvalidArgumentError('commands', 'must be an array', typeof commands);
+    requireKnownOptions(options, EXECUTE_OPTIONS);
+    const { signal, isUrgent } = options;
+    requireSwitches({ isUrgent });
     if (signal?.aborted === true)
       throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
     this.#options.requireOpen(commands);
     this.#requireRoom(commands, isUrgent);
+    const encoded: Uint8Array[] = [];
+    for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
+    return encoded;
   }
 
   /** Same as {@link Commands.run} for a single command. Most calls use it, so it takes only one promise and one object. */
   runOne(command: unknown, options?: ExecuteOptions): Promise<Settled> {
     const commands = [command];
-    if (options !== undefined || this.#mustWait()) return this.run(commands, options).then(onlyOf, throwOnly);
+    if (options !== undefined) return this.run(commands, options).then(onlyOf, throwOnly);
     let one: SingleCall;
     try {
       this.#options.requireOpen(commands);
@@ -158,13 +136,6 @@ export class Commands {
     for (const command of call.pending) session.submit(command);
     return call.settled;
   }
-}
-
-function requireArguments(commands: readonly unknown[], options: ExecuteOptions): void {
-  if (!Array.isArray(commands))
-    throw new InvalidArgumentError('commands', 'must be an array', typeof commands);
-  requireKnownOptions(options, EXECUTE_OPTIONS);
-  requireSwitches({ isUrgent: options.isUrgent });
 }
 
 function onlyOf([settled]: readonly Settled[]): Settled {

@@ -18,8 +18,6 @@ export interface MemberOptions {
   readonly writers: Writers;
   /** Whether this member may write now. Otherwise it sends no commands. */
   readonly mayWrite: () => boolean;
-  /** Resolves when the tickets of this node are announced and checked. Undefined if the member may write, or no such change is pending. */
-  readonly pendingTickets: () => Promise<void> | undefined;
   /** Whether a peer has the tickets of a writer, or their check is pending. */
   readonly mayHaveWriterTicket: (peer: PeerInfo) => boolean;
   readonly self: PeerId;

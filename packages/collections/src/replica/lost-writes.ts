@@ -1,6 +1,5 @@
 import type { Lineage } from '@mosaik/groups';
 import { createLog, type Sliced } from '@mosaik/primitives';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import type { EncodedEntry } from '../state/change.ts';
 import type { CollectionKind, CommandCondition, CommandOperation, StoreOperation } from '../state/command.ts';
 import type { Element } from '../state/elements.ts';
@@ -44,13 +43,12 @@ export interface WriteCommand {
 export function* lostWritesOf(states: DiscardedState): Sliced<readonly WriteCommand[]> {
   const repeated: WriteCommand[] = [];
   const lost: SortKey[] = [];
-  const moved = yield* movedElements(states);
   for (const own of ownEntries(states)) {
     if (own === undefined) {
       yield;
       continue;
     }
-    const current = counterpartOf(own, states.surviving.collections.get(own.in)) ?? takeMoved(own, moved);
+    const current = counterpartOf(own, states.surviving.collections.get(own.in));
     const command = current === undefined ? repetitionOf(own, states) : undefined;
     if (command !== undefined) repeated.push(command);
     else if (current === undefined || !sameValueAs(own.entry.value)(current.value)) lost.push(own.key);
@@ -90,39 +88,6 @@ function* ownEntries({
       if (change?.after?.by === by && change.after.at >= from)
         yield { in: name, kind, key: change.key, entry: change.after };
     }
-}
-
-/** List elements by the name of their list and their value. */
-type MovedElements = Map<string, EncodedEntry[]>;
-
-/**
- * Returns the node's list elements from the uncommitted end of a recovered log that have no counterpart. The node may have sent their commands
- * again to a later leader. They then have other ids in the discarded state, and must not be added twice.
- */
-function* movedElements(states: DiscardedState): Sliced<MovedElements> {
-  const { discarded, surviving, from } = states;
-  const moved: MovedElements = new Map();
-  if (from === 0) return moved;
-  // Writes after the recovery have higher positions than both.
-  const until = Math.max(surviving.lineageFrom, discarded.at + 1);
-  for (const own of ownEntries({ ...states, discarded: surviving })) {
-    if (own === undefined) yield;
-    if (own?.kind !== 'list') continue;
-    const { born } = own.entry as Element;
-    if (born < from || born >= until || counterpartOf(own, discarded.collections.get(own.in))) continue;
-    const same = moved.get(contentOf(own)) ?? [];
-    same.push(own.entry);
-    moved.set(contentOf(own), same);
-  }
-  return moved;
-}
-
-function takeMoved(own: WrittenEntry, moved: MovedElements): EncodedEntry | undefined {
-  return moved.size > 0 && own.kind === 'list' ? moved.get(contentOf(own))?.pop() : undefined;
-}
-
-function contentOf({ in: name, entry }: WrittenEntry): string {
-  return `${bytesToHex(entry.value)} ${name}`;
 }
 
 /** The entry that the surviving state has for the same key. Ids of list elements can be the same in different lineages, so the writer, position and value must also match. */
@@ -178,15 +143,4 @@ function termsOf({ at: _, by: __, ...terms }: Lease): LeaseTerms {
 /** Returns the id of the founding from which a log lineage descends, also through recoveries. */
 export function rootOf({ id, recovery }: Lineage): string {
   return recovery?.root ?? id;
-}
-
-/** Whether the log from which a lineage was recovered certainly lacks an entry. Term 0 stands for entries that were pruned. */
-export function lacksEntry(
-  { recovery }: Lineage,
-  entry: { readonly index: number; readonly term: number },
-): boolean {
-  const ends = recovery?.ends ?? [];
-  if (entry.index <= (ends[0]?.index ?? entry.index)) return false;
-  const term = ends.find(({ index }) => index >= entry.index)?.term;
-  return term !== 0 && term !== entry.term;
 }

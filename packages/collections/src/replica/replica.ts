@@ -83,8 +83,8 @@ export class CollectionsReplica {
   readonly #migrations = new SlowWaits(() => this.#reportIfSlow(`wait until ${this.#migrationGoal}`));
   #newest: CollectionsInstance | undefined;
   #shown: CollectionsInstance | undefined;
-  /** The instance with the state from the disk, if its log was replaced before reads could show it. */
-  #unshown: CollectionsInstance | undefined;
+  /** The state from the disk, if its log was replaced before reads could show it. */
+  #unshown: GroupState | undefined;
 
   constructor(options: {
     readonly by: PeerId;
@@ -170,7 +170,7 @@ export class CollectionsReplica {
 
   /** Must be called by the state machine for each new instance. */
   created(instance: CollectionsInstance): void {
-    if (this.#shown === undefined && this.#newest?.state.lineage) this.#unshown = this.#newest;
+    if (this.#shown === undefined && this.#newest?.state.lineage) this.#unshown = this.#newest.state;
     this.#newest = instance;
     if (this.#group !== undefined) void this.#showNewest().catch(() => {});
   }
@@ -365,9 +365,9 @@ export class CollectionsReplica {
     this.#shown = newest;
     this.#onEvent({ type: 'replaced', before: before?.state, after: newest.state.clone() });
     if (before !== undefined) before.onEvent = undefined;
-    const former = before ?? this.#unshown;
+    const former = before?.state ?? this.#unshown;
     this.#unshown = undefined;
-    if (former?.state.lineage && former.state.lineage !== newest.state.lineage)
+    if (former?.lineage && former.lineage !== newest.state.lineage)
       void this.repetition.run(former, { wasShown: before !== undefined }).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
     this.#flush();

@@ -2,9 +2,8 @@ import type { Group } from '@mosaik/groups';
 import { type PeerId, type Runtime, runInSlices, sleep } from '@mosaik/primitives';
 import type { Command, CommandOperation, CommandResult, Creation } from '../state/command.ts';
 import type { GroupState } from '../state/group-state.ts';
-import type { CollectionsInstance } from '../state/machine.ts';
 import type { TiedEntries } from './leases/tied-entries.ts';
-import { lacksEntry, lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
+import { lostWritesOf, rootOf, type WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { isOverload, SEND_AGAIN_MS } from './write-again.ts';
 
@@ -35,10 +34,7 @@ export class WriteRepetition {
   }
 
   /** @param options.wasShown Whether reads have shown the discarded state. */
-  async run(
-    { state: discarded, termStarts }: CollectionsInstance,
-    { wasShown }: { readonly wasShown: boolean },
-  ): Promise<void> {
+  async run(discarded: GroupState, { wasShown }: { readonly wasShown: boolean }): Promise<void> {
     const replica = this.#replica;
     const { group, runtime, name, by } = replica;
     await group
@@ -54,10 +50,7 @@ export class WriteRepetition {
     replica.tied.restore(async (deletions) => {
       // If a collection cannot be created, `writeAgain` reports its entries, and writes those of the others.
       await this.#createMissing(discarded).catch(() => {});
-      // A recovered log may end with commands that a later leader has replaced. The writes of that leader have the same positions.
-      const replacing = termStarts.find((start) => lacksEntry(kept, start));
-      const firstLost = Math.min(replica.state.lineageFrom, replacing?.sequence ?? Number.POSITIVE_INFINITY);
-      const from = rootOf(old) === rootOf(kept) ? firstLost : 0;
+      const from = rootOf(old) === rootOf(kept) ? replica.state.lineageFrom : 0;
       const states = { group: name, discarded, surviving: replica.state.clone(), from, by, onlyWhileAlive };
       const lost = await runInSlices(runtime, lostWritesOf(states));
       await replica.writeAgain(lost, ({ do: [write] }) => !deletions.has(write as CommandOperation));

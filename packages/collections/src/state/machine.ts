@@ -21,9 +21,6 @@ export type StateEvent =
 
 export type CollectionsMachine = StateMachine<Command, CommandResult, null, null>;
 
-/** Maximum number of terms whose first command is remembered. */
-const TERMS_MAX = 64;
-
 /** One replica of a group's collections. */
 export class CollectionsInstance implements MachineInstance<Command, CommandResult, null, null> {
   state: GroupState;
@@ -35,20 +32,14 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
   /** Settles when the last call of `restore` has ended. */
   restored: Promise<void> | undefined;
 
-  /** The first command that this instance has applied in each of the latest terms. Not replicated. */
-  readonly termStarts: Pick<ApplyContext, 'term' | 'index' | 'sequence'>[] = [];
-
   constructor(dataVersion: number) {
     this.state = new GroupState({ dataVersion });
   }
 
   apply(command: Command, context: ApplyContext): CommandResult {
-    const { onEvent, termStarts } = this;
-    const { term, index, sequence } = context;
-    if (termStarts.at(-1)?.term !== term) termStarts.push({ term, index, sequence });
-    if (termStarts.length > TERMS_MAX) termStarts.shift();
+    const { onEvent } = this;
     const onChange: OnChange | undefined = onEvent && ((change) => onEvent(eventOf(change)));
-    return this.state.apply(command, sequence, onChange, context.now);
+    return this.state.apply(command, context.sequence, onChange, context.now);
   }
 
   query(): null {

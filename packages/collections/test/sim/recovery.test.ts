@@ -2,7 +2,7 @@ import { recoverGroup, writeKey } from '@mosaik/groups';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk } from '@mosaik/testing';
 import { expect, it } from 'vitest';
-import { type LockWrites, list, lock, map } from '../../src/index.ts';
+import { type LockWrites, lock, map } from '../../src/index.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
 const Scores = map<number>('scores');
@@ -226,47 +226,4 @@ it('the wait for an offline collection ends when its node closes its groups', ()
       code: 'ERR_GROUP_CLOSED',
     });
     await Promise.all([groups.close(), online]);
-  }));
-
-it('members repeat their lost writes exactly once if the recovered log ends with entries that a later leader has replaced', () =>
-  inWorld({ seed: 56, network: { latencyMs: 25 } }, async (world) => {
-    const Events = list<string>('events');
-    const open = async (name: string) => {
-      const { collections, host } = await startNode(world, name);
-      const disk = createDisk(host, { runtime: world.runtime });
-      const events = await collections.open(Events, { storage: simulated(disk, { name: 'log' }) });
-      return { host, disk, events };
-    };
-    const members = await Promise.all(['a', 'b', 'c'].map(open));
-    await world.until(() => members.every(({ events }) => events.stats.group.voters.length === 3));
-    const leader = members.find(({ events }) => events.stats.group.role === 'leader')!;
-    const [writer, other] = members.filter((member) => member !== leader);
-    await writer!.events.push('taken');
-    await leader.events.fresh();
-
-    // The leader appends these commands, and no other member receives them.
-    const cut = world.faults.oneWay(leader.host, [writer!.host, other!.host]);
-    for (let count = 0; count < 8; count++) leader.events.push('tail').catch(() => {});
-    const resent = writer!.events.push('resent');
-    await world.sleep(100);
-    leader.host.crash({ mode: 'kill' });
-    await other!.events.push('first');
-    await resent;
-    await writer!.events.push('lost');
-    cut.heal();
-
-    const isolation = world.faults.isolate(leader.host);
-    leader.host.restart();
-    const to = simulated(leader.disk, { name: 'new' });
-    await recoverGroup({ from: simulated(leader.disk, { name: 'log' }), to, runtime: world.runtime });
-    const { collections } = await startNode(world, leader.host.name);
-    const survivor = await collections.open(Events, { storage: to });
-    expect((await survivor.shift()).value).toBe('taken');
-    expect([...survivor]).toContain('resent');
-    isolation.heal();
-    await world.until(() => survivor.indexOf('lost') >= 0 && survivor.indexOf('first') >= 0, {
-      withinMs: 60_000,
-    });
-    await survivor.fresh();
-    expect([...survivor].filter((event) => event !== 'tail').sort()).toEqual(['first', 'lost', 'resent']);
   }));

@@ -83,13 +83,13 @@ export class LeaseAges {
   update(): boolean {
     const { state, runtime } = this.#replica;
     const before = this.#current;
-    const stored = state.collections.get(LEASE_AGES);
-    if (stored?.changedAt === before?.at) return false;
-    const checkpoint = readCheckpoint(stored?.store.get(KEY)?.value);
+    const stored = state.collections.get(LEASE_AGES)?.store.get(KEY);
+    if (stored?.at === before?.at) return false;
+    const checkpoint = readCheckpoint(stored?.value);
     this.#known = undefined;
     if (stored === undefined || checkpoint === undefined) return false;
     const [clockMs, marks] = checkpoint;
-    this.#known = { lineage: state.lineage, at: stored.changedAt, originMs: runtime.now() - clockMs, marks };
+    this.#known = { lineage: state.lineage, at: stored.at, originMs: runtime.now() - clockMs, marks };
     return this.#known.originMs < (before?.originMs ?? Number.POSITIVE_INFINITY) - GAIN_MIN_MS;
   }
 

@@ -32,7 +32,7 @@ export class Clocks {
    * Without it, a node that loses all of its connections would use its wrong clock again.
    */
   #correctMs: number | undefined;
-  /** Difference between this node's wall clock and its monotonic clock when a peer's clock was last read. */
+  /** Value of {@link Clocks.ownMs} when the last answered probe was sent, or else at the first reading. */
   #ownAtReadMs: number | undefined;
 
   constructor(runtime: Runtime, toleranceMs: number) {
@@ -45,11 +45,14 @@ export class Clocks {
     return Math.max(0, Math.floor(this.#runtime.wallNow()));
   }
 
-  /** Records the wall clock that a peer has just sent. */
-  read(peer: PeerId, wallMs: number): void {
+  /**
+   * Records the wall clock that a peer has sent. For an answer, `ownAtProbeMs` is {@link Clocks.ownMs} at the time of the probe. Only an
+   * answer to a later probe shows that a jump was no sleep, because any other message may have waited in the socket.
+   */
+  read(peer: PeerId, wallMs: number, ownAtProbeMs?: number): void {
     this.#offsets.set(peer, wallMs - this.#runtime.now());
     this.#sorted = undefined;
-    this.#ownAtReadMs = this.#ownMs;
+    this.#ownAtReadMs = ownAtProbeMs ?? this.#ownAtReadMs ?? this.ownMs;
   }
 
   /** Whether a peer's clock seems to have gone back. A message that was delayed by a suspension of this process looks the same. */
@@ -62,8 +65,8 @@ export class Clocks {
   forget(peer: PeerId): void {
     const { aheadMs } = this;
     // The monotonic clock stops while a machine is suspended. All peers then seem to be behind until their clocks are read again.
-    const isOutdated = Math.abs(this.#ownMs - (this.#ownAtReadMs ?? this.#ownMs)) > this.#toleranceMs;
-    this.#correctMs = aheadMs === 0 || isOutdated ? undefined : this.#ownMs - aheadMs;
+    const isOutdated = Math.abs(this.ownMs - (this.#ownAtReadMs ?? this.ownMs)) > this.#toleranceMs;
+    this.#correctMs = aheadMs === 0 || isOutdated ? undefined : this.ownMs - aheadMs;
     const offsetMs = this.#offsets.get(peer);
     if (offsetMs !== undefined) this.#sorted?.splice(this.#sorted.indexOf(offsetMs), 1);
     this.#offsets.delete(peer);
@@ -89,7 +92,7 @@ export class Clocks {
    * majority, the last known difference counts, or else 0: of two clocks that differ, either may be wrong.
    */
   get aheadMs(): number {
-    const ownMs = this.#ownMs;
+    const ownMs = this.ownMs;
     const known = this.#correctMs === undefined ? [] : [this.#correctMs - ownMs];
     const all = [0, ...known];
     this.#sorted ??= [...this.#offsets.values()].sort((a, b) => a - b);
@@ -106,12 +109,13 @@ export class Clocks {
     return this.#all().filter(({ aheadMs }) => Math.abs(aheadMs) > this.#toleranceMs);
   }
 
-  get #ownMs(): number {
+  /** Difference between this node's wall clock and its monotonic clock. */
+  get ownMs(): number {
     return this.#runtime.wallNow() - this.#runtime.now();
   }
 
   #all(): PeerClock[] {
-    const ownMs = this.#ownMs;
+    const ownMs = this.ownMs;
     const clocks = Array.from(this.#offsets, ([peer, offsetMs]) => ({ peer, aheadMs: offsetMs - ownMs }));
     return clocks.sort((a, b) => a.aheadMs - b.aheadMs || (a.peer < b.peer ? -1 : 1));
   }

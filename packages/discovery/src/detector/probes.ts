@@ -13,6 +13,8 @@ interface Waiting {
   /** Number of watched neighbours that the question announced. */
   readonly watched: number;
   readonly sentAtMs: number;
+  /** Value of {@link Clocks.ownMs} when the question was sent. */
+  readonly ownMs: number;
   readonly resolve: (isAlive: boolean) => void;
   readonly reject: (error: Error) => void;
 }
@@ -122,7 +124,7 @@ export class Probes {
       const delayMs = this.#scope.runtime.now() - (answered?.sentAtMs ?? Number.NEGATIVE_INFINITY);
       const mayBeLate =
         clocks.seemsSetBack(peer, message.wallMs) && !clocks.seemsSetBack(peer, message.wallMs + delayMs);
-      if (!mayBeLate) clocks.read(peer, message.wallMs);
+      if (!mayBeLate) clocks.read(peer, message.wallMs, answered?.ownMs);
       if (answered === undefined) continue;
       this.#options.watching().onAnswer(peer, answered.watched, message.watched);
       answered.resolve(message.isAlive);
@@ -137,8 +139,8 @@ export class Probes {
     const sequence = ++this.#sequence;
     const watched = target === undefined ? this.#options.watching().watchedWith(link.peer) : 0;
     return waitFor<boolean>('probing', signal, (resolve, reject) => {
-      waiting.set(sequence, { watched, sentAtMs: this.#scope.runtime.now(), resolve, reject });
-      const { wallMs } = this.#options.clocks;
+      const { wallMs, ownMs } = this.#options.clocks;
+      waiting.set(sequence, { watched, sentAtMs: this.#scope.runtime.now(), ownMs, resolve, reject });
       link.send({ kind: 'ask', sequence, target, wallMs, watched, requester }).catch(reject);
       return () => void waiting.delete(sequence);
     });

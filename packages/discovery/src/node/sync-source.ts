@@ -2,6 +2,7 @@ import { type Scope, TurnBudget } from '@mosaik/primitives';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type EntryOutcome, type EntryValidation, isChange } from '../catalog/entry-validation.ts';
 import type { Detector } from '../detector/contract.ts';
+import type { Gossip } from '../gossip/gossip.ts';
 import type { SyncSource } from '../sync/source.ts';
 
 /** Number of entries that are verified at once, which takes about 10 ms. */
@@ -12,11 +13,12 @@ interface SyncSourceOptions {
   readonly state: CatalogState;
   readonly validation: EntryValidation;
   readonly detector: Detector;
+  readonly gossip: Gossip;
 }
 
 /** Creates the interface through which reconciliation uses the catalog. */
 export function syncSource(options: SyncSourceOptions): SyncSource {
-  const { scope, state, validation, detector } = options;
+  const { scope, state, validation, detector, gossip } = options;
   const { runtime } = scope;
   const budget = new TurnBudget(runtime);
   return {
@@ -35,7 +37,12 @@ export function syncSource(options: SyncSourceOptions): SyncSource {
       return entries.filter((_, index) => isChange(outcomes[index] as EntryOutcome));
     },
     suspect: (tombstones, from) => {
-      for (const { peer, version } of tombstones) detector.receive({ kind: 'dead', peer, version, by: from });
+      for (const { peer, version } of tombstones) {
+        const rumour = { kind: 'dead', peer, version, by: from } as const;
+        // Only a newer entry removes the tombstone, so another peer that still runs has to receive the rumour.
+        if (detector.receive(rumour) !== 'stale' && state.get(peer) !== undefined)
+          gossip.publish({ kind: 'rumour', rumour });
+      }
     },
   };
 }

@@ -356,12 +356,7 @@ export class DiscoveryWiring {
     return new Syncer({
       scope: this.scope,
       transport: this.transport,
-      source: syncSource({
-        scope: this.scope,
-        state: this.state,
-        validation: this.validation,
-        detector: this.detector,
-      }),
+      source: syncSource(this),
       intervalMs: this.settings.syncIntervalMs,
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {

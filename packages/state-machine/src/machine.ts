@@ -121,7 +121,7 @@ export interface VersionUpgrade<Command, Query> {
   migrateInSlices?(earlier: MachineInstance): Sliced<MachineInstance>;
   /**
    * Whether commands continue while the leader tries the migration for the last time. Set it only if no command that a program with this version
-   * sends can make the migration fail. Commands still wait while a member with another version is connected. Default false.
+   * sends can make the migration fail. Commands still wait if a member with another version was connected during that trial. Default false.
    */
   readonly allowsCommandsDuringTrial?: boolean | undefined;
   /** Translates a command to the previous version. Returns undefined if that version has no such command. */

@@ -79,7 +79,7 @@ export async function runGuarded(
   return exitCode;
 }
 
-/** Starts a program. Node throws some errors of this, and emits the others. */
+/** Starts a program. `spawn` throws some errors and emits the others. */
 async function start(command: string, args: readonly string[], options: Pick<SpawnOptions, 'cwd' | 'env'>) {
   try {
     const child = spawn(command, args, { ...options, stdio: ['inherit', 'pipe', 'inherit'] });

@@ -163,7 +163,7 @@ class PartWriter implements Writer {
     return this.#base.store.get(key) !== undefined;
   }
 
-  /** @throws {CommandRejectedError} when reads lack a rejected write. The group would accept both if it has higher limits by then. */
+  /** @throws {CommandRejectedError} when the private copy rejected a write that reads depend on. Otherwise a group with higher limits would commit wrong reads. */
   requireValidReads(): void {
     if (this.#rejection !== undefined && this.#hasReadAll) throw this.#rejection;
   }

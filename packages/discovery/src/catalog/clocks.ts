@@ -47,7 +47,7 @@ export class Clocks {
 
   /**
    * Records the wall clock that a peer has sent. For an answer, `ownAtProbeMs` is {@link Clocks.ownMs} at the time of the probe. Only an
-   * answer to a later probe shows that a jump was no sleep, because any other message may have waited in the socket.
+   * answer to a later probe shows that a jump was not caused by sleep, because any other message may have waited in the socket.
    */
   read(peer: PeerId, wallMs: number, ownAtProbeMs?: number): void {
     this.#offsets.set(peer, wallMs - this.#runtime.now());

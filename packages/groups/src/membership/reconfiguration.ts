@@ -103,7 +103,7 @@ function planVoters(view: MembershipView, rules: MembershipRules): Configuration
   return changes.find((next) => hasQuorum(view, next.voters, rules) && !awaitsCatchUp(view, next, rules));
 }
 
-/** Whether commits would wait for a voter that catches up. This does not delay a change while a voter leaves, because that one ends anyway. */
+/** Whether commits would wait for a voter that catches up. False while a voter leaves, because its process ends anyway. */
 function awaitsCatchUp(view: MembershipView, next: Configuration, rules: MembershipRules): boolean {
   const { voters } = view.configuration;
   if (voters.some((id) => memberOf(view, id)?.isLeaving)) return false;

@@ -5,7 +5,7 @@ import type { World } from '@mosaik/testing';
 /** Shorter events are not recorded, in ms. */
 const SHORT_MS = 1;
 
-/** Difference between the two clocks. A running world forbids `performance.now`, which dates the garbage excluded. */
+/** Difference between the two clocks. A running world forbids `performance.now`, which dates the garbage collections. */
 const offsetMs = performance.now() - 1_000 * process.uptime();
 
 type Span = Pick<PerformanceEntry, 'startTime' | 'duration'>;

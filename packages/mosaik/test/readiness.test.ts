@@ -51,7 +51,7 @@ it('a node is not ready from the failure of a view until that view is closed', (
     expect(problemsOf(node)).toEqual([]);
     await node.streams.producer(events).send('first');
     await expect(view.when().reaches(1).wait()).rejects.toThrow('a bug');
-    expect(problemsOf(node)).toEqual(['view count: a bug']);
+    expect(problemsOf(node)).toEqual(['view count: it has failed']);
     await view.close();
     expect(problemsOf(node)).toEqual([]);
   }));

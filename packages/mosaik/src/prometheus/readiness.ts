@@ -22,7 +22,8 @@ export function problemsOf(node: Network): readonly string[] {
       problems.push(`group ${name}: it has no leader`);
     else if (!group.when().caughtUp().isMet) problems.push(`group ${name}: still catching up`);
   }
-  for (const view of node.store.failedViews) problems.push(`view ${view.name}: ${view.why().text}`);
+  // Strangers can read this answer, and the error of `apply` may quote data.
+  for (const { name } of node.store.failedViews) problems.push(`view ${name}: it has failed`);
   return problems;
 }
 

@@ -29,9 +29,9 @@ export async function writeIfEqual<Value>(
   const hasOwnCodec = values.sameAs !== sameValueAs;
   const stored = hasOwnCodec ? writer.live && writer.store.get(key)?.value : undefined;
   // The group compares as CBOR, which may confuse two values of another codec. No entry has the position -1, so that command only reads.
-  const isConfused = stored !== undefined && !isWanted(stored) && sameValueAs(wanted)(stored);
+  const isEqualOnlyAsCbor = stored !== undefined && !isWanted(stored) && sameValueAs(wanted)(stored);
   const written = await writer.run([operation], options, [
-    isConfused ? { key, at: -1 } : { key, value: wanted },
+    isEqualOnlyAsCbor ? { key, at: -1 } : { key, value: wanted },
   ]);
   const { found } = written;
   // A transaction has already ended its attempt.

@@ -237,17 +237,14 @@ function planDemotions(view: MembershipView, rules: MembershipRules): Configurat
  */
 function planEphemeralVoters(view: MembershipView, rules: MembershipRules): Configuration[] {
   const voters = [...otherVoters(view), ...view.members.filter(({ id }) => id === view.self)];
-  const isPairWithDisk =
-    voters.length === 2 &&
-    voters.some(({ isEphemeral, preference }) => !isEphemeral && preference !== 'observer') &&
-    // A learner that is about to become the third voter may lag for a moment.
-    !view.members.some(
-      (each) =>
-        !voters.includes(each) &&
-        each.isStreaming &&
-        isResponding(view, each.id, rules) &&
-        isWell(view, each, rules),
-    );
+  const isOnDisk = ({ isEphemeral, preference }: MemberView): boolean =>
+    !isEphemeral && preference !== 'observer';
+  // A learner that is about to become the third voter may lag for a moment.
+  const keepsUp = (member: MemberView): boolean =>
+    member.isStreaming && isResponding(view, member.id, rules) && isWell(view, member, rules);
+  const expectsThirdVoter = (): boolean =>
+    view.members.some((member) => !voters.includes(member) && keepsUp(member));
+  const isPairWithDisk = voters.length === 2 && voters.some(isOnDisk) && !expectsThirdVoter();
   if (!isPairWithDisk && !endangersRestart(voters)) return [];
   return voters.filter(({ isEphemeral }) => isEphemeral).map(({ id }) => demote(view.configuration, id));
 }

@@ -87,7 +87,7 @@ export abstract class Reader<
     invalid: 0,
   };
   /** Whether a cancellation of `readable` has closed this reader. The destination of the last datum may have failed. */
-  protected isInterrupted = false;
+  protected isReadableCancelled = false;
   readonly #options: ReaderOptions<Out, Place, Gap, Mark>;
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
@@ -111,7 +111,7 @@ export abstract class Reader<
   get readable(): ReadableStream<Out> {
     const iterate = (): AsyncIterator<Out, void> => this[Symbol.asyncIterator]();
     this.#readable ??= readableOf(iterate, () => {
-      this.isInterrupted = !this.isClosing;
+      this.isReadableCancelled = !this.isClosing;
       return this.close();
     });
     return this.#readable;

@@ -141,4 +141,21 @@ describe.runIf(process.platform === 'linux')('lock run', { timeout: 60_000 }, ()
     command.stdout.destroy();
     expect(await once(command, 'exit')).toEqual([7, null]);
   });
+
+  it('ends at a second signal while a write waits for a reader that has stalled', async () => {
+    const started = await startNode();
+    await using _ = started.node;
+    const main = new URL('../src/main.ts', import.meta.url).pathname;
+    const words = [process.execPath, ...process.execArgv, main, ...started.run];
+    const script = ['sh', '-c', 'trap "" TERM; seq 300000; exec sleep 100'];
+    // The program inherits standard error, which makes writes to this pipe block.
+    const command = spawn('sh', ['-c', 'exec "$@" 2>&1', 'sh', ...words, ...script]);
+    using _kill = { [Symbol.dispose]: () => void command.kill('SIGKILL') };
+    const { stdout } = command;
+    stdout.read(0);
+    await vi.waitUntil(() => stdout.readableLength >= stdout.readableHighWaterMark, { timeout: 30_000 });
+    // The command ignores signals that closely follow the first one.
+    await vi.waitUntil(() => !command.kill('SIGTERM'), { timeout: 10_000 });
+    expect(command.signalCode).toBe('SIGTERM');
+  });
 });

@@ -1,4 +1,5 @@
 /** Entry point of `npm run demo`. */
+import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { DemoInputError, runDemo } from './run-demo.ts';
 
@@ -32,7 +33,11 @@ async function main(args: readonly string[]): Promise<number> {
       '--watch and --json cannot be combined, because --json prints its report at the end',
     );
   const leave = new AbortController();
-  process.once('SIGINT', () => leave.abort());
+  // Unlike the default action of a signal, `process.exit` lets the demo remove its temporary folder.
+  const exit = (signal: NodeJS.Signals): void => process.exit(128 + constants.signals[signal]);
+  process.on('SIGINT', (signal) => (leave.signal.aborted ? exit(signal) : leave.abort()));
+  process.on('SIGTERM', exit);
+  process.on('SIGHUP', exit);
   const holds = await runDemo({ input, isWatched, isJson, stdout, stderr, signal: leave.signal });
   return holds ? 0 : 1;
 }

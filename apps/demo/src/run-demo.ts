@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
@@ -62,13 +62,20 @@ export async function runDemo(options: DemoOptions): Promise<boolean> {
   const screen = isJson ? silent : createScreen({ stdout, startMs, now: nowMs });
   reportSkipped(file, isJson ? (text) => stderr.write(`${text}\n`) : (text) => screen.event(text));
   const folder = mkdtempSync(join(tmpdir(), 'mosaik-demo-'));
+  // A process that was just killed may still complete a write, so the removal is retried.
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  // `process.exit` skips the `finally` block.
+  process.once('exit', removeFolder);
   try {
+    const { orders, malformed } = file;
+    // The traders read a copy, because the input may be a pipe, which can be read only once.
+    const ordersFile = join(folder, 'orders.ndjson');
+    writeFileSync(ordersFile, orders.map((order) => `${JSON.stringify(order)}\n`).join(''));
     const measured = await measureSlowness();
     const slowness = Math.min(MAX_SLOWNESS, measured);
     if (slowness > 1)
       screen.event(`this machine is busy or slow: the demo may take ${slowness.toFixed(1)} times as long`);
-    const surprises = await run({ options, input, folder, startMs, screen, slowness });
-    const { orders, malformed } = file;
+    const surprises = await run({ options, ordersFile, folder, startMs, screen, slowness });
     const excused = orders.length < STEADY_ORDERS ? ORDERS_CONTINUE : [];
     const found = makeReport(readRecords(folder), surprises);
     const report = await judged(excuseLate(found, 'the file has too few orders', excused), signal, measured);
@@ -77,7 +84,8 @@ export async function runDemo(options: DemoOptions): Promise<boolean> {
     stdout.write(isJson ? `${JSON.stringify(output, null, 2)}\n` : printReport(report, painterOf(stdout)));
     return report.holds;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    process.off('exit', removeFolder);
+    removeFolder();
   }
 }
 
@@ -92,17 +100,17 @@ async function judged(report: Report, signal: AbortSignal, slowness: number): Pr
 /** Runs all processes from start to end. Returns those that ended unexpectedly. */
 async function run(parts: {
   readonly options: DemoOptions;
-  readonly input: string;
+  readonly ordersFile: string;
   readonly folder: string;
   readonly startMs: number;
   readonly screen: Screen;
   readonly slowness: number;
 }): Promise<readonly string[]> {
-  const { options, input, folder, startMs, screen, slowness } = parts;
+  const { options, ordersFile, folder, startMs, screen, slowness } = parts;
   const { isWatched = false, signal } = options;
   await using cluster = await Cluster.open({
     folder,
-    ordersFile: input,
+    ordersFile,
     spreadMs: SPREAD_MS * slowness,
     isEndless: isWatched,
   });

@@ -1,15 +1,22 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { type ChildProcess, spawnSync } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { PassThrough } from 'node:stream';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Book, emptyBook, type Fill, match } from '../src/book.ts';
 import type { Note, Noted } from '../src/journal.ts';
 import { type Order, readOrders } from '../src/orders.ts';
 import { makeLedger } from '../src/report/ledger.ts';
+import { notesOf } from '../src/report/records.ts';
 import { excuseLate, makeReport } from '../src/report/report.ts';
+import { runDemo } from '../src/run-demo.ts';
 import { Cluster } from '../src/scenario/cluster.ts';
 import { BEACON } from '../src/scenario/processes.ts';
-import { emptyTotals, takeFill } from '../src/view.ts';
+import { runScenario } from '../src/scenario/scenario.ts';
+import { silent } from '../src/scenario/screen.ts';
+import { emptyTotals, type Totals, takeFill } from '../src/view.ts';
 
 function order(sequence: number, side: Order['side'], price: number, quantity: number): Order {
   return { trader: 'trader-1', sequence, side, symbol: 'ACME', price, quantity };
@@ -160,6 +167,32 @@ describe('the report', () => {
     note.view.next = 1;
     expect(brokenIn(last)).toContain('all reporters have all fills');
   });
+
+  const [first, second] = notesOf(written().get('matcher-1'), 'executed').flatMap(({ fills }) => fills) as [
+    Fill,
+    Fill,
+  ];
+  const viewOf = (...fills: Fill[]): Totals => fills.reduce(takeFill, emptyTotals());
+  const withView = (view: Totals): Map<string, Noted[]> =>
+    written().set('reporter-3', [{ kind: 'view', view, divergences: 0, atMs: 1 }]);
+
+  it.each([
+    ['no fill', viewOf()],
+    ['only the first fill', viewOf(first)],
+    ['only a fill after a gap', viewOf(second)],
+  ])('finds that a reporter with %s is behind, and accepts its view', (_, view) => {
+    expect(brokenIn(withView(view))).toEqual(['all reporters have all fills']);
+    expect(excuseLate(makeReport({ runner, byName: withView(view) }, []), 'too slow').holds).toBe(true);
+  });
+
+  it.each([
+    ['is behind and has a wrong fill', viewOf({ ...first, quantity: 9 })],
+    ['has a wrong fill after a gap', viewOf({ ...second, quantity: 9 })],
+    ['has a fill that no order caused', viewOf(first, second, { ...second, number: 2 })],
+    ['has a fill after a gap that no order caused', viewOf(first, { ...second, number: 5 })],
+  ])('finds a wrong view if a reporter %s', (_, view) => {
+    expect(ledgerOf(withView(view)).wrongViews).toEqual(['reporter-3']);
+  });
 });
 
 it('the report of a run without enough time still finds lost orders, and judges nothing that was only late', () => {
@@ -173,20 +206,80 @@ it('the report of a run without enough time still finds lost orders, and judges 
   );
 });
 
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-demo-test-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+function openCluster(): Promise<Cluster> {
+  const folder = temporaryFolder();
+  return Cluster.open({ folder, ordersFile: join(folder, 'none.ndjson'), spreadMs: 1, isEndless: false });
+}
+
+function startBeacon(cluster: Cluster): ChildProcess {
+  const started = vi.fn();
+  subscribe('child_process', started);
+  cluster.start(BEACON);
+  unsubscribe('child_process', started);
+  return started.mock.calls[0]?.[0].process;
+}
+
 describe('the processes', () => {
   it('are started once each, and can be started again after they have ended', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'mosaik-demo-test-'));
-    try {
-      const orders = { ordersFile: join(folder, 'none.ndjson'), spreadMs: 1, isEndless: false };
-      await using cluster = await Cluster.open({ folder, ...orders });
-      cluster.start(BEACON);
-      expect(() => cluster.start(BEACON)).toThrow('beacon is already running');
-      await cluster.kill(BEACON.name);
-      expect(cluster.isRunning(BEACON.name)).toBe(false);
-      cluster.start(BEACON);
-      expect(cluster.surprises).toEqual([]);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    await using cluster = await openCluster();
+    cluster.start(BEACON);
+    expect(() => cluster.start(BEACON)).toThrow('beacon is already running');
+    await cluster.kill(BEACON.name);
+    expect(cluster.isRunning(BEACON.name)).toBe(false);
+    cluster.start(BEACON);
+    expect(cluster.surprises).toEqual([]);
   });
+
+  it('can be stopped before the runner has noticed that one has died', async () => {
+    await using cluster = await openCluster();
+    startBeacon(cluster).kill('SIGKILL');
+    // Blocks the event loop, so that the channel to the dead process still counts as connected.
+    spawnSync(process.execPath, ['--eval', '']);
+    expect(await cluster.stop(10_000)).toBe(true);
+  });
+
+  it.each([
+    ['SIGINT', []],
+    ['SIGKILL', ['beacon: SIGKILL']],
+  ] as const)('that die of %s while they load cause the surprises %j', async (signal, surprises) => {
+    await using cluster = await openCluster();
+    startBeacon(cluster).kill(signal);
+    expect(await cluster.until(() => !cluster.isRunning(BEACON.name), 10_000)).toBe(true);
+    expect(cluster.surprises).toEqual(surprises);
+  });
+});
+
+it('the scenario kills no process if it is ended during a pause', async () => {
+  const ending = new AbortController();
+  const topology = { peers: [], group: { leader: 'leader', term: 1, voters: 3 } };
+  const statuses = new Map([['matcher-1', { address: '', peer: 'leader', topology }]]);
+  const kill = vi.fn();
+  const cluster = { statuses, kill, start() {}, until: async () => true } as unknown as Cluster;
+  // The scenario prints the topology directly before its first pause.
+  const screen = { ...silent, topology: () => setImmediate(() => ending.abort()) };
+  await runScenario({ cluster, screen, signal: ending.signal, endMs: Infinity, slowness: 1 });
+  expect(kill).not.toHaveBeenCalled();
+});
+
+it('the traders get the orders of an input that can be read only once', async () => {
+  const input = join(temporaryFolder(), 'input.ndjson');
+  const orders = [1, 2, 3].map((price) => ({ side: 'buy', symbol: 'ACME', price, quantity: 1 }));
+  writeFileSync(input, orders.map((one) => JSON.stringify(one)).join('\n'));
+  let text = '';
+  using _open = vi.spyOn(Cluster, 'open').mockImplementation(({ ordersFile }) => {
+    text = readFileSync(ordersFile, 'utf8');
+    throw new Error('no cluster in this test');
+  });
+  const output = new PassThrough();
+  const running = runDemo({ input, stdout: output, stderr: output, signal: new AbortController().signal });
+  // A pipe is empty after the runner has read it.
+  writeFileSync(input, '');
+  await expect(running).rejects.toThrow('no cluster in this test');
+  expect(readOrders(text).orders).toEqual(orders);
 });

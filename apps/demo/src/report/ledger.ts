@@ -23,7 +23,7 @@ export interface Ledger {
   readonly refused: readonly string[];
   /** Differences between the journals of the matchers, including the one that was killed. */
   readonly disagreements: readonly string[];
-  /** Reporters whose view differs from the one that results from matching all orders again. */
+  /** Reporters whose view differs from a repeated calculation over the same fills. A view that is only behind is not wrong. */
   readonly wrongViews: readonly string[];
 }
 
@@ -41,17 +41,17 @@ export function makeLedger(records: Records): Ledger {
   const killed = killedAt(records, 'matcher')?.name;
   const survivors = executions.filter(({ name }) => name !== killed);
   const reference = survivors.map(({ executed }) => executed).reduce(longer, []);
-  const again = matchAgain(reference);
+  const fills = matchAgain(reference);
   const views = reportedViews(records);
   return {
     ...tradersSide(records, survivors, reference),
     executed: reference.length,
-    matched: new Set(again.fills.flatMap(({ buyer, seller }) => [buyer, seller])).size,
-    fills: again.fills.length,
+    matched: new Set(fills.flatMap(({ buyer, seller }) => [buyer, seller])).size,
+    fills: fills.length,
     reported: Object.fromEntries(Array.from(views, ([name, view]) => [name, view.next])),
-    disagreements: disagreementsOf(executions, reference, again.fills),
+    disagreements: disagreementsOf(executions, reference, fills),
     wrongViews: Array.from(views)
-      .filter(([, view]) => !isDeepStrictEqual(view, again.view))
+      .filter(([, view]) => !isDeepStrictEqual(view, viewAgain(view, fills)))
       .map(([name]) => name),
   };
 }
@@ -61,7 +61,7 @@ function longer(a: readonly Executed[], b: readonly Executed[]): readonly Execut
 }
 
 /** Matches all orders again in this process. All matchers and reporters should have the same result. */
-function matchAgain(executed: readonly Executed[]): { readonly fills: Fill[]; readonly view: Totals } {
+function matchAgain(executed: readonly Executed[]): Fill[] {
   const books = new Map<string, Book>();
   const fills: Fill[] = [];
   for (const { order } of executed) {
@@ -69,7 +69,12 @@ function matchAgain(executed: readonly Executed[]): { readonly fills: Fill[]; re
     books.set(order.symbol, book);
     fills.push(...match(book, order, fills.length));
   }
-  return { fills, view: fills.reduce(takeFill, emptyTotals()) };
+  return fills;
+}
+
+/** Computes a view again, from those of the fills that it has received. */
+function viewAgain({ next, ahead }: Totals, fills: readonly Fill[]): Totals {
+  return fills.filter(({ number }) => number < next || number in ahead).reduce(takeFill, emptyTotals());
 }
 
 type TradersSide = Pick<Ledger, 'sent' | 'acknowledged' | 'lost' | 'duplicated' | 'refused'>;

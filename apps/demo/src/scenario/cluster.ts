@@ -50,6 +50,8 @@ export class Cluster implements AsyncDisposable {
     this.#options = options;
     this.#journal = openJournal(join(options.folder, RUNNER_JOURNAL));
     this.#beaconAddress = `${LOOPBACK}/${port}`;
+    // Runs before the listener that removes the folder. Otherwise a process could create files in it again.
+    process.prependListener('exit', this.#killAll);
   }
 
   static async open(options: ClusterOptions): Promise<Cluster> {
@@ -125,7 +127,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   send(instruction: Instruction): void {
-    for (const { child } of this.#running.values()) if (child.connected) child.send(instruction);
+    // Sending fails if the process has just ended. The callback ignores that, because `#onExit` handles the end.
+    for (const { child } of this.#running.values()) child.send(instruction, () => {});
   }
 
   /** Waits until the check succeeds. Returns false on timeout or when the signal is aborted. */
@@ -155,15 +158,22 @@ export class Cluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const left = [...this.#running.values()];
-    for (const running of left) running.isEnding = true;
-    for (const { child } of left) child.kill('SIGKILL');
-    await Promise.all(left.map(({ exited }) => exited));
+    process.off('exit', this.#killAll);
+    this.#killAll();
+    await Promise.all(Array.from(this.#running.values(), ({ exited }) => exited));
   }
+
+  readonly #killAll = (): void => {
+    for (const running of this.#running.values()) {
+      running.isEnding = true;
+      running.child.kill('SIGKILL');
+    }
+  };
 
   #onExit(running: Running, how: string): void {
     const { name } = running.definition;
-    if (!running.isEnding) this.surprises.push(`${name}: ${how}`);
+    // Ctrl-C ends a process that is still loading, because it cannot ignore SIGINT yet.
+    if (!running.isEnding && how !== 'SIGINT') this.surprises.push(`${name}: ${how}`);
     if (this.#running.get(name) === running) this.#running.delete(name);
     this.#changes.emit('change');
   }

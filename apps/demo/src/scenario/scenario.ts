@@ -15,8 +15,13 @@ import { leaderIn, type Screen } from './screen.ts';
 
 /** Maximum time to wait for each event, in ms. If it does not happen, the demo continues, and the report shows a failed check. */
 const TIMEOUTS_MS = { form: 25_000, recover: 12_000, whole: 10_000, notice: 10_000, late: 10_000 } as const;
-/** Pauses before the next event, in ms. */
-const PAUSES_MS = { beforeKill: 4_000, beforeReturn: 2_000, beforeBeacon: 2_000, beforeLate: 500 } as const;
+/** The events after the start, each with the pause before it. */
+const STEPS = [
+  { pauseMs: 4_000, step: killLeader },
+  { pauseMs: 2_000, step: restartLeader },
+  { pauseMs: 2_000, step: killBeacon },
+  { pauseMs: 500, step: startLateReporter },
+] as const;
 const FORMING_EVERY_MS = 500;
 const STANDING_EVERY_MS = 2_000;
 
@@ -38,8 +43,10 @@ export async function runScenario(options: ScenarioOptions): Promise<void> {
   await startAll(options).finally(() => clearInterval(forming));
   const showing = setInterval(() => screen.standing(cluster.statuses), STANDING_EVERY_MS);
   try {
-    for (const step of [killLeader, restartLeader, killBeacon, startLateReporter]) {
-      if (signal.aborted || nowMs() > options.endMs) return;
+    for (const { pauseMs, step } of STEPS) {
+      if (nowMs() > options.endMs) return;
+      await pause(pauseMs, signal);
+      if (signal.aborted) return;
       await step(options);
     }
   } finally {
@@ -78,8 +85,7 @@ async function startAll(options: ScenarioOptions): Promise<void> {
 }
 
 async function killLeader(options: ScenarioOptions): Promise<void> {
-  const { cluster, screen, signal } = options;
-  await pause(PAUSES_MS.beforeKill, signal);
+  const { cluster, screen } = options;
   const leader = leaderIn(cluster.statuses);
   if (leader === undefined) return screen.event('there is no leader to kill', 'bad');
   const killedMs = nowMs();
@@ -97,11 +103,10 @@ async function killLeader(options: ScenarioOptions): Promise<void> {
 }
 
 async function restartLeader(options: ScenarioOptions): Promise<void> {
-  const { cluster, screen, signal } = options;
-  await pause(PAUSES_MS.beforeReturn, signal);
+  const { cluster, screen } = options;
   // A process without a status may still be starting on a slow machine, so this does not use the statuses.
   const missing = MATCHERS.find(({ name }) => !cluster.isRunning(name));
-  if (missing === undefined || signal.aborted) return;
+  if (missing === undefined) return;
   screen.event(`restarting ${missing.name} with the data on its disk`);
   cluster.start(missing);
   await expect(options, {
@@ -113,8 +118,7 @@ async function restartLeader(options: ScenarioOptions): Promise<void> {
 }
 
 async function killBeacon(options: ScenarioOptions): Promise<void> {
-  const { cluster, screen, signal } = options;
-  await pause(PAUSES_MS.beforeBeacon, signal);
+  const { cluster, screen } = options;
   const peer = cluster.statuses.get(BEACON.name)?.peer ?? '';
   screen.event('kill -9 of the beacon, whose address all processes got', 'loud');
   await cluster.kill(BEACON.name);
@@ -129,11 +133,10 @@ async function killBeacon(options: ScenarioOptions): Promise<void> {
 }
 
 async function startLateReporter(options: ScenarioOptions): Promise<void> {
-  const { cluster, screen, signal } = options;
-  await pause(PAUSES_MS.beforeLate, signal);
+  const { cluster, screen } = options;
   const others = [...cluster.statuses];
   const [name, status] = others[Math.floor(Math.random() * others.length)] ?? [];
-  if (name === undefined || status === undefined || signal.aborted) return;
+  if (name === undefined || status === undefined) return;
   screen.event(`starting ${LATE_REPORTER.name} with the address of ${name}`);
   cluster.start(LATE_REPORTER, status.address);
   await expect(options, {

@@ -69,7 +69,11 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#refused = transport.metrics.counter('mosaik.groups.bonds.refused');
     this.#budget = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     const { settings } = this;
-    this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers });
+    this.#connections = new BondConnections({
+      self: this.self,
+      peersMax: settings.maxPeers,
+      isVoter: (peer) => this.#members.values().some(({ group }) => group.hasVoterOn?.(peer)),
+    });
     this.#entries = new PeerRecords(scope, discovery);
     this.#dials = new Dialer({ scope, transport, settings, onLink: (link) => this.#onDialled(link) });
     this.#review = new PeerReview({

@@ -76,6 +76,8 @@ export interface BondedGroup {
   refusalOf(peer: PeerInfo): string | undefined;
   /** Whether `refusalOf` or `writers` check catalog entries. If so, a peer that is not in the catalog yet has to wait. */
   readonly isSelective: boolean;
+  /** Whether a peer runs a voter of this group. `maxPeers` does not apply to it. */
+  hasVoterOn?(peer: PeerId): boolean;
   onBonded(bond: Bond): void;
   onEnded(bond: Bond, end: BondEnd): void;
   /** Called when discovery suspects that the peer has failed, or that this node is cut off. */

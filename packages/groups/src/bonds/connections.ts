@@ -7,6 +7,8 @@ const log = createLog('groups:bonds');
 interface ConnectionsOptions {
   readonly self: PeerId;
   readonly peersMax: number;
+  /** Whether a peer votes in a group of this node. It is accepted beyond `peersMax`, because other members could otherwise displace the quorum. */
+  readonly isVoter: (peer: PeerId) => boolean;
 }
 
 /**
@@ -64,11 +66,12 @@ export class BondConnections {
   greeted(connection: BondConnection): boolean {
     this.#pending.delete(connection);
     const other = this.#inForce.get(connection.peer);
-    if (other === undefined && this.#inForce.size >= this.#options.peersMax) {
+    const { peersMax, isVoter } = this.#options;
+    if (other === undefined && this.#inForce.size >= peersMax && !isVoter(connection.peer)) {
       if (!this.#wasFull)
         log.alert(
-          'this node shares groups with %d peers and refuses further ones, also voters. Remedy: raise groups.bonds.maxPeers',
-          this.#options.peersMax,
+          'this node shares groups with %d peers and refuses further ones, except voters. Remedy: raise groups.bonds.maxPeers',
+          peersMax,
         );
       this.#wasFull = true;
       connection.fail(GroupCode.TooMany, 'too many bonds');

@@ -8,7 +8,7 @@ export interface BondOptions {
   readonly retryBaseMs?: number;
   /** Maximum delay between two reconnection attempts. Default 3000. */
   readonly retryMaxMs?: number;
-  /** Maximum number of peers that this node has bonds with, over all groups. Further peers are refused with code 30429. Default 2048. */
+  /** Maximum number of peers that this node has bonds with, over all groups. Further peers, except voters, are refused with code 30429. Default 2048. */
   readonly maxPeers?: number;
   /** Maximum number of concurrent handshakes that other nodes have started. Further ones are refused with code 30429. Default 256. */
   readonly maxHandshakes?: number;

@@ -54,6 +54,7 @@ export function safeCallbacks(
     isSelective: group.isSelective,
     status: () => group.status(),
     refusalOf: (peer) => group.refusalOf(peer),
+    hasVoterOn: (peer) => group.hasVoterOn?.(peer) === true,
     onFault: (error) => group.onFault(error),
     onStatus: (bond) => guarded(() => group.onStatus(bond)),
     onMessage: (bond, payload) => guarded(() => group.onMessage(bond, payload)),

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { abortable, type GroupId, type Runtime, shortId } from '@mosaik/primitives';
+import { abortable, type GroupId, type PeerId, type Runtime, shortId } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
 import { freeWhenSent } from '@mosaik/transport';
@@ -109,6 +109,12 @@ export abstract class MemberContext {
   isOurs(member: MemberId): boolean {
     const lineage = this.works?.lineage.id;
     return lineage !== undefined && this.peers.of(member)?.status.lineage?.id === lineage;
+  }
+
+  /** Whether a peer runs a voter, or ran it when that voter was last seen. */
+  hasVoterOn(peer: PeerId): boolean {
+    const { voters = [] } = this.works?.replica.status.configuration.configuration ?? {};
+    return voters.some((id) => this.peers.peerOf(id) === peer);
   }
 
   /** Sends a message. Returns false if there is no bond with this member or its send buffer is full. */

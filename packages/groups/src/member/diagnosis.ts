@@ -325,7 +325,8 @@ function explainMigration({ works, standing }: Member): Cause | undefined {
 }
 
 /** A member that is cut off from the leader alone cannot distinguish this from an election. */
-function explainElection({ leading, peers, works, leaders }: Member): Cause {
+function explainElection(member: Member): Cause {
+  const { leading, peers, works, leaders } = member;
   const { voters = [] } = works?.replica.status.configuration.configuration ?? {};
   // The transport needs seconds to notice that only the connection to the leader has failed.
   const isSilent = (id: MemberId): boolean => id === leaders.last || !peers.isReachable(id);
@@ -335,7 +336,26 @@ function explainElection({ leading, peers, works, leaders }: Member): Cause {
     missing.length === 0
       ? 'wait for the election'
       : `wait for the election; if it does not end, an unreachable voter may lead: check the network between this node and ${names}`;
-  return { code: 'electing', text: 'no leader is known', remedy, sinceMs: leading.sinceMs };
+  return withObservers(member, voters, {
+    code: 'electing',
+    text: 'no leader is known',
+    remedy,
+    sinceMs: leading.sinceMs,
+  });
+}
+
+/** Adds the voters that have restarted as observers. They never campaign, and reject candidates with a shorter log. */
+function withObservers({ peers, incarnation }: Member, voters: readonly MemberId[], cause: Cause): Cause {
+  const observers = voters.filter(
+    (id) => (id === incarnation?.member ? incarnation : peers.of(id)?.status)?.preference === 'observer',
+  );
+  if (observers.length === 0) return cause;
+  const names = observers.map((id) => shortId(peers.peerOf(id))).join(', ');
+  return {
+    ...cause,
+    text: `${cause.text}, and voters that run as observers cannot lead: ${names}`,
+    remedy: `${cause.remedy}. These observers may have the only complete logs: if no leader is elected, restart them as members that may vote`,
+  };
 }
 
 /** Number of entries that may wait for a slow state machine before this is reported. The commands of a single burst take fewer. */

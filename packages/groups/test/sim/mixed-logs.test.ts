@@ -72,6 +72,25 @@ it.each([
     ),
 );
 
+it('a leader in memory that has begun to demote itself closes only when the leaving voter on disk has that entry', () =>
+  eachSeed(SEEDS, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { onDisk, inMemory, restart } = await startGroup(world, 2, 'in memory');
+      const leader = inMemory[0] as Node;
+      const cut = world.faults.oneWay(leader.host, onDisk.host);
+      await world.until(() => leader.group.stats.voters.length === 1, { everyMs: 1, withinMs: 1_000 });
+      expect(onDisk.group.stats.voters).toHaveLength(2);
+      const closing = [leader.group.close(), onDisk.close()] as const;
+      // If the process of the leader ended now, the voter on disk could never elect a leader again.
+      expect(
+        await Promise.race([closing[0].then(() => 'closed'), world.sleep(300).then(() => 'waits')]),
+      ).toBe('waits');
+      cut.heal();
+      await Promise.all(closing);
+      await expectState(world, await restart(), 2);
+    }),
+  ));
+
 it('a member in memory continues as a learner when the voter on disk has restarted', () =>
   eachSeed(SEEDS, (seed) =>
     inWorld({ seed }, async (world) => {

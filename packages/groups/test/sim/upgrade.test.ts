@@ -1,4 +1,5 @@
 import type { PeerId } from '@mosaik/primitives';
+import { memory } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { createDisk, type Disk, type Host, type World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
@@ -242,6 +243,43 @@ describe('a faulty upgrade', () => {
       if (await failsWithRareError(seed, '2 with a rare error that does not wait')) return;
     expect.unreachable('no member has failed');
   });
+
+  it('stops no member if a tool sends a command that makes migrate throw, and leaves during the last trial', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const host = world.host('n0');
+      const options = { bootstrap: [], storage: simulated(createDisk(host, { runtime: world.runtime })) };
+      await (await startProgram(host, { ...options, program: 1 })).group.execute(1);
+      host.crash({ mode: 'kill' });
+      host.restart();
+      const trials: (() => void)[] = [];
+      const { group: leader } = await startProgram(host, {
+        ...options,
+        program: '2 with a rare error that does not wait',
+        onTrial: () => new Promise((resolve) => void trials.push(resolve)),
+      });
+      const tool = await startProgram(world.host('tool'), {
+        program: 'tool',
+        bootstrap: ['sim://n0'],
+        storage: memory(),
+      });
+      await tool.group.execute({ add: 2 });
+      trials[0]?.();
+      await world.until(() => trials.length === 2, { withinMs: 5_000 });
+
+      tool.group.execute({ add: -3 }).catch(() => {});
+      await world.sleep(100);
+      await tool.group.close({ signal: AbortSignal.abort() });
+      await world.sleep(1_000);
+      expect(leader.stats).toMatchObject({ bonds: 0, version: { active: 1 } });
+      trials[1]?.();
+
+      await world.until(() => leader.when().upgraded().isMet || leader.when().failed().isMet, {
+        withinMs: 5_000,
+      });
+      expect(leader.why().code).toBe('ok');
+      await leader.execute({ add: 4 });
+      expect(await itemsOf(leader)).toEqual(['1:1', '1:2', '2:4']);
+    }));
 
   it('is reported by members whose own trial has succeeded earlier, so that the switch waits for their correction', () =>
     inWorld({ seed: 8 }, async (world) => {

@@ -50,6 +50,12 @@ function migrateUnlessNegative(state: Numbers): Items {
 
 const withRareError = machine({ ...v2, upgrade: { ...upgrade, migrate: migrateUnlessNegative } });
 
+const V3 = machine({
+  ...v2,
+  version: 3,
+  upgrade: { from: withRareError, migrate: (state: Items) => state, command: (command: Command) => command },
+});
+
 type Lists = DefinedMachine<object, Command | number, number, null, readonly string[]>;
 
 /**
@@ -66,14 +72,21 @@ const programs: Readonly<Record<Program, Lists>> = {
     ...withRareError,
     upgrade: { ...withRareError.upgrade, allowsCommandsDuringTrial: true },
   } as unknown as Lists,
+  tool: { ...V3, leadership: 'observer' } as unknown as Lists,
 };
 
 /**
  * `2 alone` lacks the migration from version 1. In `2 with an error`, the migration fails. In `2 with a rare error`, it fails while the last number is
- * negative.
+ * negative. Like the tools of operators, `tool` is an observer with a later version than all programs.
  */
 export type Program =
-  1 | 2 | '2 alone' | '2 with an error' | '2 with a rare error' | '2 with a rare error that does not wait';
+  | 1
+  | 2
+  | '2 alone'
+  | '2 with an error'
+  | '2 with a rare error'
+  | '2 with a rare error that does not wait'
+  | 'tool';
 export type List = Group<Command | number, number, null, readonly string[]>;
 
 export interface Running {
@@ -89,11 +102,26 @@ export interface StartOptions {
   readonly consensus?: ConsensusOptions;
   readonly rules?: GroupsTestOptions['rules'];
   readonly watchCore?: GroupsTestOptions['watchCore'];
+  /** Delays each trial of the migration until the result settles. */
+  readonly onTrial?: (() => Promise<void>) | undefined;
+}
+
+/** Returns a state machine whose temporary copies of the earlier version wait before they restore the state. */
+function withSlowTrials(lists: Lists, wait: () => Promise<void>): Lists {
+  const create = (purpose?: 'temporary'): ReturnType<typeof V1.create> => {
+    const instance = V1.create();
+    if (purpose !== 'temporary') return instance;
+    const restore = instance.restore.bind(instance);
+    instance.restore = (chunks) => wait().then(() => restore(chunks));
+    return instance;
+  };
+  return { ...lists, upgrade: lists.upgrade && { ...lists.upgrade, from: { ...V1, create } } } as Lists;
 }
 
 /** Starts a program on a host. */
 export async function startProgram(host: Host, options: StartOptions): Promise<Running> {
-  const { program, bootstrap, storage, rules = {}, watchCore } = options;
+  const { program, bootstrap, storage, rules = {}, watchCore, onTrial } = options;
+  const lists = onTrial === undefined ? programs[program] : withSlowTrials(programs[program], onTrial);
   const base = await startBase(host, bootstrap);
   if (rules.sliceMs === 0) delayPacedWork(host.runtime);
   const groups = createGroupsWith({ ...base, rules, watchCore });
@@ -104,7 +132,7 @@ export async function startProgram(host: Host, options: StartOptions): Promise<R
   };
   const consensus = { compareStateEvery: 50, ...options.consensus };
   try {
-    const group = await groups.join({ key: 'k', machine: programs[program], storage, consensus });
+    const group = await groups.join({ key: 'k', machine: lists, storage, consensus });
     return { peer: base.transport.local.peerId, group, close };
   } catch (thrown) {
     await close();

@@ -119,11 +119,16 @@ export class ViewPositions {
     });
   }
 
-  /** Returns gaps for the logs that only an earlier state had. After logs were dropped, an unknown log may be one of them. */
-  lostSince(earlier: ViewPositions): ReplayGap[] {
-    const lost = [...earlier.#positions].filter(([key, { next }]) => next > 0 && !this.#positions.has(key));
-    if (this.#dropped > 0) return [];
-    return lost.map(([, { producer, log }]) => ({ type: 'gap', producer, log, from: 0, to: undefined }));
+  /**
+   * Adds the logs that only an earlier state had, at their start. A replay then reads them again, or reports that they are lost. Returns whether
+   * there were any. After logs were dropped, an unknown log may be one of them.
+   */
+  addLogsOf(earlier: ViewPositions): boolean {
+    const { size } = this.#positions;
+    for (const [key, { producer, log, next, isOver }] of earlier.#positions)
+      if (this.#dropped === 0 && !this.#positions.has(key))
+        this.set({ producer, log, next: 0, isOver: isOver && next === 0 });
+    return this.#positions.size > size;
   }
 
   /** Continues after a gap. */

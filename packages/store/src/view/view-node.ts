@@ -267,10 +267,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
-    if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
+    if (this.#positions.addLogsOf(before)) this.#current = undefined;
+    else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
     this.events.emit({ type: 'restored', from, offset: this.offset });
-    for (const gap of this.#positions.lostSince(before)) this.#skip(gap);
     this.#changed();
   }
 

@@ -2,7 +2,7 @@ import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
-import { LogStorageError } from '../../src/index.ts';
+import { LogStorageError, type StoreLog } from '../../src/index.ts';
 import { ServedLog } from '../../src/serve/served-log.ts';
 import { copyOf, LogDisk } from '../simulated-disk.ts';
 import { inWorld, type Node, range, restart, startNodes } from '../support/cluster.ts';
@@ -53,6 +53,34 @@ it('a mirror confirms nothing for a restored producer whose other data has the s
     using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
     const { mirror, backup, restarted } = await withBackup(world, DAY_MS);
     expect(await isConfirmed(world, restarted, backup)).toBe(false);
+    expect(mirror.why().text).toContain('old copy');
+  }));
+
+it('a mirror that is still writing its last block confirms nothing for a restored producer whose other data has the same time', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    using _sink = { [Symbol.dispose]: setLogSink(() => {}) };
+    const { mirroring, producing } = await startNodes(world, 'mirroring', 'producing');
+    const storage = new LogDisk().mount(mirroring.host.runtime);
+    const openMirror = vi.spyOn(storage, 'openMirror');
+    const mirror = await mirroring.store.retain(Numbers, { storage, mirror: true, own: false });
+    const disk = new LogDisk();
+    const producer = await produce(producing, disk);
+    await world.sleep(1_000);
+    producing.host.setClock(DAY_MS);
+    await producer.sendMany(range(0, 10));
+    producing.host.setClock(0);
+    const backup = copyOf(disk);
+
+    // The write of the next block lasts until the mirror has reconnected to the restored producer.
+    const log: StoreLog = await openMirror.mock.results[0]?.value;
+    const append = log.append.bind(log);
+    const slowAppend = vi
+      .spyOn(log, 'append')
+      .mockImplementationOnce((block) => world.sleep(30_000).then(() => append(block)));
+    producer.sendMany(range(10, 20)).catch(() => {});
+    await world.until(() => slowAppend.mock.calls.length === 1);
+
+    expect(await isConfirmed(world, await restart(producing, mirroring), backup)).toBe(false);
     expect(mirror.why().text).toContain('old copy');
   }));
 

@@ -37,6 +37,31 @@ it('a view reports a gap if it restores the state of a node that has never seen 
     expect(alerts).toContainEqual(expect.stringContaining('"sum"'));
   }));
 
+it('a view that restores the state of a node without one of its logs waits for that log, and reads it again', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startNodes(world, 'returning', 'producing', 'restarting', 'other');
+    const { returning, producing, restarting, other } = nodes;
+    const saved = { ...sum, storage: memory() };
+    const storage = memory();
+    {
+      await using _ = await returning.store.retain(Numbers, { storage });
+      await using producer = returning.streams.producer(Numbers);
+      await producer.sendMany([1_000, 1_000, 1_000]);
+      await using view = restarting.store.view(Numbers, saved);
+      await view.when().reaches(3);
+    }
+    await world.sleep(5_000);
+    const { producer } = await produce(producing, 5);
+    await other.store.view(Numbers, sum).when().caughtUp();
+    for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
+    await world.sleep(20_000);
+    const view = restarting.store.view(Numbers, saved);
+    const returned = world.sleep(10_000).then(() => returning.store.retain(Numbers, { storage }));
+    await view.when().caughtUp();
+    expect([view.state, view.stats.gaps]).toEqual([3_020, 0]);
+    await returned;
+  }));
+
 it('a restarted view takes the end of a lost log from the state of another node', () =>
   inWorld({ seed: 1 }, async (world) => {
     using _sink = { [Symbol.dispose]: setLogSink(() => {}) };

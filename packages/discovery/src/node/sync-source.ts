@@ -1,12 +1,15 @@
-import { type Scope, TurnBudget } from '@mosaik/primitives';
+import { jitter, type Scope, TurnBudget } from '@mosaik/primitives';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type EntryOutcome, type EntryValidation, isChange } from '../catalog/entry-validation.ts';
 import type { Detector } from '../detector/contract.ts';
+import { compareVersions } from '../entry/peer-entry.ts';
 import type { Gossip } from '../gossip/gossip.ts';
 import type { SyncSource } from '../sync/source.ts';
 
 /** Number of entries that are verified at once, which takes about 10 ms. */
 const ENTRIES_AT_ONCE = 64;
+/** Mean delay of the rumour about a tombstone. After a partition, many nodes receive the same tombstones, and one rumour is enough. */
+const RUMOUR_DELAY_MS = 1_000;
 
 interface SyncSourceOptions {
   readonly scope: Scope;
@@ -39,9 +42,13 @@ export function syncSource(options: SyncSourceOptions): SyncSource {
     suspect: (tombstones, from) => {
       for (const { peer, version } of tombstones) {
         const rumour = { kind: 'dead', peer, version, by: from } as const;
+        if (detector.receive(rumour) === 'stale') continue;
         // Only a newer entry removes the tombstone, so another peer that still runs has to receive the rumour.
-        if (detector.receive(rumour) !== 'stale' && state.get(peer) !== undefined)
-          gossip.publish({ kind: 'rumour', rumour });
+        scope.after(jitter(runtime, RUMOUR_DELAY_MS, 0.9), () => {
+          const held = state.get(peer)?.entry.version;
+          if (held !== undefined && compareVersions(held, version) <= 0)
+            gossip.publish({ kind: 'rumour', rumour });
+        });
       }
     },
   };

@@ -37,7 +37,7 @@ export function dns(name: string, { resolveSrv = resolveWithNode }: DnsOptions =
     name: `dns ${name}`,
     isAuthoritative: true,
     async *find(): AsyncGenerator<Address> {
-      if (!isService) yield /:\d+$/.test(name) ? name : `${name}:${DEFAULT_PORT}`;
+      if (!isService) yield name.includes(':') ? name : `${name}:${DEFAULT_PORT}`;
       else
         for (const { name: host, port } of inOrder(await resolveSrv(name)).slice(0, MAX_RECORDS))
           yield `${host}:${port}`;

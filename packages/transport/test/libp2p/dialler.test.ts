@@ -135,3 +135,35 @@ it.each([
   await dialler.connect(address, {});
   expect(check.mock.calls).toEqual([[peer]]);
 });
+
+/** Starts a dialler that lists no connection. `existing` are connections whose liveness link is not open yet. */
+function startUnlisted(existing: readonly object[], dial: (address: Multiaddr | string) => Promise<object>) {
+  return new Dialler({
+    members: { connectionTo: () => undefined, check: () => {} },
+    joins: { joined: async () => peer },
+    self: 'b'.repeat(64),
+    scope: createScope({ runtime: manualRuntime(), name: 'test', onError: () => {} }),
+    node: { getConnections: () => existing, services: { addresses: { dial, own: () => [] } } },
+    relayed: { dial },
+    dialTimeoutMs: 10_000,
+  } as unknown as ConstructorParameters<typeof Dialler>[0]);
+}
+
+const OUTBOUND = {
+  status: 'open',
+  direction: 'outbound',
+  remotePeer: toLibp2pPeerId(peer),
+  remoteAddr: FIRST,
+};
+
+it('an address does not count as proven if a connection that was still joining made its dial unnecessary', async () => {
+  const dialler = startUnlisted([OUTBOUND], () => expect.unreachable());
+  expect(await dialler.connect(`${SECOND}/p2p/${toLibp2pPeerId(peer)}`, {})).toBe(peer);
+  expect(dialler.addresses.isProven(peer, SECOND)).toBe(false);
+});
+
+it('a dialled address counts as proven in addition to the remote address of its connection', async () => {
+  const dialler = startUnlisted([], async () => OUTBOUND);
+  await dialler.connect(SECOND, {});
+  expect(dialler.addresses.of(peer)).toEqual([SECOND, FIRST]);
+});

@@ -97,15 +97,7 @@ export class Dialler {
     if (claimedBy === undefined) this.#names.trust(address);
     else this.#requireDialable(address, claimedBy);
     const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy };
-    let known: Libp2pConnection | undefined;
-    const raw = await this.#stagger.run(target.peer, signal, () => {
-      known = target.peer && this.#options.members.connectionTo(target.peer);
-      return this.#dial(target, signal);
-    });
-    const peer = peerOf(raw);
-    // Remembers the host name in addition to the address that it resolved to. An earlier connection proves nothing about this address.
-    if (raw.direction === 'outbound' && raw !== known) this.addresses.answered(peer, address);
-    return peer;
+    return peerOf(await this.#stagger.run(target.peer, signal, () => this.#dial(target, signal)));
   }
 
   /** @throws {PeerUnreachableError} when the address must not be dialled, because the user did not provide it. */
@@ -246,7 +238,7 @@ export class Dialler {
   }
 
   async #connect(
-    { who, peer, addresses, claimedBy }: Target,
+    { who, peer, addresses, claimedBy, permitted }: Target,
     signal: AbortSignal,
     onAnswer: () => void,
   ): Promise<Libp2pConnection> {
@@ -271,6 +263,8 @@ export class Dialler {
       });
       const found = peerOf(raw);
       this.addresses.answered(found, atRelays.get(raw) ?? raw.remoteAddr.toString());
+      // Remembers an explicit host name in addition to the address that it resolved to.
+      if (permitted === undefined) this.addresses.answered(found, addresses[0] as Address);
       const known = members.connectionTo(found);
       if (known === undefined || known === raw) return raw;
       dropConnection(raw, 'there is a connection to this peer already');

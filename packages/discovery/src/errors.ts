@@ -13,11 +13,11 @@ export class EntryRefusedError extends MosaikError {
   }
 }
 
-/** The file in which this node records which groups exist cannot be read or written. */
+/** The file in which this node records which groups exist cannot be read or written, or another node uses it. */
 export class StateFileError extends MosaikError {
   override readonly name = 'StateFileError';
 
-  constructor(problem: string, options: ErrorOptions) {
+  constructor(problem: string, options?: ErrorOptions) {
     super('ERR_STATE_FILE', `the state file with the existing groups ${problem}`, options);
   }
 }

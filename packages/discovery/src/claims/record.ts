@@ -10,6 +10,8 @@ export interface ClaimRecord {
   read(): Promise<string | undefined>;
   /** Replaces the string. Resolves when the new one survives the end of the process. */
   write(text: string): Promise<void>;
+  /** Reserves the storage for one node. Resolves with a function that releases it, or with undefined when another node has it. */
+  lock?(): Promise<(() => Promise<void>) | undefined>;
 }
 
 interface StoredRecord extends HoldersRecord {
@@ -38,6 +40,7 @@ export class Recorder {
   #isFailing = false;
   #isComplete: boolean;
   #isInUse = false;
+  #unlock: (() => Promise<void>) | undefined;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
@@ -70,10 +73,13 @@ export class Recorder {
     return this.#isFailing;
   }
 
-  /** @throws {StateFileError} if the record cannot be read or written. */
+  /** @throws {StateFileError} if the record cannot be read or written, or another node uses it. */
   async load(): Promise<void> {
     const { record, holders, self } = this.#options;
     if (record === undefined) return;
+    this.#unlock = await record.lock?.();
+    if (record.lock && !this.#unlock)
+      throw new StateFileError('is used by another node. Give each node its own file or folder');
     try {
       const text = (await record.read()) ?? '';
       if (text !== '') {
@@ -105,9 +111,10 @@ export class Recorder {
     return this.#next;
   }
 
-  /** Resolves when no write is running or planned. */
-  async idle(): Promise<void> {
+  /** Waits until no write is running or planned, and releases the record. */
+  async close(): Promise<void> {
     await (this.#next ?? this.#writing);
+    await this.#unlock?.();
   }
 
   async #write(record: ClaimRecord): Promise<boolean> {

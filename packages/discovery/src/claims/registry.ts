@@ -47,7 +47,7 @@ export class ClaimRegistry {
       isNewNetwork: options.isNewNetwork ?? isFirst,
     });
     // Another node may open the same record afterwards.
-    scope.onClose(() => this.#recorder.idle());
+    scope.onClose(() => this.#recorder.close());
     this.#arbiter = new Arbiter({ ...options, holders: this.#holders, recorder: this.#recorder });
     this.#claimant = new Claimant({
       scope,

@@ -4,4 +4,6 @@ export interface StateFile {
   read(): Promise<string | undefined>;
   /** Replaces the text atomically. Resolves when the new text would survive a power failure. */
   write(text: string): Promise<void>;
+  /** Reserves the file for one node. Resolves with a function that releases it, or with undefined when another node has it. */
+  lock?(): Promise<(() => Promise<void>) | undefined>;
 }

@@ -23,6 +23,20 @@ describe('a state file', () => {
     expect(await readdir(folder)).toEqual(['node.state']);
   });
 
+  it.runIf(process.platform === 'linux')('has one lock at a time, also through a symbolic link', async () => {
+    const lock = (name: string) => stateFile(join(folder, name)).lock?.();
+    await symlink('node.state', join(folder, 'link.state'));
+    const unlock = await lock('node.state');
+    expect([await lock('node.state'), await lock('link.state')]).toEqual([undefined, undefined]);
+    await ((await lock('other.state')) ?? expect.unreachable())();
+    await unlock?.();
+    await ((await lock('link.state')) ?? expect.unreachable())();
+  });
+
+  it('leaves the report of a missing folder to the first write', async () => {
+    expect(await stateFile(join(folder, 'missing', 'node.state')).lock?.()).toBeDefined();
+  });
+
   it('must be a regular file', async () => {
     await expect(stateFile(folder).read()).rejects.toThrow(`${folder} is not a regular file`);
     await expect(stateFile(folder).write('one')).rejects.toThrow(`${folder} is not a regular file`);

@@ -1,10 +1,15 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { open, readFile, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { InvalidArgumentError } from '@mosaik/primitives';
 import type { StateFile } from '../../state-file.ts';
 
 /** Number of links that Linux follows in one path. */
 const LINKS_MAX = 40;
+/** Prefixes of socket names that are not files. The operating system releases such a name when its process ends. */
+const LOCK_PREFIXES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', win32: '\\\\.\\pipe\\' };
 
 /** Returns a path that does not depend on later changes of the working directory. */
 export const absolutePath: (path: string) => string = resolve;
@@ -36,7 +41,26 @@ export function stateFile(given: string): StateFile {
       return bytes && new TextDecoder().decode(bytes);
     },
     write: (text) => replaceFile(path, text),
+    // Locks are not available everywhere. Reading and writing report the problems of the path.
+    lock: () => lockFile(path).catch(({ code }) => (code === 'EADDRINUSE' ? undefined : async () => {})),
   };
+}
+
+/** Listens on a socket that is named after a file, because Node cannot lock files. Returns a function that releases the name. */
+async function lockFile(given: string): Promise<() => Promise<void>> {
+  const prefix = LOCK_PREFIXES[process.platform];
+  if (prefix === undefined) return async () => {};
+  const path = await followLinks(given);
+  const folder = await realpath(dirname(path));
+  // Containers can have different folders at the same path.
+  const { dev, ino } = await stat(folder, { bigint: true });
+  const name = createHash('sha256')
+    .update([dev, ino, folder, basename(path)].join())
+    .digest('hex');
+  const server = createServer((socket) => socket.destroy()).unref();
+  await once(server.listen({ path: `${prefix}mosaik-${name}`, exclusive: true }), 'listening');
+  server.on('error', () => {});
+  return () => new Promise((resolve) => server.close(() => resolve()));
 }
 
 /** Replaces the content of a file atomically. Only the owner of the process can read the file. Resolves when the content is durable. */

@@ -9,11 +9,15 @@ import { upnp } from '../src/index.ts';
 const SERVICE = 'urn:schemas-upnp-org:service:WANIPConnection:1';
 const OPTIONS = { runtime: systemRuntime, signal: new AbortController().signal };
 
+const isRemoval = (request: string): boolean => request.includes('<u:DeletePortMapping');
+
 interface RouterOptions {
   /** Where the router accepts requests. */
   readonly control?: string;
   /** Returns the code of the error with which the router answers a request. */
   readonly refuse?: (request: string) => number | undefined;
+  /** Returns a promise for which the answer to a request waits. */
+  readonly delay?: (request: string) => Promise<void> | undefined;
   readonly externalAddress?: string;
   /** HTTP status of the description. */
   readonly status?: number;
@@ -38,6 +42,7 @@ async function startRouter(options: RouterOptions = {}) {
     }
     const body = (await message.setEncoding('utf8').toArray()).join('');
     requests.push(body);
+    await options.delay?.(body);
     const code = refuse?.(body);
     if (code !== undefined) answer.statusCode = 500;
     answer.end(
@@ -132,6 +137,40 @@ it('uses the second device that answers if the first one does not send its descr
   const devices = [await startRouter({ hang: () => expire() }), await startRouter()];
   const { options, expire } = answerSearches(devices.map(({ router }) => router));
   expect(await upnp().forward(4747, options)).toBe('192.0.2.7');
+});
+
+it('removes the port once from each router that has forwarded it, also before a renewal', async () => {
+  const devices = [await startRouter(), await startRouter()];
+  const locations = devices.map(({ router }) => router);
+  const { options } = answerSearches(locations);
+  const forwarder = upnp();
+  for (let renewal = 0; renewal < 3; renewal++) {
+    await forwarder.forward(4747, options);
+    locations.reverse();
+  }
+  await forwarder.remove(4747, options);
+  const removals = devices.map(({ requests }) => requests.filter(isRemoval).length);
+  expect(removals).toEqual([1, 1]);
+});
+
+it('reports a refused removal only after the other routers have removed the port', async () => {
+  const devices = [
+    await startRouter({ externalAddress: '0.0.0.0', refuse: (body) => (isRemoval(body) ? 606 : undefined) }),
+    await startRouter({ delay: (body) => (isRemoval(body) ? slowAnswer.promise : undefined) }),
+  ];
+  const slowAnswer = Promise.withResolvers<void>();
+  const { options } = answerSearches(devices.map(({ router }) => router));
+  const forwarder = upnp();
+  await forwarder.forward(4747, options);
+  const onError = vi.fn();
+  const removal = forwarder.remove(4747, options).catch(onError);
+  await vi.waitUntil(() => devices.every(({ requests }) => requests.some(isRemoval)), { interval: 5 });
+  // The refusal arrives before the answers to these later requests.
+  await upnp({ router: (await startRouter()).router }).forward(4747, OPTIONS);
+  expect(onError).not.toHaveBeenCalled();
+  slowAnswer.resolve();
+  await removal;
+  expect(`${onError.mock.lastCall}`).toContain('error 606');
 });
 
 it('asks up to eight devices once each, and reports their problems', async () => {

@@ -2,6 +2,7 @@ import { type PeerInfo, peerInfo, type TicketRules } from '@mosaik/discovery';
 import {
   Closable,
   ClosedError,
+  closingOnError,
   createLog,
   createScope,
   InvalidArgumentError,
@@ -50,6 +51,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #finishing = new Map<Closable, StreamId>();
   readonly #journals = new Map<StreamId, Journal>();
   readonly #consumers = new Set<ConsumerNode<unknown>>();
+  readonly #consumersByStream = new Map<StreamId, Set<ConsumerNode<unknown>>>();
   readonly #links: LinkPool;
   readonly #introductions: Introductions;
   readonly #sends: SendBudget;
@@ -119,21 +121,29 @@ export class StreamsNode extends Closable implements Streams {
     this.#requireOpen();
     requireStream(definition);
     const { transport, discovery } = this.#options;
-    const consumer = new ConsumerNode<Out>({
-      definition: definition as unknown as StreamDefinition<never, Out>,
-      settings: consumerSettings(options),
-      scope: this.#scope.child(`consumer ${shortId(definition.id)}`),
-      discovery,
-      evaluations: this.#evaluations,
-      budget: this.#reads,
-      metrics: streamMetrics(transport.metrics, definition.name),
-      open: (peer, wait) => this.#links.open(peer, wait),
-      introductions: this.#introductions,
-      ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
-      isNodeClosing: () => this.isClosing || this.#options.closing?.aborted === true,
-      onClosing: () => this.#consumers.delete(consumer as ConsumerNode<unknown>),
-    });
+    const settings = consumerSettings(options);
+    const scope = this.#scope.child(`consumer ${shortId(definition.id)}`);
+    const consumer: ConsumerNode<Out> = closingOnError(
+      scope,
+      () =>
+        new ConsumerNode<Out>({
+          definition: definition as unknown as StreamDefinition<never, Out>,
+          settings,
+          scope,
+          discovery,
+          evaluations: this.#evaluations,
+          budget: this.#reads,
+          metrics: streamMetrics(transport.metrics, definition.name),
+          open: (peer, wait) => this.#links.open(peer, wait),
+          introductions: this.#introductions,
+          ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
+          isNodeClosing: () => this.isClosing || this.#options.closing?.aborted === true,
+          onClosing: () => this.#removeConsumer(consumer as ConsumerNode<unknown>),
+        }),
+    );
     this.#consumers.add(consumer as ConsumerNode<unknown>);
+    const ofStream = this.#consumersByStream.get(definition.id) ?? new Set();
+    this.#consumersByStream.set(definition.id, ofStream.add(consumer as ConsumerNode<unknown>));
     return consumer;
   }
 
@@ -186,17 +196,22 @@ export class StreamsNode extends Closable implements Streams {
     settings: ProducerSettings<In>,
   ): Produced {
     const { transport, discovery } = this.#options;
-    const node = new ProducerNode<In>({
-      definition,
-      settings,
-      scope: this.#scope.child(`producer ${shortId(definition.id)}`),
-      discovery,
-      lookUp: (peer) => this.#lookUp(peer),
-      metrics: streamMetrics(transport.metrics, definition.name),
-      sends: this.#sends,
-      seals: this.#seals,
-      loopback: () => this.#links.loopback(),
-    });
+    const scope = this.#scope.child(`producer ${shortId(definition.id)}`);
+    const node = closingOnError(
+      scope,
+      () =>
+        new ProducerNode<In>({
+          definition,
+          settings,
+          scope,
+          discovery,
+          lookUp: (peer) => this.#lookUp(peer),
+          metrics: streamMetrics(transport.metrics, definition.name),
+          sends: this.#sends,
+          seals: this.#seals,
+          loopback: () => this.#links.loopback(),
+        }),
+    );
     const { id, name } = definition;
     const journal = this.#journals.get(id);
     if (journal !== undefined) node.setJournal(journal);
@@ -222,9 +237,16 @@ export class StreamsNode extends Closable implements Streams {
     this.#evaluateConsumers(id);
   }
 
+  #removeConsumer(consumer: ConsumerNode<unknown>): void {
+    this.#consumers.delete(consumer);
+    const ofStream = this.#consumersByStream.get(consumer.id);
+    ofStream?.delete(consumer);
+    if (ofStream?.size === 0) this.#consumersByStream.delete(consumer.id);
+  }
+
   /** Evaluates the consumers of a stream on this node: the catalog does not report changes of the node itself. */
   #evaluateConsumers(id: StreamId): void {
-    for (const consumer of this.#consumers) if (consumer.id === id) consumer.evaluate();
+    for (const consumer of this.#consumersByStream.get(id) ?? []) consumer.evaluate();
   }
 
   #lookUp(peer: PeerId): PeerInfo | undefined {

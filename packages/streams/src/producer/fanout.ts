@@ -12,7 +12,7 @@ import {
 import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
-import type { Sequence } from '../wire/messages.ts';
+import type { Sequence, SubscriptionStart } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
 import type { Journal } from './journal.ts';
@@ -232,7 +232,7 @@ export class Fanout {
     channel.begin(this.#dispatchedTo);
     if (channel.selector !== undefined) this.#criteria.add(channel, channel.selector);
     this.#channelsChanged();
-    this.levelChanged();
+    this.idled();
   }
 
   remove(channel: Subscriber): boolean {
@@ -242,7 +242,7 @@ export class Fanout {
     this.#channelsChanged();
     // The next assessment charges the peer again if it has another subscription.
     channel.account.waiting.setWaiting(false, this.#runtime.now());
-    this.levelChanged();
+    this.idled();
     return true;
   }
 
@@ -258,7 +258,7 @@ export class Fanout {
     else this.#backpressure.assess();
   }
 
-  /** Call this when a consumer has nothing left to send. */
+  /** Call this when a consumer has nothing left to send, which includes a new or removed one. That only matters while a queue is full. */
   idled(): void {
     if (!this.#isDispatching && this.#backpressure.hasFull) this.#backpressure.assess();
   }
@@ -293,14 +293,15 @@ export class Fanout {
    * Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. Returns the
    * consumers that were too slow.
    */
-  async finish(withinMs: number): Promise<readonly Subscriber[]> {
+  async finish(withinMs: number, successor?: SubscriptionStart): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
     const channels = [...this.#channels];
     const hasFailed = this.#journalWriter?.hasFailed === true;
     if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);
-    const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(this.#next, withinMs)));
+    const end = { next: this.#next, successor };
+    const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(end, withinMs)));
     for (const channel of channels) this.remove(channel);
     const slow = channels.filter((_, index) => sent[index] === false);
     for (const _ of slow) this.#options.onTooSlow();

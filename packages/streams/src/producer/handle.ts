@@ -12,6 +12,7 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
   readonly #node: ProducerNode<In>;
   readonly #release: () => Promise<void>;
   #writable: WritableStream<In> | undefined;
+  #controller: WritableStreamDefaultController | undefined;
 
   constructor(node: ProducerNode<In>, release: () => Promise<void>) {
     super();
@@ -58,9 +59,15 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
 
   get writable(): WritableStream<In> {
     this.#writable ??= new WritableStream<In>({
+      start: (controller) => {
+        this.#controller = controller;
+        if (this.isClosing) this.#failWritable();
+      },
       // After a failed write, a Web Stream calls neither `close` nor `abort`.
       write: (datum, controller) =>
         this.send(datum, abortOf(controller)).catch(async (error) => {
+          // Otherwise a pipe would fail with the error of closing, which has no datum.
+          controller.error(error);
           await this.close();
           throw error;
         }),
@@ -87,7 +94,13 @@ export class ProducerHandle<In> extends Closable implements Producer<In> {
   }
 
   protected override onClose(): Promise<void> {
-    return this.#release();
+    // A pending write fails first, with an error that carries its datum.
+    return this.#release().finally(() => this.#failWritable());
+  }
+
+  /** Ends a pipe whose source is idle. Has no effect on a Web Stream that has failed or is completing its own close. */
+  #failWritable(): void {
+    this.#controller?.error(new ProducerClosedError(this.name, undefined));
   }
 }
 

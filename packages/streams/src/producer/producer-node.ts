@@ -110,6 +110,7 @@ export class ProducerNode<In> {
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(this.ticketRules, this.#onPeerChange);
+    scope.onClose(() => this.#tickets[Symbol.dispose]());
     this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime);
     const { maxEgressBytesPerSecond: egress } = settings;
@@ -121,7 +122,6 @@ export class ProducerNode<In> {
     this.sendQueue = new SendQueue(options.scope.runtime, definition, this.#target());
     this.when = createWhen(peerCondition(this.#subscribers(), 'consumer'), settings.onlineWhen);
     scope.onClose(this.when.online().subscribe(() => this.#updateOnline()));
-    scope.onClose(() => this.#tickets[Symbol.dispose]());
     this.#updateOnline();
   }
 
@@ -173,7 +173,8 @@ export class ProducerNode<In> {
     this.#epoch = journal?.epoch ?? freshEpoch(this.#scope.runtime);
     this.#fanout = this.#newFanout(journal);
     this.#shares = this.#newShares();
-    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS)));
+    const successor = { epoch: this.#epoch, next: this.next };
+    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS, successor)));
     this.#changed();
     this.#updateOnline();
   }
@@ -346,11 +347,10 @@ export class ProducerNode<In> {
   }
 
   #refusalOf(info: PeerInfo): SubscriptionRefusal | undefined {
-    const { maxConsumers } = this.settings;
     if (this.#isClosed) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
     const reason = this.#tickets.refusalOf(info) ?? this.#rejectionOf(info);
     if (reason !== undefined) return { code: StreamCode.NotAllowed, reason };
-    return refusalOfNumber(this.consumers, info, maxConsumers);
+    return refusalOfNumber(this.consumers, info, this.settings.maxConsumers);
   }
 
   #open({ link, info, selector }: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {

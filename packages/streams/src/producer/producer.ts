@@ -94,7 +94,7 @@ export interface Producer<In> extends AsyncDisposable {
   trySend(datum: In): void;
   /** Resolves when all data accepted so far was handed to the connections of the consumers. It also waits for data that other tasks send meanwhile, so stop them first, or pass a signal. The members of a share get further data only while they read. It does not wait for consumers and shares that have ended. Rejects if a retained stream cannot store the data. Await `send` and `sendMany` first. */
   flushed(options?: WaitOptions): Promise<void>;
-  /** The producer as a Web Stream. This handle closes when the stream is closed or aborted, or when a write fails. */
+  /** The producer as a Web Stream. This handle closes when the stream is closed or aborted, or when a write fails. The stream fails with `ProducerClosedError` when this handle is closed first. */
   readonly writable: WritableStream<In>;
   /** The live subscriptions. */
   readonly consumers: readonly ChannelView[];

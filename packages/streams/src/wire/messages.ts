@@ -59,6 +59,8 @@ export interface SubscriptionStart {
 /** End of an epoch: `next` is the sequence number after the last datum. */
 export interface Finished {
   readonly next: Sequence;
+  /** Position at which the producer continues in another epoch. Earlier data of that epoch was sent before the finished one began. */
+  readonly successor?: SubscriptionStart | undefined;
 }
 
 const EPOCH = /^[0-9a-f]{16}$/;
@@ -101,8 +103,8 @@ export function encodeCheck(): Uint8Array {
   return withKind(Kind.Check, []);
 }
 
-export function encodeFinished({ next }: Finished): Uint8Array {
-  return withKind(Kind.Finished, [next]);
+export function encodeFinished({ next, successor }: Finished): Uint8Array {
+  return withKind(Kind.Finished, successor === undefined ? [next] : [next, successor.epoch, successor.next]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
@@ -118,7 +120,10 @@ export function decodeSubscribe(message: Uint8Array): Subscribe {
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeAccepted(message: Uint8Array): SubscriptionStart {
-  const [epoch, next, lostFrom] = bodyOf(message, Kind.Accepted, SMALL_LIMITS);
+  return readStart(bodyOf(message, Kind.Accepted, SMALL_LIMITS));
+}
+
+function readStart([epoch, next, lostFrom]: readonly unknown[]): SubscriptionStart {
   if (typeof epoch !== 'string' || !EPOCH.test(epoch)) throw new DecodeError('malformed', 'no epoch');
   return {
     epoch: epoch as Epoch,
@@ -129,7 +134,8 @@ export function decodeAccepted(message: Uint8Array): SubscriptionStart {
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeFinished(message: Uint8Array): Finished {
-  return { next: readInteger(bodyOf(message, Kind.Finished, SMALL_LIMITS)[0]) };
+  const [next, epoch, first] = bodyOf(message, Kind.Finished, SMALL_LIMITS);
+  return { next: readInteger(next), successor: first === undefined ? undefined : readStart([epoch, first]) };
 }
 
 /** @throws {DecodeError} when the message is malformed. */

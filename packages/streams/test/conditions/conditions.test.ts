@@ -1,5 +1,5 @@
-import { AbortedError, InvalidArgumentError } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { AbortedError, createScope, InvalidArgumentError, type Scope } from '@mosaik/primitives';
+import { describe, expect, it, vi } from 'vitest';
 import { inWorld, startNodes } from '../support/cluster.ts';
 import { Items } from '../support/traffic.ts';
 
@@ -163,6 +163,33 @@ describe('the conditions of a consumer', () => {
       await consumer.when().offline();
       secondProducerNode.host.crash();
       await consumer.when().unsubscribed();
+    });
+  });
+});
+
+describe('an onlineWhen callback that throws', () => {
+  const onlineWhen = (): never => {
+    throw new Error('no condition');
+  };
+
+  it.each(['producer', 'consumer'] as const)('leaves no open scope of its %s', async (role) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { streams, host } = (await startNodes(world, 'node')).node;
+      const root = createScope({ runtime: host.runtime, name: 'test', onError: () => {} });
+      using child = vi.spyOn(Object.getPrototypeOf(root) as Scope, 'child');
+      expect(() => streams[role](Items, { onlineWhen })).toThrow('no condition');
+      expect(child.mock.results.map(({ value }) => value.isClosing)).toEqual([true]);
+    });
+  });
+
+  it('leaves no ticket check of its producer', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { streams, discovery } = (await startNodes(world, 'node')).node;
+      const dispose = vi.fn();
+      vi.spyOn(discovery, 'checkTickets').mockReturnValueOnce({ [Symbol.dispose]: dispose } as never);
+      expect(() => streams.producer(Items, { onlineWhen })).toThrow('no condition');
+      await streams.close();
+      expect(dispose).toHaveBeenCalledOnce();
     });
   });
 });

@@ -1,7 +1,8 @@
 import { createScope, type PeerId, type Scope, systemRuntime, yieldNow } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
+import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
 import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
 import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
@@ -131,4 +132,13 @@ describe('many streams of one node', () => {
     }
     expect([...totals.slice(0, 3), totals.at(-1)]).toEqual([16, 144, 272, 1_000]);
   });
+});
+
+it('a fanout without a full queue does not assess all consumers when one joins or leaves', async () => {
+  await using scope = createScope({ runtime: systemRuntime, name: 'test', onError: fail });
+  using assess = vi.spyOn(Backpressure.prototype, 'assess');
+  const fanout = createFanout(scope);
+  const subscribers = Array.from({ length: CONSUMERS }, () => subscribe(fanout, scope));
+  for (const subscriber of subscribers) fanout.remove(subscriber);
+  expect(assess).not.toHaveBeenCalled();
 });

@@ -66,8 +66,8 @@ export class Backpressure {
   }
 
   /**
-   * Decides again. Call it when a queue reaches or leaves one of its limits and when a consumer connects or disconnects. While
-   * {@link Backpressure.hasFull}, also call it when another queue gets its first data or becomes empty.
+   * Decides again. Call it when a queue reaches or leaves one of its limits. While {@link Backpressure.hasFull}, also call it when a
+   * consumer connects or disconnects, and when another queue gets its first data or becomes empty.
    */
   assess(): void {
     const { channels, disconnectLagging } = this.#options;

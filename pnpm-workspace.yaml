@@ -24,8 +24,9 @@ catalog:
   "@noble/curves": 2.5.1
   "@noble/hashes": 2.5.1
   # Not newer than the version of the SDK, which ignores programs with a newer API.
-  "@opentelemetry/api": 1.9.1
-  "@opentelemetry/sdk-trace-node": 2.12.2
+  "@opentelemetry/api": 1.10.0
+  "@opentelemetry/sdk-node": 0.302.0
+  "@opentelemetry/sdk-trace": 3.1.2
   "@redis/client": 6.4.0
   "@scure/base": 2.4.0
   "@standard-schema/spec": 1.1.0

@@ -1,13 +1,9 @@
 import { trace } from '@opentelemetry/api';
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { lock, Network, queue } from 'mosaik';
 import { expect, it } from 'vitest';
-import { useProvider } from '../support/tracing.ts';
+import { useTracing } from '../support/tracing.ts';
 
-const exporter = new InMemorySpanExporter();
-const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
-
-useProvider(provider);
+const exporter = useTracing();
 
 /** Calls a function in a new trace, and returns a function that counts the `commit` spans of that trace. */
 function inTrace(work: () => Promise<unknown>): Promise<() => number> {

@@ -1,13 +1,11 @@
 import { propagation, ROOT_CONTEXT, type SpanContext, trace } from '@opentelemetry/api';
-import { AlwaysOnSampler, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
 import { type Consumer, memory, Network, type Replay, stream } from 'mosaik';
 import { describe, expect, it } from 'vitest';
-import { useProvider } from '../support/tracing.ts';
+import { useTracing } from '../support/tracing.ts';
 
 const Readings = stream<{ n: number }>('readings');
-const provider = new NodeTracerProvider({ sampler: new AlwaysOnSampler() });
 
-useProvider(provider);
+useTracing();
 
 /** Calls a function within a span, and returns the context of the span. */
 async function inSpan(work: () => Promise<void>): Promise<SpanContext> {

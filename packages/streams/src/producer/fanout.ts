@@ -232,7 +232,7 @@ export class Fanout {
     channel.begin(this.#dispatchedTo);
     if (channel.selector !== undefined) this.#criteria.add(channel, channel.selector);
     this.#channelsChanged();
-    this.idled();
+    this.queueChanged(channel);
   }
 
   remove(channel: Subscriber): boolean {
@@ -242,7 +242,7 @@ export class Fanout {
     this.#channelsChanged();
     // The next assessment charges the peer again if it has another subscription.
     channel.account.waiting.setWaiting(false, this.#runtime.now());
-    this.idled();
+    this.queueChanged(channel);
     return true;
   }
 
@@ -252,15 +252,10 @@ export class Fanout {
     this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
   }
 
-  /** Call this when the queue of a consumer has reached or left one of its limits. */
-  levelChanged(): void {
-    if (this.#isDispatching) this.#isAssessmentDue = true;
-    else this.#backpressure.assess();
-  }
-
-  /** Call this when a consumer has nothing left to send, which includes a new or removed one. That only matters while a queue is full. */
-  idled(): void {
-    if (!this.#isDispatching && this.#backpressure.hasFull) this.#backpressure.assess();
+  /** Call this when the queue of a consumer has reached or left one of its limits, or has become empty. */
+  queueChanged(channel: Subscriber): void {
+    if (this.#isDispatching) this.#isAssessmentDue ||= channel.isFull;
+    else this.#backpressure.changed(channel);
   }
 
   /** Closes the current block and passes it to the journal, or to the consumers if there is none. */

@@ -369,8 +369,7 @@ export class ProducerNode<In> {
       account: this.#accounts.of(info.peer),
       epoch: this.epoch,
       next: this.next,
-      onLevel: () => fanout.levelChanged(),
-      onIdle: () => fanout.idled(),
+      onQueueChange: () => fanout.queueChanged(channel),
       onSent: (datums, bytes) => this.#metrics.sent(datums, bytes),
     });
     fanout.add(channel);

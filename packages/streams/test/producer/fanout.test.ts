@@ -56,8 +56,7 @@ function subscribe(
     account: new PeerAccounts(runtime).of(peer),
     epoch: '0123456789abcdef' as Epoch,
     next: fanout.next,
-    onLevel: nothing,
-    onIdle: nothing,
+    onQueueChange: nothing,
     onSent,
   });
   fanout.add(subscriber);

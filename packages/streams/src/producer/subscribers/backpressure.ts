@@ -16,6 +16,9 @@ const OBSERVED_MS = 1_000;
  */
 const SHARE_STALL_MS = 60_000;
 
+/** Number of consumers for which an assessment may be delayed by 1 ms. It visits all of them, so one for each event would take quadratic time. */
+const CONSUMERS_PER_MS = 100;
+
 interface BackpressureOptions {
   readonly scope: Scope;
   readonly channels: ReadonlySet<Subscriber>;
@@ -39,7 +42,9 @@ export class Backpressure {
   readonly #observedSinceMs = new WeakMap<Subscriber, number>();
   #isHeld = false;
   #isWanted = false;
-  #hasFull = false;
+  /** The queues that were full at the last assessment, and have not reported room since. */
+  #full = new Set<Subscriber>();
+  #delayed: Timer | undefined;
   #timer: Timer | undefined;
 
   constructor(options: BackpressureOptions, onChange: () => void) {
@@ -62,25 +67,37 @@ export class Backpressure {
 
   /** Whether a queue is full. Only then do starving consumers matter. */
   get hasFull(): boolean {
-    return this.#hasFull;
+    return this.#full.size > 0;
   }
 
   /**
-   * Decides again. Call it when a queue reaches or leaves one of its limits. While {@link Backpressure.hasFull}, also call it when a
-   * consumer connects or disconnects, and when another queue gets its first data or becomes empty.
+   * Call this when a queue reaches or leaves one of its limits or becomes empty, and when a consumer connects or disconnects. A full
+   * queue stops senders at once, and the last one that gets room releases them at once. Other decisions may follow a little later.
    */
+  changed(channel: Subscriber): void {
+    const { channels, scope } = this.#options;
+    const isFull = channel.isFull && channels.has(channel);
+    if (!isFull && !this.hasFull) return;
+    if (!isFull) this.#full.delete(channel);
+    if (isFull || !this.hasFull) this.assess();
+    else this.#delayed ??= scope.after(channels.size / CONSUMERS_PER_MS, () => this.assess());
+  }
+
+  /** Decides again, for all consumers. */
   assess(): void {
+    this.#delayed?.cancel();
+    this.#delayed = undefined;
     const { channels, disconnectLagging } = this.#options;
     const all = [...channels];
     const full = all.filter((channel) => channel.isFull);
-    this.#hasFull = full.length > 0;
+    this.#full = new Set(full);
     const nowMs = this.#runtime.now();
     const busy = busyPeers(full, nowMs);
     const delaysOthers =
       disconnectLagging &&
-      this.#hasFull &&
+      this.hasFull &&
       all.some((channel) => channel.isStarving && !busy.has(channel.account.waiting));
-    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.#hasFull;
+    const isHeld = delaysOthers ? full.some((channel) => mayCatchUp(channel, nowMs)) : this.hasFull;
     if (disconnectLagging && this.#dropLagging(full, isHeld)) return;
     const slow = delaysOthers && this.#isWanted ? full.filter((channel) => !channel.isHeldBack) : [];
     // The subscriptions of one peer share an account, which is charged once.

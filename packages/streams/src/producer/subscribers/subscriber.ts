@@ -43,10 +43,8 @@ export interface SubscriberOptions {
   readonly epoch: Epoch;
   /** Sequence number at which the subscription begins. */
   readonly next: Sequence;
-  /** Called when the queue has reached its soft limit, fallen below it, or reached its hard limit. */
-  readonly onLevel: () => void;
-  /** Called when the queue is empty. */
-  readonly onIdle: () => void;
+  /** Called when the queue has reached its soft limit, fallen below it, reached its hard limit, or become empty. */
+  readonly onQueueChange: () => void;
   /** Called when a block was handed to the link. */
   readonly onSent: (datums: number, bytes: number) => void;
 }
@@ -304,7 +302,7 @@ export class Subscriber implements LimitedSender {
     }
     if (!this.isIdle) return;
     this.#reportIdle();
-    this.#options.onIdle();
+    this.#options.onQueueChange();
   }
 
   #mayLeave(block: Block): boolean {
@@ -362,7 +360,7 @@ export class Subscriber implements LimitedSender {
     const isFull = this.isFull;
     if (isFull === this.#wasFull && !this.isOverfull) return;
     this.#wasFull = isFull;
-    this.#options.onLevel();
+    this.#options.onQueueChange();
   }
 
   #reportIdle(): void {

@@ -120,7 +120,7 @@ export class ViewPositions {
   }
 
   /**
-   * Adds the logs that only an earlier state had, at their start. A replay then reads them again, or reports that they are lost. Returns whether
+   * Adds the logs that only an earlier state had, at their start. A replay then reads them again, or they remain {@link ViewPositions.unread}. Returns whether
    * there were any. After logs were dropped, an unknown log may be one of them.
    */
   addLogsOf(earlier: ViewPositions): boolean {
@@ -129,6 +129,12 @@ export class ViewPositions {
       if (this.#dropped === 0 && !this.#positions.has(key))
         this.set({ producer, log, next: 0, isOver: isOver && next === 0 });
     return this.#positions.size > size;
+  }
+
+  /** Returns gaps for the logs of an earlier state that no replay has read again. */
+  unread(): ReplayGap[] {
+    const unread = [...this.#positions.values()].filter(({ next, isOver }) => next === 0 && !isOver);
+    return unread.map(({ producer, log }) => ({ type: 'gap', producer, log, from: 0, to: undefined }));
   }
 
   /** Continues after a gap. */

@@ -275,8 +275,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   async #follow(unofferedWaitMs: number, signal: AbortSignal): Promise<void> {
-    const { cursor } = this;
-    const from = cursor.positions.length > 0 ? cursor : { offset: 0 };
+    const from = this.cursor.positions.length > 0 ? this.cursor : { offset: 0 };
     await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
@@ -324,6 +323,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
     if (record.type === 'caughtUp') {
+      for (const gap of this.#positions.unread()) this.#skip(gap);
       await this.#makeSnapshot();
       this.#isCaughtUp = true;
       return true;

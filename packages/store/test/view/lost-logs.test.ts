@@ -1,6 +1,7 @@
 import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
-import { expect, it } from 'vitest';
+import type { World } from '@mosaik/testing';
+import { describe, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 
@@ -37,30 +38,52 @@ it('a view reports a gap if it restores the state of a node that has never seen 
     expect(alerts).toContainEqual(expect.stringContaining('"sum"'));
   }));
 
-it('a view that restores the state of a node without one of its logs waits for that log, and reads it again', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const nodes = await startNodes(world, 'returning', 'producing', 'restarting', 'other');
-    const { returning, producing, restarting, other } = nodes;
-    const saved = { ...sum, storage: memory() };
-    const storage = memory();
-    {
-      await using _ = await returning.store.retain(Numbers, { storage });
-      await using producer = returning.streams.producer(Numbers);
-      await producer.sendMany([1_000, 1_000, 1_000]);
-      await using view = restarting.store.view(Numbers, saved);
-      await view.when().reaches(3);
-    }
-    await world.sleep(5_000);
-    const { producer } = await produce(producing, 5);
-    await other.store.view(Numbers, sum).when().caughtUp();
-    for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
-    await world.sleep(20_000);
-    const view = restarting.store.view(Numbers, saved);
-    const returned = world.sleep(10_000).then(() => returning.store.retain(Numbers, { storage }));
-    await view.when().caughtUp();
-    expect([view.state, view.stats.gaps]).toEqual([3_020, 0]);
-    await returned;
-  }));
+/** Saves a view with the sum 3,000, whose log is then no longer offered. After a restart, only a state without that log can fill a gap. */
+async function saveBeforeAbsence(world: World) {
+  const nodes = await startNodes(world, 'absent', 'producing', 'restarting', 'other');
+  const { absent, producing, restarting, other } = nodes;
+  const saved = { ...sum, storage: memory() };
+  const storage = memory();
+  {
+    await using _ = await absent.store.retain(Numbers, { storage });
+    await using producer = absent.streams.producer(Numbers);
+    await producer.sendMany([1_000, 1_000, 1_000]);
+    await using view = restarting.store.view(Numbers, saved);
+    await view.when().reaches(3);
+  }
+  await world.sleep(5_000);
+  const { producer } = await produce(producing, 5);
+  await other.store.view(Numbers, sum).when().caughtUp();
+  for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
+  await world.sleep(20_000);
+  return {
+    restart: () => restarting.store.view(Numbers, saved),
+    offerAgain: () => absent.store.retain(Numbers, { storage }),
+  };
+}
+
+describe('a view that restores a state without one of its logs', () => {
+  it('waits for that log, and reads it again', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { restart, offerAgain } = await saveBeforeAbsence(world);
+      const view = restart();
+      const offered = world.sleep(10_000).then(offerAgain);
+      await view.when().caughtUp();
+      expect([view.state, view.stats.gaps]).toEqual([3_020, 0]);
+      await offered;
+    }));
+
+  it('reports a gap if the log stays away, and still reads it when it returns', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { restart, offerAgain } = await saveBeforeAbsence(world);
+      const view = restart();
+      view.events.subscribe();
+      await view.when().caughtUp();
+      expect([view.state, view.stats.gaps]).toEqual([20, 1]);
+      await offerAgain();
+      await world.until(() => view.state === 3_020, { withinMs: 10_000 });
+    }));
+});
 
 it('a restarted view takes the end of a lost log from the state of another node', () =>
   inWorld({ seed: 1 }, async (world) => {

@@ -48,7 +48,7 @@ export async function endedBy<T, End>(
 /** Creates a Web Stream that reads an item only when one is requested. Cancelling the stream calls `cancel`. */
 export function readableOf<T>(
   iterate: () => AsyncIterator<T, void>,
-  cancel: (reason: unknown) => Promise<void>,
+  cancel: () => Promise<void>,
 ): ReadableStream<T> {
   return new ReadableStream<T>(
     {

@@ -214,7 +214,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
   async #release(): Promise<void> {
     this.#options.onClosing();
     // A closing node may interrupt the work on the last datum, so another consumer of the share has to receive it.
-    if (!this.hasPipeFailed && !this.#options.isNodeClosing()) this.#inbox.acknowledge();
+    if (!this.isReadableCancelled && !this.#options.isNodeClosing()) this.#inbox.acknowledge();
     this.#inbox.close();
     await this.#options.evaluations.admit();
     this.#inbox.onArrival();

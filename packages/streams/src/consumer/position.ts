@@ -17,8 +17,6 @@ export class Position {
   #furthest: Sequence = 0;
   /** Whether the producer has reported the end of this epoch. */
   #isFinished = false;
-  /** Start of the following epoch, as reported with the last end of an epoch. */
-  #successor: SubscriptionStart | undefined;
 
   constructor(producer: PeerId) {
     this.#producer = producer;
@@ -51,8 +49,7 @@ export class Position {
       return next > this.#next ? [this.#gap(epoch, this.#next, next)] : [];
     }
     const gaps = this.#isFinished ? [] : [this.#gap(this.#epoch, this.#next, undefined)];
-    const from = this.#successor?.epoch === epoch ? this.#successor.next : 0;
-    return next > from ? [...gaps, this.#gap(epoch, from, next)] : gaps;
+    return next > 0 ? [...gaps, this.#gap(epoch, 0, next)] : gaps;
   }
 
   /**
@@ -102,10 +99,9 @@ export class Position {
    *
    * @throws {DecodeError} when the producer did not send everything up to the end.
    */
-  finish({ next, successor }: Finished): void {
+  finish({ next }: Finished): void {
     if (next !== this.#next) throw outOfPlace('the end', next, this.#next);
     this.#isFinished = true;
-    this.#successor = successor;
   }
 
   #gap(epoch: Epoch, from: Sequence, to: Sequence | undefined): Gap {

@@ -12,7 +12,7 @@ import {
 import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
 import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
-import type { Sequence, SubscriptionStart } from '../wire/messages.ts';
+import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
 import type { Journal } from './journal.ts';
@@ -288,15 +288,14 @@ export class Fanout {
    * Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. Returns the
    * consumers that were too slow.
    */
-  async finish(withinMs: number, successor?: SubscriptionStart): Promise<readonly Subscriber[]> {
+  async finish(withinMs: number): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
     const channels = [...this.#channels];
     const hasFailed = this.#journalWriter?.hasFailed === true;
     if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);
-    const end = { next: this.#next, successor };
-    const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(end, withinMs)));
+    const sent = hasFailed ? [] : await Promise.all(channels.map((one) => one.finish(this.#next, withinMs)));
     for (const channel of channels) this.remove(channel);
     const slow = channels.filter((_, index) => sent[index] === false);
     for (const _ of slow) this.#options.onTooSlow();

@@ -173,8 +173,7 @@ export class ProducerNode<In> {
     this.#epoch = journal?.epoch ?? freshEpoch(this.#scope.runtime);
     this.#fanout = this.#newFanout(journal);
     this.#shares = this.#newShares();
-    const successor = { epoch: this.#epoch, next: this.next };
-    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS, successor)));
+    this.#scope.spawn('end of a sequence', async () => void (await former.finish(FINISH_MS)));
     this.#changed();
     this.#updateOnline();
   }

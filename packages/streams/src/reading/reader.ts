@@ -86,8 +86,8 @@ export abstract class Reader<
     gaps: 0,
     invalid: 0,
   };
-  /** Whether `readable` was cancelled with a reason, as by a pipe whose destination has failed on the last datum. */
-  protected hasPipeFailed = false;
+  /** Whether a cancellation of `readable` has closed this reader. The destination of the last datum may have failed. */
+  protected isReadableCancelled = false;
   readonly #options: ReaderOptions<Out, Place, Gap, Mark>;
   readonly #decodeDatum: DatumDecoder<Out>;
   #readable: ReadableStream<Out> | undefined;
@@ -110,8 +110,8 @@ export abstract class Reader<
 
   get readable(): ReadableStream<Out> {
     const iterate = (): AsyncIterator<Out, void> => this[Symbol.asyncIterator]();
-    this.#readable ??= readableOf(iterate, (reason) => {
-      this.hasPipeFailed = reason !== undefined && !this.isClosing;
+    this.#readable ??= readableOf(iterate, () => {
+      this.isReadableCancelled = !this.isClosing;
       return this.close();
     });
     return this.#readable;

@@ -41,6 +41,8 @@ export class SubChannel implements Channel {
   #credit = WINDOW_BYTES;
   /** The frame that waits for credit or for the shared link. */
   #held: readonly Uint8Array[] | undefined;
+  /** Whether the shared link has taken a frame, and has no room for it yet. */
+  #isHandedOver = false;
   /** Data that arrived while the owner has paused. */
   readonly #arrived: Uint8Array[] = [];
   #arrivedBytes = 0;
@@ -106,7 +108,11 @@ export class SubChannel implements Channel {
     this.close({ kind: 'reset', reason });
   }
 
-  /** Whether a frame waits only for its turn on the shared link. */
+  get isWaitingForTurn(): boolean {
+    return this.hasFrame || this.#isHandedOver;
+  }
+
+  /** Whether a frame is ready for {@link SubChannel.next}. */
   get hasFrame(): boolean {
     return this.#held !== undefined && this.#credit > 0;
   }
@@ -132,6 +138,7 @@ export class SubChannel implements Channel {
 
   /** Call this when the last message was sent, so that the owner can continue. */
   sent(): void {
+    this.#isHandedOver = false;
     if (!this.#isClosed && this.#held === undefined) this.#options.events.drain();
   }
 
@@ -186,6 +193,7 @@ export class SubChannel implements Channel {
     if (this.#credit <= 0 || bytes > bytesMax) return undefined;
     const message = encodeShared(SharedKind.Data, this.id, chunks);
     this.#credit -= bytes;
+    this.#isHandedOver = true;
     for (const chunk of chunks) releaseBuffer(chunk);
     this.#held = undefined;
     return message;

@@ -59,8 +59,6 @@ export interface SubscriptionStart {
 /** End of an epoch: `next` is the sequence number after the last datum. */
 export interface Finished {
   readonly next: Sequence;
-  /** Position at which the producer continues in another epoch. Earlier data of that epoch was sent before the finished one began. */
-  readonly successor?: SubscriptionStart | undefined;
 }
 
 const EPOCH = /^[0-9a-f]{16}$/;
@@ -103,8 +101,8 @@ export function encodeCheck(): Uint8Array {
   return withKind(Kind.Check, []);
 }
 
-export function encodeFinished({ next, successor }: Finished): Uint8Array {
-  return withKind(Kind.Finished, successor === undefined ? [next] : [next, successor.epoch, successor.next]);
+export function encodeFinished({ next }: Finished): Uint8Array {
+  return withKind(Kind.Finished, [next]);
 }
 
 /** @throws {DecodeError} when the message is malformed. */
@@ -120,10 +118,7 @@ export function decodeSubscribe(message: Uint8Array): Subscribe {
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeAccepted(message: Uint8Array): SubscriptionStart {
-  return readStart(bodyOf(message, Kind.Accepted, SMALL_LIMITS));
-}
-
-function readStart([epoch, next, lostFrom]: readonly unknown[]): SubscriptionStart {
+  const [epoch, next, lostFrom] = bodyOf(message, Kind.Accepted, SMALL_LIMITS);
   if (typeof epoch !== 'string' || !EPOCH.test(epoch)) throw new DecodeError('malformed', 'no epoch');
   return {
     epoch: epoch as Epoch,
@@ -134,8 +129,7 @@ function readStart([epoch, next, lostFrom]: readonly unknown[]): SubscriptionSta
 
 /** @throws {DecodeError} when the message is malformed. */
 export function decodeFinished(message: Uint8Array): Finished {
-  const [next, epoch, first] = bodyOf(message, Kind.Finished, SMALL_LIMITS);
-  return { next: readInteger(next), successor: first === undefined ? undefined : readStart([epoch, first]) };
+  return { next: readInteger(bodyOf(message, Kind.Finished, SMALL_LIMITS)[0]) };
 }
 
 /** @throws {DecodeError} when the message is malformed. */

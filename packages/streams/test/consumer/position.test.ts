@@ -44,15 +44,6 @@ describe('a position', () => {
     expect(position.missedBefore({ epoch: first, next: 20 })[0]).toMatchObject({ epoch: second, from: 0 });
   });
 
-  it('misses nothing before the announced start of the next epoch, but the beginning of any other', () => {
-    const position = at({ epoch: first, next: 10 }, 20);
-    position.finish({ next: 20, successor: { epoch: second, next: 40 } });
-    expect(position.missedBefore({ epoch: second, next: 40 })).toEqual([]);
-    expect(position.missedBefore({ epoch: second, next: 45 })).toMatchObject([{ from: 40, to: 45 }]);
-    const third = '2'.repeat(16) as Epoch;
-    expect(position.missedBefore({ epoch: third, next: 45 })).toMatchObject([{ from: 0, to: 45 }]);
-  });
-
   it('does not change until the subscription begins', () => {
     const position = at({ epoch: first, next: 10 }, 20);
     position.missedBefore({ epoch: first, next: 35 });

@@ -173,34 +173,6 @@ describe('a producer with a journal', () => {
     });
   });
 
-  it.each([
-    ['a consumer', {}],
-    ['a share', { share: 'workers' }],
-  ])('reports no gap to %s for the data that the journal had when it was set', async (_, options) => {
-    await inWorld({ seed: 4 }, async (world) => {
-      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-      const producer = producerNode.streams.producer(Numbers);
-      const consumer = consumerNode.streams.consumer(Numbers, options);
-      await consumer.when().subscribed();
-      producerNode.streams.journal(Numbers, { ...heldJournal(40), append: () => undefined });
-      await producer.when().subscribed();
-      await producer.send(1);
-      expect((await consumer.records().next()).value).toMatchObject({ datum: 1, sequence: 40 });
-    });
-  });
-
-  it('reports a gap for exactly the data that was sent before a consumer subscribed to the new epoch', async () => {
-    await inWorld({ seed: 4 }, async (world) => {
-      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-      const producer = producerNode.streams.producer(Numbers);
-      const consumer = consumerNode.streams.consumer(Numbers);
-      await consumer.when().subscribed();
-      producerNode.streams.journal(Numbers, { ...heldJournal(40), append: () => undefined });
-      await producer.sendMany([1, 2]);
-      expect((await consumer.records().next()).value).toMatchObject({ type: 'gap', from: 40, to: 42 });
-    });
-  });
-
   it('that is still writing when another one follows reaches no consumer of the next sequence', async () => {
     await inWorld({ seed: 5 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');

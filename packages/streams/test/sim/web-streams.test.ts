@@ -15,13 +15,17 @@ it('a share delivers a datum again if the destination of a pipe has failed on it
     expect(await streams.consumer(Values, { share: 'workers' }).receive()).toBe(1);
   }));
 
-it('a share does not deliver a datum again after a loop over the Web Stream has ended with it', () =>
+it('a share delivers a datum again after a loop over the Web Stream has failed on it', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { streams } = (await startNodes(world, 'node')).node;
     const looped = streams.consumer(Values, { share: 'workers' });
     await streams.producer(Values).sendMany([1, 2]);
-    for await (const _ of looped.readable) break;
-    expect(await streams.consumer(Values, { share: 'workers' }).receive()).toBe(2);
+    // The loop cancels the Web Stream without a reason, exactly as `break` does.
+    const loop = async (): Promise<void> => {
+      for await (const _ of looped.readable) throw new Error('the disk is full');
+    };
+    await expect(loop()).rejects.toThrow('the disk is full');
+    expect(await streams.consumer(Values, { share: 'workers' }).receive()).toBe(1);
   }));
 
 it('a producer closes when a write to its Web Stream fails', () =>

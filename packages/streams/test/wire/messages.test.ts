@@ -41,8 +41,6 @@ describe('the messages of a subscription', () => {
       fc.property(fc.maxSafeNat(), (next) => {
         expect(decodeAccepted(encodeAccepted({ epoch, next }))).toEqual({ epoch, next });
         expect(decodeFinished(encodeFinished({ next }))).toEqual({ next });
-        const switched = { next, successor: { epoch, next } };
-        expect(decodeFinished(encodeFinished(switched))).toEqual(switched);
       }),
     );
   });
@@ -56,7 +54,6 @@ describe('the messages of a subscription', () => {
     ['an epoch of another length', message(Kind.Accepted, ['00', 1]), decodeAccepted],
     ['a sequence below 0', message(Kind.Accepted, [epoch, -1]), decodeAccepted],
     ['a sequence with a fraction', message(Kind.Finished, [0.5]), decodeFinished],
-    ['an invalid next epoch', message(Kind.Finished, [5, '00', 1]), decodeFinished],
     ['a message larger than it may be', message(Kind.Finished, ['x'.repeat(100)]), decodeFinished],
   ])('with %s is refused', (_, bytes, decode) => {
     expect(() => decode(bytes)).toThrow(DecodeError);

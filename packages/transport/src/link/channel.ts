@@ -40,6 +40,8 @@ export interface Channel {
   closeWrite(): void;
   /** Ends the channel at once. The other side sees a reset. */
   abort(reason: string): void;
+  /** See `LinkStats.isWaitingForTurn`. Channels that share nothing omit it. */
+  readonly isWaitingForTurn?: boolean;
   /** See `Link.setIdle`. Channels without heartbeats omit it. */
   setIdle?(isIdle: boolean): void;
 }

@@ -115,6 +115,7 @@ class ChannelLink<M> implements Link<M> {
       sentBytes: this.#sender.bytes,
       sentFrames: this.#sender.frames,
       sentAtMs: this.#sender.sentAtMs,
+      isWaitingForTurn: this.#channel.isWaitingForTurn === true,
       receivedMessages: this.#receiver.messages,
       receivedBytes: this.#receiver.bytes,
       unsentBytes: this.#sender.unsentBytes,

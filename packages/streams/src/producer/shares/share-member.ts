@@ -4,7 +4,7 @@ import type { Link } from '@mosaik/transport';
 import { describeStreamCode, type StreamCode } from '../../codes.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
 import type { Block, CopiedDatum } from '../../wire/block.ts';
-import { encodeFinished, type Finished, type Sequence } from '../../wire/messages.ts';
+import { encodeFinished, type Sequence } from '../../wire/messages.ts';
 
 /** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
 export const BATCH_MAX = 64;
@@ -81,8 +81,8 @@ export class ShareMember {
   }
 
   /** Reports the end of the epoch. */
-  finish(end: Finished): void {
-    this.link.sendEncoded(encodeFinished(end)).catch(() => {});
+  finish(next: Sequence): void {
+    this.link.sendEncoded(encodeFinished({ next })).catch(() => {});
   }
 
   view(): ChannelView {

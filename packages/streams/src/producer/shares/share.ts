@@ -18,7 +18,6 @@ import {
   encodeAccepted,
   encodeCheck,
   encodeLost,
-  type Finished,
   Kind,
   kindOf,
   type Sequence,
@@ -89,7 +88,6 @@ export class Share {
   /** Called after each distribution, and when the share ends. */
   readonly #onProgress = new Set<() => void>();
   #takenMessages = 0;
-  #finished: Finished | undefined;
   #lostFrom: Sequence | undefined;
   #sentAtMs: number;
   /** Whether the producer has accepted the share. It does so when the data before `first` is persisted, see `Subscriber.begin`. */
@@ -189,8 +187,7 @@ export class Share {
     } catch (thrown) {
       if (!(thrown instanceof LinkEndedError)) throw thrown;
     }
-    if (!this.#isOver)
-      for (const member of this.members) member.finish(this.#finished ?? { next: this.#next });
+    if (!this.#isOver) for (const member of this.members) member.finish(this.#next);
     this.#end(0);
     stopListening();
   }
@@ -199,10 +196,7 @@ export class Share {
     this.#takenMessages++;
     if (!this.#hasBegun) for (const member of this.members) this.#accept(member);
     this.#hasBegun = true;
-    if (kindOf(message) === Kind.Finished) {
-      this.#finished = decodeFinished(message);
-      this.#next = this.#finished.next;
-    }
+    if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
     if (kindOf(message) !== Kind.Block) return;
     const block = scanBlock(message);
     const cursor = new BlockCursor(block);

@@ -6,13 +6,7 @@ import type { Selector } from '../../criteria/filter.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
 import type { Block } from '../../wire/block.ts';
 import type { BlockCursor } from '../../wire/block-reader.ts';
-import {
-  type Epoch,
-  encodeAccepted,
-  encodeFinished,
-  type Finished,
-  type Sequence,
-} from '../../wire/messages.ts';
+import { type Epoch, encodeAccepted, encodeFinished, type Sequence } from '../../wire/messages.ts';
 import { CriteriaWriter } from './criteria-writer.ts';
 import type { DeliveryTracker } from './delivery-tracker.ts';
 import type { PeerAccount } from './peer-accounts.ts';
@@ -141,9 +135,10 @@ export class Subscriber implements LimitedSender {
   /** Time in ms since the last block or a part of one was sent, or 0 if nothing is queued. */
   stalledMs(nowMs: number): number {
     if (this.isIdle || this.#isWaitingForEgress) return 0;
-    return (
-      this.#options.shareStalledMs?.(nowMs) ?? nowMs - Math.max(this.#movedAtMs, this.link.stats.sentAtMs)
-    );
+    const { sentAtMs, isWaitingForTurn } = this.link.stats;
+    // With hundreds of busy subscriptions on one connection, a turn can take longer than a consumer may stall.
+    const ownMs = isWaitingForTurn ? 0 : nowMs - Math.max(this.#movedAtMs, sentAtMs);
+    return this.#options.shareStalledMs?.(nowMs) ?? ownMs;
   }
 
   view(): ChannelView {
@@ -237,16 +232,16 @@ export class Subscriber implements LimitedSender {
   }
 
   /**
-   * Sends what is queued and then notifies the consumer that the epoch has ended. If the consumer does not take the queued data within
+   * Sends what is queued and then notifies the consumer that the epoch ends at `next`. If the consumer does not take the queued data within
    * `withinMs`, the subscription is closed as too slow. Resolves to false then, or if the consumer has not confirmed the end by then.
    */
-  async finish(end: Finished, withinMs: number): Promise<boolean> {
+  async finish(next: Sequence, withinMs: number): Promise<boolean> {
     const limits = { what: 'ending a stream', timeoutMs: withinMs };
     try {
       await withTimeout(this.#options.runtime, limits, async (signal) => {
         await this.idle({ signal });
         if (this.#isOver) return;
-        await this.#sendFinished(end, { signal });
+        await this.#sendFinished(next, { signal });
         // The node may be closed right afterwards, and data that is still on its way is then lost. So the link waits beyond the time limit.
         const linger = this.#options.isLocal ? {} : { lingerMs: 2 * withinMs };
         const closed = this.link.close(0, 'the producer has ended', linger);
@@ -260,11 +255,11 @@ export class Subscriber implements LimitedSender {
     return true;
   }
 
-  async #sendFinished(end: Finished, options: WaitOptions): Promise<void> {
-    const rest = this.#criteriaWriter?.rest(end.next);
+  async #sendFinished(next: Sequence, options: WaitOptions): Promise<void> {
+    const rest = this.#criteriaWriter?.rest(next);
     rest?.lease?.give(rest.bytes.length);
     if (rest !== undefined) await this.link.sendEncoded(rest.bytes, options);
-    await this.link.sendEncoded(encodeFinished(end), options);
+    await this.link.sendEncoded(encodeFinished({ next }), options);
   }
 
   /** Closes the subscription with a code. Queued data is dropped. */

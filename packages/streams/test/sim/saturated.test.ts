@@ -1,0 +1,75 @@
+import { expect, it, vi } from 'vitest';
+import { stream } from '../../src/index.ts';
+import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
+import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { flood, gapsOf, type Item, Items, readAll } from '../support/traffic.ts';
+
+const options = { bufferBytes: 128 * 1024 };
+
+function consumeOn(node: Node, count: number, definition = Items) {
+  return Array.from({ length: count }, () => readAll(node.streams.consumer(definition)));
+}
+
+it('a producer on a saturated network does not visit all consumers for each queue that gets room', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 100_000_000 } }, async (world) => {
+    const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
+    const producer = producing.streams.producer(Items, options);
+    consumeOn(consuming, 200);
+    await producer.when().subscribed().minimumOf(200);
+    using changed = vi.spyOn(Backpressure.prototype, 'changed');
+    using assess = vi.spyOn(Backpressure.prototype, 'assess');
+    const flow = flood(producer);
+    await world.sleep(300);
+    await flow.stop();
+    expect(assess.mock.calls.length).toBeLessThan(changed.mock.calls.length / 5);
+  }));
+
+it('many consumers of a stalled node are dropped, and those of another node lose nothing', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 10_000_000 } }, async (world) => {
+    const { producing, steady, stalling } = await startNodes(world, 'producing', 'steady', 'stalling');
+    const producer = producing.streams.producer(Items, options);
+    const seen = consumeOn(steady, 50);
+    consumeOn(stalling, 50);
+    await producer.when().subscribed().minimumOf(100);
+    stalling.host.stall(4_000);
+    const flow = flood(producer);
+    await world.until(() => producer.stats.droppedTooSlow >= 50, { withinMs: 3_500 });
+    await flow.stop();
+    expect(producer.consumers.map(({ peer }) => peer.peer)).toEqual(seen.map(() => steady.discovery.me.peer));
+    expect(seen.flatMap(gapsOf)).toEqual([]);
+  }));
+
+it.each([
+  { streams: 1, consumers: 20 },
+  { streams: 20, consumers: 1 },
+])(
+  'subscriptions that wait for their turn on a slow connection are not dropped: $streams streams with $consumers consumers',
+  async ({ streams, consumers }) => {
+    await inWorld({ seed: 1, network: { bytesPerSecond: 100_000 } }, async (world) => {
+      const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
+      const definitions = Array.from({ length: streams }, (_, index) => stream<Item>(`items ${index}`));
+      const producers = definitions.map((definition) => producing.streams.producer(definition, options));
+      for (const definition of definitions) consumeOn(consuming, consumers, definition);
+      for (const producer of producers) await producer.when().subscribed().minimumOf(consumers);
+      const flows = producers.map((producer) => flood(producer));
+      await world.sleep(120_000);
+      for (const flow of flows) await flow.stop();
+      expect(producers.filter(({ stats }) => stats.droppedTooSlow > 0)).toHaveLength(0);
+    });
+  },
+);
+
+it('a consumer that does not read is dropped while busy streams saturate its connection', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
+    const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
+    const Stuck = stream<Item>('stuck');
+    const [busy, stuck] = [Items, Stuck].map((definition) => producing.streams.producer(definition, options));
+    consumeOn(consuming, 10);
+    await busy!.when().subscribed().minimumOf(10);
+    consuming.streams.consumer(Stuck, { bufferBytes: 16 * 1024 });
+    await stuck!.when().subscribed();
+    const flows = [flood(busy!), flood(stuck!)];
+    await world.until(() => stuck!.stats.droppedTooSlow === 1, { withinMs: 20_000 });
+    for (const flow of flows) await flow.stop();
+    expect(busy!.stats.droppedTooSlow).toBe(0);
+  }));

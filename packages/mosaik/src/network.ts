@@ -22,6 +22,7 @@ export interface NetworkOptions {
   /**
    * Secret key of this node, which determines its peer id: 32 bytes or 64 hexadecimal characters. Any other string is hashed to a key, which is
    * for demos only. Each node needs a key of its own. Default: a new random key, so that the node has another identity after a restart.
+   * An existing `transport` keeps its own key, and ignores this one.
    */
   readonly secretKey?: SecretKey | Uint8Array | string | undefined;
   /**

@@ -53,7 +53,7 @@ describe('world.run', () => {
       },
       { maxEvents: 1_000 },
     );
-    await expect(busy).rejects.toThrow(/1000 events.*seed 5/);
+    await expect(busy).rejects.toThrow(/1000 events \(maxEvents\).*seed 5/);
     const spinning = world.run(
       () =>
         new Promise(() => {

@@ -130,8 +130,8 @@ class WorldRun<T> {
   #requireWithinLimits(): void {
     const { scheduler } = this.#world;
     const { maxVirtualMs = DEFAULT_MAX_VIRTUAL_MS, maxEvents = DEFAULT_MAX_EVENTS, signal } = this.#options;
-    if (scheduler.nowMs > this.#endMs) throw this.#limit(`${maxVirtualMs} virtual ms`);
-    if (scheduler.dispatched > this.#endEvents) throw this.#limit(`${maxEvents} events`);
+    if (scheduler.nowMs > this.#endMs) throw this.#limit(`${maxVirtualMs} virtual ms (maxVirtualMs)`);
+    if (scheduler.dispatched > this.#endEvents) throw this.#limit(`${maxEvents} events (maxEvents)`);
     if (signal?.aborted) throw this.#limit('the time its signal allowed');
   }
 

@@ -190,9 +190,11 @@ class SimWorld implements World {
 
   describe(): readonly string[] {
     const hosts = [...this.#hosts.values()];
+    const crashed = hosts.filter((host) => !host.isUp);
     return [
       ...this.waits.descriptions.map((what) => `waiting until ${what}`),
-      `${hosts.filter((host) => host.isUp).length} of ${hosts.length} hosts up`,
+      `${hosts.length - crashed.length} of ${hosts.length} hosts up`,
+      ...firstOf(crashed.map(({ name }) => `${name} has crashed, so its calls never end, including close()`)),
       `${this.#network.connections} connections`,
       ...firstOf(this.#network.heldUp),
       ...firstOf(hosts.flatMap((host) => host.activity)),

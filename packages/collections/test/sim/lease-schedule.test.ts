@@ -2,7 +2,7 @@ import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { map } from '../../src/index.ts';
 import { LeaseDeadlines } from '../../src/replica/leases/lease-deadlines.ts';
-import { LeaseSchedule } from '../../src/replica/leases/lease-schedule.ts';
+import { CHECK_MS, LeaseSchedule } from '../../src/replica/leases/lease-schedule.ts';
 import { LEASES_AT_ONCE } from '../../src/state/lease.ts';
 import { inWorld, startNode } from '../support/cluster.ts';
 
@@ -92,5 +92,43 @@ describe('leases that expire while the command for earlier ones is pending', () 
     inWorld({ seed: 1 }, async (world) => {
       const durations = Array.from({ length: 4 * LEASES_AT_ONCE }, () => 1_000);
       expect(await longestDelay(world, 25, durations)).toBeLessThan(600);
+    }));
+});
+
+describe('a follower with more expired leases than the leader can end soon', () => {
+  const count = 4 * LEASES_AT_ONCE;
+
+  /** Lets leases expire while commands take seconds to reach the follower. */
+  async function withBacklog(world: World) {
+    const [first, second] = [await startNode(world, 'leader'), await startNode(world, 'follower')];
+    const leader = await first.collections.open(Sessions);
+    const follower = await second.collections.open(Sessions);
+    await world.until(() => leader.stats.group.voters.length === 2, { withinMs: 20_000 });
+    await Promise.all(Array.from({ length: count }, (_, key) => leader.set(`${key}`, 0, { forMs: 1_000 })));
+    await follower.fresh();
+    const slowness = world.faults.slow(first.host, second.host, { bytesPerSecond: 20_000 });
+    await world.sleep(1_500);
+    return { leader, follower, slowness };
+  }
+
+  it('schedules one slice of them again in each interval, and not all', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { follower } = await withBacklog(world);
+      using taken = vi.spyOn(LeaseSchedule.prototype, 'takeDue');
+      await world.sleep(5 * CHECK_MS);
+      expect(follower.size).toBeGreaterThanOrEqual(count - LEASES_AT_ONCE);
+      const due = taken.mock.results.flatMap(({ value }) => value).length;
+      expect(due).toBeLessThanOrEqual(6 * LEASES_AT_ONCE);
+    }));
+
+  it('ends all of them at once when it becomes the leader', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { leader, follower, slowness } = await withBacklog(world);
+      const closed = leader.close();
+      slowness.heal();
+      await world.until(() => follower.stats.group.role === 'leader');
+      expect(follower.size).toBeGreaterThan(2 * LEASES_AT_ONCE);
+      await world.until(() => follower.size === 0, { withinMs: 2 * CHECK_MS });
+      await closed;
     }));
 });

@@ -35,7 +35,7 @@ export class LeaseKeeper {
   readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
-  /** Leases that ended while a command was pending, oldest first. At a fixed later time, they could meet a pending command again and again. */
+  /** Leases that ended while earlier ones were being removed, oldest first. At a fixed later time, they could meet a pending command again and again. */
   #postponed: LeaseRow[] = [];
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -45,7 +45,8 @@ export class LeaseKeeper {
   #next: SortKey | undefined;
   #needsScan = false;
   #hasCatalogChanged = false;
-  #isEnding = false;
+  /** Until this time, leases that have ended are postponed. Infinite while a command is pending. */
+  #postponesUntilMs = Number.NEGATIVE_INFINITY;
   #hasReported = false;
   #isClosed = false;
 
@@ -80,10 +81,6 @@ export class LeaseKeeper {
 
   get #isScanning(): boolean {
     return this.#needsScan || this.#next !== undefined;
-  }
-
-  get #canEndPostponed(): boolean {
-    return !this.#isEnding && this.#postponed.length > 0;
   }
 
   /** Schedules the leases that were granted or renewed since the last call. */
@@ -123,8 +120,8 @@ export class LeaseKeeper {
   /** Sets the timer for the next check, unless an earlier one is set. */
   #setTimer(): void {
     if (this.#isClosed) return;
-    const isDue = this.#isScanning || this.#canEndPostponed;
-    let dueMs = isDue ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
+    let dueMs = this.#isScanning ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
+    if (this.#postponed.length > 0) dueMs = Math.min(dueMs, this.#postponesUntilMs);
     const { runtime } = this.#replica;
     if (this.#hasCatalogChanged) dueMs = Math.min(dueMs, runtime.now() + CHECK_MS);
     if (dueMs >= this.#timerAtMs) return;
@@ -147,12 +144,16 @@ export class LeaseKeeper {
     if (ended.length === 0) return;
     const when = replica.group.when();
     const own = when.isLeader().isMet ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
-    if (own.length === 0 && when.online().isMet) return;
-    this.#isEnding = true;
+    if (own.length === 0 && when.online().isMet) {
+      // The leader may need long for a backlog. A follower would otherwise check all of it in each interval.
+      this.#postponesUntilMs = replica.runtime.now() + CHECK_MS;
+      return;
+    }
+    this.#postponesUntilMs = Number.POSITIVE_INFINITY;
     // Without a leader, the leases are postponed instead of being checked again and again.
     const ending = own.length === 0 ? when.online().wait() : replica.executeEach(own.map(endingOf));
     await ending.catch((error: MosaikError) => this.#report(error));
-    this.#isEnding = false;
+    this.#postponesUntilMs = Number.NEGATIVE_INFINITY;
     this.#setTimer();
   }
 
@@ -174,7 +175,7 @@ export class LeaseKeeper {
       const [name, key] = row[0] as readonly [string, SortKey];
       const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
       if (endMs > now) this.#schedule.add(row, endMs);
-      else if (this.#isEnding) this.#postponed.push(row);
+      else if (now < this.#postponesUntilMs) this.#postponed.push(row);
       else {
         ended.push(row, ...this.#expiredBehind(row, now));
         this.#schedule.add(row, now + CHECK_MS);
@@ -191,7 +192,7 @@ export class LeaseKeeper {
   }
 
   #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
-    const rows = this.#canEndPostponed ? this.#postponed.splice(0, LEASES_AT_ONCE) : [];
+    const rows = nowMs < this.#postponesUntilMs ? [] : this.#postponed.splice(0, LEASES_AT_ONCE);
     rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
     return rows.filter(([place, lease]) => leases.get(place) === lease);
   }

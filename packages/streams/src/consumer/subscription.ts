@@ -35,7 +35,7 @@ import type { Introductions } from './introductions.ts';
 import type { Position } from './position.ts';
 import { isUnknownThere, Refusals } from './refusals.ts';
 
-/** Time that a producer has for answering, including the time to connect. */
+/** Time that a producer has for answering, including the time to connect. It doubles after each of the first three failures. */
 const ANSWER_MS = 10_000;
 
 /** A subscription that is interrupted sooner counts as a failed attempt, so that a consumer that is disconnected repeatedly comes back more slowly. */
@@ -196,7 +196,8 @@ export class Subscription {
   /** Subscribes. Resolves when the producer has accepted and the gaps before the subscription are in the inbox. */
   async #begin(signal: AbortSignal): Promise<void> {
     const { scope, position, source } = this.#options;
-    const limits = { what: 'subscribing', timeoutMs: ANSWER_MS, signal };
+    // On a saturated connection, every answer may take longer than the first limit.
+    const limits = { what: 'subscribing', timeoutMs: ANSWER_MS * 2 ** Math.min(this.#failures, 3), signal };
     const accepted = await withTimeout(scope.runtime, limits, (limit) => this.#ask(limit));
     // This may wait until the reader makes room. The position must not advance before the gaps are reported.
     const isShared = this.#options.share !== undefined;

@@ -73,3 +73,43 @@ it('a consumer that does not read is dropped while busy streams saturate its con
     for (const flow of flows) await flow.stop();
     expect(busy!.stats.droppedTooSlow).toBe(0);
   }));
+
+/** Starts a producer for each of a number of streams. */
+function produceOn(node: Node, count: number) {
+  return Array.from({ length: count }, (_, index) => {
+    const definition = stream<Item>(`items ${index}`);
+    return { definition, producer: node.streams.producer(definition, options) };
+  });
+}
+
+it('a new subscription begins although its answer waits for more than 10 s behind other streams', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 100_000 } }, async (world) => {
+    const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
+    const busy = produceOn(producing, 20);
+    producing.streams.producer(Items);
+    for (const { definition } of busy) consumeOn(consuming, 1, definition);
+    for (const { producer } of busy) await producer.when().subscribed();
+    const flows = busy.map(({ producer }) => flood(producer));
+    await world.sleep(30_000);
+    const late = consuming.streams.consumer(Items);
+    await world.until(() => late.producers.some(({ state }) => state === 'live'), { withinMs: 180_000 });
+    for (const flow of flows) await flow.stop();
+  }));
+
+it('flushed() waits for data that waits for its turn on a shared link, so that close() delivers it in time', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 500_000 } }, async (world) => {
+    const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
+    const busy = produceOn(producing, 60);
+    const seen = busy.flatMap(({ definition }) => consumeOn(consuming, 1, definition));
+    for (const { producer } of busy) await producer.when().subscribed();
+    const weight = new Uint8Array(60_000);
+    await Promise.all(
+      busy.map(async ({ producer }) => {
+        await producer.send({ n: 0, weight });
+        await producer.flushed();
+        await producer.close();
+      }),
+    );
+    expect(busy.filter(({ producer }) => producer.stats.droppedTooSlow > 0).length).toBe(0);
+    expect(seen.map(({ length }) => length)).toEqual(busy.map(() => 1));
+  }));

@@ -86,7 +86,10 @@ export class LinkSender {
   flushed(options: WaitOptions): Promise<void> {
     return waitFor<void>('flushing a link', options.signal, (resolve, reject) => {
       const check = (): void => {
-        if (this.#outbox.bytes === 0 && this.#waiting.size === 0 && !this.#hasDropped) resolve();
+        // A frame that waits for its turn on a shared link has not reached the connection. `drained` follows when it has.
+        const isEmpty =
+          this.#outbox.bytes === 0 && this.#waiting.size === 0 && !this.#channel?.isWaitingForTurn;
+        if (isEmpty && !this.#hasDropped) resolve();
         else if (this.#end) reject(new LinkEndedError(this.#end));
         else this.#onEmpty.push(check);
       };

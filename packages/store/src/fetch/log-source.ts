@@ -212,8 +212,9 @@ export class LogSource {
 
   async #follow(plan: FollowPlan, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
-    const { reach, identity, replicas } = this.#options;
+    const { identity, replicas } = this.#options;
     const { peer } = plan;
+    const reach = replicas.reachOf(peer);
     this.#from = peer;
     this.#why = `following ${shortId(peer)}`;
     const better = new AbortController();

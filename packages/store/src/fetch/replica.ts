@@ -15,7 +15,16 @@ import { type Link, LinkEndedError } from '@mosaik/transport';
 import { StoreCode } from '../codes.ts';
 import { decodeLogs, encodeList, type LogOffer } from '../wire/messages.ts';
 import { NO_ENTRY } from './introductions.ts';
-import { codeOf, exchange, isTooMany, type Reach, request, withLink } from './requests.ts';
+import {
+  ANSWER_MS,
+  ANSWER_MS_MAX,
+  codeOf,
+  exchange,
+  isTooMany,
+  type Reach,
+  request,
+  withLink,
+} from './requests.ts';
 
 /** Interval at which a replica is asked which logs it has, while it reports that they change. */
 const ASK_AGAIN_MS = 5_000;
@@ -25,6 +34,8 @@ const UNCHANGED_MS = 55_000;
 export const BUSY_MS_MAX = 30_000;
 /** Number of failed attempts after which the other replicas no longer wait for one. */
 export const ATTEMPTS_BEFORE_ABSENT = 2;
+/** Factor by which the time limit for answers exceeds the duration of the last request, or a limit that was too short. */
+const ANSWER_FACTOR = 3;
 const BACKOFF = { baseMs: 100, maxMs: 5_000 } as const;
 
 /**
@@ -64,6 +75,7 @@ export class LogReplica {
   #process: PeerInfo['process'] | undefined;
   #failures = 0;
   #failsSinceMs = 0;
+  #answerMs = ANSWER_MS;
   #busySinceMs = 0;
   /** Time from the first to the latest of the requests for which it was too busy. */
   #busyMs = 0;
@@ -87,6 +99,13 @@ export class LogReplica {
 
   get state(): ReplicaState {
     return this.#state;
+  }
+
+  /** The {@link Reach} for requests to this replica. Its time limit grows while answers wait behind other data on the connection. */
+  get reach(): Reach {
+    const { reach, maxBusyMs } = this.#options;
+    const answerMs = Math.min(this.#answerMs, ANSWER_MS_MAX, maxBusyMs);
+    return answerMs > ANSWER_MS ? { ...reach, answerMs } : reach;
   }
 
   /** Whether it is reachable, but has too many requests or answers too slowly. Its data must then not count as missing, until `maxBusyMs` has passed. */
@@ -151,13 +170,14 @@ export class LogReplica {
       let isReached = false;
       this.#isRetryDue = false;
       try {
-        await withLink(this.#options.reach, { peer: this.peer, signal }, (link) => {
+        await withLink(this.reach, { peer: this.peer, signal }, (link) => {
           isReached = true;
           return this.#exchange(link, signal);
         });
       } catch (thrown) {
         if (signal.aborted) return;
-        this.#failed(toError(thrown), isReached);
+        // On a saturated connection, even opening a link may time out.
+        this.#failed(toError(thrown), isReached || this.#options.reach.isConnected(this.peer));
       }
       if (!this.#isRetryDue) await this.#pause(this.#refusals.delayMs(this.#backoff.next()), signal);
     }
@@ -192,7 +212,9 @@ export class LogReplica {
   }
 
   async #ask(link: Link<Uint8Array>, signal: AbortSignal): Promise<readonly LogOffer[]> {
-    const { reach, stream, sinceMs, createdAtMs } = this.#options;
+    const { stream, sinceMs, createdAtMs } = this.#options;
+    const { reach } = this;
+    const askedAtMs = reach.runtime.now();
     const encode = (entry: Uint8Array): Uint8Array =>
       encodeList({ stream, entry, sinceMs, readerAgeMs: Math.floor(reach.runtime.now() - createdAtMs) });
     this.#wasEntryOmitted = this.#sentEntry === reach.introductions.entry;
@@ -200,6 +222,7 @@ export class LogReplica {
     const answer = await (this.#wasEntryOmitted
       ? exchange(reach, { link, signal }, encode(NO_ENTRY))
       : request(reach, { link, signal }, encode));
+    this.#answerMs = Math.max(ANSWER_MS, ANSWER_FACTOR * (reach.runtime.now() - askedAtMs));
     const offers = decodeLogs(answer);
     const isForeign = offers.some(({ isOwn, producer }) => isOwn && producer !== this.peer);
     if (isForeign)
@@ -225,7 +248,7 @@ export class LogReplica {
     const wasBusy = cause === 'full' || cause === 'slow';
     if (wasBusy) this.#countBusy(error);
     else this.#busyAttempts = cause === 'refused' ? 0 : this.#busyAttempts - 1;
-    if (cause !== 'full') this.#countFailure();
+    if (cause !== 'full') this.#countFailure(cause === 'slow');
     this.#offers = [];
     const isOverloaded = (cause === 'full' && this.#busyMs >= BUSY_MS_MAX) || (wasBusy && !this.isBusy);
     if (isOverloaded) this.#state = 'overloaded';
@@ -234,8 +257,10 @@ export class LogReplica {
     this.#answered(this.#wanted);
   }
 
-  #countFailure(): void {
+  #countFailure(isSlow: boolean): void {
     if (this.#failures++ === 0) this.#failsSinceMs = this.#options.scope.runtime.now();
+    // The first attempts stay short, because the other replicas wait for them.
+    if (isSlow && this.#failures >= ATTEMPTS_BEFORE_ABSENT) this.#answerMs *= ANSWER_FACTOR;
   }
 
   #countBusy(error: Error): void {
@@ -279,11 +304,13 @@ function areOfSameLogs(a: readonly LogOffer[], b: readonly LogOffer[]): boolean 
   );
 }
 
-/** Classifies the error of a request. `isReached` is whether its link had opened. */
+/** Classifies the error of a request. `isReached` is whether its link had opened, or the replica is connected. */
 function causeOf(error: Error, isReached: boolean): 'full' | 'slow' | 'refused' | 'other' {
   if (isTooMany(error)) return 'full';
   const code = codeOf(error) ?? 0;
-  if (code === StoreCode.Timeout || (isReached && error instanceof TimeoutError)) return 'slow';
+  // The transport has its own time limit for opening a link, and then reports the peer as unreachable.
+  const isLate = error instanceof TimeoutError || error.cause instanceof TimeoutError;
+  if (code === StoreCode.Timeout || (isReached && isLate)) return 'slow';
   const end = error instanceof LinkEndedError ? error.end : undefined;
   return end?.kind === 'closed' && end.by === 'remote' && code >= 40_000 ? 'refused' : 'other';
 }

@@ -150,6 +150,11 @@ export class Replicas {
     return this.#byLog.get(log)?.filter(({ offer }) => offer.producer === producer) ?? [];
   }
 
+  /** The {@link Reach} for requests to a replica. */
+  reachOf(peer: PeerId): Reach {
+    return this.#replicas.get(peer)?.reach ?? this.#options.reach;
+  }
+
   /** The measured round trip to a replica. */
   rttMs(peer: PeerId): number | undefined {
     return this.#options.discovery.catalog.get(peer)?.rttMs;

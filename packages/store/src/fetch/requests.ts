@@ -26,6 +26,8 @@ import type { Introductions } from './introductions.ts';
 export const ANSWER_MS = 5_000;
 /** Time for answers that are worth waiting for behind other data on a slow connection. */
 export const SLOW_ANSWER_MS = 30_000;
+/** Maximum time for the answers of a replica behind a saturated connection. */
+export const ANSWER_MS_MAX = 120_000;
 
 /** Opens links to replicas, including this node itself. */
 export interface Reach {
@@ -33,7 +35,7 @@ export interface Reach {
   readonly self: PeerId;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly isConnected: (peer: PeerId) => boolean;
-  /** Time limit for an answer on an open link, in ms. Default {@link ANSWER_MS}. */
+  /** Time limit for opening a link, and for an answer on it, in ms. Default {@link ANSWER_MS}. */
   readonly answerMs?: number;
   readonly introductions: Introductions;
   /** Limits the work of all replays and mirrors of the node. A new replica or a lost one may concern thousands of them. */
@@ -57,7 +59,7 @@ export interface ReadSession {
 interface LinkTarget {
   readonly peer: PeerId;
   readonly signal: AbortSignal;
-  /** Time limit for opening the link, in ms. Default {@link ANSWER_MS}. */
+  /** Time limit for opening the link, in ms. Default: `answerMs` of the {@link Reach}. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -69,8 +71,8 @@ export const withLink: typeof withLinkNow = async (reach, target, use) => {
 
 /** Opens a link and closes it when `use` has ended, with a code if the replica violated the protocol. */
 async function withLinkNow<T>(
-  { runtime, open }: Reach,
-  { peer, signal, timeoutMs = ANSWER_MS }: LinkTarget,
+  { runtime, open, answerMs = ANSWER_MS }: Reach,
+  { peer, signal, timeoutMs = answerMs }: LinkTarget,
   use: (link: Link<Uint8Array>) => Promise<T>,
 ): Promise<T> {
   const limits = { what: `a link to the store of ${shortId(peer)}`, timeoutMs, signal };
@@ -124,8 +126,9 @@ export async function introduce(
 ): Promise<void> {
   // Behind thousands of requests, their links would all wait for this one, and might leave no room for it at the replica.
   // A waiting request gives up by itself. The entry stays on its way, so that the next request need not send it again.
-  await withLinkNow(reach, { peer, signal }, (link) =>
-    exchange({ ...reach, answerMs: SLOW_ANSWER_MS }, { link, signal }, encodeIntroduce(entry)),
+  const patient = { ...reach, answerMs: ANSWER_MS_MAX };
+  await withLinkNow(patient, { peer, signal }, (link) =>
+    exchange(patient, { link, signal }, encodeIntroduce(entry)),
   );
 }
 

@@ -39,8 +39,8 @@ import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
 import { serveSnapshot } from './snapshot.ts';
 
-/** Time that a peer has for its first request. `NEXT_REQUEST_MS` applies between requests. */
-const FIRST_REQUEST_MS = 10_000;
+/** Time that a peer has for its first request, which may wait for a round trip over a saturated connection. `NEXT_REQUEST_MS` applies between requests. */
+const FIRST_REQUEST_MS = 60_000;
 const NEXT_REQUEST_MS = 120_000;
 /** Maximum time for which an answer waits for a new snapshot. The peer waits 5 s for it. */
 const FRESH_SNAPSHOT_MS = 3_000;

@@ -14,12 +14,14 @@ it('a source asks a replica again if its backoff ends between two readings of th
     offersOf: () => [{ peer: producer, offer: { producer, log, first: 0, next: 1, isOwn: true } }],
     producerStateOf: () => ({ kind: 'writes' }),
     rttMs: () => 1,
+    reachOf: () => reach,
   };
   let attempts = 0;
   const open = (): Promise<never> => Promise.reject(new Error(`attempt ${++attempts} has failed`));
+  const reach = { runtime, open, budget: new TurnBudget(runtime, 1) };
   new LogSource({
     scope,
-    reach: { runtime, open, budget: new TurnBudget(runtime, 1) } as never,
+    reach: reach as never,
     replicas: replicas as never,
     identity: MIRRORED,
     start: 0,

@@ -8,12 +8,24 @@ const UNSENT_BYTES = 256 * 1024;
 const SMALL_FRAME_BYTES = 4 * 1024;
 /** Total size of the frames that may overtake a turn. Otherwise many small frames would stop all large ones. */
 const OVERTAKING_BYTES = 64 * 1024;
+/**
+ * Size up to which a backlog is short. Short backlogs of about this total size follow each turn. A round of 60 groups that write 300 kB
+ * takes longer than a lease at 1 MB/s, and a renewal would wait for it behind any frame of its own group.
+ */
+const SHORT_BACKLOG_BYTES = 64 * 1024;
 /** Size of the waiting frames from which the link counts as congested. */
 const CONGESTED_BYTES = 4 * 1024 * 1024;
 
 type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {
   readonly stats: { readonly unsentBytes: number };
 };
+
+/** The waiting frames of a group. */
+interface Backlog {
+  readonly frames: IndexedQueue<Uint8Array>;
+  /** Size of all frames that were added, including those that were sent since. */
+  addedBytes: number;
+}
 
 /**
  * Sends the frames of all groups on a bulk link. While the link is congested, the groups take turns, and small frames go first. Otherwise
@@ -22,7 +34,7 @@ type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {
 export class BulkQueue {
   readonly #link: BulkLink;
   /** The waiting frames of each group that has some, in the order of their turns. */
-  readonly #waiting = new Map<object, IndexedQueue<Uint8Array>>();
+  readonly #waiting = new Map<object, Backlog>();
   #bytes = 0;
   #overtakingBytes = 0;
   /** Resolves when the next deferred task may run. */
@@ -54,11 +66,15 @@ export class BulkQueue {
       this.#overtakingBytes += frame.length;
       return link.trySendEncoded(frame);
     }
+    const backlog = own ?? { frames: new IndexedQueue(), addedBytes: 0 };
+    const isShort = backlog.addedBytes + frame.length <= SHORT_BACKLOG_BYTES;
+    // Busy groups may keep the queue at its limit, so short backlogs have a higher one.
+    const maxBytes = (isShort ? 2 : 1) * bulkProtocol.sendBufferBytes;
     // The last frame may exceed the limit. Otherwise smaller frames would always take the room that a large one needs.
-    if (this.#bytes >= bulkProtocol.sendBufferBytes) return false;
-    const frames = own ?? new IndexedQueue();
-    frames.push(frame);
-    this.#waiting.set(group, frames);
+    if (this.#bytes >= maxBytes) return false;
+    backlog.frames.push(frame);
+    backlog.addedBytes += frame.length;
+    this.#waiting.set(group, backlog);
     this.#bytes += frame.length;
     if (isIdle) void this.#run();
     return true;
@@ -84,20 +100,35 @@ export class BulkQueue {
       await this.#link.flushed().catch(() => {});
       this.#overtakingBytes = 0;
       this.#takeTurns(() => this.#hasRoom || this.#link.end !== undefined);
+      this.#sendShortBacklogs();
+    }
+  }
+
+  #sendShortBacklogs(): void {
+    const untilBytes = this.#bytes - SHORT_BACKLOG_BYTES;
+    for (const [group, { frames, addedBytes }] of this.#waiting) {
+      if (this.#bytes <= untilBytes) return;
+      if (addedBytes > SHORT_BACKLOG_BYTES) continue;
+      while (frames.length > 0) this.#sendFirst(frames);
+      this.#waiting.delete(group);
     }
   }
 
   /** Sends the frames of one group after the other. A group whose frames do not all fit moves to the end. */
   #takeTurns(maySend: () => boolean): void {
-    for (const [group, frames] of this.#waiting) {
+    for (const [group, backlog] of this.#waiting) {
       if (!maySend()) return;
-      do {
-        const frame = frames.shift() as Uint8Array;
-        this.#bytes -= frame.length;
-        if (this.#link.end === undefined) this.#link.trySendEncoded(frame);
-      } while (frames.length > 0 && maySend());
+      const { frames } = backlog;
+      do this.#sendFirst(frames);
+      while (frames.length > 0 && maySend());
       this.#waiting.delete(group);
-      if (frames.length > 0) this.#waiting.set(group, frames);
+      if (frames.length > 0) this.#waiting.set(group, backlog);
     }
+  }
+
+  #sendFirst(frames: IndexedQueue<Uint8Array>): void {
+    const frame = frames.shift() as Uint8Array;
+    this.#bytes -= frame.length;
+    if (this.#link.end === undefined) this.#link.trySendEncoded(frame);
   }
 }

@@ -66,6 +66,32 @@ describe('the queue of a congested bulk link', () => {
     expect([send('a', 1), send('b', KIB), send('c', 1)]).toEqual([false, false, true]);
   });
 
+  it('sends a short backlog after the next turn, in its order', async () => {
+    const { send, drain, accepted } = start();
+    for (const name of ['a1', 'a2', 'b1']) send(name, 512);
+    send('c1', 10);
+    send('c2', 1);
+    await drain();
+    expect(accepted.join(' ')).toBe('a1 a2 c1 c2');
+  });
+
+  it('sends a limited number of short backlogs after each turn', async () => {
+    const { send, drain, accepted } = start();
+    for (const name of ['a1', 'a2', 'a3']) send(name, 512);
+    for (const name of ['b1', 'c1']) send(name, 64);
+    await drain();
+    expect(accepted.join(' ')).toBe('a1 a2 b1');
+  });
+
+  it('accepts short backlogs beyond 32 MiB, up to 64 MiB', () => {
+    const { send, queue } = start();
+    while (send('a', KIB));
+    expect([send('b', 40), send('b', 40)]).toEqual([true, false]);
+    const frame = new Uint8Array(64 * KIB);
+    const results = Array.from({ length: 600 }, () => queue.send({}, frame));
+    expect(results.filter(Boolean)).toHaveLength(512);
+  });
+
   it('passes all frames on before the link is closed', () => {
     const { send, queue, accepted } = start();
     for (const name of ['a1', 'a2', 'a3']) send(name, 512);

@@ -28,6 +28,8 @@ interface SubChannelOptions {
   /** Called when there is something to send. {@link SubChannel.next} must then be called as soon as the shared link has room. */
   readonly onReady: (channel: SubChannel) => void;
   readonly onClosed: (channel: SubChannel) => void;
+  /** Whether the other side has stopped reading the shared link, so that no turn will come. */
+  readonly isStuck?: () => boolean;
 }
 
 /**
@@ -109,7 +111,7 @@ export class SubChannel implements Channel {
   }
 
   get isWaitingForTurn(): boolean {
-    return this.hasFrame || this.#isHandedOver;
+    return (this.hasFrame || this.#isHandedOver) && this.#options.isStuck?.() !== true;
   }
 
   /** Whether a frame is ready for {@link SubChannel.next}. */

@@ -1,7 +1,9 @@
+import type { Link } from '@mosaik/transport';
 import { expect, it, vi } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
-import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { encodeCredit } from '../../src/shared-link/messages.ts';
+import { addressOf, inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
 import { flood, gapsOf, type Item, Items, readAll } from '../support/traffic.ts';
 
 const options = { bufferBytes: 128 * 1024 };
@@ -112,4 +114,32 @@ it('flushed() waits for data that waits for its turn on a shared link, so that c
     );
     expect(busy.filter(({ producer }) => producer.stats.droppedTooSlow > 0).length).toBe(0);
     expect(seen.map(({ length }) => length)).toEqual(busy.map(() => 1));
+  }));
+
+it('a peer that grants credit and stops reading its shared link is dropped', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const producing = await startNode(world.host('producing'));
+    const bootstrap = [addressOf(producing.host)];
+    const attacker = await startNode(world.host('attacker'), { bootstrap, ownLinksPerPeer: 0 });
+    const producer = producing.streams.producer(Items, options);
+    const open = attacker.transport.open.bind(attacker.transport);
+    const opened: Link<unknown>[] = [];
+    vi.spyOn(attacker.transport, 'open').mockImplementation(async (peer, protocol, wait) => {
+      const link = await open(peer, protocol, wait);
+      if (protocol.name !== 'stream/shared') return link;
+      opened.push(link);
+      // The reader waits for ever, so the received data stays in the link.
+      const silent = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) };
+      return Object.assign(link, { batches: () => silent });
+    });
+    attacker.streams.consumer(Items);
+    await producer.when().subscribed();
+    // The consumer would otherwise give up, because it receives no answer.
+    const [link] = opened;
+    const send = link!.trySendEncoded.bind(link);
+    link!.trySendEncoded = () => true;
+    for (let count = 0; count < 40; count++) send(encodeCredit(1, 2 ** 20));
+    const flow = flood(producer);
+    await world.until(() => producer.stats.droppedTooSlow === 1, { withinMs: 45_000 });
+    await flow.stop();
   }));

@@ -104,7 +104,8 @@ export class LogReplica {
   /** The {@link Reach} for requests to this replica. Its time limit grows while answers wait behind other data on the connection. */
   get reach(): Reach {
     const { reach, maxBusyMs } = this.#options;
-    const answerMs = Math.min(this.#answerMs, ANSWER_MS_MAX, maxBusyMs);
+    const leftMs = maxBusyMs - (this.#busyAttempts > 0 ? this.#busyMs : 0);
+    const answerMs = Math.min(this.#answerMs, ANSWER_MS_MAX, leftMs);
     return answerMs > ANSWER_MS ? { ...reach, answerMs } : reach;
   }
 

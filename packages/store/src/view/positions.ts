@@ -124,11 +124,14 @@ export class ViewPositions {
    * there were any. After logs were dropped, an unknown log may be one of them.
    */
   addLogsOf(earlier: ViewPositions): boolean {
-    const { size } = this.#positions;
-    for (const [key, { producer, log, next, isOver }] of earlier.#positions)
-      if (this.#dropped === 0 && !this.#positions.has(key))
-        this.set({ producer, log, next: 0, isOver: isOver && next === 0 });
-    return this.#positions.size > size;
+    const lacking = [...earlier.#positions].filter(([key, { next }]) => {
+      const own = this.#positions.get(key);
+      // The node that made this state may have given up the log.
+      return own === undefined ? this.#dropped === 0 : own.next === 0 && next > 0;
+    });
+    for (const [, { producer, log, next, isOver }] of lacking)
+      this.set({ producer, log, next: 0, isOver: isOver && next === 0 });
+    return lacking.length > 0;
   }
 
   /** Returns gaps for the logs of an earlier state that no replay has read again. */

@@ -40,16 +40,17 @@ it('a view reports a gap if it restores the state of a node that has never seen 
 
 /** Saves a view with the sum 3,000, whose log is then no longer offered. After a restart, only a state without that log can fill a gap. */
 async function saveBeforeAbsence(world: World) {
-  const nodes = await startNodes(world, 'absent', 'producing', 'restarting', 'other');
-  const { absent, producing, restarting, other } = nodes;
-  const saved = { ...sum, storage: memory() };
+  const nodes = await startNodes(world, 'absent', 'producing', 'restarting', 'twin', 'other');
+  const { absent, producing, restarting, twin, other } = nodes;
+  const [saved, savedByTwin] = [memory(), memory()].map((storage) => ({ ...sum, storage }));
   const storage = memory();
   {
     await using _ = await absent.store.retain(Numbers, { storage });
     await using producer = absent.streams.producer(Numbers);
     await producer.sendMany([1_000, 1_000, 1_000]);
-    await using view = restarting.store.view(Numbers, saved);
-    await view.when().reaches(3);
+    await using view = restarting.store.view(Numbers, saved!);
+    await using twinView = twin.store.view(Numbers, savedByTwin!);
+    for (const each of [view, twinView]) await each.when().reaches(3);
   }
   await world.sleep(5_000);
   const { producer } = await produce(producing, 5);
@@ -57,7 +58,9 @@ async function saveBeforeAbsence(world: World) {
   for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
   await world.sleep(20_000);
   return {
-    restart: () => restarting.store.view(Numbers, saved),
+    restart: () => restarting.store.view(Numbers, saved!),
+    restartTwin: () => twin.store.view(Numbers, savedByTwin!),
+    stopOther: () => other.store.close(),
     offerAgain: () => absent.store.retain(Numbers, { storage }),
   };
 }
@@ -71,6 +74,20 @@ describe('a view that restores a state without one of its logs', () => {
       await view.when().caughtUp();
       expect([view.state, view.stats.gaps]).toEqual([3_020, 0]);
       await offered;
+    }));
+
+  it('reports its own gap if the other node has given up that log', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { restart, restartTwin, stopOther } = await saveBeforeAbsence(world);
+      const first = restart();
+      first.events.subscribe();
+      await first.when().caughtUp();
+      await stopOther();
+      await world.sleep(1_000);
+      const view = restartTwin();
+      view.events.subscribe();
+      await view.when().caughtUp();
+      expect([view.state, view.stats.gaps]).toEqual([20, 1]);
     }));
 
   it('reports a gap if the log stays away, and still reads it when it returns', () =>

@@ -66,12 +66,9 @@ export class BulkQueue {
       this.#overtakingBytes += frame.length;
       return link.trySendEncoded(frame);
     }
-    const backlog = own ?? { frames: new IndexedQueue(), addedBytes: 0 };
-    const isShort = backlog.addedBytes + frame.length <= SHORT_BACKLOG_BYTES;
-    // Busy groups may keep the queue at its limit, so short backlogs have a higher one.
-    const maxBytes = (isShort ? 2 : 1) * bulkProtocol.sendBufferBytes;
     // The last frame may exceed the limit. Otherwise smaller frames would always take the room that a large one needs.
-    if (this.#bytes >= maxBytes) return false;
+    if (this.#bytes >= bulkProtocol.sendBufferBytes) return false;
+    const backlog = own ?? { frames: new IndexedQueue(), addedBytes: 0 };
     backlog.frames.push(frame);
     backlog.addedBytes += frame.length;
     this.#waiting.set(group, backlog);

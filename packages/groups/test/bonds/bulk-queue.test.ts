@@ -83,15 +83,6 @@ describe('the queue of a congested bulk link', () => {
     expect(accepted.join(' ')).toBe('a1 a2 b1');
   });
 
-  it('accepts short backlogs beyond 32 MiB, up to 64 MiB', () => {
-    const { send, queue } = start();
-    while (send('a', KIB));
-    expect([send('b', 40), send('b', 40)]).toEqual([true, false]);
-    const frame = new Uint8Array(64 * KIB);
-    const results = Array.from({ length: 600 }, () => queue.send({}, frame));
-    expect(results.filter(Boolean)).toHaveLength(512);
-  });
-
   it('passes all frames on before the link is closed', () => {
     const { send, queue, accepted } = start();
     for (const name of ['a1', 'a2', 'a3']) send(name, 512);

@@ -107,6 +107,20 @@ describe('an upgrade of a state machine', () => {
       for (const group of sites.groups) expect(await itemsOf(group)).toEqual(['1:1', '1:2', '2:3!']);
     }));
 
+  it('does not wait for a learner with the earlier version that was removed when it closed (seed 2566521747)', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sites = await Sites.formed(world, [1, 1, 1], { maxVoters: 3 });
+      await sites.group(0).execute(adding(1, 1));
+      await sites.add(1);
+      await world.until(() => sites.group(0).stats.learners.length === 1);
+      for (const index of [0, 1, 2]) await sites.restart(index, 2).then(() => world.sleep(2_000));
+      expect(sites.group(0).stats.version.awaited).toEqual([sites.peer(3)]);
+      // The leader reviews its members while the learner waits for an answer.
+      world.faults.slow(world.hosts, world.hosts, { latencyMs: 100 });
+      await sites.group(3).close();
+      await world.until(() => sites.group(0).when().upgraded().isMet, { withinMs: 5_000 });
+    }));
+
   it('takes effect in a group that has never had a command', () =>
     inWorld({ seed: 2 }, async (world) => {
       const sites = await Sites.formed(world, [1, 2, 2]);

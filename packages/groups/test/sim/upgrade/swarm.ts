@@ -165,7 +165,17 @@ class Swarm {
     host.crash({ mode: this.#chance(0.5) ? 'kill' : 'powerLoss' });
     await this.#world.sleep(this.#world.runtime.random() * 1_000);
     host.restart();
-    await this.#start(site, program);
+    // The switch does not wait for a learner that was removed when it closed, so the last one must return with the new program.
+    const maySwitch = !this.#hasOther(site) && this.#hasLeft(running);
+    await this.#start(site, maySwitch ? 2 : program);
+  }
+
+  #hasLeft(closed: Running | undefined): boolean {
+    const member = closed?.group.stats.member;
+    const others = this.#sites.flatMap(({ running }) => running?.group.stats ?? []);
+    return others.some(
+      ({ voters, learners }) => voters.length > 0 && ![...voters, ...learners].some((id) => id === member),
+    );
   }
 
   async #start(site: Site, program: Program): Promise<void> {

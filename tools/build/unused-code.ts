@@ -175,6 +175,8 @@ const UNUSED: readonly UnusedCode[] = [
   {
     module: 'libp2p/dist/src/connection-manager/index.js',
     names: ['openConnection', 'openStream', 'isDialable', 'getDialQueue', 'closeConnections'],
+    // mosaik passes no metrics to libp2p.
+    pattern: /^ {8}this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);/gms,
     onlyInBrowsers: true,
     reason: NO_DNSADDR,
   },

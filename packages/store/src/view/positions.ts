@@ -120,8 +120,8 @@ export class ViewPositions {
   }
 
   /**
-   * Adds the logs that only an earlier state had, at their start. A replay then reads them again, or they remain {@link ViewPositions.unread}. Returns whether
-   * there were any. After logs were dropped, an unknown log may be one of them.
+   * Adds the logs of which only an earlier state had data, at their start, so that a replay reads them again. Returns whether there were any.
+   * After logs were dropped, an unknown log may be one of them.
    */
   addLogsOf(earlier: ViewPositions): boolean {
     const lacking = [...earlier.#positions].filter(([key, { next }]) => {
@@ -135,7 +135,7 @@ export class ViewPositions {
   }
 
   /** Returns gaps for the logs of an earlier state that no replay has read again. */
-  unread(): ReplayGap[] {
+  unreadGaps(): ReplayGap[] {
     const unread = [...this.#positions.values()].filter(({ next, isOver }) => next === 0 && !isOver);
     return unread.map(({ producer, log }) => ({ type: 'gap', producer, log, from: 0, to: undefined }));
   }

@@ -323,7 +323,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
     if (record.type === 'caughtUp') {
-      for (const gap of this.#positions.unread()) this.#skip(gap);
+      for (const gap of this.#positions.unreadGaps()) this.#skip(gap);
       await this.#makeSnapshot();
       this.#isCaughtUp = true;
       return true;

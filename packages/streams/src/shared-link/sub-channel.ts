@@ -44,7 +44,7 @@ export class SubChannel implements Channel {
   /** The frame that waits for credit or for the shared link. */
   #held: readonly Uint8Array[] | undefined;
   /** Whether the shared link has taken a frame, and has no room for it yet. */
-  #isHandedOver = false;
+  #isAwaitingRoom = false;
   /** Data that arrived while the owner has paused. */
   readonly #arrived: Uint8Array[] = [];
   #arrivedBytes = 0;
@@ -111,7 +111,7 @@ export class SubChannel implements Channel {
   }
 
   get isWaitingForTurn(): boolean {
-    return (this.hasFrame || this.#isHandedOver) && this.#options.isStuck?.() !== true;
+    return (this.hasFrame || this.#isAwaitingRoom) && this.#options.isStuck?.() !== true;
   }
 
   /** Whether a frame is ready for {@link SubChannel.next}. */
@@ -140,7 +140,7 @@ export class SubChannel implements Channel {
 
   /** Call this when the last message was sent, so that the owner can continue. */
   sent(): void {
-    this.#isHandedOver = false;
+    this.#isAwaitingRoom = false;
     if (!this.#isClosed && this.#held === undefined) this.#options.events.drain();
   }
 
@@ -195,7 +195,7 @@ export class SubChannel implements Channel {
     if (this.#credit <= 0 || bytes > bytesMax) return undefined;
     const message = encodeShared(SharedKind.Data, this.id, chunks);
     this.#credit -= bytes;
-    this.#isHandedOver = true;
+    this.#isAwaitingRoom = true;
     for (const chunk of chunks) releaseBuffer(chunk);
     this.#held = undefined;
     return message;

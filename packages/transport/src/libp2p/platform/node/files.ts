@@ -42,12 +42,13 @@ export function stateFile(given: string): StateFile {
     },
     write: (text) => replaceFile(path, text),
     // Locks are not available everywhere. Reading and writing report the problems of the path.
-    lock: () => lockFile(path).catch(({ code }) => (code === 'EADDRINUSE' ? undefined : async () => {})),
+    lock: () =>
+      reserveSocketName(path).catch(({ code }) => (code === 'EADDRINUSE' ? undefined : async () => {})),
   };
 }
 
 /** Listens on a socket that is named after a file, because Node cannot lock files. Returns a function that releases the name. */
-async function lockFile(given: string): Promise<() => Promise<void>> {
+async function reserveSocketName(given: string): Promise<() => Promise<void>> {
   const prefix = LOCK_PREFIXES[process.platform];
   if (prefix === undefined) return async () => {};
   const path = await followLinks(given);

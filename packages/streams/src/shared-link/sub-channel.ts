@@ -186,7 +186,7 @@ export class SubChannel implements Channel {
     this.#held = undefined;
     this.#options.onClosed(this);
     // Data that has already arrived is delivered before the end.
-    for (const chunk of this.#arrived.splice(0)) this.#options.events.data(chunk);
+    for (const chunk of this.#arrived.splice(0)) this.#options.events.data(chunk, true);
     this.#options.events.closed(end);
   }
 
@@ -220,7 +220,7 @@ export class SubChannel implements Channel {
       if (chunk === undefined) break;
       this.#arrivedBytes -= chunk.length;
       this.#window.recvWindowCapacity -= chunk.length;
-      this.#options.events.data(chunk);
+      this.#options.events.data(chunk, true);
       this.#window.sendWindowUpdate();
     }
     this.#isDelivering = false;

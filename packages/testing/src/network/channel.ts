@@ -21,6 +21,7 @@ export const WINDOW_BYTES: number = 256 * 1024;
 const ESTABLISHED = 3;
 
 const FRAME_OVERHEAD_BYTES = 12;
+const FREED_BYTES_MIN = 4_096;
 
 /** One end of the connection of a channel. */
 interface ChannelSide {
@@ -201,9 +202,11 @@ export class SimChannel implements Channel {
     this.#send(0, (twin) => twin.#onReport(bytes));
   }
 
-  /** Frees the packet if the reader reports that it kept no part of it. A reader that wrongly does so will fail. */
+  /** Frees large packets afterwards, so that a reader fails if it keeps a view. For small ones, this would slow down simulations. */
   #give(packet: Uint8Array): void {
-    if (this.#events.data(packet)) freeMemory(packet);
+    const isStable = packet.length < FREED_BYTES_MIN;
+    this.#events.data(packet, isStable);
+    if (!isStable) freeMemory(packet);
   }
 
   #onReport(bytes: number): void {

@@ -4,11 +4,11 @@
  */
 export interface ChannelEvents {
   /**
-   * Bytes arrived, in order. The link may keep the chunk: its memory is not written again.
+   * Bytes arrived, in order. The link copies what it keeps, so the channel can reuse their memory.
    *
-   * @returns true when the link kept no part of the chunk, so that its memory can be reused.
+   * @param isStable promises that the memory is never written again. The link then keeps views of it.
    */
-  data(chunk: Uint8Array): boolean;
+  data(chunk: Uint8Array, isStable?: boolean): void;
   /** The channel has room again after {@link Channel.write} returned false. */
   drain(): void;
   /** The other side will send no more (half-close). Everything it sent has been passed to `data`. */
@@ -52,13 +52,7 @@ export type ChannelFactory = (events: ChannelEvents) => Channel;
 /** A received chunk is copied if it is less than this part of its memory. */
 const COPIED_PART = 8;
 
-/**
- * Prepares a received chunk for {@link ChannelEvents.data}. Small chunks are copied, because a view would keep the whole read buffer in memory.
- * The result is a plain Uint8Array, because some methods of Node's Buffer behave differently.
- */
+/** Prepares received bytes for a queue. A small chunk is copied, because a view would keep all of its memory. */
 export function keptChunk(chunk: Uint8Array): Uint8Array {
-  if (chunk.length < chunk.buffer.byteLength / COPIED_PART) return new Uint8Array(chunk);
-  return chunk.constructor === Uint8Array
-    ? chunk
-    : new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+  return chunk.length < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
 }

@@ -97,7 +97,7 @@ class ChannelLink<M> implements Link<M> {
       onPressure: (isFull) => (isFull ? this.#channel.pause() : this.#channel.resume()),
     });
     this.#channel = options.channel({
-      data: (chunk) => this.#onData(chunk),
+      data: (chunk, isStable) => this.#onData(chunk, isStable),
       drain: () => this.#onDrain(),
       remoteEnd: () => this.#onRemoteEnd(),
       closed: (end) => this.#onClosed(end),
@@ -224,13 +224,12 @@ class ChannelLink<M> implements Link<M> {
     this.#sendCloseRecord(end, { code, reason }, LINGER_MS);
   }
 
-  #onData(chunk: Uint8Array): boolean {
+  #onData(chunk: Uint8Array, isStable?: boolean): void {
     try {
-      return this.#receiver.push(chunk);
+      this.#receiver.push(chunk, isStable);
     } catch (error) {
       if (!(error instanceof FramingError)) throw error;
       this.#violate(error.closeCode, error.message);
-      return false;
     }
   }
 

@@ -1,4 +1,4 @@
-import { freeMemory } from '@mosaik/primitives';
+import { freeMemory, reuseMemory } from '@mosaik/primitives';
 import { CloseCode } from '../codes.ts';
 import type { ByteBudget } from './byte-budget.ts';
 import { HEADER_BYTES, isControl, lengthOf, MAX_CONTROL_BYTES, readHeader } from './frame.ts';
@@ -22,20 +22,24 @@ const FIRST_PARTIAL_BYTES = 128 * 1024;
 /** Factor by which the buffer for an incomplete record grows. With 2, a record of 1 MiB would be copied twice. */
 const GROWTH = 4;
 
+/**
+ * Size above which the memory of a complete record moves to a new `ArrayBuffer`, without a copy. The first one has survived garbage collections
+ * while it was filled, so V8 would free it much later.
+ */
+const RENEWED_BYTES = 4 * 1024 * 1024;
+
 /** Consecutive complete data records, headers included, in one piece of memory. */
 interface Segment {
   readonly bytes: Uint8Array;
   /** Offset of the next record. */
   offset: number;
-  readonly end: number;
 }
 
 /**
  * Buffer for received bytes. Finds the frames as chunks arrive, and returns the payloads on request.
  *
  * Headers are checked on arrival. Control records are therefore handled at once, and oversized frames are rejected before they are
- * buffered. Payloads are sliced only by {@link Inbox.next}. They are views of the received chunks: only a record that spans several
- * chunks is copied.
+ * buffered. Payloads are sliced only by {@link Inbox.next}.
  */
 export class Inbox {
   readonly #maxFrameBytes: number;
@@ -71,14 +75,14 @@ export class Inbox {
   }
 
   /**
-   * Adds a chunk. Returns whether all of it was copied, so that no view of it is kept.
+   * Adds a chunk. Keeps views of it only if `isStable` promises that its memory is never written again.
    *
    * @throws {FramingError} when it contains an invalid header. Records before the header are kept, and the rest is ignored.
    */
-  push(chunk: Uint8Array): boolean {
+  push(chunk: Uint8Array, isStable = false): void {
     let offset = 0;
     while (this.#partialBytes > 0 && offset < chunk.length) offset = this.#completePartial(chunk, offset);
-    return offset === chunk.length || this.#scan(chunk, offset) === offset;
+    this.#scan(chunk, offset, isStable);
   }
 
   /** Returns the payload of the next data record, or `undefined` when none has arrived. */
@@ -89,7 +93,7 @@ export class Inbox {
     const end = start + lengthOf(readHeader(segment.bytes, segment.offset));
     this.#bytes -= end - segment.offset;
     segment.offset = end;
-    if (end === segment.end) this.#dropSegment();
+    if (end === segment.bytes.length) this.#dropSegment();
     return segment.bytes.subarray(start, end);
   }
 
@@ -107,36 +111,35 @@ export class Inbox {
     this.#partialBytes = 0;
   }
 
-  /** Processes the complete records in `chunk` and copies an incomplete last one. Returns the offset where the complete ones end. */
-  #scan(chunk: Uint8Array, from: number): number {
+  /** Processes the complete records in `chunk` and copies an incomplete last one. */
+  #scan(chunk: Uint8Array, from: number, isStable: boolean): void {
     let start = from;
     let offset = from;
     while (chunk.length - offset >= HEADER_BYTES) {
       const header = readHeader(chunk, offset);
       const violation = this.#violationOf(header);
       if (violation) {
-        this.#addSegment(chunk, start, offset);
+        this.#addSegment(partOf(chunk, start, offset), isStable);
         throw violation;
       }
       const end = offset + HEADER_BYTES + lengthOf(header);
       if (end > chunk.length) break;
       if (isControl(header)) {
-        this.#addSegment(chunk, start, offset);
+        this.#addSegment(partOf(chunk, start, offset), isStable);
         start = end;
         this.#onControl(chunk.subarray(offset + HEADER_BYTES, end));
       }
       offset = end;
     }
-    this.#addSegment(chunk, start, offset);
+    this.#addSegment(partOf(chunk, start, offset), isStable);
     if (offset < chunk.length) this.#keepPartial(chunk.subarray(offset));
-    return offset;
   }
 
   /** Appends the missing bytes of the incomplete record from `chunk`. Returns the offset of the bytes after them. */
   #completePartial(chunk: Uint8Array, offset: number): number {
     const wanted = this.#partialBytes < HEADER_BYTES ? HEADER_BYTES : this.#partialLength();
     const end = Math.min(chunk.length, offset + wanted - this.#partialBytes);
-    this.#keepPartial(chunk.subarray(offset, end));
+    this.#keepPartial(partOf(chunk, offset, end));
     if (this.#partialBytes >= HEADER_BYTES && this.#partialBytes === this.#partialLength())
       this.#finishPartial();
     return end;
@@ -176,11 +179,12 @@ export class Inbox {
   }
 
   #finishPartial(): void {
+    if (this.#partialBytes > RENEWED_BYTES) this.#partial = reuseMemory(this.#partial);
     const record = this.#partial.subarray(0, this.#partialBytes);
     this.#lastLength = record.length;
     this.dropPartial();
     if (isControl(readHeader(record, 0))) this.#onControl(record.subarray(HEADER_BYTES));
-    else this.#addSegment(record, 0, record.length);
+    else this.#addSegment(record, true);
   }
 
   #violationOf(header: number): FramingError | undefined {
@@ -194,10 +198,10 @@ export class Inbox {
     return new FramingError(CloseCode.FrameTooLarge, message);
   }
 
-  #addSegment(bytes: Uint8Array, offset: number, end: number): void {
-    if (end === offset) return;
-    this.#segments.push({ bytes, offset, end });
-    this.#bytes += end - offset;
+  #addSegment(bytes: Uint8Array, isStable: boolean): void {
+    if (bytes.length === 0) return;
+    this.#segments.push({ bytes: isStable ? bytes : new Uint8Array(bytes), offset: 0 });
+    this.#bytes += bytes.length;
   }
 
   #dropSegment(): void {
@@ -208,6 +212,12 @@ export class Inbox {
       this.#firstSegment = 0;
     }
   }
+}
+
+/** Like `subarray`, but creates no view in the two most frequent cases. */
+function partOf(chunk: Uint8Array, start: number, end: number): Uint8Array {
+  if (start === end) return EMPTY;
+  return end - start === chunk.length ? chunk : chunk.subarray(start, end);
 }
 
 /** Returns the size of the next buffer for a record. Sizes are counted down from its length, so that all copies together are a third of it. */

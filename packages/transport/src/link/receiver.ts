@@ -58,14 +58,13 @@ export class Receiver<M> {
     return this.#inbox.isMidFrame;
   }
 
-  /** Adds received bytes. Returns whether no view of them is kept. Throws {@link FramingError}. */
-  push(chunk: Uint8Array): boolean {
-    if (this.#isDiscarding) return true;
+  /** Adds received bytes: see {@link Inbox.push}. */
+  push(chunk: Uint8Array, isStable?: boolean): void {
+    if (this.#isDiscarding) return;
     this.bytes += chunk.length;
-    const isCopied = this.#inbox.push(chunk);
+    this.#inbox.push(chunk, isStable);
     if (!this.#isFull && this.#inbox.bytes > this.#options.receiveBufferBytes) this.#setFull(true);
     if (this.#inbox.bytes > 0) this.#wakeReader();
-    return isCopied;
   }
 
   /** Stops receiving. Readers get the messages that have arrived, and then the end. */

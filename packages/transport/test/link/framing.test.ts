@@ -91,8 +91,9 @@ describe('outbox and inbox', () => {
         const received: Uint8Array[] = [];
         for (const [index, part] of cut(join(frames), points).entries()) {
           const chunk = part.slice();
-          // It must not keep a view of data that it reports as copied.
-          if (inbox.push(chunk)) chunk.fill(0xee);
+          const isStable = index % 3 === 2;
+          inbox.push(chunk, isStable);
+          if (!isStable) chunk.fill(0xee);
           if (index % 2 === 0) received.push(...takeAll(inbox));
         }
         received.push(...takeAll(inbox));

@@ -1,10 +1,8 @@
-import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface';
+import type { Stream, StreamCloseEvent } from '@libp2p/interface';
 import type { FlowControl } from '../../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../link/channel.ts';
-import { keptChunk } from '../../link/channel.ts';
 import type { Priority } from '../../protocol.ts';
-import { sendChunks } from '../yamux/muxer.ts';
-import { releaseBuffer } from './buffer-release.ts';
+import { type DirectSource, sendChunks } from '../yamux/muxer.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
 import { reportSent, type Traffic } from './traffic.ts';
 
@@ -56,14 +54,17 @@ class StreamChannel implements Channel, WaitingSender {
   #isResuming = false;
   #pausesAfterwards = false;
 
-  constructor(stream: Stream, context: StreamContext, events: ChannelEvents) {
+  constructor(stream: Stream & DirectSource, context: StreamContext, events: ChannelEvents) {
     this.#stream = stream;
     this.#context = context;
     this.#events = events;
     context.windows.tune(stream);
     if (!context.isBackground) context.traffic.linksInUse++;
     this.setIdle(false);
-    stream.addEventListener('message', (event) => this.#guard(() => this.#onMessage(event)));
+    stream.onBytes = (bytes) => this.#onBytes(bytes);
+    stream.addEventListener('message', ({ data }) => {
+      for (const bytes of data instanceof Uint8Array ? [data] : data) this.#onBytes(bytes);
+    });
     stream.addEventListener('drain', () => queueMicrotask(() => this.#guard(() => this.#onDrain())));
     // After the last data, a pause has no effect on the sender. It would only delay the confirmation of the end.
     stream.addEventListener('remoteCloseWrite', () => queueMicrotask(() => this.#guard(() => this.resume())));
@@ -167,15 +168,12 @@ class StreamChannel implements Channel, WaitingSender {
     return this.#context.priority === 'bulk' && !this.#context.isBackground && !this.#isActive;
   }
 
-  #onMessage(event: StreamMessageEvent): void {
-    if (this.#isIdleBulk) this.#context.traffic.onData();
-    this.#context.traffic.received++;
-    if (event.data instanceof Uint8Array) this.#onChunk(event.data);
-    else for (const chunk of event.data) this.#onChunk(chunk);
-  }
-
-  #onChunk(chunk: Uint8Array): void {
-    if (this.#events.data(keptChunk(chunk))) releaseBuffer(chunk);
+  #onBytes(bytes: Uint8Array): void {
+    this.#guard(() => {
+      if (this.#isIdleBulk) this.#context.traffic.onData();
+      this.#context.traffic.received++;
+      this.#events.data(bytes);
+    });
   }
 
   #onDrain(): void {

@@ -1,12 +1,13 @@
 import { once } from 'node:events';
 import type { TLSSocket } from 'node:tls';
-import { type AbortOptions, type MessageStream, StreamMessageEvent } from '@libp2p/interface';
+import type { AbortOptions, MessageStream } from '@libp2p/interface';
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
 import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
-import { ownBuffer } from '../channels/buffer-release.ts';
 import { destroyAtEnd } from '../destroy-at-end.ts';
+import type { DirectSource } from '../yamux/muxer.ts';
+import { readSocket } from './read-socket.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;
@@ -15,7 +16,8 @@ const JOINED_BYTES_MAX = 4_096;
  * The data of a connection whose socket has been taken over by TLS. The original connection only provides its address and reports its end:
  * it closes together with the socket.
  */
-export class SecureConnection extends AbstractMessageStream {
+export class SecureConnection extends AbstractMessageStream implements DirectSource {
+  onBytes: DirectSource['onBytes'];
   readonly #connection: MessageStream;
   readonly #socket: TLSSocket;
 
@@ -24,10 +26,7 @@ export class SecureConnection extends AbstractMessageStream {
     super({ log, inactivityTimeout, maxReadBufferLength, direction });
     this.#connection = connection;
     this.#socket = socket;
-    socket.on('data', (bytes: Buffer) => {
-      ownBuffer(bytes);
-      this.onData(bytes);
-    });
+    readSocket(socket, (bytes) => this.#onRead(bytes));
     // Both directions end together. Otherwise the socket would try to write its remaining data, which a peer that has reset it never
     // accepts.
     destroyAtEnd(socket);
@@ -50,10 +49,9 @@ export class SecureConnection extends AbstractMessageStream {
   }
 
   /** Bypasses the read buffer while it is empty. */
-  override onData(data: Uint8Array | Uint8ArrayList): void {
-    const isRead = this.readStatus === 'readable' && this.listenerCount('message') > 0;
-    if (isRead && this.readBufferLength === 0) this.dispatchEvent(new StreamMessageEvent(data));
-    else super.onData(data);
+  #onRead(bytes: Uint8Array): void {
+    if (this.onBytes && this.readStatus === 'readable' && this.readBufferLength === 0) this.onBytes(bytes);
+    else this.onData(new Uint8Array(bytes));
   }
 
   override sendData(data: Uint8ArrayList): SendResult {

@@ -70,7 +70,7 @@ export class FrameReader {
   /** The part of a frame whose data has not arrived yet. */
   #rest: FrameHeader | undefined;
 
-  /** @param onFrame receives views of the chunks. It may free a chunk whose last bytes it has received. */
+  /** @param onFrame receives views of the chunks. */
   constructor(onFrame: (header: FrameHeader, data: Uint8Array | undefined) => void) {
     this.#onFrame = onFrame;
   }

@@ -1,14 +1,14 @@
-import {
-  type MessageStream,
-  type Stream,
-  StreamMessageEvent,
-  type StreamMuxer,
-  type StreamMuxerFactory,
-} from '@libp2p/interface';
+import type { MessageStream, Stream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { ESTABLISHED } from '../../adapter/flow-control.ts';
 import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
+
+/** A connection or stream that can pass received data to its reader without an event or a copy. */
+export interface DirectSource {
+  /** Set by the reader. Called instead of a `message` event while no earlier data waits. The bytes are valid only during the call. */
+  onBytes?: ((bytes: Uint8Array) => void) | undefined;
+}
 
 /** The members of a muxer of Yamux 8.0.3 that this module uses. */
 interface YamuxMuxer {
@@ -20,7 +20,7 @@ interface YamuxMuxer {
 }
 
 /** The members of a Yamux stream that this module uses. */
-interface YamuxStream extends Stream, Pick<YamuxMuxer, 'sendFrame'> {
+interface YamuxStream extends Stream, DirectSource, Pick<YamuxMuxer, 'sendFrame'> {
   readonly streamId: number;
   readonly state: number;
   sendWindowCapacity: number;
@@ -42,11 +42,23 @@ export function createMuxers(init: YamuxMuxerInit): () => StreamMuxerFactory {
   };
 }
 
-function withOwnFrames(created: StreamMuxer, connection: MessageStream): StreamMuxer {
+function withOwnFrames(created: StreamMuxer, connection: MessageStream & DirectSource): StreamMuxer {
   const muxer = created as unknown as YamuxMuxer;
   const reader = new FrameReader((header, data) => {
-    if (data === undefined || !deliver(muxer, header, data)) muxer.handleFrame({ header, data });
+    if (data === undefined || !deliver(muxer, header, data))
+      muxer.handleFrame({ header, data: data?.slice() });
   });
+  connection.onBytes = (bytes) => {
+    try {
+      reader.push(bytes);
+    } catch (thrown) {
+      // The same as in Yamux's listener. The muxer cannot abort if the connection is closing.
+      try {
+        created.abort(thrown as Error);
+      } catch {}
+      connection.abort(thrown as Error);
+    }
+  };
   muxer.onData = (data) => {
     if (data instanceof Uint8Array) reader.push(data);
     else for (const chunk of data) reader.push(chunk);
@@ -68,12 +80,12 @@ function withOwnFrames(created: StreamMuxer, connection: MessageStream): StreamM
   return created;
 }
 
-/** Passes data to the listeners of its stream. Returns false, and does nothing, if the frame needs more than that. */
+/** Passes data to the reader of its stream. Returns false, and does nothing, if the frame needs more than that. */
 function deliver(muxer: YamuxMuxer, { flag, streamID, length }: FrameHeader, data: Uint8Array): boolean {
   const stream = flag === 0 && length > 0 ? streamOf(muxer, streamID) : undefined;
-  if (stream === undefined || !isRead(stream) || stream.recvWindowCapacity < length) return false;
+  if (stream?.onBytes === undefined || !isRead(stream) || stream.recvWindowCapacity < length) return false;
   stream.recvWindowCapacity -= length;
-  stream.dispatchEvent(new StreamMessageEvent(data));
+  stream.onBytes(data);
   stream.sendWindowUpdate();
   return true;
 }
@@ -85,7 +97,7 @@ function streamOf({ streams }: YamuxMuxer, id: number): YamuxStream | undefined 
 
 function isRead(stream: Stream): boolean {
   const isOpen = stream.readStatus === 'readable' && stream.remoteWriteStatus === 'writable';
-  return isOpen && stream.readBufferLength === 0 && stream.listenerCount('message') > 0;
+  return isOpen && stream.readBufferLength === 0;
 }
 
 /** Like `send` of a writable stream from {@link createMuxers}. `length` is the number of bytes in all chunks. */

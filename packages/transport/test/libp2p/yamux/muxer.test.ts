@@ -4,7 +4,7 @@ import { yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { describe, expect, it } from 'vitest';
 import { DATA, encodeFrame } from '../../../src/libp2p/yamux/frames.ts';
-import { createMuxers, sendChunks } from '../../../src/libp2p/yamux/muxer.ts';
+import { createMuxers, type DirectSource, sendChunks } from '../../../src/libp2p/yamux/muxer.ts';
 import { freeWhenSent } from '../../../src/link/buffer-lease.ts';
 
 const WINDOW_BYTES = 256 * 1024;
@@ -63,6 +63,32 @@ describe('the muxer', () => {
     ours.resume();
     await theirs.close();
     expect((await received).equals(Buffer.concat(parts))).toBe(true);
+  });
+
+  it('keeps data for a paused stream although the connection reuses its read buffer', async () => {
+    const { ours, ourConnection } = await connect();
+    const received: number[] = [];
+    (ours as DirectSource).onBytes = (bytes) => received.push(...bytes);
+    ours.addEventListener('message', ({ data }) => received.push(...data.subarray()));
+    const arrive = (byte: number): void => {
+      const header = { type: DATA, flag: 0, streamID: Number(ours.id), length: 1 };
+      const frame = Buffer.from(encodeFrame(header, [Uint8Array.of(byte)]).subarray());
+      (ourConnection as DirectSource).onBytes?.(frame);
+      frame.fill(0xee);
+    };
+    arrive(1);
+    ours.pause();
+    arrive(2);
+    expect(received).toEqual([1]);
+    ours.resume();
+    arrive(3);
+    expect(received).toEqual([1, 2, 3]);
+  });
+
+  it('aborts the connection instead of throwing when it directly receives an invalid frame', async () => {
+    const { ours, ourConnection } = await connect();
+    (ourConnection as DirectSource).onBytes?.(new Uint8Array(12).fill(0xee));
+    expect([ourConnection.status, ours.status]).toEqual(['aborted', 'aborted']);
   });
 
   it('delivers data that arrives when it can no longer answer', async () => {

@@ -41,8 +41,9 @@ export function handleAppendResponse(s: State, lead: Lead, message: AppendRespon
   follower.silentTicks = 0;
   const { match } = follower;
   acknowledge(s, follower, message.match);
-  // It may have finished a snapshot, and fetches the following entries only on request.
-  follower.isHeartbeatDue ||= follower.state === 'catchingUp' && follower.match > match;
+  // It may have finished a snapshot, and fetches the following entries only on request. A follower without room fetches a single entry for
+  // each request, so an immediate one would form a busy loop.
+  follower.isHeartbeatDue ||= follower.state === 'catchingUp' && follower.match > match + 1;
   if (message.rejection) rejected(s, follower, message.rejection);
   else if (follower.state === 'probe' && follower.match + 1 >= follower.next) follower.becomeReplicate();
   advanceCommit(s);

@@ -184,6 +184,28 @@ describe('situations that the swarm has found', () => {
     expect(cluster.raft('c').status.applied).toBe(2);
   });
 
+  it('a leader does not ask a follower without room to fetch again before the next heartbeat', () => {
+    const cluster = founded('abc', { retainedBytesMax: 1 });
+    cluster.elect('a');
+    const { lastIndex, term } = cluster.raft('a').status;
+    cluster.separate('c', 'ab');
+    for (let count = 0; count < 10; count++) cluster.input('a', (raft) => raft.propose([bytes('x')]));
+    cluster.deliver();
+    cluster.input('a', (raft) => raft.reportUnreachable(id('c')));
+    const leader = cluster.raft('a');
+    const requestsAfter = (fetched: number): number => {
+      leader.step({
+        type: 'appendResponse',
+        from: id('c'),
+        to: id('a'),
+        term,
+        match: at(lastIndex + fetched),
+      });
+      return leader.takeOutput().messages.filter(({ type }) => type === 'catchUp').length;
+    };
+    expect([1, 2, 5].map(requestsAfter)).toEqual([0, 0, 1]);
+  });
+
   it('a follower fetches only one entry unless half of its room is free', () => {
     const cluster = founded('ab', { unappliedBytesMax: 4 * sizeOfX });
     const follower = cluster.node('b');

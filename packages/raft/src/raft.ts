@@ -144,6 +144,8 @@ export interface Status extends Leadership {
   readonly commit: LogIndex;
   /** The highest index that the driver has reported as applied. */
   readonly applied: LogIndex;
+  /** Size of the entries after `applied`. */
+  readonly unappliedBytes: number;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
   /** All entries up to this index are durable on this member. */

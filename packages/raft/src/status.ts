@@ -40,6 +40,10 @@ export class LiveStatus implements Status {
     return this.#s.applied;
   }
 
+  get unappliedBytes(): number {
+    return this.#s.log.unappliedBytes;
+  }
+
   get lastIndex(): LogIndex {
     return this.#s.log.last.index;
   }

@@ -18,6 +18,7 @@ import type {
 } from '@mosaik/raft';
 import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 import { type Applier, isSwitch } from '@mosaik/state-machine/applier';
+import { Backlog } from './backlog.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
@@ -63,10 +64,11 @@ export const OUTPUTS_PER_YIELD = 128;
 export class Replica {
   /** Number of queries that have waited for the end of an entry. The next entry waits for their answers, as they would otherwise starve. */
   waitingQueries = 0;
+  readonly backlog: Backlog = new Backlog(this);
   readonly #options: ReplicaOptions;
   readonly #writer: LogWriter;
   /** Committed entries that are not applied yet, because a snapshot is being restored or other events are processed first. */
-  #backlog: Entry[] = [];
+  #unapplied: Entry[] = [];
   readonly #reads = new ConfirmedReads();
   #isTurnDue = false;
   /** Counts outputs. */
@@ -274,12 +276,12 @@ export class Replica {
       this.#isTurnDue = false;
       const output = this.#options.raft.takeOutput({ withholdsCommit: !this.#reportsCommit });
       this.#reportsCommit = false;
-      const wasIdle = this.#backlog.length === 0;
+      const wasIdle = this.#unapplied.length === 0;
       this.#take(output);
       if (this.#options.runtime.now() - beganAtMs > SLOW_OUTPUT_MS)
         void this.#budget.spendItems(OUTPUTS_PER_YIELD);
       // A single yield would end before timers run, so they would wait for the entry and for the work that led to it.
-      if (wasIdle && this.#backlog.some(({ data }) => data.length > LARGE_ENTRY_BYTES)) this.#yield(2);
+      if (wasIdle && this.#unapplied.some(({ data }) => data.length > LARGE_ENTRY_BYTES)) this.#yield(2);
       // Messages are sent, and a log in memory is written, with the current microtasks. They take precedence over
       // applying entries.
       if (output.messages.length > 0 || output.persist !== undefined) this.#yield();
@@ -299,7 +301,7 @@ export class Replica {
     if (last !== undefined) this.#commit = last.index;
     if (output.persist !== undefined) this.#writer.write(output.persist, this.#commit);
     if (output.restore !== undefined) this.#restore(output.restore);
-    for (const entry of output.committed) this.#backlog.push(entry);
+    for (const entry of output.committed) this.#unapplied.push(entry);
     if (output.leadership !== undefined) observer.onLeadership(output.leadership);
     if (output.configuration !== undefined) observer.onConfiguration(output.configuration);
     if (output.catchUp !== undefined) observer.onCatchUp(output.catchUp);
@@ -308,9 +310,9 @@ export class Replica {
   }
 
   #apply(): void {
-    if (this.#isRestoring || this.#isYielding || this.#backlog.length === 0) return;
+    if (this.#isRestoring || this.#isYielding || this.#unapplied.length === 0) return;
     const { raft, applier, observer, runtime, applying, sliceMs = SLICE_MS } = this.#options;
-    const next = this.#backlog[0] as Entry;
+    const next = this.#unapplied[0] as Entry;
     // Only applying waits for other groups. Delayed messages would cause elections.
     const mustWait = !this.#hasYielded && applying.spendItems() !== undefined;
     this.#hasYielded = false;
@@ -326,7 +328,7 @@ export class Replica {
     this.#slowSinceMs = isResumed || applier.isMidEntry ? (this.#slowSinceMs ?? beganAtMs) : undefined;
     void applying.spendMs(runtime.now() - beganAtMs);
     const count = applier.applied.index - this.#applied;
-    for (const entry of this.#backlog.splice(0, count)) {
+    for (const entry of this.#unapplied.splice(0, count)) {
       this.#appliedBytes += entry.data.length;
       this.#appliedWeight += weightOf(entry);
     }
@@ -335,16 +337,16 @@ export class Replica {
     // The observer may take a snapshot.
     if (!applier.isMidEntry) observer.onApplied(this.#applied);
     // The core may now return entries that it held back until these were applied.
-    if (this.#backlog.length > 0) this.#yield();
+    if (this.#unapplied.length > 0) this.#yield();
     this.poke();
   }
 
-  /** Returns the entries of the backlog to apply in one run. */
+  /** Returns the entries to apply in one run. */
   #nextEntries(): readonly Entry[] {
     const { pauseEvery, bytesUntilPause, applier } = this.#options;
     const pauses = [pauseEvery, applier.pauseEvery ?? pauseEvery];
     const untilPauses = pauses.map((every) => every - (this.#applied % every));
-    return nextRun(this.#backlog, { maxEntries: Math.min(...untilPauses), bytesLeft: bytesUntilPause() });
+    return nextRun(this.#unapplied, { maxEntries: Math.min(...untilPauses), bytesLeft: bytesUntilPause() });
   }
 
   /**
@@ -363,7 +365,7 @@ export class Replica {
 
   /** Continues to apply entries after other events were processed. */
   #yield(times = 1): void {
-    if (this.#isYielding || this.#backlog.length === 0) return;
+    if (this.#isYielding || this.#unapplied.length === 0) return;
     this.#isYielding = true;
     this.#options.runtime.yieldTo(() => {
       this.#isYielding = false;
@@ -376,7 +378,7 @@ export class Replica {
   #restore(meta: SnapshotMeta): void {
     this.#isRestoring = true;
     // The snapshot includes these entries.
-    this.#backlog = [];
+    this.#unapplied = [];
     this.#options.restore(meta).then(
       () => this.#restored(meta),
       (thrown) => this.fail(toError(thrown)),

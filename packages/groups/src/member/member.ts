@@ -255,6 +255,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.quiescence.wake();
     this.reads.flush();
     if (this.isLeader) this.works?.manager.promoteThirdVoter();
+    if (this.works?.replica.backlog.review()) this.onStatusChanged();
   }
 
   onLeadership(leadership: Leadership): void {

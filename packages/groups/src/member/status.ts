@@ -30,6 +30,7 @@ export function statusOf(
     isCutOff: member.peers.isCutOff,
     isLeaderless,
     isDiskStalled: member.isDiskStalled,
+    hasBacklog: incarnation.works?.replica.backlog.exists === true,
     cannotMigrate: incarnation.works?.upgrades.failure !== undefined,
     reach,
     version: incarnation.works?.upgrades.ready ?? versionOf(member.machine),

@@ -223,17 +223,23 @@ export class MembershipManager {
     return replica.transferLeadership(successor.id).ok;
   }
 
-  /** Returns the voters that can take over leadership, those with most entries first. */
+  /** Returns the voters that can take over leadership, those with most entries first. One with a backlog could not answer commands yet. */
   #successors(): FollowerStatus[] {
     const { replica, self, rules } = this.#options;
     const { configuration, followers } = replica.status;
-    return followers
+    const all = followers
       .filter(
         ({ id, silentTicks }) =>
           id !== self && silentTicks <= rules.respondedWithinTicks && this.#isSuccessor(id),
       )
       .filter(({ id }) => configuration.configuration.voters.includes(id))
       .sort((a, b) => b.match - a.match || (a.id < b.id ? -1 : 1));
+    const ready = all.filter(({ id }) => !this.#hasBacklog(id));
+    return ready.length === 0 && this.#options.isLeaving() ? all : ready;
+  }
+
+  #hasBacklog(id: MemberId): boolean {
+    return this.#options.peers.of(id)?.status.hasBacklog === true;
   }
 
   /**
@@ -335,6 +341,7 @@ export class MembershipManager {
       absentTicks: this.#absentTicksOf(id),
       silentTicks: progress?.silentTicks ?? 0,
       isStalled: bonded?.status.isDiskStalled === true,
+      hasBacklog: this.#hasBacklog(id),
       bondedAtMs: bonded?.bondedAtMs,
       match: progress?.match ?? (0 as LogIndex),
       isStreaming: progress?.state === 'replicate',

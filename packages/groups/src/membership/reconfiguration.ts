@@ -21,6 +21,8 @@ export interface MemberView {
   readonly isUnconfirmed?: boolean;
   /** Whether it reports that its disk does not respond. */
   readonly isStalled?: boolean;
+  /** Whether it reports that its state machine is far behind its log. */
+  readonly hasBacklog?: boolean;
   /** Monotonic time at which its bond began, in ms. */
   readonly bondedAtMs?: number | undefined;
   readonly match: LogIndex;
@@ -181,10 +183,12 @@ function planPromotion(view: MembershipView, rules: MembershipRules): Configurat
 
 /**
  * Whether the only voter promotes a learner. A voter on disk promotes one in memory only on the way to three voters. Otherwise a crash of that
- * learner would stop the group for good, although the disk has everything.
+ * learner would stop the group for good, although the disk has everything. Each commit needs the second voter, so learners with a backlog wait.
+ * They would acknowledge entries late, and none once their memory for entries is full.
  */
 function takesSecondVoter(view: MembershipView, promotable: readonly MemberView[]): boolean {
   const self = memberOf(view, view.self);
+  if (promotable.every(({ hasBacklog }) => hasBacklog)) return false;
   if (promotable[0]?.isEphemeral !== true || self?.isEphemeral === true) return true;
   return promotable.length > 1 && !willReturn(self);
 }

@@ -34,6 +34,8 @@ export interface MemberStatus {
   readonly isLeaderless: boolean;
   /** Whether the disk of the member has finished no write for several seconds. */
   readonly isDiskStalled: boolean;
+  /** Whether the member restores a snapshot, or has stored far more entries than it has applied. */
+  readonly hasBacklog: boolean;
   /** Whether the last trial of a migration has failed on the member. */
   readonly cannotMigrate: boolean;
   /** Number of other members that this voter reaches, while it has a leader and one of them has none. Otherwise 0. */
@@ -63,6 +65,7 @@ const IS_CUT_OFF = 16;
 const IS_LEADERLESS = 32;
 const IS_DISK_STALLED = 64;
 const CANNOT_MIGRATE = 128;
+const HAS_BACKLOG = 256;
 
 /**
  * Encodes the CBOR array `[format, member, lineage or null, flags, preference, version, active version, acknowledged,
@@ -78,7 +81,8 @@ export function encodeStatus(status: MemberStatus): Uint8Array {
     (status.isCutOff ? IS_CUT_OFF : 0) |
     (status.isLeaderless ? IS_LEADERLESS : 0) |
     (status.isDiskStalled ? IS_DISK_STALLED : 0) |
-    (status.cannotMigrate ? CANNOT_MIGRATE : 0);
+    (status.cannotMigrate ? CANNOT_MIGRATE : 0) |
+    (status.hasBacklog ? HAS_BACKLOG : 0);
   return encodeCbor([
     FORMAT,
     hexToBytes(member),
@@ -120,6 +124,7 @@ export function decodeStatus(bytes: Uint8Array): MemberStatus {
     isLeaderless: ((flags as number) & IS_LEADERLESS) !== 0,
     isDiskStalled: ((flags as number) & IS_DISK_STALLED) !== 0,
     cannotMigrate: ((flags as number) & CANNOT_MIGRATE) !== 0,
+    hasBacklog: ((flags as number) & HAS_BACKLOG) !== 0,
     preference: wants,
     version: readVersion(version),
     activeVersion: readVersion(activeVersion),

@@ -24,6 +24,7 @@ function peer(text: string, changes: Partial<MemberStatus> = {}): MemberStatus {
     isLeaderless: false,
     isDiskStalled: false,
     cannotMigrate: false,
+    hasBacklog: false,
     reach: 0,
     maxVoters: 5,
     ...changes,

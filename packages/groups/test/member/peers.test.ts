@@ -22,6 +22,7 @@ function bondWith(peer: PeerId, index: number): Bond {
     isLeaderless: false,
     isDiskStalled: false,
     cannotMigrate: false,
+    hasBacklog: false,
     reach: 0,
     version: 1,
     activeVersion: 1,

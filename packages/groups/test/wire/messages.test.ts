@@ -226,6 +226,7 @@ describe('the records of members', () => {
     isLeaderless: fc.boolean(),
     isDiskStalled: fc.boolean(),
     cannotMigrate: fc.boolean(),
+    hasBacklog: fc.boolean(),
     maxVoters: fc.nat(99),
     reach: fc.nat(1_000),
   });

@@ -1,7 +1,7 @@
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { createFolder } from './folder.ts';
+import { freePorts } from './free-ports.ts';
 import { findProgram, type Program, type Server, startServer, untilReady } from './program.ts';
 
 /** An etcd cluster with three members on loopback. */
@@ -88,18 +88,6 @@ function argumentsOf(members: readonly Member[], self: number, folder: string): 
     ['--initial-cluster-token', 'mosaik-bench'],
     ['--log-level', 'error'],
   ].flat();
-}
-
-/** etcd has to be given its ports. Returns ports that are free at the moment. */
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const listening = servers.map(
-    (server) => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)),
-  );
-  await Promise.all(listening);
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }
 
 async function status(endpoint: string): Promise<{ readonly leader: string; readonly self: string }> {

@@ -8,6 +8,7 @@ import { linkSuite } from './link/suite.ts';
 import { nodeSuite } from './node/suite.ts';
 import { pausesSuite } from './pauses/suite.ts';
 import { queuesSuite } from './queues/suite.ts';
+import { saturationSuite } from './saturation/suite.ts';
 import { storeSuite } from './store/suite.ts';
 import { streamsSuite } from './streams/suite.ts';
 import { tracingSuite } from './tracing/suite.ts';
@@ -27,6 +28,7 @@ export const suites: readonly Suite[] = [
   queuesSuite,
   storeSuite,
   pausesSuite,
+  saturationSuite,
   nodeSuite,
   tracingSuite,
 ];

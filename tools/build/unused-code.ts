@@ -264,6 +264,13 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'no id or address is written in emoji',
   },
   {
+    module: '@libp2p/yamux/dist/src/muxer.js',
+    names: ['onData', 'sendFrame', 'ping', 'handlePingResponse'],
+    pattern:
+      /^ {8}(if \(this\.enableKeepAlive\).*?^ {8}\}|this\.decoder = .*?;|this\.log\.trace\('received frame.*?;)/gms,
+    reason: 'mosaik handles the frames and pings of Yamux itself',
+  },
+  {
     module: '@libp2p/noise/dist/src/logger.js',
     isCalled: true,
     reason: 'session keys are never logged',

@@ -58,15 +58,18 @@ export async function createNode({ options, limits, self, isOpen }: NodeOptions)
     transports: await transportsOf({ runtime, isOpen, listen, certificate }),
     ...admissionSettings(options),
     streamMuxers: [
-      createMuxers({
-        maxInboundStreams: MAX_STREAMS_PER_PROTOCOL,
-        maxOutboundStreams: MAX_STREAMS_PER_PROTOCOL,
-        // With the default of 10, the connection of a peer that opens many links at once is reset.
-        maxEarlyStreams: 256,
-        // The liveness link of each connection sends heartbeats.
-        enableKeepAlive: false,
-        streamOptions: { maxStreamWindowSize: limits.streamWindowBytes },
-      }),
+      createMuxers(
+        {
+          maxInboundStreams: MAX_STREAMS_PER_PROTOCOL,
+          maxOutboundStreams: MAX_STREAMS_PER_PROTOCOL,
+          // With the default of 10, the connection of a peer that opens many links at once is reset.
+          maxEarlyStreams: 256,
+          // The liveness link of each connection sends heartbeats.
+          enableKeepAlive: false,
+          streamOptions: { maxStreamWindowSize: limits.streamWindowBytes },
+        },
+        runtime,
+      ),
     ],
     connectionGater: new HandshakeLimiter(limits.maxHandshakes).gater,
     connectionManager: {

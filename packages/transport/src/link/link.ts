@@ -12,7 +12,7 @@ export interface LinkStats {
   readonly sentFrames: number;
   /** Monotonic time of the last write to the channel, in ms. It shows the progress of a large message. `-Infinity` before the first write. */
   readonly sentAtMs: number;
-  /** Whether the peer has room for the next data, which waits only for other links on the same shared link. */
+  /** Whether the peer has room for the next data, which waits only for other links on the same connection or shared link. */
   readonly isWaitingForTurn: boolean;
   readonly receivedMessages: number;
   readonly receivedBytes: number;

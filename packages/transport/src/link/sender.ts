@@ -86,7 +86,7 @@ export class LinkSender {
   flushed(options: WaitOptions): Promise<void> {
     return waitFor<void>('flushing a link', options.signal, (resolve, reject) => {
       const check = (): void => {
-        // A frame that waits for its turn on a shared link has not reached the connection. `drained` follows when it has.
+        // A frame that waits for its turn has not reached the connection. `drained` follows when it has.
         const isEmpty =
           this.#outbox.bytes === 0 && this.#waiting.size === 0 && !this.#channel?.isWaitingForTurn;
         if (isEmpty && !this.#hasDropped) resolve();

@@ -4,6 +4,7 @@ import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../l
 import type { Priority } from '../../protocol.ts';
 import { type DirectSource, sendChunks } from '../yamux/muxer.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
+import type { SendWindow } from './send-window.ts';
 import { reportSent, type Traffic } from './traffic.ts';
 
 /** State of the connection that its streams need. */
@@ -19,10 +20,12 @@ export interface StreamContext {
   readonly scheduler: BulkScheduler;
   /** Flow control of the connection. Shared by all its streams. */
   readonly windows: FlowControl;
+  /** Limits the bulk data that all streams of the connection have in flight. */
+  readonly sendWindow: SendWindow;
   readonly traffic: Traffic;
 }
 
-/** Maximum size of a frame that is sent without waiting. A link that sends no more at once is not bulk, whatever its priority. */
+/** Maximum size of a frame that does not wait for the scheduler. A link that sends no more at once is not bulk, whatever its priority. */
 const SMALL_BYTES = 8_192;
 
 /** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
@@ -43,8 +46,13 @@ class StreamChannel implements Channel, WaitingSender {
   readonly #stream: Stream;
   readonly #context: StreamContext;
   readonly #events: ChannelEvents;
-  /** A frame that waits for its turn. Nothing else is written before it. */
+  /** A frame, or the rest of one, that waits for its turn. Nothing else is written before it. */
   #held: readonly Uint8Array[] | undefined;
+  readonly #join = (): void => this.#context.scheduler.join(this);
+  /** Size of the recent small frames that have exceeded the send window. */
+  #excessBytes = 0;
+  /** Offset of the first of them in the data of the connection. */
+  #excessOffset = 0;
   #smallInARow = 0;
   #hasRemoteEnded = false;
   #hasFinished = false;
@@ -78,26 +86,31 @@ class StreamChannel implements Channel, WaitingSender {
     return this.#stream.status === 'open' || this.#stream.status === 'closing';
   }
 
+  get isWaitingForTurn(): boolean {
+    return this.#held !== undefined && !this.#stream.writableNeedsDrain;
+  }
+
   write(chunks: readonly Uint8Array[]): boolean {
     // A closing stream reports its end by an event. Data written until then is lost, as on any failing link.
     if (this.#stream.writeStatus !== 'writable') return true;
     const bytes = lengthOf(chunks);
-    const { scheduler, priority, traffic } = this.#context;
+    const { scheduler, priority, traffic, sendWindow } = this.#context;
     if (this.#isIdleBulk) traffic.onData();
     else reportSent(traffic);
     // Control frames do not count: with many connections heartbeats are frequent, but no caller waits for them.
     if (priority === 'control') {
       traffic.controlSent++;
-      return sendChunks(this.#stream, chunks, bytes);
+      return this.#send(chunks, bytes);
     }
-    if (bytes <= SMALL_BYTES) {
+    if (bytes <= SMALL_BYTES && (!sendWindow.isFull || this.#takeExcess(bytes))) {
       if (++this.#smallInARow > SMALL_AMONG_BULK) scheduler.small();
-      return sendChunks(this.#stream, chunks, bytes);
+      return this.#send(chunks, bytes);
     }
     this.#smallInARow = 0;
-    if (scheduler.isFree && !this.#stream.writableNeedsDrain) {
+    const fits = !sendWindow.isFull && bytes <= sendWindow.pieceBytes;
+    if (fits && scheduler.isFree && !this.#stream.writableNeedsDrain) {
       scheduler.spend(bytes);
-      return sendChunks(this.#stream, chunks, bytes);
+      return this.#send(chunks, bytes);
     }
     this.#held = chunks;
     // If the connection or the window is full, the `drain` event continues instead.
@@ -107,17 +120,42 @@ class StreamChannel implements Channel, WaitingSender {
 
   go(): number {
     if (!this.#isOpen || this.#stream.writableNeedsDrain) return 0;
-    const bytes = lengthOf(this.#held ?? []);
-    this.#guard(() => this.#sendHeld() && this.#events.drain());
+    const { sendWindow } = this.#context;
+    if (this.#held !== undefined && sendWindow.isFull) {
+      sendWindow.wait(this.#join);
+      return 0;
+    }
+    const bytes = Math.min(lengthOf(this.#held ?? []), sendWindow.pieceBytes);
+    this.#guard(() => {
+      if (!this.#sendHeld(bytes)) return;
+      if (this.#held === undefined) this.#events.drain();
+      else this.#join();
+    });
     return bytes;
   }
 
-  /** Sends the waiting frame, if there is one. Returns false when the stream has no room for another. */
-  #sendHeld(): boolean {
+  /** Returns whether a small frame may exceed the send window. A link may do so by {@link SMALL_BYTES} in each round trip. */
+  #takeExcess(bytes: number): boolean {
+    const { sentBytes, acknowledgedBytes } = this.#context.sendWindow;
+    if (acknowledgedBytes >= this.#excessOffset) [this.#excessBytes, this.#excessOffset] = [0, sentBytes];
+    this.#excessBytes += bytes;
+    return this.#excessBytes <= SMALL_BYTES;
+  }
+
+  /** Sends the first bytes of the waiting frame, if there is one. Returns false when the stream has no room for more. */
+  #sendHeld(bytes = lengthOf(this.#held ?? [])): boolean {
     const frame = this.#held;
     this.#held = undefined;
     if (frame === undefined || this.#stream.writeStatus !== 'writable') return true;
-    return sendChunks(this.#stream, frame, lengthOf(frame));
+    const [piece, rest] = splitAt(frame, bytes);
+    if (rest.length > 0) this.#held = rest;
+    return this.#send(piece, bytes);
+  }
+
+  #send(chunks: readonly Uint8Array[], bytes: number): boolean {
+    const hasRoom = sendChunks(this.#stream, chunks, bytes);
+    this.#context.sendWindow.sent(bytes);
+    return hasRoom;
   }
 
   /**
@@ -179,7 +217,7 @@ class StreamChannel implements Channel, WaitingSender {
   #onDrain(): void {
     if (this.#stream.writableNeedsDrain || !this.#isOpen) return;
     if (this.#context.priority === 'control') this.#events.drain();
-    else this.#context.scheduler.join(this);
+    else this.#join();
   }
 
   #onEnd(): void {
@@ -197,6 +235,7 @@ class StreamChannel implements Channel, WaitingSender {
     if (!this.#context.isBackground) this.#context.traffic.linksInUse--;
     this.setIdle(true);
     this.#context.scheduler.leave(this);
+    this.#context.sendWindow.leave(this.#join);
     this.#events.closed(this.#endOf(event));
   }
 
@@ -228,6 +267,18 @@ class StreamChannel implements Channel, WaitingSender {
       this.abort('internal error');
     }
   }
+}
+
+/** Divides chunks after a number of bytes. */
+function splitAt(chunks: readonly Uint8Array[], bytes: number): [first: Uint8Array[], rest: Uint8Array[]] {
+  const [first, rest]: [Uint8Array[], Uint8Array[]] = [[], []];
+  let left = bytes;
+  for (const chunk of chunks) {
+    if (left > 0) first.push(chunk.subarray(0, left));
+    if (left < chunk.length) rest.push(chunk.subarray(Math.max(0, left)));
+    left -= chunk.length;
+  }
+  return [first, rest];
 }
 
 function lengthOf(chunks: readonly Uint8Array[]): number {

@@ -19,9 +19,11 @@ import type { Protocol } from '../../protocol.ts';
 import type { Address, Connection, DisconnectReason, TransportEvent } from '../../transport.ts';
 import type { BulkScheduler } from '../channels/bulk-scheduler.ts';
 import { type StreamContext, streamChannel } from '../channels/channel.ts';
+import { SendWindow } from '../channels/send-window.ts';
 import { createTraffic, type Traffic } from '../channels/traffic.ts';
 import { atMost, closeConnection, dropConnection, peerOf } from '../connection.ts';
 import { relayIn } from '../relay/address.ts';
+import { sendPing } from '../yamux/muxer.ts';
 import { type LivenessMessage, livenessProtocol, watchLiveness } from './liveness.ts';
 import { smoothedRtt } from './smoothed-rtt.ts';
 
@@ -47,7 +49,7 @@ interface MemberConnection {
 }
 
 /** State that the streams of a connection share. */
-type Shared = Pick<StreamContext, 'windows' | 'traffic'>;
+type Shared = Pick<StreamContext, 'windows' | 'sendWindow' | 'traffic'>;
 
 interface MembersOptions {
   readonly scope: Scope;
@@ -126,7 +128,9 @@ export class Connections {
     const rttMs = (): number | undefined => this.#members.get(raw.id)?.shortestRttMs;
     const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
     const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
-    const shared: Shared = { windows, traffic: createTraffic() };
+    const ping = (): void => sendPing(raw, (atMs) => sendWindow.answered(atMs));
+    const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, ping });
+    const shared: Shared = { windows, sendWindow, traffic: createTraffic() };
     this.#shared.set(raw, shared);
     return shared;
   }

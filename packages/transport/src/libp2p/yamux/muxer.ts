@@ -1,8 +1,14 @@
-import type { MessageStream, Stream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
+import type { Connection, MessageStream, Stream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
+import { DecodeError, type Runtime, systemRuntime } from '@mosaik/primitives';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { ESTABLISHED } from '../../adapter/flow-control.ts';
 import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
+
+/** Value of a ping whose answer contains the time of its arrival, instead of this value. Yamux counts its own pings from 0. */
+const TIMED_PING = 0xffff_ffff;
+/** Flag of the answer to a ping. */
+const ACK = 2;
 
 /** A connection or stream that can pass received data to its reader without an event or a copy. */
 export interface DirectSource {
@@ -16,6 +22,8 @@ interface YamuxMuxer {
   onData(data: Uint8Array | Uint8ArrayList): void;
   handleFrame(frame: { readonly header: FrameHeader; readonly data: Uint8Array | undefined }): void;
   sendFrame(header: FrameHeader, data?: FrameData): boolean;
+  sendPing(value: number, flag?: number): void;
+  handlePingResponse(value: number): void;
   send(frame: Uint8Array | Uint8ArrayList): boolean;
 }
 
@@ -33,11 +41,15 @@ interface YamuxStream extends Stream, DirectSource, Pick<YamuxMuxer, 'sendFrame'
  *
  * On its own path, each frame passes through two buffers in each direction, and waits until it has arrived completely.
  */
-export function createMuxers(init: YamuxMuxerInit): () => StreamMuxerFactory {
+export function createMuxers(
+  init: YamuxMuxerInit,
+  runtime: Pick<Runtime, 'now'> = systemRuntime,
+): () => StreamMuxerFactory {
   return () => {
     const factory: StreamMuxerFactory = yamux(init)();
     const create = factory.createStreamMuxer.bind(factory);
-    factory.createStreamMuxer = (connection) => withOwnFrames(create(connection), connection);
+    factory.createStreamMuxer = (connection) =>
+      withTimedPings(withOwnFrames(create(connection), connection), runtime);
     return factory;
   };
 }
@@ -98,6 +110,26 @@ function streamOf({ streams }: YamuxMuxer, id: number): YamuxStream | undefined 
 function isRead(stream: Stream): boolean {
   const isOpen = stream.readStatus === 'readable' && stream.remoteWriteStatus === 'writable';
   return isOpen && stream.readBufferLength === 0;
+}
+
+function withTimedPings(created: StreamMuxer, runtime: Pick<Runtime, 'now'>): StreamMuxer {
+  const muxer = created as unknown as YamuxMuxer;
+  const send = muxer.sendPing.bind(muxer);
+  muxer.sendPing = (value, flag) =>
+    send(flag === ACK && value === TIMED_PING ? runtime.now() >>> 0 : value, flag);
+  return created;
+}
+
+/**
+ * Sends a ping, which the other muxer answers even if its streams are paused. Answers arrive in order, with the time of the peer's clock. An
+ * unchanged Yamux always reports the same time. If `onAnswer` returns false, the answer was not requested, and the connection ends.
+ */
+export function sendPing(connection: Connection, onAnswer: (arrivedAtMs: number) => boolean): void {
+  const { muxer } = connection as unknown as { readonly muxer: YamuxMuxer };
+  muxer.handlePingResponse = (arrivedAtMs) => {
+    if (!onAnswer(arrivedAtMs)) throw new DecodeError('malformed', 'an answer without a ping');
+  };
+  muxer.sendPing(TIMED_PING);
 }
 
 /** Like `send` of a writable stream from {@link createMuxers}. `length` is the number of bytes in all chunks. */

@@ -1,0 +1,122 @@
+import type { Runtime } from '@mosaik/primitives';
+
+/** Time for which small messages may wait behind the bulk data of their connection, in ms. On a longer path, it is one round trip. */
+const QUEUE_MS = 120;
+/** Data of up to this size arrives at once on any path, because a TLS record is decrypted as a whole. */
+const RECORD_BYTES = 16 * 1024;
+/** Delay of the receiver that does not make the path seem faster than it is, in ms. */
+const JITTER_MS = 20;
+/** The first and smallest window. A smaller one could not show that the path is fast. */
+const MIN_BYTES = 2 * RECORD_BYTES;
+const PINGS_PER_WINDOW = 4;
+/** Maximum distance of pings while answers are late. The streams may use only a part of the window, and each burst needs several pings. */
+const LATE_PING_BYTES = 128 * 1024;
+/** Maximum number of unanswered pings. Control frames cause pings, too, and are sent beyond the window. */
+const PINGS_MAX = 64;
+/** Number of recent arrivals from which the rate is computed. */
+const ARRIVALS_MAX = 12;
+
+/** A position in the data of the connection, and when it was sent or has arrived. */
+interface Mark {
+  readonly offset: number;
+  readonly atMs: number;
+}
+
+interface SendWindowOptions {
+  readonly runtime: Pick<Runtime, 'now'>;
+  /** The shortest round trip of the connection, or undefined before the first. */
+  readonly rttMs: () => number | undefined;
+  /** Sends a ping behind all previous data. */
+  readonly ping: () => void;
+}
+
+/**
+ * Limits the bulk data in flight on a connection, because small messages wait behind it. See decision 47.
+ *
+ * The answer to a ping acknowledges all earlier data, and reports when it has arrived. The window is what the path carries at its highest
+ * recent rate in a round trip and {@link QUEUE_MS}, as in BBR (Cardwell et al., 2016). A busy event loop does not lower that rate, because it
+ * reads its data in bursts.
+ */
+export class SendWindow {
+  sentBytes = 0;
+  acknowledgedBytes = 0;
+  readonly #options: SendWindowOptions;
+  /** Unanswered pings. Invariant: there is one whenever the window is full. */
+  readonly #pings: Mark[] = [];
+  #lastPing: Mark = { offset: 0, atMs: 0 };
+  /** Answered pings, with the times of the peer's clock. */
+  readonly #arrivals: Mark[] = [];
+  readonly #waiting = new Set<() => void>();
+  #bytes = MIN_BYTES;
+  /** Whether the last answer has taken longer than intended. */
+  #isLate = false;
+
+  constructor(options: SendWindowOptions) {
+    this.#options = options;
+  }
+
+  get isFull(): boolean {
+    return this.sentBytes - this.acknowledgedBytes >= this.#bytes;
+  }
+
+  /** Maximum number of bytes that one link sends in its turn. */
+  get pieceBytes(): number {
+    return Math.ceil(this.#bytes / PINGS_PER_WINDOW);
+  }
+
+  /** Calls `onRoom` once when the window is no longer full. Callers keep their order. */
+  wait(onRoom: () => void): void {
+    this.#waiting.add(onRoom);
+  }
+
+  /** Ends a {@link SendWindow.wait}. */
+  leave(onRoom: () => void): void {
+    this.#waiting.delete(onRoom);
+  }
+
+  /** Counts data that was written to the connection. */
+  sent(bytes: number): void {
+    this.sentBytes += bytes;
+    const newBytes = this.sentBytes - this.#lastPing.offset;
+    if (newBytes < MIN_BYTES / PINGS_PER_WINDOW || this.#pings.length >= PINGS_MAX) return;
+    const atMs = this.#options.runtime.now();
+    const isDue = newBytes >= this.pieceBytes || (this.#isLate && newBytes >= LATE_PING_BYTES);
+    // The time matters if a path with a large window becomes slow.
+    if (!isDue && atMs - this.#lastPing.atMs < QUEUE_MS) return;
+    this.#lastPing = { offset: this.sentBytes, atMs };
+    this.#pings.push(this.#lastPing);
+    this.#options.ping();
+  }
+
+  /**
+   * Handles the answer to the oldest ping. Returns false if there is none.
+   *
+   * @param arrivedAtMs time of the peer's clock, modulo 2^32.
+   */
+  answered(arrivedAtMs: number): boolean {
+    const ping = this.#pings.shift();
+    if (ping === undefined) return false;
+    const pathMs = this.#options.rttMs() ?? 0;
+    const targetMs = pathMs + Math.max(QUEUE_MS, pathMs);
+    const fittingBytes = targetMs * this.#measure({ offset: ping.offset, atMs: arrivedAtMs });
+    // If answers are in time, a low rate only shows that there was little to send.
+    this.#isLate = this.#options.runtime.now() - ping.atMs > targetMs;
+    this.#bytes = Math.max(fittingBytes, this.#isLate ? MIN_BYTES : this.#bytes);
+    this.acknowledgedBytes = ping.offset;
+    // A smaller window may need another ping.
+    this.sent(0);
+    if (this.isFull) return true;
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const onRoom of waiting) onRoom();
+    return true;
+  }
+
+  /** Records an arrival. Returns the highest rate between it and a recent one, in bytes per ms. */
+  #measure(arrival: Mark): number {
+    if (this.#arrivals.push(arrival) > ARRIVALS_MAX) this.#arrivals.shift();
+    const rateSince = ({ offset, atMs }: Mark): number =>
+      (arrival.offset - offset - RECORD_BYTES) / (((arrival.atMs - atMs) >>> 0) + JITTER_MS);
+    return Math.max(...this.#arrivals.map(rateSince));
+  }
+}

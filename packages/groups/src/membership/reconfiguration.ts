@@ -188,7 +188,7 @@ function planPromotion(view: MembershipView, rules: MembershipRules): Configurat
  */
 function takesSecondVoter(view: MembershipView, promotable: readonly MemberView[]): boolean {
   const self = memberOf(view, view.self);
-  if (promotable.every(({ hasBacklog }) => hasBacklog)) return false;
+  if (promotable[0]?.hasBacklog) return false;
   if (promotable[0]?.isEphemeral !== true || self?.isEphemeral === true) return true;
   return promotable.length > 1 && !willReturn(self);
 }
@@ -321,8 +321,12 @@ function remove({ voters, learners }: Configuration, removed: MemberId): Configu
 
 /** Sorts better voters first: of equally suitable ones, those whose regions have fewer voters, and then those that are likely to stay. */
 function byRank(view: MembershipView): (a: MemberView, b: MemberView) => number {
+  // A backlog ends soon, so it only decides about the second voter: see `takesSecondVoter`.
+  const delayOf = ({ hasBacklog }: MemberView): number =>
+    hasBacklog && view.configuration.voters.length === 1 ? 1 : 0;
   return (a, b) =>
     rankOf(a) - rankOf(b) ||
+    delayOf(a) - delayOf(b) ||
     neighboursOf(view, a) - neighboursOf(view, b) ||
     joinedAtMs(a) - joinedAtMs(b) ||
     (a.id < b.id ? -1 : 1);

@@ -74,6 +74,12 @@ describe('the next configuration that a leader proposes', () => {
     ['adds several learners at once', configuration('a'), views('acb'), 'a+bc'],
     ['promotes a learner that has caught up', configuration('a', 'b'), views('ab'), 'ab+'],
     [
+      'prefers a second voter without a backlog',
+      configuration('a', 'bc'),
+      [...views('ac'), view('b', { hasBacklog: true })],
+      'ac+b',
+    ],
+    [
       'does not promote a learner that is behind',
       configuration('a', 'b'),
       [view('a'), view('b', { match: 10 as LogIndex })],

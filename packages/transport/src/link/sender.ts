@@ -104,13 +104,14 @@ export class LinkSender {
   finish(end: LinkEnd, record: Uint8Array, onSent: () => void): void {
     this.#fail(end);
     this.#outbox.appendRecord(record);
-    this.#onEmpty.push(onSent);
+    // It runs before pending flushes, because it passes a waiting frame to the connection.
+    this.#onEmpty.unshift(onSent);
     this.#schedule();
   }
 
   /** Stops sending and drops unsent messages. */
   stop(end: LinkEnd): void {
-    this.#hasDropped ||= this.#outbox.bytes > 0;
+    this.#hasDropped ||= this.#outbox.bytes > 0 || this.#channel?.isWaitingForTurn === true;
     this.#outbox.clear();
     this.#fail(end);
     this.#channel = undefined;

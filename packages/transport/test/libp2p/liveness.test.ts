@@ -29,14 +29,14 @@ let end = async (): Promise<void> => {};
 
 afterEach(() => end());
 
-function watched(runtime = manualRuntime()): Watched {
+function watched(runtime = manualRuntime(), rtt = (_: number): void => {}): Watched {
   const { a, b } = linkPair(livenessProtocol, livenessProtocol, { runtime });
   const [beatsAtMs, silentAtMs]: [number[], number[]] = [[], []];
   const traffic = { ...createTraffic(), linksActive: 1 };
   const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
   watchLiveness(
     { scope, link: a, silenceMs: SILENCE_MS, traffic },
-    { rtt: () => {}, seen: () => {}, silent: () => silentAtMs.push(runtime.now()), ended: () => {} },
+    { rtt, seen: () => {}, silent: () => silentAtMs.push(runtime.now()), ended: () => {} },
   );
   scope.spawn('count', async (signal) => {
     while (await b.receive({ signal })) beatsAtMs.push(runtime.now());
@@ -53,6 +53,16 @@ describe('liveness', () => {
     const { runtime, beatsAtMs } = watched();
     await runtime.advance(3 * PERIOD_MS);
     expect(beatsAtMs).toEqual([0, 1_000, 2_000, 3_000]);
+  });
+
+  it('ignores impossible round trips that a peer reports', async () => {
+    const measured: number[] = [];
+    const { runtime, other } = watched(manualRuntime(), (rttMs) => void measured.push(rttMs));
+    await runtime.advance(10);
+    for (const echoMs of [Number.NEGATIVE_INFINITY, -1e308, 500, 0])
+      other.trySend({ sentAtMs: 0, echoMs, heldMs: 0 });
+    await runtime.advance(0);
+    expect(measured).toEqual([10]);
   });
 
   it('reports a silent connection although all timers are late, as in a hidden tab', async () => {

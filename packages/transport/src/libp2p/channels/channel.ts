@@ -87,7 +87,7 @@ class StreamChannel implements Channel, WaitingSender {
   }
 
   get isWaitingForTurn(): boolean {
-    return this.#held !== undefined && !this.#stream.writableNeedsDrain;
+    return this.#held !== undefined && !this.#stream.writableNeedsDrain && !this.#context.sendWindow.isStuck;
   }
 
   write(chunks: readonly Uint8Array[]): boolean {
@@ -231,12 +231,12 @@ class StreamChannel implements Channel, WaitingSender {
     if (this.#isClosed) return;
     this.#takeWhatWaits();
     this.#isClosed = true;
-    this.#held = undefined;
     if (!this.#context.isBackground) this.#context.traffic.linksInUse--;
     this.setIdle(true);
     this.#context.scheduler.leave(this);
     this.#context.sendWindow.leave(this.#join);
     this.#events.closed(this.#endOf(event));
+    this.#held = undefined;
   }
 
   /** Reads data that arrived while the stream was paused, so that it is delivered before the end. */

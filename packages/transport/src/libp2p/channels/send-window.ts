@@ -13,6 +13,8 @@ const PINGS_PER_WINDOW = 4;
 const LATE_PING_BYTES = 128 * 1024;
 /** Maximum number of unanswered pings. Control frames cause pings, too, and are sent beyond the window. */
 const PINGS_MAX = 64;
+/** Time without an answer after which the peer seems to have stopped reading, in ms. */
+const STUCK_MS = 5_000;
 /** Number of recent arrivals from which the rate is computed. */
 const ARRIVALS_MAX = 12;
 
@@ -50,6 +52,7 @@ export class SendWindow {
   #bytes = MIN_BYTES;
   /** Whether the last answer has taken longer than intended. */
   #isLate = false;
+  #answeredAtMs = 0;
 
   constructor(options: SendWindowOptions) {
     this.#options = options;
@@ -57,6 +60,12 @@ export class SendWindow {
 
   get isFull(): boolean {
     return this.sentBytes - this.acknowledgedBytes >= this.#bytes;
+  }
+
+  /** Whether the peer has stopped answering, so that no link will get its turn. */
+  get isStuck(): boolean {
+    const nowMs = this.#options.runtime.now();
+    return nowMs - Math.max(this.#answeredAtMs, this.#pings[0]?.atMs ?? nowMs) > STUCK_MS;
   }
 
   /** Maximum number of bytes that one link sends in its turn. */
@@ -96,11 +105,12 @@ export class SendWindow {
   answered(arrivedAtMs: number): boolean {
     const ping = this.#pings.shift();
     if (ping === undefined) return false;
+    this.#answeredAtMs = this.#options.runtime.now();
     const pathMs = this.#options.rttMs() ?? 0;
     const targetMs = pathMs + Math.max(QUEUE_MS, pathMs);
     const fittingBytes = targetMs * this.#measure({ offset: ping.offset, atMs: arrivedAtMs });
     // If answers are in time, a low rate only shows that there was little to send.
-    this.#isLate = this.#options.runtime.now() - ping.atMs > targetMs;
+    this.#isLate = this.#answeredAtMs - ping.atMs > targetMs;
     this.#bytes = Math.max(fittingBytes, this.#isLate ? MIN_BYTES : this.#bytes);
     this.acknowledgedBytes = ping.offset;
     // A smaller window may need another ping.

@@ -78,6 +78,9 @@ const LEFT_OUT_MAX = 2;
 /** Maximum number of consecutive late beats for which the silence timeout is ignored. In a hidden browser tab, every beat is late. */
 const STALLS_MAX = 3;
 
+/** Longer round trips are ignored. */
+const RTT_MS_MAX = 600_000;
+
 export interface LivenessEvents {
   /** A round-trip time was measured. */
   rtt(rttMs: number): void;
@@ -170,7 +173,8 @@ class Liveness {
     }
     if (isFirst && message.seenAt !== undefined) this.#events.seen(message.seenAt);
     const rttMs = nowMs - message.echoMs - message.heldMs;
-    if (rttMs >= 0) this.#events.rtt(rttMs);
+    // The peer chooses both values, and windows and timeouts are computed from the result.
+    if (rttMs >= 0 && rttMs <= RTT_MS_MAX) this.#events.rtt(rttMs);
   }
 
   get #isNeeded(): boolean {

@@ -1,10 +1,10 @@
-import type { Stream, StreamMessageEvent, StreamMuxer } from '@libp2p/interface';
+import type { Connection, Stream, StreamMessageEvent, StreamMuxer } from '@libp2p/interface';
 import { multiaddrConnectionPair } from '@libp2p/utils';
 import { yamux } from '@libp2p/yamux';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { describe, expect, it } from 'vitest';
 import { DATA, encodeFrame } from '../../../src/libp2p/yamux/frames.ts';
-import { createMuxers, type DirectSource, sendChunks } from '../../../src/libp2p/yamux/muxer.ts';
+import { createMuxers, type DirectSource, sendChunks, sendPing } from '../../../src/libp2p/yamux/muxer.ts';
 import { freeWhenSent } from '../../../src/link/buffer-lease.ts';
 
 const WINDOW_BYTES = 256 * 1024;
@@ -89,6 +89,18 @@ describe('the muxer', () => {
     const { ours, ourConnection } = await connect();
     (ourConnection as DirectSource).onBytes?.(new Uint8Array(12).fill(0xee));
     expect([ourConnection.status, ours.status]).toEqual(['aborted', 'aborted']);
+  });
+
+  it.each([
+    ['the time of the same muxer', createMuxers(OPTIONS, { now: () => 2 ** 32 + 7.5 }), 7],
+    ['a constant from an unchanged Yamux', yamux(OPTIONS), 0xffff_ffff],
+  ])('receives %s as the answer to a ping', async (_, other, expected) => {
+    const [ourConnection, theirConnection] = multiaddrConnectionPair({ delay: 0 });
+    const muxer = createMuxers(OPTIONS)().createStreamMuxer(ourConnection);
+    other().createStreamMuxer(theirConnection);
+    const answers: number[] = [];
+    sendPing({ muxer } as unknown as Connection, (atMs) => answers.push(atMs) > 0);
+    await expect.poll(() => answers).toEqual([expected]);
   });
 
   it('delivers data that arrives when it can no longer answer', async () => {

@@ -271,6 +271,13 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik handles the frames and pings of Yamux itself',
   },
   {
+    module: '@libp2p/yamux/dist/src/config.js',
+    names: ['verifyConfig'],
+    onlyInBrowsers: true,
+    isCalled: true,
+    reason: 'mosaik checks the only option of Yamux that users can set',
+  },
+  {
     module: '@libp2p/noise/dist/src/logger.js',
     isCalled: true,
     reason: 'session keys are never logged',

@@ -117,6 +117,7 @@ describe('the limits of a transport', () => {
       maxStreamsPerSecond: 1_000,
       maxUnfinishedBytes: 64 * 1024 * 1024,
       streamWindowBytes: 4 * 1024 * 1024,
+      minSendWindowBytes: 32 * 1024,
     });
   });
 
@@ -124,6 +125,7 @@ describe('the limits of a transport', () => {
     { silenceMs: 99 },
     { dialTimeoutMs: Number.NaN },
     { maxConnections: 0 },
+    { minSendWindowBytes: 1024 },
     { streamWindowBytes: 4 * 1024 * 1024 + 1 },
   ])('refuse %o', (option) => {
     expect(() => limitsOf({ ...options, ...option })).toThrow(InvalidArgumentError);

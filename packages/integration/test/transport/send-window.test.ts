@@ -44,7 +44,7 @@ async function openLinks(stack: AsyncDisposableStack, encryption: 'tls' | 'noise
     await until('the small message has arrived', 3_000, () => received[0]?.messages.length === 1);
     return received.reduce((sum, { bytes }) => sum + bytes(), 0);
   };
-  return { busy, received, bytesBeforeSmallMessage, resume: () => answers?.resume() };
+  return { writer, busy, received, bytesBeforeSmallMessage, resume: () => answers?.resume() };
 }
 
 describe.each(['tls', 'noise'] as const)('on a slow connection with %s', (encryption) => {
@@ -83,6 +83,16 @@ describe.each(['tls', 'noise'] as const)('on a slow connection with %s', (encryp
     resume();
     await closed.close();
     expect((await flushes).map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
+  });
+
+  it('a closing node sends the data that waits for the send window', async () => {
+    await using stack = new AsyncDisposableStack();
+    const { writer, busy, received, resume } = await openLinks(stack, encryption);
+    await busy[0]?.send(new Uint8Array(200 * KIB));
+    const closed = writer.close();
+    await until('the message has arrived', 3_000, () => received[1]?.messages.length === 1);
+    resume();
+    await closed;
   });
 
   it('flushed() waits for the rest of a frame that waits for the send window', async () => {

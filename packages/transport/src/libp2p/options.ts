@@ -13,6 +13,7 @@ import type { PortForwarder } from '../port-forwarder.ts';
 import { DEFAULT_RELAY_LIMITS, type RelayLimits } from '../relay/relay.ts';
 import type { SecretKey } from '../secret-key.ts';
 import type { Address } from '../transport.ts';
+import { SEND_WINDOW_BYTES_MIN } from './channels/send-window.ts';
 
 /** How a connection is encrypted. Both give the same guarantees. */
 export type Encryption = 'noise' | 'tls';
@@ -107,6 +108,11 @@ export interface Libp2pTransportOptions {
    */
   readonly streamWindowBytes?: number;
   /**
+   * Bulk data that a connection may always have in flight, in bytes. It sends more if the path is fast. A higher value takes more
+   * bandwidth from other traffic, and delays small messages on a slow path. Default and minimum 32 KiB.
+   */
+  readonly minSendWindowBytes?: number;
+  /**
    * Supported encryptions, the preferred one first. The dialling side chooses the first of its list that the other side supports. Nodes
    * without a common encryption cannot connect. TLS 1.3 uses Node's OpenSSL, and takes half the CPU time of Noise or less for large
    * messages. Default `['tls', 'noise']`, and in Bun `['noise']`.
@@ -140,6 +146,7 @@ export interface TransportLimits {
   readonly maxStreamsPerSecond: number;
   readonly maxUnfinishedBytes: number;
   readonly streamWindowBytes: number;
+  readonly minSendWindowBytes: number;
 }
 
 /** Returns what this node may relay, or undefined if it relays nothing. Throws when a limit is out of range or does not exist. */
@@ -207,6 +214,12 @@ export function limitsOf(options: Libp2pTransportOptions): TransportLimits {
       options.maxUnfinishedBytes ?? 64 * KIB * KIB,
       KIB * KIB,
       Number.MAX_SAFE_INTEGER,
+    ),
+    minSendWindowBytes: within(
+      'minSendWindowBytes',
+      options.minSendWindowBytes ?? SEND_WINDOW_BYTES_MIN,
+      SEND_WINDOW_BYTES_MIN,
+      KIB ** 3,
     ),
     streamWindowBytes: within(
       'streamWindowBytes',

@@ -168,11 +168,10 @@ class Libp2pTransport extends Closable implements Transport {
     });
     this.local = this.#describe(identity, options, isOpen);
     membership.start(scope);
-    const { dialTimeoutMs, silenceMs, streamWindowBytes } = limits;
+    const { dialTimeoutMs } = limits;
     const liveness = protocolId(network, livenessProtocol);
     const onError = this.#reporter('stream');
-    const { maxConnections } = this.#limits;
-    const flow = { maxConnections, silenceMs, streamWindowBytes, scheduler: new BulkScheduler(this.runtime) };
+    const flow = { ...limits, scheduler: new BulkScheduler(this.runtime) };
     const onSeen = this.#reachability.onSeen.bind(this.#reachability);
     const members = new Connections({ ...flow, scope, self, protocolId: liveness, onSeen, onError });
     this.#members = members;

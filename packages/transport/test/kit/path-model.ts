@@ -1,4 +1,4 @@
-import { SendWindow } from '../../src/libp2p/channels/send-window.ts';
+import { SEND_WINDOW_BYTES_MIN, SendWindow } from '../../src/libp2p/channels/send-window.ts';
 
 const FRAME_BYTES = 64 * 1024;
 const PING_BYTES = 34;
@@ -49,7 +49,12 @@ export class PathModel {
       };
       this.#at(lastReadMs, () => this.#at(this.#carry(back, PING_BYTES), onAnswer));
     };
-    const window = new SendWindow({ runtime: { now: () => this.#nowMs }, rttMs: () => rttMs, ping });
+    const window = new SendWindow({
+      runtime: { now: () => this.#nowMs },
+      rttMs: () => rttMs,
+      ping,
+      minBytes: SEND_WINDOW_BYTES_MIN,
+    });
     const sendSoon = (): void => this.#at(this.#nowMs + 0.1, send);
     const send = (): void => {
       while (!window.isFull && creditBytes > 0) {

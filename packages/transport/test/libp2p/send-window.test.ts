@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SendWindow } from '../../src/libp2p/channels/send-window.ts';
+import { SEND_WINDOW_BYTES_MIN, SendWindow } from '../../src/libp2p/channels/send-window.ts';
 import { type FlowOptions, lineOf, PathModel } from '../kit/path-model.ts';
 
 const MIB = 2 ** 20;
@@ -15,10 +15,10 @@ function start(bytesPerMs: number, rttMs: number, options: Partial<FlowOptions> 
   return { model, flow, beginning: model.run(5_000) };
 }
 
-function startWindow() {
+function startWindow(minBytes = SEND_WINDOW_BYTES_MIN) {
   const state = { nowMs: 0, pings: 0 };
   const runtime = { now: () => state.nowMs };
-  return { state, window: new SendWindow({ runtime, rttMs: () => 1, ping: () => state.pings++ }) };
+  return { state, window: new SendWindow({ runtime, minBytes, rttMs: () => 1, ping: () => state.pings++ }) };
 }
 
 describe('the send window', () => {
@@ -65,14 +65,30 @@ describe('the send window', () => {
     const { model, flow } = start(20_000, 20, { creditBytes: MIB });
     flow.there.bytesPerMs = 500;
     model.run(10_000);
-    expect(model.run(10_000).longestRttMs).toBeLessThan(200);
+    expect(model.run(10_000).longestRttMs).toBeLessThan(700);
     flow.there.bytesPerMs = 20_000;
     model.run(1_000);
     expect(model.run(10_000).rates[0]).toBeGreaterThan(19_000);
   });
 
+  it('does not collapse when other traffic delays a fast path', () => {
+    const { model, flow } = start(10_000, 1);
+    flow.there.delayMs += 400;
+    model.run(60_000);
+    expect(model.run(10_000).rates[0]).toBeGreaterThan(600);
+  });
+
   it('fills the path to a peer that reports no times', () => {
     expect(start(10_000, 200, { isOld: true }).model.run(10_000).rates[0]).toBeGreaterThan(9_500);
+  });
+
+  it('keeps a configured minimum although answers are late', () => {
+    const { window, state } = startWindow(MIB);
+    window.sent(MIB);
+    state.nowMs += 10_000;
+    window.answered(state.nowMs);
+    window.sent(MIB - 1);
+    expect(window.isFull).toBe(false);
   });
 
   it('is stuck only while a ping waits and no answer arrives', () => {

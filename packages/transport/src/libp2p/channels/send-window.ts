@@ -6,8 +6,14 @@ const QUEUE_MS = 120;
 const RECORD_BYTES = 16 * 1024;
 /** Delay of the receiver that does not make the path seem faster than it is, in ms. */
 const JITTER_MS = 20;
-/** The first and smallest window. A smaller one could not show that the path is fast. */
-const MIN_BYTES = 2 * RECORD_BYTES;
+/** A smaller window could not show that the path is fast. */
+export const SEND_WINDOW_BYTES_MIN: number = 2 * RECORD_BYTES;
+/**
+ * Up to this size, the window keeps half of its peak unless that adds more than {@link KEPT_MS}. The delay may be caused by other traffic,
+ * and each reduction would then lower the rate and lead to the next one.
+ */
+const KEPT_BYTES = 256 * 1024;
+const KEPT_MS = 500;
 const PINGS_PER_WINDOW = 4;
 /** Maximum distance of pings while answers are late. The streams may use only a part of the window, and each burst needs several pings. */
 const LATE_PING_BYTES = 128 * 1024;
@@ -28,6 +34,8 @@ interface SendWindowOptions {
   readonly runtime: Pick<Runtime, 'now'>;
   /** The shortest round trip of the connection, or undefined before the first. */
   readonly rttMs: () => number | undefined;
+  /** The first and smallest window. */
+  readonly minBytes: number;
   /** Sends a ping behind all previous data. */
   readonly ping: () => void;
 }
@@ -36,8 +44,8 @@ interface SendWindowOptions {
  * Limits the bulk data in flight on a connection, because small messages wait behind it. See decision 47.
  *
  * The answer to a ping acknowledges all earlier data, and reports when it has arrived. The window is what the path carries at its highest
- * recent rate in a round trip and {@link QUEUE_MS}, as in BBR (Cardwell et al., 2016). A busy event loop does not lower that rate, because it
- * reads its data in bursts.
+ * recent rate in a round trip and {@link QUEUE_MS}, as in BBR (Cardwell et al., 2016). A busy event loop sends and reads in bursts,
+ * which still show that rate.
  */
 export class SendWindow {
   sentBytes = 0;
@@ -48,18 +56,23 @@ export class SendWindow {
   #lastPing: Mark = { offset: 0, atMs: 0 };
   /** Answered pings, with the times of the peer's clock. */
   readonly #arrivals: Mark[] = [];
+  /** The highest rate up to each of them. The first arrival of a burst only measures the pause before it. */
+  readonly #rates: number[] = [];
   readonly #waiting = new Set<() => void>();
-  #bytes = MIN_BYTES;
+  #bytes: number;
+  #peakBytes = 0;
+  #isLifted = false;
   /** Whether the last answer has taken longer than intended. */
   #isLate = false;
   #answeredAtMs = 0;
 
   constructor(options: SendWindowOptions) {
     this.#options = options;
+    this.#bytes = options.minBytes;
   }
 
   get isFull(): boolean {
-    return this.sentBytes - this.acknowledgedBytes >= this.#bytes;
+    return !this.#isLifted && this.sentBytes - this.acknowledgedBytes >= this.#bytes;
   }
 
   /** Whether the peer has stopped answering, so that no link will get its turn. */
@@ -87,7 +100,7 @@ export class SendWindow {
   sent(bytes: number): void {
     this.sentBytes += bytes;
     const newBytes = this.sentBytes - this.#lastPing.offset;
-    if (newBytes < MIN_BYTES / PINGS_PER_WINDOW || this.#pings.length >= PINGS_MAX) return;
+    if (newBytes < SEND_WINDOW_BYTES_MIN / PINGS_PER_WINDOW || this.#pings.length >= PINGS_MAX) return;
     const atMs = this.#options.runtime.now();
     const isDue = newBytes >= this.pieceBytes || (this.#isLate && newBytes >= LATE_PING_BYTES);
     // The time matters if a path with a large window becomes slow.
@@ -108,25 +121,37 @@ export class SendWindow {
     this.#answeredAtMs = this.#options.runtime.now();
     const pathMs = this.#options.rttMs() ?? 0;
     const targetMs = pathMs + Math.max(QUEUE_MS, pathMs);
-    const fittingBytes = targetMs * this.#measure({ offset: ping.offset, atMs: arrivedAtMs });
+    const rate = this.#measure({ offset: ping.offset, atMs: arrivedAtMs });
     // If answers are in time, a low rate only shows that there was little to send.
     this.#isLate = this.#answeredAtMs - ping.atMs > targetMs;
-    this.#bytes = Math.max(fittingBytes, this.#isLate ? MIN_BYTES : this.#bytes);
+    const keptBytes = Math.min(KEPT_BYTES, this.#peakBytes / 2, rate * (targetMs + KEPT_MS));
+    this.#bytes = Math.max(rate * targetMs, keptBytes, this.#isLate ? this.#options.minBytes : this.#bytes);
+    this.#peakBytes = Math.max(this.#peakBytes, this.#bytes);
     this.acknowledgedBytes = ping.offset;
     // A smaller window may need another ping.
     this.sent(0);
-    if (this.isFull) return true;
-    const waiting = [...this.#waiting];
-    this.#waiting.clear();
-    for (const onRoom of waiting) onRoom();
+    if (!this.isFull) this.#wake();
     return true;
   }
 
-  /** Records an arrival. Returns the highest rate between it and a recent one, in bytes per ms. */
+  /** Ends the limit because the connection closes. The operating system still delivers what was written to the socket by then. */
+  lift(): void {
+    this.#isLifted = true;
+    this.#wake();
+  }
+
+  #wake(): void {
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const onRoom of waiting) onRoom();
+  }
+
+  /** Records an arrival. Returns the highest rate between recent ones, in bytes per ms. */
   #measure(arrival: Mark): number {
     if (this.#arrivals.push(arrival) > ARRIVALS_MAX) this.#arrivals.shift();
     const rateSince = ({ offset, atMs }: Mark): number =>
       (arrival.offset - offset - RECORD_BYTES) / (((arrival.atMs - atMs) >>> 0) + JITTER_MS);
-    return Math.max(...this.#arrivals.map(rateSince));
+    if (this.#rates.push(Math.max(...this.#arrivals.map(rateSince))) > ARRIVALS_MAX) this.#rates.shift();
+    return Math.max(...this.#rates);
   }
 }

@@ -58,6 +58,7 @@ interface MembersOptions {
   readonly maxConnections: number;
   readonly silenceMs: number;
   readonly streamWindowBytes: number;
+  readonly minSendWindowBytes: number;
   readonly scheduler: BulkScheduler;
   /** Called with the address at which a peer sees this node. */
   readonly onSeen: (raw: Libp2pConnection, address: Address) => void;
@@ -124,12 +125,12 @@ export class Connections {
   #sharedOf(raw: Libp2pConnection): Shared {
     const known = this.#shared.get(raw);
     if (known !== undefined) return known;
-    const { scope, streamWindowBytes } = this.#options;
+    const { scope, streamWindowBytes, minSendWindowBytes: minBytes } = this.#options;
     const rttMs = (): number | undefined => this.#members.get(raw.id)?.shortestRttMs;
     const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
     const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
     const ping = (): void => sendPing(raw, (atMs) => sendWindow.answered(atMs));
-    const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, ping });
+    const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, ping, minBytes });
     const shared: Shared = { windows, sendWindow, traffic: createTraffic() };
     this.#shared.set(raw, shared);
     return shared;
@@ -247,6 +248,12 @@ export class Connections {
   /** Announces the end on all connections to a peer, and closes them. */
   async disconnect(peer: PeerId): Promise<void> {
     await Promise.all(this.#membersOf(peer).map((member) => this.#part(member)));
+  }
+
+  /** Lets links write their remaining data at once, to one peer or to all. */
+  liftSendWindows(peer: PeerId | undefined): void {
+    for (const { raw } of peer ? this.#membersOf(peer) : this.#members.values())
+      this.#sharedOf(raw).sendWindow.lift();
   }
 
   /** Disconnects all peers, and stops reporting connections. Relayed connections close before those to their relays. */

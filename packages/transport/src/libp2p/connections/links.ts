@@ -146,6 +146,7 @@ export class Links {
 
   /** Closes the links of one peer, or of all peers, and waits until the other sides have finished. */
   close(peer: PeerId | undefined, reason: string): Promise<void> {
+    this.#options.members.liftSendWindows(peer);
     return this.#links.close(peer, reason);
   }
 }

@@ -11,7 +11,7 @@ interface ApplyProgress {
 }
 
 /** Tracks whether the state machine of a member is far behind its log. A leader sees only the log, so the member reports this in its status. */
-export class Backlog {
+export class ApplyBacklog {
   exists = false;
   readonly #replica: ApplyProgress;
 

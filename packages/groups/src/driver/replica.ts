@@ -18,7 +18,7 @@ import type {
 } from '@mosaik/raft';
 import type { LogStorage, SnapshotStage } from '@mosaik/raft-log';
 import { type Applier, isSwitch } from '@mosaik/state-machine/applier';
-import { Backlog } from './backlog.ts';
+import { ApplyBacklog } from './backlog.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
@@ -64,7 +64,7 @@ export const OUTPUTS_PER_YIELD = 128;
 export class Replica {
   /** Number of queries that have waited for the end of an entry. The next entry waits for their answers, as they would otherwise starve. */
   waitingQueries = 0;
-  readonly backlog: Backlog = new Backlog(this);
+  readonly backlog: ApplyBacklog = new ApplyBacklog(this);
   readonly #options: ReplicaOptions;
   readonly #writer: LogWriter;
   /** Committed entries that are not applied yet, because a snapshot is being restored or other events are processed first. */

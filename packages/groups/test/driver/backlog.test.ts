@@ -1,11 +1,11 @@
 import type { LogIndex } from '@mosaik/raft';
 import { expect, it } from 'vitest';
-import { Backlog } from '../../src/driver/backlog.ts';
+import { ApplyBacklog } from '../../src/driver/backlog.ts';
 
 /** Returns the sizes, in MiB, at which the backlog begins or ends. */
 function changesAt(sizes: readonly number[], commit: number): number[] {
   const status = { applied: 1 as LogIndex, commit: commit as LogIndex, unappliedBytes: 0 };
-  const backlog = new Backlog({ status, isBusyWithSnapshot: false });
+  const backlog = new ApplyBacklog({ status, isBusyWithSnapshot: false });
   return sizes.filter((size) => {
     status.unappliedBytes = size * 1024 * 1024;
     return backlog.review();

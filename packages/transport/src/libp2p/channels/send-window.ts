@@ -25,7 +25,7 @@ const STUCK_MS = 5_000;
 const ARRIVALS_MAX = 12;
 
 /** A position in the data of the connection, and when it was sent or has arrived. */
-interface Mark {
+interface TimedOffset {
   readonly offset: number;
   readonly atMs: number;
 }
@@ -52,10 +52,10 @@ export class SendWindow {
   acknowledgedBytes = 0;
   readonly #options: SendWindowOptions;
   /** Unanswered pings. Invariant: there is one whenever the window is full. */
-  readonly #pings: Mark[] = [];
-  #lastPing: Mark = { offset: 0, atMs: 0 };
+  readonly #pings: TimedOffset[] = [];
+  #lastPing: TimedOffset = { offset: 0, atMs: 0 };
   /** Answered pings, with the times of the peer's clock. */
-  readonly #arrivals: Mark[] = [];
+  readonly #arrivals: TimedOffset[] = [];
   /** The highest rate up to each of them. The first arrival of a burst only measures the pause before it. */
   readonly #rates: number[] = [];
   readonly #waiting = new Set<() => void>();
@@ -147,9 +147,9 @@ export class SendWindow {
   }
 
   /** Records an arrival. Returns the highest rate between recent ones, in bytes per ms. */
-  #measure(arrival: Mark): number {
+  #measure(arrival: TimedOffset): number {
     if (this.#arrivals.push(arrival) > ARRIVALS_MAX) this.#arrivals.shift();
-    const rateSince = ({ offset, atMs }: Mark): number =>
+    const rateSince = ({ offset, atMs }: TimedOffset): number =>
       (arrival.offset - offset - RECORD_BYTES) / (((arrival.atMs - atMs) >>> 0) + JITTER_MS);
     if (this.#rates.push(Math.max(...this.#arrivals.map(rateSince))) > ARRIVALS_MAX) this.#rates.shift();
     return Math.max(...this.#rates);

@@ -321,10 +321,15 @@ export function removeUnused(source: string, id: string, platform: 'node' | 'bro
   return isWholeModule ? [...removed.values()].join('\n') : shorter;
 }
 
+/** Statements of one line that log something and call nothing else. In a browser tab, mosaik gives libp2p a silent logger. */
+const LOGS = /^ +(\w+\.)?log(\.trace|\.error)?\([^()\n]*\);$/gm;
+
 export const withoutUnusedCode = (platform: 'node' | 'browser'): Plugin => ({
   name: 'without-unused-code',
   transform(code, id) {
-    const shorter = removeUnused(code, id, platform);
-    return shorter === undefined ? null : { code: shorter, map: null };
+    const used = removeUnused(code, id, platform) ?? code;
+    const isSilent = platform === 'browser' && /\/node_modules\/(libp2p|@libp2p\/[^/]+)\/dist\//.test(id);
+    const shorter = isSilent ? used.replace(LOGS, ';') : used;
+    return shorter === code ? null : { code: shorter, map: null };
   },
 });

@@ -20,6 +20,9 @@ export const WINDOW_BYTES: number = 256 * 1024;
 /** State of an open Yamux stream. */
 const ESTABLISHED = 3;
 
+/** Room of a channel whose window is full. It is that of a real connection at about 1 MB/s. */
+const ROOM_BYTES_MIN = 32 * 1024;
+
 const FRAME_OVERHEAD_BYTES = 12;
 const FREED_BYTES_MIN = 4_096;
 
@@ -90,6 +93,10 @@ export class SimChannel implements Channel {
   /** Whether a dead connection has to be detected within `silenceMs`. */
   get isActive(): boolean {
     return !this.isBackground && !this.#isIdle;
+  }
+
+  get roomBytes(): number {
+    return Math.max(ROOM_BYTES_MIN, this.#creditBytes - this.#pendingBytes);
   }
 
   setIdle(isIdle: boolean): void {

@@ -42,6 +42,8 @@ export interface Channel {
   abort(reason: string): void;
   /** See `LinkStats.isWaitingForTurn`. Channels that share nothing omit it. */
   readonly isWaitingForTurn?: boolean;
+  /** `Link.roomBytes` of a link without unsent messages. It must be above 0. Channels without a limit omit it. */
+  readonly roomBytes?: number;
   /** See `Link.setIdle`. Channels without heartbeats omit it. */
   setIdle?(isIdle: boolean): void;
 }

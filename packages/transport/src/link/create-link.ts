@@ -109,6 +109,10 @@ class ChannelLink<M> implements Link<M> {
     return this.#end;
   }
 
+  get roomBytes(): number {
+    return (this.#channel.roomBytes ?? Number.POSITIVE_INFINITY) - this.#sender.unsentBytes;
+  }
+
   get stats(): LinkStats {
     return {
       sentMessages: this.#sender.messages,

@@ -19,5 +19,6 @@ export {
   type ChannelFactory,
   keptChunk,
 } from './channel.ts';
+export { lengthOf, splitAt } from './chunks.ts';
 export { type CreateLinkOptions, createLink } from './create-link.ts';
 export { FRAME_BYTES } from './outbox.ts';

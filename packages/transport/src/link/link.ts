@@ -60,6 +60,11 @@ export interface Link<M> extends AsyncIterable<M>, AsyncDisposable {
   trySendEncoded(payload: Uint8Array): boolean;
   /** Resolves when all messages have been passed to the connection, including those that other tasks send while it waits. */
   flushed(options?: WaitOptions): Promise<void>;
+  /**
+   * Number of further bytes that the connection can send soon: a few KiB on a slow and busy path, and up to `Infinity` otherwise. It is above 0 after
+   * {@link Link.flushed}. A sender that keeps the rest in its own queue can still put urgent messages first.
+   */
+  readonly roomBytes: number;
   /** Resolves with the next message, or `undefined` when the link has ended cleanly. */
   receive(options?: WaitOptions): Promise<M | undefined>;
   /** Yields messages in arrays of up to 256 that have already arrived. Faster than reading one message at a time. */

@@ -1,6 +1,7 @@
 import type { Stream, StreamCloseEvent } from '@libp2p/interface';
 import type { FlowControl } from '../../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../link/channel.ts';
+import { lengthOf, splitAt } from '../../link/chunks.ts';
 import type { Priority } from '../../protocol.ts';
 import { type DirectSource, sendChunks } from '../yamux/muxer.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
@@ -88,6 +89,10 @@ class StreamChannel implements Channel, WaitingSender {
 
   get isWaitingForTurn(): boolean {
     return this.#held !== undefined && !this.#stream.writableNeedsDrain && !this.#context.sendWindow.isStuck;
+  }
+
+  get roomBytes(): number {
+    return this.#context.sendWindow.roomBytes;
   }
 
   write(chunks: readonly Uint8Array[]): boolean {
@@ -267,22 +272,4 @@ class StreamChannel implements Channel, WaitingSender {
       this.abort('internal error');
     }
   }
-}
-
-/** Divides chunks after a number of bytes. */
-function splitAt(chunks: readonly Uint8Array[], bytes: number): [first: Uint8Array[], rest: Uint8Array[]] {
-  const [first, rest]: [Uint8Array[], Uint8Array[]] = [[], []];
-  let left = bytes;
-  for (const chunk of chunks) {
-    if (left > 0) first.push(chunk.subarray(0, left));
-    if (left < chunk.length) rest.push(chunk.subarray(Math.max(0, left)));
-    left -= chunk.length;
-  }
-  return [first, rest];
-}
-
-function lengthOf(chunks: readonly Uint8Array[]): number {
-  let length = 0;
-  for (const chunk of chunks) length += chunk.length;
-  return length;
 }

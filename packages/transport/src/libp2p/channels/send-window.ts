@@ -86,6 +86,11 @@ export class SendWindow {
     return Math.ceil(this.#bytes / PINGS_PER_WINDOW);
   }
 
+  /** Number of bytes that one link can send now, or in its next turn. */
+  get roomBytes(): number {
+    return Math.max(this.pieceBytes, Math.ceil(this.#bytes) - this.sentBytes + this.acknowledgedBytes);
+  }
+
   /** Calls `onRoom` once when the window is no longer full. Callers keep their order. */
   wait(onRoom: () => void): void {
     this.#waiting.add(onRoom);

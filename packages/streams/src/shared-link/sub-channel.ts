@@ -6,7 +6,9 @@ import {
   type FlowControl,
   FRAME_BYTES,
   keptChunk,
+  lengthOf,
   releaseBuffer,
+  splitAt,
 } from '@mosaik/transport/link';
 import {
   decodeCredit,
@@ -111,16 +113,24 @@ export class SubChannel implements Channel {
   }
 
   get isWaitingForTurn(): boolean {
-    return (this.hasFrame || this.#isAwaitingRoom) && this.#options.isStuck?.() !== true;
+    return (this.frameBytes > 0 || this.#isAwaitingRoom) && this.#options.isStuck?.() !== true;
   }
 
-  /** Whether a frame is ready for {@link SubChannel.next}. */
-  get hasFrame(): boolean {
-    return this.#held !== undefined && this.#credit > 0;
+  /** Size of the frame that is ready for {@link SubChannel.next}, or 0. */
+  get frameBytes(): number {
+    return this.#held !== undefined && this.#credit > 0 ? lengthOf(this.#held) : 0;
   }
 
-  /** Returns the next message to send. Undefined if there is none for now, or if it is a frame with more than `bytesMax`. */
-  next(bytesMax: number = Number.POSITIVE_INFINITY): Uint8Array | undefined {
+  /** Whether its next message is a credit. The first one opens the channel. */
+  get isCreditDue(): boolean {
+    return this.#isGrantDue || this.#isAnnouncementDue;
+  }
+
+  /**
+   * Returns the next message to send. Undefined if there is none for now, or if it is a frame with more than `bytesMax`. Of a frame, the
+   * message contains only the first `pieceBytes`.
+   */
+  next(bytesMax: number = FRAME_BYTES, pieceBytes: number = bytesMax): Uint8Array | undefined {
     if (this.#isReset) {
       this.#isReset = false;
       return encodeShared(SharedKind.Reset, this.id);
@@ -130,7 +140,7 @@ export class SubChannel implements Channel {
     const isAnnouncement = this.#isAnnouncementDue;
     this.#isAnnouncementDue = false;
     if (granted > 0 || isAnnouncement) return encodeCredit(this.id, granted);
-    if (this.#held !== undefined) return this.#nextFrame(this.#held, bytesMax);
+    if (this.#held !== undefined) return this.#nextFrame(this.#held, bytesMax, pieceBytes);
     if (this.#own !== 'ending') return undefined;
     this.#own = 'ended';
     // The owner must not be called synchronously.
@@ -190,14 +200,15 @@ export class SubChannel implements Channel {
     this.#options.events.closed(end);
   }
 
-  #nextFrame(chunks: readonly Uint8Array[], bytesMax: number): Uint8Array | undefined {
-    const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
-    if (this.#credit <= 0 || bytes > bytesMax) return undefined;
+  #nextFrame(frame: readonly Uint8Array[], bytesMax: number, pieceBytes: number): Uint8Array | undefined {
+    const bytes = this.frameBytes;
+    if (bytes === 0 || bytes > bytesMax) return undefined;
+    const [chunks, rest] = bytes > pieceBytes ? splitAt(frame, pieceBytes) : [frame];
     const message = encodeShared(SharedKind.Data, this.id, chunks);
-    this.#credit -= bytes;
+    this.#credit -= Math.min(bytes, pieceBytes);
     this.#isAwaitingRoom = true;
     for (const chunk of chunks) releaseBuffer(chunk);
-    this.#held = undefined;
+    this.#held = rest;
     return message;
   }
 

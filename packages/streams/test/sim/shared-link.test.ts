@@ -121,6 +121,21 @@ describe('subscriptions that share a link', () => {
     });
   });
 
+  it('deliver a small datum before one medium datum of each other stream', async () => {
+    await inWorld({ seed: 2, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
+      const { producerNode, consumerNode } = await startSharing(world);
+      for (const definition of numbered) readAll(consumerNode.streams.consumer(definition));
+      const seen = readAll(consumerNode.streams.consumer(Items));
+      const producers = numbered.map((definition) => producerNode.streams.producer(definition));
+      const quiet = producerNode.streams.producer(Items);
+      await Promise.all([quiet, ...producers].map((producer) => producer.when().online().wait()));
+      await Promise.all(producers.map((producer) => producer.send({ n: 0, weight: new Uint8Array(10_000) })));
+      await world.sleep(100);
+      await quiet.send({ n: 0 });
+      await world.until(() => seen.length === 1, { withinMs: 450 });
+    });
+  });
+
   it('let a stream with large datums continue while many others send small ones', {
     tags: 'slow',
   }, async () => {

@@ -28,14 +28,19 @@ export class FunctionTurns<Call extends OfFunction> {
     if (calls?.delete(call) === true && calls.size === 0) this.#functions.delete(call.functionId);
   }
 
-  /** Removes and returns the first call of the next function. */
+  /** Removes and returns the first call of the function whose turn it is. */
   take(): Call | undefined {
-    for (const [id, backlog] of this.#functions) {
-      const call: Call = backlog.untaken.next().value;
-      this.delete(call);
-      if (this.#functions.size > 1 && this.#functions.delete(id)) this.#functions.set(id, backlog);
-      return call;
-    }
-    return undefined;
+    const [backlog] = this.#functions.values();
+    const call: Call | undefined = backlog?.untaken.next().value;
+    if (call !== undefined) this.delete(call);
+    return call;
+  }
+
+  /** Moves the function of a call behind the others. */
+  endTurn({ functionId }: Call): void {
+    const backlog = this.#functions.get(functionId);
+    if (backlog === undefined || this.#functions.size === 1) return;
+    this.#functions.delete(functionId);
+    this.#functions.set(functionId, backlog);
   }
 }

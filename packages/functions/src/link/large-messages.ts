@@ -38,6 +38,8 @@ function replace<Call extends OfFunction>(
   waiting.delete(call);
   if (!sending.delete(call)) return undefined;
   const next = waiting.take();
-  if (next !== undefined) sending.add(next);
+  if (next === undefined) return undefined;
+  waiting.endTurn(next);
+  sending.add(next);
   return next;
 }

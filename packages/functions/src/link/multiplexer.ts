@@ -11,7 +11,7 @@ import {
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
-import { decodeFrame, type Frame } from './frame.ts';
+import { decodeFrame, type Frame, PART_BYTES_MAX } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
 import { Polls } from './polls.ts';
@@ -65,8 +65,10 @@ export class Multiplexer {
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
-  /** Resolves when the link has accepted the last frame that had to wait. */
+  /** Resolves when the link has room again. */
   #accepted: Promise<void> | undefined;
+  /** Size of the frames since the last complete turn of a function. */
+  #turnBytes = 0;
   #lastId = 0;
   /** Resolves when the last call has ended, while `refuseRest` waits for that. */
   #empty: PromiseWithResolvers<void> | undefined;
@@ -233,6 +235,12 @@ export class Multiplexer {
       if (frame === undefined) continue;
       // Moves the call to the end of the queue, as it may have more to send.
       this.#ready.add(call);
+      // Turns count bytes. With one frame each, a function would make one small call for each part of all others.
+      this.#turnBytes += frame.length;
+      if (this.#turnBytes >= PART_BYTES_MAX) {
+        this.#turnBytes = 0;
+        this.#ready.endTurn(call);
+      }
       this.#write(frame);
     }
   }
@@ -243,9 +251,10 @@ export class Multiplexer {
 
   #write(frame: Uint8Array): void {
     const link = this.#link as Link<Uint8Array>;
-    if (link.trySendEncoded(frame)) return;
+    const isAccepted = link.trySendEncoded(frame);
+    if (isAccepted && link.roomBytes > 0) return;
     this.#isFull = true;
-    this.#accepted = link.sendEncoded(frame).then(
+    this.#accepted = (isAccepted ? link.flushed() : link.sendEncoded(frame)).then(
       () => {
         this.#isFull = false;
         this.#flush();

@@ -182,3 +182,16 @@ it.each([
       await Promise.all(backlog);
     }),
 );
+
+it('many small calls keep their rate beside large responses of another function on a slow link', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 1_000_000 } }, async (world) => {
+    const { caller, handler } = await startNodes(world, 'caller', 'handler');
+    handler.functions.handler(Busy, () => new Uint8Array(MIB));
+    handler.functions.handler(Quiet, () => 0);
+    const [busy, quiet] = [caller.functions.caller(Busy), caller.functions.caller(Quiet)];
+    const [longestMs] = await Promise.all([
+      longestMsOf(world, { count: 100, forMs: 5_000 }, () => quiet(NOTHING)),
+      longestMsOf(world, { count: 2, forMs: 5_000 }, () => busy(NOTHING)),
+    ]);
+    expect(longestMs).toBeLessThan(700);
+  }));

@@ -8,7 +8,8 @@ import {
   readInteger,
 } from '@mosaik/primitives';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import type { EntryVersion } from '../entry/peer-entry.ts';
+import { compareVersions, type EntryVersion } from '../entry/peer-entry.ts';
+import { readSignedEntry } from '../entry/signed-entry.ts';
 import { readArray, readBytes, readExactBytes, readPeer, readTuple, refused } from './fields.ts';
 import { FINGERPRINT_BYTES, fingerprintFromBytes, fingerprintToBytes, type Salt } from './fingerprints.ts';
 import { CHUNK_BYTES_MAX, FRAME_BYTES_MAX, ITEMS_MAX, LIST_ITEMS_MAX, RANGES_MAX } from './limits.ts';
@@ -23,7 +24,7 @@ import { type Bound, FIRST_BOUND, LAST_BOUND, type ListedItem, type SyncRange } 
  *   entries  [2, [item, entry, …]]
  *   range    [from, to, count, fingerprint (16 bytes)] or [from, to, [item, …]]
  *
- * `from` is null when the range starts where the previous one ended. An empty `to` is the end of all ids.
+ * The item before an entry is omitted if the entry contains the same values. `from` is null when the range starts where the previous one ended. An empty `to` is the end of all ids.
  */
 const OPEN = 0;
 const STEP = 1;
@@ -61,8 +62,18 @@ function writeMessage(message: SyncMessage): unknown[] {
         message.tombstones.flatMap(writeItem),
       ];
     case 'entries':
-      return [ENTRIES, message.entries.flatMap((entry) => [...writeItem(entry), entry.bytes])];
+      return [ENTRIES, message.entries.flatMap(writeEntry)];
   }
+}
+
+function writeEntry(sent: SentEntry): unknown[] {
+  try {
+    const { peer, version } = readSignedEntry(sent.bytes).entry;
+    if (peer === sent.peer && compareVersions(version, sent.version) === 0) return [sent.bytes];
+  } catch {
+    // An entry that is no longer held has no bytes.
+  }
+  return [...writeItem(sent), sent.bytes];
 }
 
 function writeSalt(salt: Salt): Uint8Array {
@@ -185,17 +196,19 @@ function readVersion(start: unknown, sinceStart: unknown): EntryVersion {
 }
 
 function readEntries([, fields]: readonly unknown[]): EntriesMessage {
-  // Each entry takes 49 bytes in addition to its content, so the message size limits the number of entries.
   const flat = readArray(fields, 'entries', ITEMS_MAX * ENTRY_FIELDS);
-  const entries = readRows(flat, ENTRY_FIELDS, 'entries').map(readEntry);
+  const entries: SentEntry[] = [];
+  let leftBytes = CHUNK_BYTES_MAX;
+  for (let at = 0; at < flat.length; at++) {
+    const item = typeof flat[at + 1] === 'number' ? readItem(flat.slice(at, at + ITEM_FIELDS)) : undefined;
+    if (item !== undefined) at += ITEM_FIELDS;
+    const bytes = readBytes(flat[at], 'entries', leftBytes);
+    leftBytes -= bytes.length;
+    const { peer, version } = item ?? readSignedEntry(bytes).entry;
+    entries.push({ peer, version, bytes });
+  }
   if (entries.length === 0) throw refused('a message of no entries');
-  const bytes = entries.reduce((sum, entry) => sum + entry.bytes.length, 0);
-  if (bytes > CHUNK_BYTES_MAX) throw refused(`${bytes} bytes of entries, of at most ${CHUNK_BYTES_MAX}`);
   return { kind: 'entries', entries };
-}
-
-function readEntry(row: readonly unknown[]): SentEntry {
-  return { ...readItem(row), bytes: readBytes(row[ITEM_FIELDS], 'an entry', CHUNK_BYTES_MAX) };
 }
 
 function assertAscending(peers: readonly PeerId[]): void {

@@ -8,7 +8,7 @@ export type { SyncMessage } from './message.ts';
 /** The protocol that compares catalogs. The side that opens the link starts, see `syncWith` and `serveSync`. */
 export const syncProtocol: Protocol<SyncMessage> = protocol({
   name: 'discovery/sync',
-  version: 3,
+  version: 4,
   codec: syncCodec,
   isBackground: true,
   maxFrameBytes: FRAME_BYTES_MAX,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { inWorld, knowEachOther, type Node, startNode } from './cluster.ts';
+import { inWorld, knowEachOther, type Node, startCluster, startNode } from './cluster.ts';
 
 /** Returns the number of syncs in which a node has taken part. */
 function syncsOf({ transport }: Node): number {
@@ -20,3 +20,17 @@ it.each([1, 100])(
     });
   },
 );
+
+it('a node that joins receives little more than the signed entries in its syncs', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const nodes = await startCluster(world, 40);
+    await world.until(() => knowEachOther(nodes));
+    const newcomer = await startNode(world.host('newcomer'), { bootstrap: ['sim://n0'] });
+    await world.until(() => knowEachOther([newcomer, ...nodes]));
+    await world.sleep(1_000);
+    const received = newcomer.transport.metrics
+      .points('mosaik.link.bytes')
+      .find(({ labels }) => labels['protocol'] === 'discovery/sync' && labels['direction'] === 'in');
+    const catalogBytes = nodes.reduce((sum, { discovery }) => sum + discovery.signedMe.length, 0);
+    expect(Number(received?.value) / catalogBytes).toBeLessThan(1.05);
+  }));

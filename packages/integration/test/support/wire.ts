@@ -15,7 +15,7 @@ import { type Protocol, protocol, type Transport } from '@mosaik/transport';
 /** Catalog sync with a codec that accepts any message. */
 export const RawSync: Protocol<unknown> = protocol({
   name: 'discovery/sync',
-  version: 3,
+  version: 4,
   codec: cborCodec({ int64: 'number' }),
   maxFrameBytes: 4 * 1024 * 1024,
 });

@@ -1,16 +1,20 @@
-/** One of two nodes on a slow path: `member.ts ROLE PROXY PORT`. The server is reachable only through the proxy, and the client does not listen. */
-import { fn, lock, Network, stream } from 'mosaik';
+/** One of two nodes on a slow path: `member.ts LOAD ROLE PROXY PORT`. The server is reachable only through the proxy, and the client does not listen. */
+import { fn, lock, map, Network, stream } from 'mosaik';
 import { reportReady } from '../../child.ts';
 import { atRate } from '../../in-flight.ts';
 import { watchPauses } from '../../pauses.ts';
 import { percentile } from '../../result.ts';
+import { type FlowName, flows, type Tally } from './flows.ts';
+import { loads } from './loads.ts';
 import type { Figures } from './suite.ts';
 
-const DATUM = new Uint8Array(10_000);
 const CALLS_PER_SECOND = 10;
 const Echo = fn<number, number>('echo');
+/** The server repeats each request as a tick. */
+const Requests = stream<number>('requests');
+const Ticks = stream<number>('ticks');
 
-const [role = '', proxy = '', port = ''] = process.argv.slice(2);
+const [load = '', role = '', proxy = '', port = ''] = process.argv.slice(2);
 const isServer = role === 'server';
 const node = await Network.create('bench', {
   secretKey: role,
@@ -18,45 +22,59 @@ const node = await Network.create('bench', {
     ? { listen: [`127.0.0.1:${port}`], transport: { announce: [proxy] } }
     : { listen: [], bootstrap: [proxy] }),
 });
-if (isServer) node.functions.handler(Echo, (value) => value);
+if (isServer) {
+  const ticks = node.streams.producer(Ticks);
+  node.functions.handler(Echo, (value) => value);
+  node.streams
+    .consumer(Requests)
+    .readable.pipeTo(ticks.writable)
+    .catch(() => {});
+}
 const shared = await node.collections.open(lock('shared'));
-const streamsOf = (producer: string, count: number) =>
-  Array.from({ length: count }, (_, index) => stream<Uint8Array>(`${producer} ${index}`));
-let sendAll = (): void => {};
-let dropped = (): number => 0;
-let receivedBytes = 0;
-let lostLocks = 0;
+const small = await node.collections.open(map<number>('small'));
+const tally: Tally = { receivedBytes: 0, failures: 0 };
+let prepared: (() => Promise<void>)[] = [];
+let tick = async (_: number): Promise<unknown> => undefined;
+
+/** Prepares this node's ends of the flows that a node sends. */
+function prepareFlowsOf(sender: 'server' | 'client') {
+  return Object.entries(loads[load]?.[sender] ?? {}).flatMap(([kind, length]) => {
+    const prepare = flows[kind as FlowName][sender === role ? 'sender' : 'receiver'];
+    return Array.from({ length }, (_, index) => prepare({ node, tally, name: `${sender} ${kind} ${index}` }));
+  });
+}
 
 watchPauses();
 reportReady('', {
-  async produce(count = 0) {
-    const producers = streamsOf(role, count).map((one) =>
-      node.streams.producer(one, { bufferBytes: 256 * 1024 }),
-    );
-    await Promise.all(producers.map((producer) => producer.when().subscribed()));
-    dropped = () => producers.reduce((sum, { stats }) => sum + stats.droppedTooSlow, 0);
-    sendAll = () =>
-      void producers.map(async (producer) => {
-        while (true) await producer.send(DATUM);
-      });
+  async prepare() {
+    prepared = await Promise.all([...prepareFlowsOf('server'), ...prepareFlowsOf('client')]);
   },
-  async consume(count = 0) {
-    void streamsOf(isServer ? 'client' : 'server', count).map(async (one) => {
-      for await (const record of node.streams.consumer(one).records())
-        if (record.type === 'datum') receivedBytes += record.datum.length;
-    });
-  },
-  async lock() {
-    (await shared.acquire()).signal.addEventListener('abort', () => lostLocks++);
+  /** Runs after `prepare`, so that the ticks share a link with the busy streams if there are many. */
+  async prepareProbes() {
+    const [requests, ticks] = [node.streams.producer(Requests), node.streams.consumer(Ticks)];
+    tick = (value) => Promise.all([requests.send(value), ticks.receive()]);
+    await tick(0);
+    (await shared.acquire()).signal.addEventListener('abort', () => tally.failures++);
     await node.functions.caller(Echo)(0);
   },
-  send: async () => sendAll(),
-  failures: async () => dropped() + lostLocks,
+  async run() {
+    for (const run of prepared) void run();
+  },
+  failures: async () => tally.failures,
   async measure(seconds = 0): Promise<Omit<Figures, 'failures'>> {
     const echo = node.functions.caller(Echo);
     const startedAt = performance.now();
-    const latencies = await atRate(CALLS_PER_SECOND, seconds, (index) => echo(index));
-    const rate = receivedBytes / (performance.now() - startedAt);
-    return { rate, p50: percentile(latencies, 0.5), p99: percentile(latencies, 0.99) };
+    const [calls, writes, datums] = await Promise.all([
+      atRate(CALLS_PER_SECOND, seconds, (index) => echo(index)),
+      atRate(CALLS_PER_SECOND, seconds, (index) => small.set('key', index)),
+      atRate(CALLS_PER_SECOND, seconds, tick),
+    ]);
+    const rate = tally.receivedBytes / (performance.now() - startedAt);
+    return {
+      rate,
+      'call-p99': percentile(calls, 0.99),
+      'write-p99': percentile(writes, 0.99),
+      'datum-p99': percentile(datums, 0.99),
+    };
   },
 });

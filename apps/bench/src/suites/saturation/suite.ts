@@ -2,51 +2,39 @@ import { startChild } from '../../child.ts';
 import { freePorts } from '../../peers/free-ports.ts';
 import { type Result, resultOf } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
+import { loads } from './loads.ts';
 import { type PathOptions, SlowPath } from './slow-path.ts';
 
 const MEMBER = new URL('./member.ts', import.meta.url);
-const SECONDS = 20;
+const SECONDS = 40;
 
-interface Load extends PathOptions {
-  /** Number of busy streams from the server to the client. */
-  readonly streams: number;
-  /** Number of busy streams in the other direction. Default 0. */
-  readonly streamsBack?: number;
-}
-
-const LOADS: Readonly<Record<string, Load>> = {
-  '100kB-6': { bytesPerSecond: 100_000, rttMs: 20, streams: 6 },
-  '1MB-150': { bytesPerSecond: 1_000_000, rttMs: 20, streams: 150 },
-  '1MB-both-ways': { bytesPerSecond: 1_000_000, rttMs: 20, streams: 6, streamsBack: 6 },
-  '10MB-distant': { bytesPerSecond: 10_000_000, rttMs: 200, streams: 1 },
-};
-
-const FIGURES = ['rate', 'p50', 'p99', 'failures'] as const;
-/** The data that the client receives in kB/s, the latency of its calls in ms, and the number of dropped consumers and lost locks. */
+const FIGURES = ['rate', 'call-p99', 'write-p99', 'datum-p99', 'failures'] as const;
+/** The data that the client receives in kB/s, the latency of its calls, writes and datums in ms, and the number of failures. */
 export type Figures = Readonly<Record<(typeof FIGURES)[number], number | undefined>>;
 
 const namesOf = (load: string): string[] => FIGURES.map((figure) => `saturation/${load}-${figure}`);
-const results = Object.keys(LOADS).flatMap(namesOf);
+const results = Object.keys(loads).flatMap(namesOf);
 
 export const saturationSuite: Suite = {
   name: 'saturation',
-  about: 'calls and a lock beside busy streams that saturate a slow connection',
+  about: 'calls, writes, datums and a lock beside bulk data that saturates a slow connection',
   results,
   extras: results,
   async run(context) {
-    for (const [name, load] of Object.entries(LOADS))
+    for (const [name, load] of Object.entries(loads))
       await context.measure(namesOf(name), () => measure(context, name, load));
   },
 };
 
-async function measure(context: SuiteContext, name: string, load: Load): Promise<Result[]> {
+async function measure(context: SuiteContext, name: string, load: PathOptions): Promise<Result[]> {
   const runs: Figures[] = [];
-  while (runs.length < context.runs) runs.push(await runOnce(load));
+  while (runs.length < context.runs) runs.push(await runOnce(name, load));
   const latency = { unit: 'ms', peerName: 'the idle path', peer: load.rttMs, isTime: true };
   const columns = {
     rate: { unit: 'kB/s', peerName: 'the rate of the path', peer: load.bytesPerSecond / 1_000 },
-    p50: latency,
-    p99: latency,
+    'call-p99': latency,
+    'write-p99': latency,
+    'datum-p99': latency,
     failures: { unit: 'count', peerName: '', peer: undefined, isTime: true },
   };
   return FIGURES.map((figure) =>
@@ -57,16 +45,15 @@ async function measure(context: SuiteContext, name: string, load: Load): Promise
   );
 }
 
-async function runOnce({ streams, streamsBack = 0, ...options }: Load): Promise<Figures> {
+async function runOnce(load: string, options: PathOptions): Promise<Figures> {
   using path = new SlowPath(options);
   const proxy = await path.listen();
   [path.targetPort = 0] = await freePorts(1);
-  await using server = await startChild(MEMBER, ['server', proxy, String(path.targetPort)]);
-  await using client = await startChild(MEMBER, ['client', proxy]);
-  await Promise.all([client.request('consume', streams), server.request('consume', streamsBack)]);
-  await Promise.all([server.request('produce', streams), client.request('produce', streamsBack)]);
-  await client.request('lock');
-  await Promise.all([server.request('send'), client.request('send')]);
+  await using server = await startChild(MEMBER, [load, 'server', proxy, String(path.targetPort)]);
+  await using client = await startChild(MEMBER, [load, 'client', proxy]);
+  await Promise.all([server.request('prepare'), client.request('prepare')]);
+  await client.request('prepareProbes');
+  await Promise.all([server.request('run'), client.request('run')]);
   const figures = (await client.request('measure', SECONDS)) as Figures;
   const failures = Number(await server.request('failures')) + Number(await client.request('failures'));
   return { ...figures, failures };

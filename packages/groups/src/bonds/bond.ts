@@ -34,7 +34,7 @@ export interface Bond {
   sendBulk(frame: Uint8Array): boolean;
   /** The queue of bulk messages, which all groups share. Undefined before the connection has a bulk link. */
   readonly bulkQueue: Pick<BulkQueue, 'isCongested' | 'defer'> | undefined;
-  /** Traffic of the bulk link. */
+  /** Traffic of the bulk link. Received messages only count once all earlier frames are complete. */
   readonly bulkStats: LinkStats | undefined;
   /** Ends the bond. The other side receives the code and may try again. */
   end(code: number, reason: string): void;

@@ -1,42 +1,53 @@
 import { IndexedQueue } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
+import { encodeFragment, INCOMPLETE_BYTES_MAX, WHOLE_BYTES } from './fragments.ts';
 import { bulkProtocol } from './protocol.ts';
 
-/** Frames are queued once the link has this many unsent bytes. */
+/** Frames are queued once the link has this many unsent bytes, however fast its connection is. */
 const UNSENT_BYTES = 256 * 1024;
-/** Size up to which a frame may overtake the waiting frames of other groups. */
-const SMALL_FRAME_BYTES = 4 * 1024;
-/** Total size of the frames that may overtake a turn. Otherwise many small frames would stop all large ones. */
-const OVERTAKING_BYTES = 64 * 1024;
-/**
- * Size up to which a backlog is short. Short backlogs of about this total size follow each turn. A round of 60 groups that write 300 kB
- * takes longer than a lease at 1 MB/s, and a renewal would wait for it behind any frame of its own group.
- */
-const SHORT_BACKLOG_BYTES = 64 * 1024;
+/** A turn ends with the frame that reaches this size. The shortest backlogs may exceed their half by as much. */
+const TURN_BYTES = 256 * 1024;
+/** Leaves room for the head of a fragment in a frame of the link. */
+const FRAGMENT_BYTES_MAX = bulkProtocol.maxFrameBytes / 2;
+/** Size of the frames that each group may add to a full queue. */
+const RESERVED_BYTES = 4 * 1024;
 /** Size of the waiting frames from which the link counts as congested. */
 const CONGESTED_BYTES = 4 * 1024 * 1024;
 
-type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed'> & {
+type BulkLink = Pick<Link<Uint8Array>, 'end' | 'trySendEncoded' | 'flushed' | 'roomBytes'> & {
   readonly stats: { readonly unsentBytes: number };
 };
 
 /** The waiting frames of a group. */
 interface Backlog {
+  readonly group: object;
+  /** The id in its fragments. */
+  readonly id: number;
   readonly frames: IndexedQueue<Uint8Array>;
-  /** Size of all frames that were added, including those that were sent since. */
-  addedBytes: number;
+  /** Number of unsent bytes. */
+  bytes: number;
+  /** Number of sent bytes of the first frame. */
+  offset: number;
 }
 
 /**
- * Sends the frames of all groups on a bulk link. While the link is congested, the groups take turns, and small frames go first. Otherwise
- * a burst of one group would delay the commands of all others, such as the renewal of a lock. Each group keeps its order.
+ * Sends the frames of all groups on a bulk link, each group in its order. The link only gets what its connection can send soon, if necessary
+ * as a fragment. Otherwise a large write of one group would delay the commands of all others, such as the renewal of a lock.
+ *
+ * The shortest backlogs go first. They get up to half of the bytes, and all groups take turns for the other half, so that none starves.
  */
 export class BulkQueue {
   readonly #link: BulkLink;
   /** The waiting frames of each group that has some, in the order of their turns. */
   readonly #waiting = new Map<object, Backlog>();
+  /** Size of the frames that were not sent completely. */
   #bytes = 0;
-  #overtakingBytes = 0;
+  #lastId = 0;
+  #turns = 0;
+  /** Number of bytes that the first waiting group has sent in its turn. */
+  #turnBytes = 0;
+  /** Number of bytes that were sent for the shortest backlogs, minus those that were sent in turns. */
+  #balance = 0;
   /** Resolves when the next deferred task may run. */
   #deferred: Promise<void> = Promise.resolve();
 
@@ -60,17 +71,21 @@ export class BulkQueue {
     const link = this.#link;
     if (link.end !== undefined) return false;
     const isIdle = this.#waiting.size === 0;
-    if (isIdle && this.#hasRoom) return link.trySendEncoded(frame);
-    const own = this.#waiting.get(group);
-    if (own === undefined && frame.length <= SMALL_FRAME_BYTES && this.#overtakingBytes < OVERTAKING_BYTES) {
-      this.#overtakingBytes += frame.length;
-      return link.trySendEncoded(frame);
-    }
+    // The link throws for a frame that is too large.
+    const fits = isIdle && this.#hasRoom && frame.length <= link.roomBytes;
+    if (fits || frame.length > bulkProtocol.maxFrameBytes) return link.trySendEncoded(frame);
+    const backlog = this.#waiting.get(group) ?? {
+      group,
+      id: ++this.#lastId,
+      frames: new IndexedQueue(),
+      bytes: 0,
+      offset: 0,
+    };
+    const isReserved = backlog.bytes + frame.length <= RESERVED_BYTES;
     // The last frame may exceed the limit. Otherwise smaller frames would always take the room that a large one needs.
-    if (this.#bytes >= bulkProtocol.sendBufferBytes) return false;
-    const backlog = own ?? { frames: new IndexedQueue(), addedBytes: 0 };
+    if (this.#bytes >= (isReserved ? INCOMPLETE_BYTES_MAX : bulkProtocol.sendBufferBytes)) return false;
     backlog.frames.push(frame);
-    backlog.addedBytes += frame.length;
+    backlog.bytes += frame.length;
     this.#waiting.set(group, backlog);
     this.#bytes += frame.length;
     if (isIdle) void this.#run();
@@ -79,53 +94,72 @@ export class BulkQueue {
 
   /** Passes all waiting frames to the link, which is about to be closed. */
   flush(): void {
-    this.#takeTurns(() => true);
+    for (const backlog of this.#waiting.values())
+      while (backlog.bytes > 0) this.#sendFirst(backlog, backlog.bytes);
   }
 
   get #hasRoom(): boolean {
-    return this.#link.stats.unsentBytes < UNSENT_BYTES;
+    return this.#link.roomBytes > 0 && this.#link.stats.unsentBytes < UNSENT_BYTES;
   }
 
-  /** Waits for one turn at least. Busy groups may never let the queue run empty. */
+  /** Waits for the end of the congestion, or of a turn. Busy groups may never let the queue run empty. */
   async #untilRoom(): Promise<void> {
+    const turns = this.#turns;
     do await this.#link.flushed().catch(() => {});
-    while (this.#bytes >= bulkProtocol.sendBufferBytes);
+    while (this.#bytes >= (this.#turns === turns ? CONGESTED_BYTES : bulkProtocol.sendBufferBytes));
   }
 
   async #run(): Promise<void> {
     while (this.#waiting.size > 0) {
       await this.#link.flushed().catch(() => {});
-      this.#overtakingBytes = 0;
-      this.#takeTurns(() => this.#hasRoom || this.#link.end !== undefined);
-      this.#sendShortBacklogs();
+      if (this.#link.end === undefined) this.#fill();
+      else this.flush();
     }
   }
 
-  #sendShortBacklogs(): void {
-    const untilBytes = this.#bytes - SHORT_BACKLOG_BYTES;
-    for (const [group, { frames, addedBytes }] of this.#waiting) {
-      if (this.#bytes <= untilBytes) return;
-      if (addedBytes > SHORT_BACKLOG_BYTES) continue;
-      while (frames.length > 0) this.#sendFirst(frames);
-      this.#waiting.delete(group);
+  /** Sends until the link has no room. */
+  #fill(): void {
+    const byLength = [...this.#waiting.values()].sort((a, b) => a.bytes - b.bytes).reverse();
+    for (const inTurn of this.#waiting.values()) {
+      do {
+        if (!this.#hasRoom) return;
+        while (byLength.at(-1)?.bytes === 0) byLength.pop();
+      } while (!this.#sendEither(byLength.at(-1) ?? inTurn, inTurn));
+      this.#turns++;
+      this.#turnBytes = 0;
+      if (this.#waiting.delete(inTurn.group)) this.#waiting.set(inTurn.group, inTurn);
     }
   }
 
-  /** Sends the frames of one group after the other. A group whose frames do not all fit moves to the end. */
-  #takeTurns(maySend: () => boolean): void {
-    for (const [group, backlog] of this.#waiting) {
-      if (!maySend()) return;
-      const { frames } = backlog;
-      do this.#sendFirst(frames);
-      while (frames.length > 0 && maySend());
-      this.#waiting.delete(group);
-      if (frames.length > 0) this.#waiting.set(group, backlog);
-    }
+  /** Sends a frame or a fragment of one of the backlogs. Returns whether that has ended the turn. */
+  #sendEither(shortest: Backlog, inTurn: Backlog): boolean {
+    // A short backlog need not wait for its half. Otherwise each second renewal would wait for a further fragment.
+    const isShortestNext = this.#balance <= 0 || this.#balance + shortest.bytes <= TURN_BYTES;
+    const backlog = isShortestNext ? shortest : inTurn;
+    const bytes = this.#sendFirst(
+      backlog,
+      Math.min(Math.max(WHOLE_BYTES, this.#link.roomBytes), FRAGMENT_BYTES_MAX),
+    );
+    this.#balance = Math.max(-TURN_BYTES, this.#balance + (backlog === inTurn ? -bytes : bytes));
+    if (backlog === inTurn) this.#turnBytes += bytes;
+    return inTurn.bytes === 0 || (inTurn.offset === 0 && this.#turnBytes >= TURN_BYTES);
   }
 
-  #sendFirst(frames: IndexedQueue<Uint8Array>): void {
-    const frame = frames.shift() as Uint8Array;
-    this.#bytes -= frame.length;
-    if (this.#link.end === undefined) this.#link.trySendEncoded(frame);
+  /** Sends the first frame of a backlog, or its next fragment. Returns the number of bytes. */
+  #sendFirst(backlog: Backlog, bytesMax: number): number {
+    const { group, id, frames, offset } = backlog;
+    const frame = frames.at(0) as Uint8Array;
+    const { length } = frame;
+    const bytes = Math.min(length - offset, bytesMax);
+    backlog.bytes -= bytes;
+    backlog.offset = (offset + bytes) % length;
+    if (backlog.offset === 0) {
+      frames.shift();
+      this.#bytes -= length;
+    }
+    if (frames.length === 0) this.#waiting.delete(group);
+    if (this.#link.end === undefined)
+      this.#link.trySendEncoded(bytes === length ? frame : encodeFragment(id, frame, offset, offset + bytes));
+    return bytes;
   }
 }

@@ -24,7 +24,7 @@ import { SIGNATURE_BYTES } from './writer-keys.ts';
  *   message  06 | channel (4) | payload (rest)
  *   join     07 | channel (4) | group (32) | proof (32) | signature (64) | status (rest)
  *
- * The first frame of a bulk link is the token. All further frames are messages of kind 06.
+ * The first frame of a bulk link is the token. All further frames are messages of kind 06, or fragments of them (`fragments.ts`).
  */
 export const TOKEN_BYTES = 16;
 export const INSTANCE_BYTES = 16;

@@ -6,6 +6,7 @@ import type { BondEnd, BondedGroup } from './bond.ts';
 import { BulkQueue } from './bulk-queue.ts';
 import { type BondMessage, decodeBondMessage, encodeBondMessage } from './codec.ts';
 import type { ConnectionHost } from './connection-host.ts';
+import { Reassembly } from './fragments.ts';
 import type { GroupSession } from './group-session.ts';
 import { GroupSessions } from './group-sessions.ts';
 import { Handshake } from './handshake.ts';
@@ -30,6 +31,7 @@ export class BondConnection {
   readonly role: BondRole;
   readonly link: Link<Uint8Array>;
   readonly sessions: GroupSessions;
+  readonly reassembly: Reassembly = new Reassembly();
   /** See `Bond.suspectedAtMs`. */
   suspectedAtMs: number | undefined;
   /** The peer's last catalog entry. It stays when the catalog drops the peer, so that its tickets still expire. */
@@ -272,7 +274,9 @@ export class BondConnection {
   }
 
   #onBulkFrame(bytes: Uint8Array): void {
-    const message = decodeBondMessage(bytes);
+    const frame = this.reassembly.take(bytes);
+    if (frame === undefined) return;
+    const message = decodeBondMessage(frame);
     if (message.kind !== 'message') throw new DecodeError('schema', `a ${message.kind} on a bulk link`);
     this.sessions.onChannel(message.channel)?.receive(message.payload);
   }

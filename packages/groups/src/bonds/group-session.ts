@@ -3,6 +3,7 @@ import type { Direction, Link, LinkStats } from '@mosaik/transport';
 import { GroupCode } from '../codes.ts';
 import type { Bond, BondEnd, BondedGroup } from './bond.ts';
 import type { BulkQueue } from './bulk-queue.ts';
+import type { Reassembly } from './fragments.ts';
 
 /** A connection, as its group sessions use it. */
 interface SessionConnection {
@@ -10,6 +11,7 @@ interface SessionConnection {
   readonly link: Link<Uint8Array>;
   readonly bulkLink: Link<Uint8Array> | undefined;
   readonly bulkQueue: BulkQueue | undefined;
+  readonly reassembly: Reassembly;
   readonly suspectedAtMs: number | undefined;
   refuse(group: GroupId, code: number, reason: string): void;
 }
@@ -153,7 +155,8 @@ class LiveBond implements Bond {
   }
 
   get bulkStats(): LinkStats | undefined {
-    return this.#host.connection.bulkLink?.stats;
+    const { bulkLink, reassembly } = this.#host.connection;
+    return bulkLink && { ...bulkLink.stats, receivedMessages: reassembly.position };
   }
 
   end(code: number, reason: string): void {

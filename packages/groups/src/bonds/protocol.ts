@@ -8,7 +8,7 @@ const KIB = 1024;
  */
 export const bondProtocol: Protocol<Uint8Array> = protocol({
   name: 'groups/bond',
-  version: 5,
+  version: 6,
   codec: bytesCodec,
   priority: 'control',
   maxFrameBytes: 256 * KIB,
@@ -18,7 +18,7 @@ export const bondProtocol: Protocol<Uint8Array> = protocol({
 
 /** Large messages: log entries, forwarded commands and catch-up. A bulk link belongs to one connection and ends with it. */
 export const bulkProtocol: Protocol<Uint8Array> = protocol({
-  name: 'groups/lane',
+  name: 'groups/bulk',
   version: 1,
   codec: bytesCodec,
   priority: 'bulk',

@@ -6,7 +6,7 @@ import { type Node, startNode } from './cluster.ts';
 
 /** Lets the other messages of a node overtake its bulk messages, except for the next one. */
 function delayBulkMessages({ transport, host }: Node, delayMs: number): void {
-  for (const link of transport.links().filter(({ protocol }) => protocol.includes('groups/lane'))) {
+  for (const link of transport.links().filter(({ protocol }) => protocol.includes('groups/bulk'))) {
     const send = link.trySendEncoded.bind(link);
     let frames = 0;
     link.trySendEncoded = (frame) => {

@@ -13,7 +13,7 @@ const KIB = 1_024;
 /** As documented in docs/wire.md, because an attacker uses other software. */
 const Bond: Protocol<Uint8Array> = protocol({
   name: 'groups/bond',
-  version: 5,
+  version: 6,
   codec: bytesCodec,
   maxFrameBytes: 256 * KIB,
 });

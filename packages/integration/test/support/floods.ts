@@ -39,12 +39,12 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'discovery/gossip/1': () => randomBytes(20),
   'discovery/probe/4': (n) => encodeCbor([n + 1, null, Date.now()]),
   'discovery/revocations/1': () => encodeCbor([0, ID]),
-  'discovery/sync/3': () => encodeCbor([0, ID.subarray(0, 8), [EMPTY, EMPTY, 9, ID.subarray(0, 16)]]),
+  'discovery/sync/4': () => encodeCbor([0, ID.subarray(0, 8), [EMPTY, EMPTY, 9, ID.subarray(0, 16)]]),
   // The last byte is the request, the number 7.
   'function/2': (n) =>
     message(0x22, Uint8Array.of(0, 0, n >> 8, n, ...idToBytes(Double.id), 0, 0, 255, 255, 0, 7)),
-  'groups/bond/5': (n) => message(Math.min(n, 1), new Uint8Array(64)),
-  'groups/lane/1': () => new Uint8Array(60_000),
+  'groups/bond/6': (n) => message(Math.min(n, 1), new Uint8Array(64)),
+  'groups/bulk/1': () => new Uint8Array(60_000),
   'mosaik/inspection/1': () => ID,
   'store/log/6': () => message(1, encodeCbor([idToBytes(Ticks.id), EMPTY, null])),
   'store/log/shared/6': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),

@@ -31,8 +31,8 @@ type ReadStep = Result | { readonly rest: ReadWork };
 const ROW_BYTES_MAX = 1024 * 1024;
 /** Maximum number of rows that are removed at once. */
 const REMOVED_ROWS_MAX = 32;
-/** Size of the removed rows at which a step ends if nothing is added. SQLite reads each page of a row to free it, which took up to 220 ms for 16 MB. */
-const REMOVED_BYTES = 1024 * 1024;
+/** Size of the removed rows at which a step ends if nothing is added. SQLite reads each page of a row to free it, which took 6 ms for 1 MiB on a cold disk. */
+const REMOVED_BYTES = 256 * 1024;
 /** Maximum number of rows that are read at once. Each may need its own access to the disk. */
 const READ_ROWS_MAX = 16;
 /** Size of the rows at which a step of a read ends if nothing is added. Reading 1 MiB from a cold disk delayed each command by 20 ms. */

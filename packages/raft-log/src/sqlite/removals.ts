@@ -6,8 +6,8 @@ type Removal = Extract<Work, { kind: 'drop' | 'prune' }>;
 /** Duration of a rest, as a multiple of the step before it. */
 const REST_FACTOR = 4;
 const REST_MS_MAX = 50;
-/** A step removes at least 1 MiB. If the log has grown by more than this since the previous step, there is no time to rest. */
-const ADDED_BYTES_MAX = 512 * 1024;
+/** A step removes at least 256 KiB. If the log has grown by more than this since the previous step, there is no time to rest. */
+const ADDED_BYTES_MAX = 128 * 1024;
 
 interface RemovalsOptions {
   readonly runtime: Runtime;

@@ -1,11 +1,7 @@
 import type { Socket } from 'node:net';
-import { ScavengeTrigger, v8Heap } from './scavenge-trigger.ts';
 
 /** Maximum size of the data in a TLS record (RFC 8446, section 5.1). Node reports each record separately. */
 const RECORD_BYTES = 16 * 1024;
-
-/** Shared by all connections of this thread. */
-const scavenges = new ScavengeTrigger(v8Heap);
 
 /** The members of a socket that Node's option `onread` uses, from Node 12.10 on. */
 interface SocketInternals {
@@ -39,9 +35,6 @@ function reuseReadBuffer(socket: Socket, onData: (bytes: Uint8Array) => void): v
   const memory = new ArrayBuffer(RECORD_BYTES);
   const buffer = new Uint8Array(memory);
   internals[bufferField] = buffer;
-  internals[callbackField] = (length: number): void => {
-    scavenges.received(length);
-    onData(new Uint8Array(memory, 0, length));
-  };
+  internals[callbackField] = (length: number): void => onData(new Uint8Array(memory, 0, length));
   internals._handle.useUserBuffer(buffer);
 }

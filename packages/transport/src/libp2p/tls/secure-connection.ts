@@ -8,6 +8,7 @@ import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { destroyAtEnd } from '../destroy-at-end.ts';
 import type { DirectSource } from '../yamux/muxer.ts';
 import { readSocket } from './read-socket.ts';
+import { scavenges } from './scavenge-trigger.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;
@@ -42,6 +43,7 @@ export class SecureConnection extends AbstractMessageStream implements DirectSou
 
   /** Bypasses the write buffer while it is empty. libp2p would copy the list of pieces three times, and dispatch an event that nothing waits for. */
   override send(data: Uint8Array | Uint8ArrayList): boolean {
+    scavenges?.count(data.byteLength);
     const isQueued = this.writableNeedsDrain || this.writeBufferLength > 0 || this.writeStatus !== 'writable';
     if (isQueued) return super.send(data);
     this.writableNeedsDrain = !(data instanceof Uint8Array ? this.#socket.write(data) : this.#write(data));
@@ -50,6 +52,7 @@ export class SecureConnection extends AbstractMessageStream implements DirectSou
 
   /** Bypasses the read buffer while it is empty. */
   #onRead(bytes: Uint8Array): void {
+    scavenges?.count(bytes.length);
     if (this.onBytes && this.readStatus === 'readable' && this.readBufferLength === 0) this.onBytes(bytes);
     else this.onData(new Uint8Array(bytes));
   }

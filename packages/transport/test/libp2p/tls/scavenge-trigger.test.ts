@@ -8,24 +8,23 @@ const READ_BYTES = 16 * 1024;
 const TOTAL_BYTES = 200 * MIB;
 
 /** Receives messages in a model of a heap. `freedBy` names what frees their buffers. */
-function receive({ messageBytes = MIB, youngBytes = 4 * MIB, objectBytes = 0, freedBy = 'scavenge' }) {
-  const counts = { checks: 0, garbageBytes: 0, peakBytes: 0 };
+function receive({ messageBytes = MIB, objectBytes = 0, freedBy = 'scavenge' }) {
+  const counts = { checks: 0, scavenges: 0, peakBytes: 0 };
   let bufferBytes = 0;
   const trigger = new ScavengeTrigger({
     sizes() {
       counts.checks++;
       return { objectBytes, bufferBytes };
     },
-    bytesUntilScavenge: () => youngBytes,
-    createGarbage(bytes) {
-      counts.garbageBytes += bytes;
+    scavenge() {
+      counts.scavenges++;
       if (freedBy === 'scavenge') bufferBytes = 0;
     },
   });
   for (let bytes = 0; bytes < TOTAL_BYTES; bytes += READ_BYTES) {
     if (bytes % messageBytes === 0) bufferBytes = messageBytes + (freedBy === 'program' ? 0 : bufferBytes);
     counts.peakBytes = Math.max(counts.peakBytes, bufferBytes);
-    trigger.received(READ_BYTES);
+    trigger.count(READ_BYTES);
   }
   return counts;
 }
@@ -38,32 +37,43 @@ describe('the trigger for scavenges', () => {
   it.each([
     ['the buffers are freed without it', { freedBy: 'program' }],
     ['each message causes a full collection', { messageBytes: 10 * MIB }],
-    ['filling the young generation would take too long', { youngBytes: 64 * MIB }],
-  ])('creates no garbage if %s', (_, options) => {
-    expect(receive(options).garbageBytes).toBe(0);
+  ])('runs no scavenge if %s', (_, options) => {
+    expect(receive(options).scavenges).toBe(0);
   });
 
-  it('creates at most twice as much garbage as data if the program keeps all buffers', () => {
-    const { garbageBytes } = receive({ youngBytes: 16 * MIB, freedBy: 'nothing' });
-    expect(garbageBytes).toBeLessThanOrEqual(2 * TOTAL_BYTES);
-  });
+  it.each([
+    [0, 50],
+    [1024 * MIB, 4],
+  ])(
+    'with a heap of %i bytes, runs at most %i scavenges if the program keeps all buffers',
+    (objectBytes, max) => {
+      expect(receive({ objectBytes, freedBy: 'nothing' }).scavenges).toBeLessThanOrEqual(max);
+    },
+  );
 
   it('checks a large heap less often', () => {
-    expect(receive({ objectBytes: 1024 * MIB }).checks).toBeLessThan(receive({}).checks / 20);
+    expect(receive({ objectBytes: 2048 * MIB }).checks).toBeLessThan(receive({}).checks / 20);
   });
 
-  it('causes a scavenge in this version of V8', async () => {
+  it.each([
+    ['--no-expose-gc', 'undefined'],
+    ['--expose-gc', 'function'],
+  ])('runs a scavenge in this version of V8, and keeps the flag %s', async (flag, type) => {
     const module = new URL('../../../src/libp2p/tls/scavenge-trigger.ts', import.meta.url);
     const program = `
       const { v8Heap } = await import(${JSON.stringify(module)});
-      const profiler = new v8.GCProfiler();
+      const [profiler, flags] = [new v8.GCProfiler(), v8.cachedDataVersionTag()];
+      v8Heap.scavenge();
       profiler.start();
-      for (let round = 0; round < 50; round++) {
-        v8Heap.createGarbage(v8Heap.bytesUntilScavenge());
-        for (let turn = 0; turn < 2; turn++) await new Promise(setImmediate);
-      }
-      process.stdout.write(String(profiler.stop().statistics.filter(({ gcType }) => gcType === 'Scavenge').length));`;
-    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
-    expect(Number(stdout)).toBeGreaterThanOrEqual(25);
+      v8Heap.scavenge();
+      const collections = profiler.stop().statistics.map(({ gcType }) => gcType);
+      process.stdout.write(JSON.stringify([collections, typeof gc, vm.runInNewContext('typeof gc'), flags === v8.cachedDataVersionTag()]));`;
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      flag,
+      '--input-type=module',
+      '-e',
+      program,
+    ]);
+    expect(JSON.parse(stdout)).toEqual([expect.arrayContaining(['Scavenge']), type, type, true]);
   });
 });

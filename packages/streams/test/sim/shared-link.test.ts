@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { type Consumer, createLoopback, stream } from '../../src/index.ts';
 import {
   decodeShared,
+  encodeCredit,
   encodeShared,
   SharedKind,
   sharedProtocolOf,
@@ -133,6 +134,39 @@ describe('subscriptions that share a link', () => {
       await world.sleep(100);
       await quiet.send({ n: 0 });
       await world.until(() => seen.length === 1, { withinMs: 450 });
+    });
+  });
+
+  it('take turns if credit arrives while their frames are sent in pieces', async () => {
+    await inWorld({ seed: 2 }, async (world) => {
+      const { runtime, local } = world.host('node').transport();
+      const { peerId: peer, network } = local;
+      const { outbound: link, inbound } = createLoopback({
+        peer,
+        network,
+        runtime,
+        protocol: sharedProtocolOf(streamProtocol),
+      });
+      Object.defineProperty(link, 'roomBytes', { get: () => 8_192 - link.stats.unsentBytes });
+      link.flushed = () => world.sleep(10);
+      const budgets = { receivedMessages: new TurnBudget(runtime), sentBytes: new TurnBudget(runtime) };
+      const shared = new SharedLink({
+        link,
+        protocol: streamProtocol,
+        budgets,
+        runtime,
+        network,
+        rttMs: () => 1,
+      });
+      void shared.run();
+      for (const part of [shared.open(), shared.open()]) part.trySendEncoded(new Uint8Array(250_000));
+      const senders: number[] = [];
+      while (senders.length < 32) {
+        const { kind, id, body } = decodeShared((await inbound.receive()) as Uint8Array);
+        if (kind === SharedKind.Data) senders.push(id);
+        inbound.trySendEncoded(encodeCredit(id, body.length));
+      }
+      expect(senders.join('')).toMatch(/^1+2+1+2+$/);
     });
   });
 

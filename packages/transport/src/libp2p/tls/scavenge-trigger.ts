@@ -81,9 +81,10 @@ function exposeCollector(): NodeJS.GCFunction | undefined {
   }
 }
 
-/** The trigger for all connections of this thread. Other runtimes only imitate `node:v8`, or do not allow its flags to change. */
-export const scavenges: ScavengeTrigger | undefined = ['bun', 'deno', 'electron'].some(
-  (name) => name in process.versions,
-)
-  ? undefined
-  : new ScavengeTrigger(v8Heap);
+/** Other runtimes only imitate `node:v8`. If the flags of V8 are frozen, a change would end the process. */
+const isSupported =
+  !['bun', 'deno', 'electron'].some((name) => name in process.versions) &&
+  !process.execArgv.some((flag) => /^--(freeze.flags|expose.gc.as)/.test(flag));
+
+/** The trigger for all connections of this thread. */
+export const scavenges: ScavengeTrigger | undefined = isSupported ? new ScavengeTrigger(v8Heap) : undefined;

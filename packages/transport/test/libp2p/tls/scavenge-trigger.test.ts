@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { ScavengeTrigger } from '../../../src/libp2p/tls/scavenge-trigger.ts';
 
+const MODULE = new URL('../../../src/libp2p/tls/scavenge-trigger.ts', import.meta.url);
 const MIB = 1024 * 1024;
 const READ_BYTES = 16 * 1024;
 const TOTAL_BYTES = 200 * MIB;
@@ -51,6 +52,16 @@ describe('the trigger for scavenges', () => {
     },
   );
 
+  it('does not exist in a process whose flags are frozen', async () => {
+    const program = `import(${JSON.stringify(MODULE)}).then(({ scavenges }) => process.stdout.write(typeof scavenges))`;
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      '--freeze-flags-after-init',
+      '-e',
+      program,
+    ]);
+    expect(stdout).toBe('undefined');
+  });
+
   it('checks a large heap less often', () => {
     expect(receive({ objectBytes: 2048 * MIB }).checks).toBeLessThan(receive({}).checks / 20);
   });
@@ -59,9 +70,8 @@ describe('the trigger for scavenges', () => {
     ['--no-expose-gc', 'undefined'],
     ['--expose-gc', 'function'],
   ])('runs a scavenge in this version of V8, and keeps the flag %s', async (flag, type) => {
-    const module = new URL('../../../src/libp2p/tls/scavenge-trigger.ts', import.meta.url);
     const program = `
-      const { v8Heap } = await import(${JSON.stringify(module)});
+      const { v8Heap } = await import(${JSON.stringify(MODULE)});
       const [profiler, flags] = [new v8.GCProfiler(), v8.cachedDataVersionTag()];
       v8Heap.scavenge();
       profiler.start();

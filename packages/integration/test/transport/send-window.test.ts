@@ -85,6 +85,21 @@ describe.each(['tls', 'noise'] as const)('on a slow connection with %s', (encryp
     expect((await flushes).map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
   });
 
+  it('a link reports little room, and sends a message of that size in one turn', async () => {
+    await using stack = new AsyncDisposableStack();
+    const { busy, received, resume } = await openLinks(stack, encryption);
+    const [first, second] = busy as [Link<Uint8Array>, Link<Uint8Array>];
+    await first.send(new Uint8Array(20 * KIB));
+    await first.flushed();
+    await first.send(new Uint8Array(4 * KIB));
+    await first.flushed();
+    expect(second.roomBytes).toBe(8 * KIB);
+    // The window has no room for a second turn.
+    await second.send(new Uint8Array(second.roomBytes));
+    await until('the message has arrived', 3_000, () => received[2]?.messages.length === 1);
+    resume();
+  });
+
   it('a closing node sends the data that waits for the send window', async () => {
     await using stack = new AsyncDisposableStack();
     const { writer, busy, received, resume } = await openLinks(stack, encryption);

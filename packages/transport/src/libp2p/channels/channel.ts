@@ -29,6 +29,9 @@ export interface StreamContext {
 /** Maximum size of a frame that does not wait for the scheduler. A link that sends no more at once is not bulk, whatever its priority. */
 const SMALL_BYTES = 8_192;
 
+/** Size up to which the rest of a frame needs no turn of its own. A link that fills its room exceeds it by its headers and its last message. */
+const REST_BYTES = 5 * 1024;
+
 /** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
 const SMALL_AMONG_BULK = 4;
 
@@ -130,7 +133,8 @@ class StreamChannel implements Channel, WaitingSender {
       sendWindow.wait(this.#join);
       return 0;
     }
-    const bytes = Math.min(lengthOf(this.#held ?? []), sendWindow.pieceBytes);
+    const heldBytes = lengthOf(this.#held ?? []);
+    const bytes = heldBytes > sendWindow.pieceBytes + REST_BYTES ? sendWindow.pieceBytes : heldBytes;
     this.#guard(() => {
       if (!this.#sendHeld(bytes)) return;
       if (this.#held === undefined) this.#events.drain();

@@ -1,12 +1,14 @@
 import { IndexedQueue } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
-import { encodeFragment, INCOMPLETE_BYTES_MAX, WHOLE_BYTES } from './fragments.ts';
+import { encodeFragment, FRAGMENT_BYTES_MIN, INCOMPLETE_BYTES_MAX } from './fragments.ts';
 import { bulkProtocol } from './protocol.ts';
 
 /** Frames are queued once the link has this many unsent bytes, however fast its connection is. */
 const UNSENT_BYTES = 256 * 1024;
-/** A turn ends with the frame that reaches this size. The shortest backlogs may exceed their half by as much. */
+/** A turn ends with the frame that reaches this size. The shortest backlogs may exceed their share by as much. */
 const TURN_BYTES = 256 * 1024;
+/** Share of the bytes with which the shortest backlogs overtake the others. A member that catches up beside busy groups loses as much. */
+const SHORTEST_SHARE = 1 / 4;
 /** Leaves room for the head of a fragment in a frame of the link. */
 const FRAGMENT_BYTES_MAX = bulkProtocol.maxFrameBytes / 2;
 /** Size of the frames that each group may add to a full queue. */
@@ -34,7 +36,7 @@ interface Backlog {
  * Sends the frames of all groups on a bulk link, each group in its order. The link only gets what its connection can send soon, if necessary
  * as a fragment. Otherwise a large write of one group would delay the commands of all others, such as the renewal of a lock.
  *
- * The shortest backlogs go first. They get up to half of the bytes, and all groups take turns for the other half, so that none starves.
+ * The shortest backlogs go first. They get up to a quarter of the bytes, and all groups take turns for the rest, so that none starves.
  */
 export class BulkQueue {
   readonly #link: BulkLink;
@@ -46,8 +48,8 @@ export class BulkQueue {
   #turns = 0;
   /** Number of bytes that the first waiting group has sent in its turn. */
   #turnBytes = 0;
-  /** Number of bytes that were sent for the shortest backlogs, minus those that were sent in turns. */
-  #balance = 0;
+  /** Number of bytes by which the shortest backlogs have exceeded their share. */
+  #excessBytes = 0;
   /** Resolves when the next deferred task may run. */
   #deferred: Promise<void> = Promise.resolve();
 
@@ -133,14 +135,16 @@ export class BulkQueue {
 
   /** Sends a frame or a fragment of one of the backlogs. Returns whether that has ended the turn. */
   #sendEither(shortest: Backlog, inTurn: Backlog): boolean {
-    // A short backlog need not wait for its half. Otherwise each second renewal would wait for a further fragment.
-    const isShortestNext = this.#balance <= 0 || this.#balance + shortest.bytes <= TURN_BYTES;
+    const isShortestNext = this.#excessBytes + shortest.bytes <= TURN_BYTES;
     const backlog = isShortestNext ? shortest : inTurn;
     const bytes = this.#sendFirst(
       backlog,
-      Math.min(Math.max(WHOLE_BYTES, this.#link.roomBytes), FRAGMENT_BYTES_MAX),
+      Math.min(Math.max(FRAGMENT_BYTES_MIN, this.#link.roomBytes), FRAGMENT_BYTES_MAX),
     );
-    this.#balance = Math.max(-TURN_BYTES, this.#balance + (backlog === inTurn ? -bytes : bytes));
+    this.#excessBytes = Math.max(
+      0,
+      this.#excessBytes + (backlog === inTurn ? 0 : bytes) - SHORTEST_SHARE * bytes,
+    );
     if (backlog === inTurn) this.#turnBytes += bytes;
     return inTurn.bytes === 0 || (inTurn.offset === 0 && this.#turnBytes >= TURN_BYTES);
   }

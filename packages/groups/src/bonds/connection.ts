@@ -11,6 +11,7 @@ import type { GroupSession } from './group-session.ts';
 import { GroupSessions } from './group-sessions.ts';
 import { Handshake } from './handshake.ts';
 import type { BondRole } from './proof.ts';
+import { bulkProtocol } from './protocol.ts';
 import { RateLimit } from './rate-limit.ts';
 
 /** Maximum number of attempts per {@link REFUSALS_WITHIN_MS} to join groups of which this node is not a member. */
@@ -269,12 +270,14 @@ export class BondConnection {
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#deadline?.cancel();
+    this.reassembly.clear();
     this.sessions.endAll(end);
     this.#host.onEnded(this);
   }
 
   #onBulkFrame(bytes: Uint8Array): void {
-    const frame = this.reassembly.take(bytes);
+    // The first fragments can overtake the proof of their group.
+    const frame = this.reassembly.take(bytes, this.#hasBonded ? undefined : bulkProtocol.maxFrameBytes);
     if (frame === undefined) return;
     const message = decodeBondMessage(frame);
     if (message.kind !== 'message') throw new DecodeError('schema', `a ${message.kind} on a bulk link`);

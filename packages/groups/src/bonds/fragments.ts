@@ -1,4 +1,6 @@
 import { DecodeError } from '@mosaik/primitives';
+import { keptChunk } from '@mosaik/transport/link';
+import { concatBytes } from '@noble/hashes/utils.js';
 import { bulkProtocol } from './protocol.ts';
 
 /*
@@ -11,8 +13,8 @@ const HEAD_BYTES = 9;
 
 /** Maximum total size of the frames of which only some fragments were sent. */
 export const INCOMPLETE_BYTES_MAX: number = 2 * bulkProtocol.sendBufferBytes;
-/** Frames up to this size are never divided. This limits the number of incomplete ones. */
-export const WHOLE_BYTES = 4_096;
+/** Minimum size of the data in a fragment before the last one. Many small ones would take more memory than their size. */
+export const FRAGMENT_BYTES_MIN = 4_096;
 
 /** Returns a fragment with a copy of the bytes from `start` to `end`. */
 export function encodeFragment(id: number, frame: Uint8Array, start: number, end: number): Uint8Array {
@@ -26,7 +28,8 @@ export function encodeFragment(id: number, frame: Uint8Array, start: number, end
 }
 
 interface IncompleteFrame {
-  readonly frame: Uint8Array;
+  readonly length: number;
+  readonly parts: Uint8Array[];
   /** Number of messages that the link had received before the first fragment. */
   readonly position: number;
   receivedBytes: number;
@@ -47,31 +50,45 @@ export class Reassembly {
   /**
    * Handles a message of the link. Returns a complete frame, or undefined if further fragments must follow.
    *
+   * @param bytesMax limit for the received parts of all incomplete frames.
    * @throws {DecodeError} when a fragment is malformed, or exceeds a limit.
    */
-  take(message: Uint8Array): Uint8Array | undefined {
+  take(message: Uint8Array, bytesMax: number = INCOMPLETE_BYTES_MAX): Uint8Array | undefined {
     const position = this.#messages++;
     if (message[0] !== FRAGMENT) return message;
     if (message.length <= HEAD_BYTES) throw new DecodeError('malformed', 'an empty fragment');
     const view = new DataView(message.buffer, message.byteOffset);
     const [id, length] = [view.getUint32(1), view.getUint32(5)];
-    const known = this.#incomplete.get(id) ?? { frame: this.#allocate(length), position, receivedBytes: 0 };
-    const { frame, receivedBytes } = known;
-    known.receivedBytes += message.length - HEAD_BYTES;
-    if (length !== frame.length || known.receivedBytes > length)
+    const known: IncompleteFrame = this.#incomplete.get(id) ?? {
+      length,
+      parts: [],
+      position,
+      receivedBytes: 0,
+    };
+    const part = message.subarray(HEAD_BYTES);
+    const missingBytes = length - known.receivedBytes;
+    if (
+      length !== known.length ||
+      part.length > missingBytes ||
+      part.length < Math.min(missingBytes, FRAGMENT_BYTES_MIN)
+    )
       throw new DecodeError('malformed', 'a fragment that does not fit its frame');
-    frame.set(message.subarray(HEAD_BYTES), receivedBytes);
+    this.#bytes += part.length;
+    if (length > bulkProtocol.maxFrameBytes || this.#bytes > bytesMax)
+      throw new DecodeError('limit', `fragments of a frame with ${length} bytes`);
+    // Memory for the declared length would cost the sender nothing.
+    known.parts.push(keptChunk(part));
+    known.receivedBytes += part.length;
     this.#incomplete.set(id, known);
     if (known.receivedBytes < length) return undefined;
     this.#incomplete.delete(id);
     this.#bytes -= length;
-    return frame;
+    return concatBytes(...known.parts);
   }
 
-  #allocate(length: number): Uint8Array {
-    this.#bytes += length;
-    if (length <= WHOLE_BYTES || length > bulkProtocol.maxFrameBytes || this.#bytes > INCOMPLETE_BYTES_MAX)
-      throw new DecodeError('limit', `fragments of a frame with ${length} bytes`);
-    return new Uint8Array(length);
+  /** Drops all incomplete frames. */
+  clear(): void {
+    this.#incomplete.clear();
+    this.#bytes = 0;
   }
 }

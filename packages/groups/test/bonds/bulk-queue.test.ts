@@ -78,10 +78,10 @@ describe('the queue of a congested bulk link', () => {
     expect(accepted).toEqual(['a1']);
   });
 
-  it('gives a long backlog half of the bytes while short ones could fill the link', async () => {
+  it('gives a long backlog three quarters of the bytes while short ones could fill the link', async () => {
     const { send, drain, accepted } = start(16);
     send('a1', 512);
-    for (let round = 0; round < 82; round++) {
+    for (let round = 0; round < 65; round++) {
       send(`${round % 2 ? 'b' : 'c'}${round}`, 16);
       await drain();
     }

@@ -9,17 +9,24 @@ const fragment = (id: number, length: number, bytes: number) =>
 describe('the reassembly of frames', () => {
   it.each<[string, () => Uint8Array[]]>([
     ['a fragment without data', () => [fragment(1, 9_000, 0)]],
-    ['a fragment of a small frame', () => [fragment(1, 4_096, 1)]],
-    ['a frame above 16 MiB', () => [fragment(1, 16 * MIB + 1, 1)]],
-    ['a changed length', () => [fragment(1, 9_000, 1), fragment(1, 9_001, 1)]],
+    ['a small fragment before the last one', () => [fragment(1, 4_097, 10)]],
+    ['a frame above 16 MiB', () => [fragment(1, 16 * MIB + 1, 4_096)]],
+    ['a changed length', () => [fragment(1, 9_000, 4_096), fragment(1, 9_001, 4_096)]],
     ['more data than the frame has', () => [fragment(1, 9_000, 8_000), fragment(1, 9_000, 1_001)]],
-    ['incomplete frames above 64 MiB', () => [1, 2, 3, 4, 5].map((id) => fragment(id, 16 * MIB, 1))],
+    ['incomplete frames above 64 MiB', () => [1, 2, 3, 4, 5].map((id) => fragment(id, 16 * MIB, 15 * MIB))],
   ])('rejects %s', (_, create) => {
     const reassembly = new Reassembly();
     const fragments = create();
     const last = fragments.pop() as Uint8Array;
     for (const one of fragments) reassembly.take(one);
     expect(() => reassembly.take(last)).toThrow(DecodeError);
+  });
+
+  it('takes no memory for the declared length of a frame', () => {
+    const [reassembly, first] = [new Reassembly(), fragment(1, 16 * MIB, 4_096)];
+    const before = process.memoryUsage().arrayBuffers;
+    reassembly.take(first);
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(MIB);
   });
 
   it('does not count complete frames against its limit', () => {

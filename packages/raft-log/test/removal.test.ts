@@ -6,7 +6,7 @@ import { appendRows, withDatabase } from './support/database.ts';
 
 const ROWS = 9;
 /** Two rows of this size fill a step. */
-const ROW_BYTES = 600_000;
+const ROW_BYTES = 150_000;
 
 /** Repeats a removal until it has ended. Returns the number of its steps. */
 function stepsOf(database: LogDatabase, work: LogWork): number {
@@ -22,7 +22,7 @@ describe('a log in SQLite removes about 256 KiB in each step', { timeout: 30_000
       const kept = entry(ROWS + 1, 1, ROW_BYTES);
       appendRows(database, [...Array.from({ length: ROWS }, (_, at) => entry(at + 1, 1, ROW_BYTES)), kept]);
       const { index, term } = entry(ROWS);
-      expect(stepsOf(database, { kind: 'prune', base: { index, term } })).toBe(9);
+      expect(stepsOf(database, { kind: 'prune', base: { index, term } })).toBe(5);
       const all = { from: entry(1).index, to: kept.index, maxBytes: 1e8 };
       expect(database.readSome({ kind: 'read', ...all })).toHaveProperty('value.length', 1);
     }));
@@ -33,7 +33,7 @@ describe('a log in SQLite removes about 256 KiB in each step', { timeout: 30_000
       for (let position = 0; position < ROWS; position++)
         database.run([{ kind: 'chunk', snapshot: 1, position, bytes }]);
       database.run([{ kind: 'chunk', snapshot: 2, position: 0, bytes }]);
-      expect(stepsOf(database, { kind: 'drop', snapshot: 1 })).toBe(9);
+      expect(stepsOf(database, { kind: 'drop', snapshot: 1 })).toBe(5);
       const last = { kind: 'readChunk', snapshot: 1, position: ROWS - 1 } as const;
       expect(database.readSome(last)).toHaveProperty('failure');
       expect(database.readSome({ ...last, snapshot: 2, position: 0 })).toHaveProperty('value');

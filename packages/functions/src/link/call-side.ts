@@ -138,7 +138,7 @@ export abstract class CallSide implements LinkCall {
     const isLarge = this.#isSendingLarge;
     if (isLarge && !this.multiplexer.beginLarge(this, message.length)) return undefined;
     const start = this.#sentBytes;
-    const end = start + PART_BYTES_MAX;
+    const end = start + (isLarge ? this.multiplexer.partBytes : PART_BYTES_MAX);
     if (end < message.length) {
       this.#sentBytes = end;
       return this.encodePart(Flag.Continued, message.subarray(start, end));

@@ -67,6 +67,8 @@ const CALL_HEAD_BYTES = ID_BYTES + 5;
 
 /** Maximum size of a part of a message. Small messages of other calls are sent between the parts of a large one. */
 export const PART_BYTES_MAX: number = 32 * 1024;
+/** Minimum size of a part before the last one. Parts are only this small on a slow connection. */
+export const PART_BYTES_MIN: number = 4 * 1024;
 
 /** Maximum size of a frame. The largest ones contain a catalog entry. */
 export const FRAME_BYTES_MAX: number = 96 * 1024;

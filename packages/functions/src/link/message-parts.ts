@@ -1,5 +1,6 @@
 import { DecodeError } from '@mosaik/primitives';
-import { Flag, PART_BYTES_MAX } from './frame.ts';
+import { keptChunk } from '@mosaik/transport/link';
+import { Flag, PART_BYTES_MIN } from './frame.ts';
 
 /** Maximum size of a message, in bytes. */
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
@@ -12,15 +13,15 @@ export class IncomingParts {
   /**
    * Adds a part. Returns the message when it is complete.
    *
-   * @throws {DecodeError} when the message is too large, or a part before the last one is not full. Many small parts would use more memory than
+   * @throws {DecodeError} when the message is too large, or a part before the last one is too small. Many small parts would use more memory than
    *   their size.
    */
   add(part: Uint8Array, flags: number): Uint8Array | undefined {
     const isComplete = (flags & Flag.Continued) === 0;
     if (isComplete && this.#bytes === 0) return part;
-    if (!isComplete && part.length < PART_BYTES_MAX)
+    if (!isComplete && part.length < PART_BYTES_MIN)
       throw new DecodeError('malformed', 'a part that is too small');
-    this.#parts.push(part);
+    this.#parts.push(keptChunk(part));
     this.#bytes += part.length;
     if (this.#bytes > MESSAGE_BYTES_MAX)
       throw new DecodeError('limit', `a message of more than ${MESSAGE_BYTES_MAX} bytes`);

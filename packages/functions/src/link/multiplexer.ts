@@ -11,7 +11,7 @@ import {
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
-import { decodeFrame, type Frame, PART_BYTES_MAX } from './frame.ts';
+import { decodeFrame, type Frame, PART_BYTES_MAX, PART_BYTES_MIN } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
 import { Polls } from './polls.ts';
@@ -86,6 +86,11 @@ export class Multiplexer {
   /** Number of calls. */
   get size(): number {
     return this.#calls.size;
+  }
+
+  /** Size for the next part of a large message. */
+  get partBytes(): number {
+    return Math.min(Math.max(this.#link?.roomBytes ?? 0, PART_BYTES_MIN), PART_BYTES_MAX);
   }
 
   pollsOf(id: FunctionId): Polls {
@@ -237,7 +242,7 @@ export class Multiplexer {
       this.#ready.add(call);
       // Turns count bytes. With one frame each, a function would make one small call for each part of all others.
       this.#turnBytes += frame.length;
-      if (this.#turnBytes >= PART_BYTES_MAX) {
+      if (this.#turnBytes >= PART_BYTES_MAX || frame.length >= this.partBytes) {
         this.#turnBytes = 0;
         this.#ready.endTurn(call);
       }

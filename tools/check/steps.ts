@@ -28,7 +28,7 @@ export interface CheckOptions {
 const perf: Step = {
   name: 'perf',
   command: ['node', 'apps/bench/src/main.ts', '--compare'],
-  hint: 'run it again on an idle machine; if the results are still worse, find the cause with a profiler: see docs/performance.md',
+  hint: 'run it again on an idle machine; if the results are still worse, find the cause with a profiler: see docs/internals/performance.md',
   alone: 'last',
   isShown: true,
 };

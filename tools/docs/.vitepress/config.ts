@@ -63,6 +63,7 @@ const sidebar = [
       page('SECURITY.md'),
       page('docs/architecture.md'),
       page('docs/performance.md'),
+      page('docs/scaling.md'),
       { text: 'Internals', collapsed: true, items: pagesIn('docs/internals') },
       { text: 'Decisions', link: '/docs/decisions/', collapsed: true, items: pagesIn('docs/decisions') },
     ],

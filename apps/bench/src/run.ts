@@ -37,15 +37,13 @@ export async function runSuites(
       await attempt(names.join(', '), async () => {
         takeLongestPauseOfAll();
         const taken = await work();
-        const { pauseMs, workMs } = takeLongestPauseOfAll();
+        const pauses = takeLongestPauseOfAll();
         const wanted = taken.filter((result) => wants(result.name) && isMeasured(result));
-        results.push(
-          ...wanted.map((result) => ({
-            ...result,
-            pauseMs: pauseMs || undefined,
-            workMs: workMs || undefined,
-          })),
-        );
+        for (const result of wanted) {
+          // A measurement of several sizes reports the pauses of each size itself.
+          const { pauseMs, workMs } = { ...pauses, ...result };
+          results.push({ ...result, pauseMs: pauseMs || undefined, workMs: workMs || undefined });
+        }
         // The table only follows at the end, and a session can take an hour.
         for (const result of wanted) context.progress(describe(result));
       });

@@ -1,3 +1,4 @@
+import { takeLongestPauseOfAll } from '../../child.ts';
 import type { Growth } from '../../growth.ts';
 import { type Result, resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
@@ -26,16 +27,19 @@ export async function measureGrowth(context: SuiteContext, ours: Contender): Pro
   const isWanted = (consumers: number): boolean =>
     context.wants(...consumersGrowth.columns.map((column) => column.nameOf(consumers)));
   const sizes = CONSUMERS.filter((consumers) => consumers === 1 || isWanted(consumers));
-  const taken: RunCost[][] = [];
+  const results: Result[] = [];
+  let alone: RunCost[] | undefined;
   for (const consumers of sizes) {
     context.progress(`${nameOf(consumers)}: 75 bytes to ${consumers}`);
     await session.grow(consumers);
     await session.warmUp();
     const runs: RunCost[] = [];
     for (let run = 0; run < context.runs; run++) runs.push(await costOfRun(session));
-    taken.push(runs);
+    alone ??= runs;
+    const pauses = takeLongestPauseOfAll();
+    results.push(...resultsOf(consumers, runs, alone).map((result) => ({ ...result, ...pauses })));
   }
-  return sizes.flatMap((consumers, index) => resultsOf(consumers, taken[index] ?? [], taken[0] ?? []));
+  return results;
 }
 
 function resultsOf(consumers: number, runs: readonly RunCost[], alone: readonly RunCost[]): Result[] {

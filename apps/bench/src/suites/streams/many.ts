@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { startChild } from '../../child.ts';
+import { startChild, takeLongestPauseOfAll } from '../../child.ts';
 import type { Growth } from '../../growth.ts';
 import { type Result, resultOf } from '../../result.ts';
 import type { SuiteContext } from '../../suite.ts';
@@ -32,27 +32,31 @@ interface Figures {
 
 /** Measures how long it takes until many new streams between two nodes are subscribed, and their rate, compared with the smallest number. */
 export async function measureMany(context: SuiteContext): Promise<Result[]> {
-  const taken: Figures[][] = [];
+  const results: Result[] = [];
+  let fewest: Figures[] | undefined;
   for (const streams of STREAMS) {
     context.progress(`${nameOf(streams)}: ${streams} streams between two nodes`);
     const runs: Figures[] = [];
     for (let run = 0; run < context.runs; run++) runs.push(await subscribeAll(streams));
-    taken.push(runs);
+    fewest ??= runs;
+    const pauses = takeLongestPauseOfAll();
+    results.push(...resultsOf(streams, runs, fewest).map((result) => ({ ...result, ...pauses })));
   }
-  const [fewest = []] = taken;
+  return results;
+}
+
+function resultsOf(streams: number, runs: readonly Figures[], fewest: readonly Figures[]): Result[] {
   const about = { peerName: `${STREAMS[0]} streams`, isTime: true };
-  return STREAMS.flatMap((streams, index) => {
-    const beside = (figure: keyof Figures) =>
-      (taken[index] ?? []).map((run, place) => ({ ours: run[figure], peer: fewest[place]?.[figure] }));
-    return [
-      resultOf({ ...about, name: nameOf(streams), unit: 'ms' }, beside('elapsedMs')),
-      resultOf({ ...about, name: `${nameOf(streams)}-cpu`, unit: 'µs/stream' }, beside('cpuMicros')),
-      resultOf(
-        { peerName: about.peerName, name: `${nameOf(streams)}-rate`, unit: 'datums/s' },
-        beside('perSecond'),
-      ),
-    ];
-  });
+  const beside = (figure: keyof Figures) =>
+    runs.map((run, place) => ({ ours: run[figure], peer: fewest[place]?.[figure] }));
+  return [
+    resultOf({ ...about, name: nameOf(streams), unit: 'ms' }, beside('elapsedMs')),
+    resultOf({ ...about, name: `${nameOf(streams)}-cpu`, unit: 'µs/stream' }, beside('cpuMicros')),
+    resultOf(
+      { peerName: about.peerName, name: `${nameOf(streams)}-rate`, unit: 'datums/s' },
+      beside('perSecond'),
+    ),
+  ];
 }
 
 async function subscribeAll(streams: number): Promise<Figures> {

@@ -56,7 +56,7 @@ describe('the wire protocol', () => {
 
   it('has protocols', () => {
     expect(protocols).toEqual(
-      expect.arrayContaining(['transport/liveness/2', 'stream/5', 'groups/bond/6', 'mosaik/inspection/1']),
+      expect.arrayContaining(['transport/liveness/3', 'stream/5', 'groups/bond/6', 'mosaik/inspection/1']),
     );
     expect(protocols.filter((id) => id.startsWith('undefined'))).toEqual([]);
   });

@@ -9,9 +9,11 @@ export interface Node {
   readonly discovery: Discovery;
 }
 
+type NodeOptions = Partial<DiscoveryOptions> & { readonly silenceMs?: number };
+
 /** Starts a node on a host. */
-export async function startNode(host: Host, options: Partial<DiscoveryOptions> = {}): Promise<Node> {
-  const transport = host.transport();
+export async function startNode(host: Host, { silenceMs, ...options }: NodeOptions = {}): Promise<Node> {
+  const transport = host.transport(silenceMs === undefined ? {} : { silenceMs });
   const discovery = await createDiscovery({ ...options, transport });
   return { host, transport, discovery };
 }
@@ -20,7 +22,7 @@ export async function startNode(host: Host, options: Partial<DiscoveryOptions> =
 export async function startCluster(
   world: World,
   count: number,
-  options: Partial<DiscoveryOptions> & { readonly everyMs?: number } = {},
+  options: NodeOptions & { readonly everyMs?: number } = {},
 ): Promise<Node[]> {
   const { everyMs = 10, ...discovery } = options;
   const nodes: Node[] = [];

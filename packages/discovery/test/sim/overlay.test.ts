@@ -89,6 +89,26 @@ describe('the overlay', { timeout: 120_000 }, () => {
     });
   });
 
+  it('ends the idle links to a hung peer without waiting for the timeout of unused connections', async () => {
+    await inWorld({ seed: 'hung hub' }, async (world) => {
+      // The transport alone would need four minutes.
+      const nodes = await startCluster(world, 30, { silenceMs: 20_000 });
+      await world.until(() => knowEachOther(nodes), { withinMs: 10_000, everyMs: 20 });
+      const [hub, ...others] = nodes.toReversed() as [Node, ...Node[]];
+      const Held: Protocol<Uint8Array> = protocol({ name: 'test/held', codec: bytesCodec });
+      hub.transport.accept(Held, (link) => link.setIdle(true));
+      const links = await Promise.all(
+        others.map(({ transport }) => transport.open(hub.discovery.me.peer, Held)),
+      );
+      for (const link of links) link.setIdle(true);
+      await world.sleep(60_000);
+      hub.host.stall(100_000);
+      await world.sleep(90_000);
+      expect(links.filter(({ end }) => end === undefined).length).toBe(0);
+      await world.sleep(10_000);
+    });
+  });
+
   it('keeps pinned connections', async () => {
     await inWorld({ seed: 'pinned' }, async (world) => {
       const nodes = await settled(world, 30);

@@ -50,7 +50,7 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'store/log/shared/6': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
   'stream/5': () => message(1, encodeCbor([idToBytes(Ticks.id), null, EMPTY])),
   'stream/shared/5': (n) => message(1, Uint8Array.of(1 + (n % 100), ...new Uint8Array(1_000))),
-  'transport/liveness/2': () => new Uint8Array(24),
+  'transport/liveness/3': () => new Uint8Array(28),
   'transport/relay/3': () => message(1, Uint8Array.of(...ID, 0, 0)),
 };
 

@@ -143,7 +143,7 @@ describe('a peer that knows only the protocol id', () => {
   });
 
   it('cannot open a second liveness link', async () => {
-    const liveness = protocolId(victim.local.network, { name: 'transport/liveness', version: 2 });
+    const liveness = protocolId(victim.local.network, { name: 'transport/liveness', version: 3 });
     const address = multiaddr(addressOf(victim));
     const known = victim.connections.value.size;
     const first = await attacker.dialProtocol(address, liveness);

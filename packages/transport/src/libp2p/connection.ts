@@ -9,11 +9,21 @@ export function peerOf(raw: Libp2pConnection): PeerId {
   return peer;
 }
 
+/** The parts of Node's socket that are used. A WebSocket has none of them. */
+interface TcpSocket {
+  readonly localPort?: number;
+  setTimeout?(inactivityMs: number): void;
+  setKeepAlive?(isEnabled: boolean, initialDelayMs: number, intervalMs: number, count: number): void;
+}
+
+/** Returns the socket of a connection, unless it is relayed. */
+export function socketOf(raw: Libp2pConnection): TcpSocket | undefined {
+  return (raw as { readonly maConn?: { readonly socket?: TcpSocket } }).maConn?.socket;
+}
+
 /** Returns the local port of a connection that this node has opened over TCP. */
 export function localPortOf(raw: Libp2pConnection | undefined): number | undefined {
-  if (raw?.direction !== 'outbound') return undefined;
-  return (raw as { readonly maConn?: { readonly socket?: { readonly localPort?: number } } }).maConn?.socket
-    ?.localPort;
+  return raw?.direction === 'outbound' ? socketOf(raw)?.localPort : undefined;
 }
 
 /** Closes a connection. Aborts it if closing fails. */

@@ -46,7 +46,7 @@ import { BulkScheduler } from './channels/bulk-scheduler.ts';
 import { atMost } from './connection.ts';
 import { Connections } from './connections/connections.ts';
 import { Links } from './connections/links.ts';
-import { livenessProtocol } from './connections/liveness.ts';
+import { livenessProtocol } from './connections/liveness-protocol.ts';
 import { NetworkHandshake } from './connections/network-handshake.ts';
 import { Dialler } from './dialling/dialler.ts';
 import { OwnReachability } from './dialling/reachability.ts';

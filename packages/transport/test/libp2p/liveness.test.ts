@@ -2,11 +2,8 @@ import { createScope, DecodeError } from '@mosaik/primitives';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createTraffic, type Traffic } from '../../src/libp2p/channels/traffic.ts';
-import {
-  type LivenessMessage,
-  livenessProtocol,
-  watchLiveness,
-} from '../../src/libp2p/connections/liveness.ts';
+import { watchLiveness } from '../../src/libp2p/connections/liveness.ts';
+import { type LivenessMessage, livenessProtocol } from '../../src/libp2p/connections/liveness-protocol.ts';
 import type { Link } from '../../src/link/link.ts';
 import { linkPair } from '../kit/links.ts';
 import { type ManualRuntime, manualRuntime } from '../kit/manual-runtime.ts';
@@ -365,7 +362,7 @@ describe('the address at which a dialler is seen', () => {
     const { encode, decode } = livenessProtocol.codec;
     const beat = encode({ sentAtMs: 1, echoMs: 2, heldMs: 3, seenAt: address });
     expect(`${decode(beat).seenAt}`).toBe(`${address}`);
-    expect(() => decode(beat.subarray(0, 27))).toThrow(DecodeError);
+    expect(() => decode(beat.subarray(0, 31))).toThrow(DecodeError);
     expect(() => decode(Uint8Array.of(...beat, 0xff))).toThrow(DecodeError);
   });
 });

@@ -14,6 +14,8 @@ export interface Traffic {
   onData: () => void;
   /** Called for any other frame that is sent to the peer while the connection is used only by idle links. */
   onSent: () => void;
+  /** Set while the beats rest. Called for each frame, because the kernel sends no keepalive probes while it retransmits data. */
+  endRest: (() => void) | undefined;
   /** Traffic of the other connections to the same peer. */
   others: readonly Traffic[];
 }
@@ -21,7 +23,7 @@ export interface Traffic {
 export function createTraffic(): Traffic {
   const ignore = (): void => {};
   const counters = { controlSent: 0, received: 0, linksInUse: 0, linksActive: 0 };
-  return { ...counters, onActive: ignore, onSent: ignore, onData: ignore, others: [] };
+  return { ...counters, onActive: ignore, onSent: ignore, onData: ignore, endRest: undefined, others: [] };
 }
 
 /**
@@ -29,6 +31,7 @@ export function createTraffic(): Traffic {
  * both nodes have dialled at the same time, or a direct connection has replaced a relayed one.
  */
 export function reportSent(traffic: Traffic): void {
+  traffic.endRest?.();
   if (hasOnlyIdleLinks(traffic)) traffic.onSent();
   for (const other of traffic.others) if (hasOnlyIdleLinks(other)) other.onSent();
 }

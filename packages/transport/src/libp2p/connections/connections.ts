@@ -21,11 +21,13 @@ import type { BulkScheduler } from '../channels/bulk-scheduler.ts';
 import { type StreamContext, streamChannel } from '../channels/channel.ts';
 import { SendWindow } from '../channels/send-window.ts';
 import { createTraffic, type Traffic } from '../channels/traffic.ts';
-import { atMost, closeConnection, dropConnection, peerOf } from '../connection.ts';
+import { atMost, closeConnection, dropConnection, peerOf, socketOf } from '../connection.ts';
 import { relayIn } from '../relay/address.ts';
 import { sendPing } from '../yamux/muxer.ts';
-import { type LivenessMessage, livenessProtocol, watchLiveness } from './liveness.ts';
+import { watchLiveness } from './liveness.ts';
+import { type LivenessMessage, livenessProtocol } from './liveness-protocol.ts';
 import { smoothedRtt } from './smoothed-rtt.ts';
+import { tcpKeepaliveOf } from './tcp-keepalive.ts';
 
 const log = createLog('transport');
 
@@ -171,8 +173,11 @@ export class Connections {
     this.#setMembersOf(peer, [...this.#membersOf(peer), member]);
     const { traffic } = this.#sharedOf(raw);
     const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
+    // libp2p ends a socket after two minutes without data, and beats can be rarer.
+    socketOf(raw)?.setTimeout?.(0);
+    const keepalive = tcpKeepaliveOf(raw, () => this.#members.size);
     watchLiveness(
-      { scope: member.scope, link: member.link, silenceMs, traffic, diallerAddress },
+      { scope: member.scope, link: member.link, silenceMs, traffic, diallerAddress, keepalive },
       {
         rtt: (rttMs) => {
           member.shortestRttMs = Math.min(rttMs, member.shortestRttMs ?? rttMs);

@@ -1,65 +1,10 @@
-import { type Codec, DecodeError, jitter, type Scope, type Timer } from '@mosaik/primitives';
-import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
+import { jitter, type Scope, type Timer } from '@mosaik/primitives';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import type { LinkEnd } from '../../link/close-reason.ts';
 import type { Link } from '../../link/link.ts';
-import { type Protocol, protocol } from '../../protocol.ts';
 import type { Traffic } from '../channels/traffic.ts';
-
-/** A heartbeat message. Times are in ms of the sender's monotonic clock, so the receiver can only echo them. */
-export interface LivenessMessage {
-  /** When this beat was sent. */
-  readonly sentAtMs: number;
-  /** `sentAtMs` of the last beat received from the other side; NaN before the first. */
-  readonly echoMs: number;
-  /** Time between receiving that beat and sending this one, in ms. */
-  readonly heldMs: number;
-  /** Address from which the connection comes. Only in the first beat of the side that has accepted it. */
-  readonly seenAt?: Multiaddr | undefined;
-}
-
-const BEAT_BYTES = 24;
-
-const heartbeatCodec: Codec<LivenessMessage> = {
-  name: 'beat',
-  encode(beat) {
-    const address = beat.seenAt?.bytes ?? [];
-    const bytes = new Uint8Array(BEAT_BYTES + address.length);
-    const view = new DataView(bytes.buffer);
-    view.setFloat64(0, beat.sentAtMs);
-    view.setFloat64(8, beat.echoMs);
-    view.setFloat64(16, beat.heldMs);
-    bytes.set(address, BEAT_BYTES);
-    return bytes;
-  },
-  decode(bytes) {
-    if (bytes.length < BEAT_BYTES)
-      throw new DecodeError('malformed', `a beat has at least ${BEAT_BYTES} bytes, not ${bytes.length}`);
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const seenAt = bytes.length === BEAT_BYTES ? undefined : decodeAddress(bytes.slice(BEAT_BYTES));
-    return { sentAtMs: view.getFloat64(0), echoMs: view.getFloat64(8), heldMs: view.getFloat64(16), seenAt };
-  },
-};
-
-function decodeAddress(bytes: Uint8Array): Multiaddr {
-  try {
-    return multiaddr(bytes);
-  } catch (cause) {
-    throw new DecodeError('malformed', 'the address in a beat is not a multiaddr', { cause });
-  }
-}
-
-/**
- * Protocol of the liveness link. Each connection has one, opened by the side that dialled. It detects a silent peer, measures the
- * round-trip time, reports the address at which the dialler is seen, and announces when the connection is closed on purpose.
- */
-export const livenessProtocol: Protocol<LivenessMessage> = protocol({
-  name: 'transport/liveness',
-  version: 2,
-  codec: heartbeatCodec,
-  priority: 'control',
-  isBackground: true,
-  maxFrameBytes: 1024,
-});
+import type { LivenessMessage } from './liveness-protocol.ts';
+import type { TcpKeepalive } from './tcp-keepalive.ts';
 
 /** Number of beats within `silenceMs`. Two beats may be late or lost before the peer counts as silent. */
 const BEATS_PER_SILENCE = 4;
@@ -81,6 +26,11 @@ const STALLS_MAX = 3;
 /** Longer round trips are ignored. */
 const RTT_MS_MAX = 600_000;
 
+/** Limit for the rest that a side requests. */
+const REST_MS_MAX = 3_600_000;
+/** Variation of a rest. Otherwise connections that became idle together would send their beats in bursts. */
+const REST_JITTER = 0.5;
+
 export interface LivenessEvents {
   /** A round-trip time was measured. */
   rtt(rttMs: number): void;
@@ -100,6 +50,7 @@ export interface LivenessOptions {
   readonly traffic: Traffic;
   /** Address at which this node sees the peer, if the peer has dialled. */
   readonly diallerAddress?: Multiaddr | undefined;
+  readonly keepalive?: TcpKeepalive | undefined;
 }
 
 /** Checks that the peer at the other end of a link is alive, until the scope closes. */
@@ -136,6 +87,7 @@ class Liveness {
   #receivedAtMs: number;
   #lastBeatMs: number;
   #echo: { readonly ofMs: number; readonly atMs: number } | undefined;
+  #seenAt: Multiaddr | undefined;
   #controlSent: number;
   #received: number;
   #leftOut = 0;
@@ -166,11 +118,13 @@ class Liveness {
     this.#isUnconfirmed = false;
     this.#stalls = 0;
     this.#echo = { ofMs: message.sentAtMs, atMs: nowMs };
+    if (isFirst) this.#seenAt = message.seenAt;
     if (needsAnswer(message, this.#sentAtMs)) {
       // The other side may have active links or a shorter limit, and then relies on answers. An answer replaces the next beat.
       this.#send(nowMs);
       this.#restart(nowMs);
     }
+    if (message.restMs !== undefined && !this.#isNeeded) this.#rest(message.restMs);
     if (isFirst && message.seenAt !== undefined) this.#events.seen(message.seenAt);
     const rttMs = nowMs - message.echoMs - message.heldMs;
     // The peer chooses both values, and windows and timeouts are computed from the result.
@@ -208,20 +162,35 @@ class Liveness {
   }
 
   #send(nowMs: number): void {
-    const { link, diallerAddress } = this.#options;
+    const { link, diallerAddress, keepalive } = this.#options;
     this.#leftOut = 0;
     if (link.end !== undefined) return;
     const seenAt = this.#sentAtMs === Number.NEGATIVE_INFINITY ? diallerAddress : undefined;
     const echoMs = this.#echo?.ofMs ?? Number.NaN;
     const heldMs = this.#echo ? nowMs - this.#echo.atMs : 0;
-    if (link.trySend({ sentAtMs: nowMs, echoMs, heldMs, seenAt })) this.#sentAtMs = nowMs;
+    const restMs = keepalive?.restMs(this.#seenAt);
+    if (link.trySend({ sentAtMs: nowMs, echoMs, heldMs, restMs, seenAt })) this.#sentAtMs = nowMs;
   }
 
   #schedule(): void {
-    const { scope } = this.#options;
+    const { scope, traffic } = this.#options;
+    traffic.endRest = undefined;
     this.#isRelaxed = !this.#isNeeded;
     this.#timer?.cancel();
     this.#timer = scope.after(jitter(scope.runtime, this.#limitMs / BEATS_PER_SILENCE), () => this.#beat());
+  }
+
+  /** Leaves the connection to the kernel for a while, if one side has many connections. Any use of the connection ends the rest. */
+  #rest(requestedMs: number): void {
+    const { scope, keepalive, traffic } = this.#options;
+    const ownMs = keepalive?.restMs(this.#seenAt);
+    const restMs = ownMs === undefined ? 0 : Math.min(Math.max(ownMs, requestedMs), REST_MS_MAX);
+    if (restMs === 0) return;
+    keepalive?.start(this.#limitMs / BEATS_PER_SILENCE);
+    this.#isRelaxed = true;
+    this.#timer?.cancel();
+    traffic.endRest = () => this.#restart(scope.runtime.now());
+    this.#timer = scope.after(jitter(scope.runtime, restMs, REST_JITTER), traffic.endRest);
   }
 
   #restart(silentSinceMs: number): void {

@@ -118,6 +118,7 @@ describe('the limits of a transport', () => {
       maxUnfinishedBytes: 64 * 1024 * 1024,
       streamWindowBytes: 4 * 1024 * 1024,
       minSendWindowBytes: 32 * 1024,
+      maxHeartbeatRestMs: 900_000,
     });
   });
 

@@ -24,16 +24,19 @@ it('the sockets between members have no inactivity timeout, which could expire b
   expect(sockets.map(({ timeout }) => timeout)).toEqual([0, 0]);
 });
 
-it('both ends of the 65th connection of a node enable TCP keepalive', async () => {
+it('both ends of the 65th connection of a node enable TCP keepalive', {
+  tags: 'slow',
+  timeout: 60_000,
+}, async () => {
   using setKeepAlive = vi.spyOn(Socket.prototype, 'setKeepAlive');
   Object.defineProperty(setKeepAlive, 'length', { value: 4 });
   await using nodes = new AsyncDisposableStack();
-  const hub = nodes.use(await startNode({ secretKey: 'idle hub' }));
+  const hub = nodes.use(await startNode({ secretKey: 'idle hub', silenceMs: 500 }));
   const sockets = recordSockets();
   for (let index = 0; index < 65; index++)
     await nodes.use(await startNode({ secretKey: `idle ${index}` })).connect(addressOf(hub));
   const { calls, contexts } = setKeepAlive.mock;
   const isProbed = (socket: Socket): boolean =>
-    calls.some((call, index) => contexts[index] === socket && `${call}` === 'true,15000,15000,3');
-  await until('keepalive is enabled', 5_000, () => sockets.slice(-2).every(isProbed));
+    calls.some((call, index) => contexts[index] === socket && /^true,(1500|15000),\1,3$/.test(`${call}`));
+  await until('keepalive is enabled', 25_000, () => sockets.slice(-2).every(isProbed));
 });

@@ -113,6 +113,11 @@ export interface Libp2pTransportOptions {
    */
   readonly minSendWindowBytes?: number;
   /**
+   * Longest pause of heartbeats on an idle connection, in ms. Nodes with more than 64 connections use TCP keepalive during such pauses. Set it
+   * to 0 behind a transparent proxy that closes connections without data. Default 15 minutes.
+   */
+  readonly maxHeartbeatRestMs?: number;
+  /**
    * Supported encryptions, the preferred one first. The dialling side chooses the first of its list that the other side supports. Nodes
    * without a common encryption cannot connect. TLS 1.3 uses Node's OpenSSL, and takes half the CPU time of Noise or less for large
    * messages. Default `['tls', 'noise']`, and in Bun `['noise']`.
@@ -147,6 +152,7 @@ export interface TransportLimits {
   readonly maxUnfinishedBytes: number;
   readonly streamWindowBytes: number;
   readonly minSendWindowBytes: number;
+  readonly maxHeartbeatRestMs: number;
 }
 
 /** Returns what this node may relay, or undefined if it relays nothing. Throws when a limit is out of range or does not exist. */
@@ -205,6 +211,7 @@ const OTHER_OPTIONS: AllOptions<Omit<Libp2pTransportOptions, keyof TransportLimi
 export function limitsOf(options: Libp2pTransportOptions): TransportLimits {
   const limits = {
     silenceMs: within('silenceMs', options.silenceMs ?? 5_000, 100, 3_600_000),
+    maxHeartbeatRestMs: within('maxHeartbeatRestMs', options.maxHeartbeatRestMs ?? 900_000, 0, 3_600_000),
     dialTimeoutMs: within('dialTimeoutMs', options.dialTimeoutMs ?? 10_000, 100, 3_600_000),
     maxConnections: within('maxConnections', options.maxConnections ?? 2_048, 1, 1_000_000),
     maxHandshakes: within('maxHandshakes', options.maxHandshakes ?? 4_096, 2, 1_000_000),

@@ -19,13 +19,18 @@ function connectionWith(socket: object, direction = 'inbound'): Libp2pConnection
 }
 
 /** Starts both ends of an idle connection. The hub has the given number of connections, and its peer has one. */
-function connect({ connections = 1_000, hubDirection = 'inbound', seenPort = PORT } = {}) {
+function connect({
+  connections = 1_000,
+  hubDirection = 'inbound',
+  seenPort = PORT,
+  restMsMax = 900_000,
+} = {}) {
   const { a, b, runtime } = linkPair(livenessProtocol, livenessProtocol);
   const scope = createScope({ runtime, name: 'liveness', onError: (error) => Promise.reject(error) });
   onTestFinished(() => runtime.run(scope.close()));
-  const path = { isCut: false };
+  const path = { isCut: false, latencyMs: 1 };
   const watch = (link: typeof a, direction: string, count: number) => {
-    const end = { traffic: createTraffic(), sentBeats: 0, isSilent: false, kernelLimitMs: 0 };
+    const end = { traffic: createTraffic(), sentBeats: 0, isSilent: false, kernelLimitMs: 0, rttMs: 0 };
     const socket = {
       localPort: PORT,
       setKeepAlive(_: boolean, delayMs: number, intervalMs: number, probes: number) {
@@ -35,17 +40,24 @@ function connect({ connections = 1_000, hubDirection = 'inbound', seenPort = POR
     const send = link.trySend.bind(link);
     link.trySend = (beat) => {
       end.sentBeats++;
-      scope.after(1, () => void (path.isCut || send(beat)));
+      scope.after(path.latencyMs, () => void (path.isCut || send(beat)));
       return true;
     };
-    const keepalive = tcpKeepaliveOf(connectionWith(socket, direction), () => count);
+    const keepalive = tcpKeepaliveOf(
+      connectionWith(socket, direction),
+      link === a ? restMsMax : HOUR_MS,
+      () => count,
+    );
     const diallerAddress = direction === 'inbound' ? multiaddr(`/ip4/192.0.2.1/tcp/${seenPort}`) : undefined;
     const silent = (): void => {
       end.isSilent = true;
     };
+    const rtt = (rttMs: number): void => {
+      end.rttMs = rttMs;
+    };
     watchLiveness(
       { scope, link, silenceMs: SILENCE_MS, traffic: end.traffic, keepalive, diallerAddress },
-      { rtt: () => {}, seen: () => {}, ended: () => {}, silent },
+      { rtt, seen: () => {}, ended: () => {}, silent },
     );
     return end;
   };
@@ -54,7 +66,7 @@ function connect({ connections = 1_000, hubDirection = 'inbound', seenPort = POR
 }
 
 describe.each(['inbound', 'outbound'])('a node with idle %s connections', (hubDirection) => {
-  it.each([10, 100, 1_000, 10_000])(
+  it.each([10, 100, 1_000, 2_048])(
     'receives fewer than 5 beats a second on %d of them',
     async (connections) => {
       const { runtime, hub, peer } = connect({ connections, hubDirection });
@@ -69,6 +81,7 @@ describe.each(['inbound', 'outbound'])('a node with idle %s connections', (hubDi
 
   it.each([
     ['through a proxy', { seenPort: PORT + 1 }],
+    ['if one end allows no rest', { restMsMax: 0 }],
     ['if it has few of them', { connections: 64 }],
   ])('exchanges a beat every 15 s %s', async (_, options) => {
     const { runtime, hub, peer } = connect({ ...options, hubDirection });
@@ -81,7 +94,7 @@ describe.each(['inbound', 'outbound'])('a node with idle %s connections', (hubDi
 describe('a connection whose beats rest', () => {
   it('is watched by the kernels of both ends, with a limit of a minute', async () => {
     const { runtime, hub, peer } = connect();
-    await runtime.advance(1_000);
+    await runtime.advance(MINUTE_MS);
     expect([hub.kernelLimitMs, peer.kernelLimitMs]).toEqual([MINUTE_MS, MINUTE_MS]);
   });
 
@@ -102,6 +115,15 @@ describe('a connection whose beats rest', () => {
     expect(hub.isSilent).toBe(true);
   });
 
+  it('does not keep the long round trips of a starting process', async () => {
+    const { runtime, path, hub, peer } = connect();
+    path.latencyMs = 100;
+    await runtime.advance(3_000);
+    path.latencyMs = 1;
+    await runtime.advance(MINUTE_MS);
+    expect([hub.rttMs, peer.rttMs]).toEqual([2, 2]);
+  });
+
   it('stays open if only one end needs it', async () => {
     const { runtime, hub, peer } = connect();
     await runtime.advance(2 * MINUTE_MS);
@@ -114,6 +136,6 @@ describe('a connection whose beats rest', () => {
 
 it('TCP keepalive is used only with a socket that can set the interval of its probes', () => {
   const older = { setKeepAlive: (_isEnabled: boolean, _delayMs: number) => {} };
-  expect(tcpKeepaliveOf(connectionWith(older), () => 1)).toBeUndefined();
-  expect(tcpKeepaliveOf(connectionWith(new Socket()), () => 1)).toBeDefined();
+  expect(tcpKeepaliveOf(connectionWith(older), 1, () => 1)).toBeUndefined();
+  expect(tcpKeepaliveOf(connectionWith(new Socket()), 1, () => 1)).toBeDefined();
 });

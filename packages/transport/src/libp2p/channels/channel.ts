@@ -199,6 +199,7 @@ class StreamChannel implements Channel, WaitingSender {
 
   abort(reason: string): void {
     this.#isAborted = true;
+    this.#context.traffic.endRest?.();
     this.#stream.abort(new Error(reason));
   }
 

@@ -61,6 +61,7 @@ interface MembersOptions {
   readonly silenceMs: number;
   readonly streamWindowBytes: number;
   readonly minSendWindowBytes: number;
+  readonly maxHeartbeatRestMs: number;
   readonly scheduler: BulkScheduler;
   /** Called with the address at which a peer sees this node. */
   readonly onSeen: (raw: Libp2pConnection, address: Address) => void;
@@ -175,7 +176,7 @@ export class Connections {
     const diallerAddress = raw.direction === 'inbound' ? raw.remoteAddr : undefined;
     // libp2p ends a socket after two minutes without data, and beats can be rarer.
     socketOf(raw)?.setTimeout?.(0);
-    const keepalive = tcpKeepaliveOf(raw, () => this.#members.size);
+    const keepalive = tcpKeepaliveOf(raw, this.#options.maxHeartbeatRestMs, () => this.#members.size);
     watchLiveness(
       { scope: member.scope, link: member.link, silenceMs, traffic, diallerAddress, keepalive },
       {

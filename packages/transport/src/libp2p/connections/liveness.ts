@@ -26,8 +26,10 @@ const STALLS_MAX = 3;
 /** Longer round trips are ignored. */
 const RTT_MS_MAX = 600_000;
 
-/** Limit for the rest that a side requests. */
-const REST_MS_MAX = 3_600_000;
+/** Number of similar round trips in a row before a rest. The last one stays in use for minutes, and a starting or busy process answers late. */
+const STEADY_SAMPLES = 3;
+/** Round trips are similar if the larger one is at most this much above twice the smaller one. */
+const RTT_NOISE_MS = 10;
 /** Variation of a rest. Otherwise connections that became idle together would send their beats in bursts. */
 const REST_JITTER = 0.5;
 
@@ -88,6 +90,8 @@ class Liveness {
   #lastBeatMs: number;
   #echo: { readonly ofMs: number; readonly atMs: number } | undefined;
   #seenAt: Multiaddr | undefined;
+  #rttMs = 0;
+  #steadySamples = 0;
   #controlSent: number;
   #received: number;
   #leftOut = 0;
@@ -124,11 +128,18 @@ class Liveness {
       this.#send(nowMs);
       this.#restart(nowMs);
     }
-    if (message.restMs !== undefined && !this.#isNeeded) this.#rest(message.restMs);
     if (isFirst && message.seenAt !== undefined) this.#events.seen(message.seenAt);
     const rttMs = nowMs - message.echoMs - message.heldMs;
     // The peer chooses both values, and windows and timeouts are computed from the result.
-    if (rttMs >= 0 && rttMs <= RTT_MS_MAX) this.#events.rtt(rttMs);
+    if (rttMs >= 0 && rttMs <= RTT_MS_MAX) this.#onRtt(rttMs);
+    if (message.restMs !== undefined) this.#rest(message.restMs);
+  }
+
+  #onRtt(rttMs: number): void {
+    const isSimilar = Math.max(rttMs, this.#rttMs) <= 2 * Math.min(rttMs, this.#rttMs) + RTT_NOISE_MS;
+    this.#steadySamples = isSimilar ? this.#steadySamples + 1 : 1;
+    this.#rttMs = rttMs;
+    this.#events.rtt(rttMs);
   }
 
   get #isNeeded(): boolean {
@@ -183,10 +194,11 @@ class Liveness {
   /** Leaves the connection to the kernel for a while, if one side has many connections. Any use of the connection ends the rest. */
   #rest(requestedMs: number): void {
     const { scope, keepalive, traffic } = this.#options;
-    const ownMs = keepalive?.restMs(this.#seenAt);
-    const restMs = ownMs === undefined ? 0 : Math.min(Math.max(ownMs, requestedMs), REST_MS_MAX);
-    if (restMs === 0) return;
-    keepalive?.start(this.#limitMs / BEATS_PER_SILENCE);
+    if (keepalive === undefined || this.#isNeeded || this.#steadySamples < STEADY_SAMPLES) return;
+    const ownMs = keepalive.restMs(this.#seenAt);
+    if (ownMs === undefined || Math.max(ownMs, requestedMs) === 0) return;
+    const restMs = Math.min(Math.max(ownMs, requestedMs), keepalive.restMsMax / (1 + REST_JITTER));
+    keepalive.start(this.#limitMs / BEATS_PER_SILENCE);
     this.#isRelaxed = true;
     this.#timer?.cancel();
     traffic.endRest = () => this.#restart(scope.runtime.now());

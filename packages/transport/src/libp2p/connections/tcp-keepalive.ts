@@ -14,6 +14,8 @@ const INTERVAL_MS_MAX = 32_767_000;
 
 /** Lets the kernel watch an idle connection, so that its beats can rest. See decision 50. */
 export interface TcpKeepalive {
+  /** Limit for a rest, also if the peer requests a longer one. */
+  readonly restMsMax: number;
   /**
    * Returns how long this node wants beats to rest, in ms, or undefined if the kernel's probes may not reach the peer.
    *
@@ -27,12 +29,14 @@ export interface TcpKeepalive {
 /** Returns undefined unless a connection uses plain TCP, and Node can set the interval of the probes. */
 export function tcpKeepaliveOf(
   raw: Libp2pConnection,
+  restMsMax: number,
   connectionCount: () => number,
 ): TcpKeepalive | undefined {
   const socket = socketOf(raw);
   // Older versions of Node take two parameters, and end a connection after an outage of 10 s.
-  if (socket?.setKeepAlive?.length !== 4) return undefined;
+  if (restMsMax === 0 || socket?.setKeepAlive?.length !== 4) return undefined;
   return {
+    restMsMax,
     restMs(seenAt) {
       // A proxy answers the probes itself, and may close connections without data. It uses another port, unlike most NATs.
       const isEndToEnd = raw.direction === 'inbound' || `${seenAt}`.split('/')[4] === `${socket.localPort}`;

@@ -28,7 +28,7 @@ import {
 
 /** Interval at which a replica is asked which logs it has, while it reports that they change. */
 const ASK_AGAIN_MS = 5_000;
-/** Further time after which it is asked without such a report. It closes a link after 120 s without a request. */
+/** Interval at which unchanged offers are passed on again. The reader may have room for another log, or a corrected clock. */
 const UNCHANGED_MS = 55_000;
 /** Time after which replays continue without a replica that is always busy, as far as the others have the data. It is then reported. */
 export const BUSY_MS_MAX = 30_000;
@@ -205,7 +205,7 @@ export class LogReplica {
       isResting = true;
       if (isCurrent(token)) await this.#pause(ASK_AGAIN_MS, signal);
       isResting = false;
-      if (isCurrent(token)) await this.#pause(UNCHANGED_MS, signal, link);
+      if (isCurrent(token)) await this.#pause(link, signal);
       await this.#options.reach.budget.admit();
     }
     // The replica has disconnected since its answer, so the answer is no longer valid.
@@ -280,19 +280,23 @@ export class LogReplica {
   }
 
   /**
-   * Waits until an answer is wanted, or until the replica reports a change on `link` or ends it. Each replay waits here almost all the time,
+   * Waits until an answer is wanted, or for `end`: a time in ms, or a link on which the replica reports a change. Each replay waits here almost all the time,
    * so this combines no signals: each would take 2 KiB with its listeners.
    */
-  #pause(durationMs: number, signal: AbortSignal, link?: Link<Uint8Array>): Promise<void> {
+  #pause(end: number | Link<Uint8Array>, signal: AbortSignal): Promise<void> {
+    const { scope, onChange } = this.#options;
     return waitFor<void>('the next request', signal, (resolve) => {
       const wake = (): void => resolve();
-      const timer = this.#options.scope.runtime.setTimer(durationMs, wake);
+      const isTime = typeof end === 'number';
+      const timer = isTime
+        ? scope.runtime.setTimer(end, wake)
+        : scope.every(UNCHANGED_MS, () => onChange(true));
       const over = new AbortController();
-      link?.receive({ signal: over.signal }).then(wake, wake);
+      if (!isTime) end.receive({ signal: over.signal }).then(wake, wake);
       this.#wake = wake;
       return () => {
         timer.cancel();
-        if (link !== undefined) over.abort();
+        if (!isTime) over.abort();
         this.#wake = undefined;
       };
     }).catch(() => {});

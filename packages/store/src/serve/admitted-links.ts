@@ -155,7 +155,7 @@ export class AdmittedLinks {
   }
 }
 
-/** Returns a hash of the logs of a stream and their bounds. After a collision, the reader sees the change with its next regular request. */
+/** Returns a hash of the logs of a stream and their bounds. A change of one bound always changes it. After a collision, the reader is notified of the next change. */
 export function summaryOf({ servedLogs }: Served): number {
   let hash = 0;
   for (const { identity, extent } of servedLogs)

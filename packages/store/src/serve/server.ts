@@ -39,7 +39,7 @@ import { hasOtherData, type Reading, serveReading } from './reading.ts';
 import type { ServedLog } from './served-log.ts';
 import { serveSnapshot } from './snapshot.ts';
 
-/** Time that a peer has for its first request, which may wait for a round trip over a saturated connection. `NEXT_REQUEST_MS` applies between requests. */
+/** Time that a peer has for its first request, which may wait for a round trip over a saturated connection. `NEXT_REQUEST_MS` applies between requests, except after a list. */
 const FIRST_REQUEST_MS = 60_000;
 const NEXT_REQUEST_MS = 120_000;
 /** Maximum time for which an answer waits for a new snapshot. The peer waits 5 s for it. */
@@ -129,8 +129,11 @@ export class LogServer {
     { account, timeoutMs }: { readonly account: ReaderAccount; readonly timeoutMs: number },
     signal: AbortSignal,
   ): Promise<Start | 'ended' | undefined> {
-    const timer = this.#options.scope.runtime.setTimer(timeoutMs, () => this.#closeSilent(link, timeoutMs));
-    const message = await link.receive().finally(() => timer.cancel());
+    // The reader of a list asks again only when the list has changed.
+    const timer = account.lists.has(link)
+      ? undefined
+      : this.#options.scope.runtime.setTimer(timeoutMs, () => this.#closeSilent(link, timeoutMs));
+    const message = await link.receive().finally(() => timer?.cancel());
     if (message === undefined) return 'ended';
     this.admitted.setListing(link, undefined);
     if (account.requests >= REQUESTS_MAX) throw tooMany(`${REQUESTS_MAX} open requests`);

@@ -6,7 +6,7 @@ import { inWorld, startNode, startNodes, takeData, takeToMark } from '../support
 
 const Numbers = stream<number>('numbers');
 
-it('a replay of an idle stream asks its replica once a minute', () =>
+it('a replay of an idle stream sends no requests to its replica', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { producerNode, readerNode } = await startNodes(world, 'producerNode', 'readerNode');
     let requests = 0;
@@ -15,7 +15,7 @@ it('a replay of an idle stream asks its replica once a minute', () =>
     await world.sleep(10_000);
     requests = 0;
     await world.sleep(300_000);
-    expect(requests).toBe(5);
+    expect(requests).toBe(0);
   }));
 
 it.each([0, 16])(
@@ -30,6 +30,7 @@ it.each([0, 16])(
       await producerNode.store.retain(Numbers, { storage: memory() });
       await takeToMark(store.replay(Numbers));
       using feed = vi.spyOn(producerNode.discovery, 'feed');
+      await producerNode.streams.producer(Numbers).send(1);
       await world.sleep(130_000);
       expect(feed).not.toHaveBeenCalled();
     });
@@ -48,6 +49,7 @@ it('an idle replay sends its entry to a replica that has dropped it, and does no
     replay.replicas.changes.subscribe(() => states.add(replay.replicas.all[0]?.state));
     const lookUp = vi.spyOn(discovery.catalog, 'get').mockReturnValue(undefined);
     using feed = vi.spyOn(discovery, 'feed').mockImplementation(async () => lookUp.mockRestore() as never);
+    await producerNode.streams.producer(Numbers).send(1);
     await world.sleep(31_000);
     expect(feed).toHaveBeenCalledOnce();
     expect([...states]).toEqual(['answered']);

@@ -126,20 +126,15 @@ describe('a peer that sends its requests by hand', () => {
     });
   });
 
-  it('does not end the reports of changed logs to others when it is disconnected for its silence', async () => {
+  it('is notified of a changed list after an hour without requests', async () => {
     await inScene(async ({ open, entry, producerNode }, world) => {
       const list = encodeList({ stream: Numbers.id, entry, sinceMs: undefined });
       const producer = producerNode.streams.producer(Numbers);
       const silent = await open();
       await answerTo(silent, list);
-      // The replica notices this change while it closes the link, 120 s after the request.
-      await world.sleep(119_000);
+      await world.sleep(3_600_000);
       await producer.send(100);
-      expect(await silent.ended).toMatchObject({ code: StoreCode.Timeout });
-      const other = await open();
-      await answerTo(other, list);
-      await producer.send(101);
-      expect(await answerTo(other)).toEqual({ kind: Kind.Outdated });
+      expect(await answerTo(silent)).toEqual({ kind: Kind.Outdated });
     });
   });
 

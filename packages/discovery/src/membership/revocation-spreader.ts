@@ -7,7 +7,6 @@ import {
   type NetworkId,
   type PeerId,
   type Scope,
-  sample,
   withTimeout,
 } from '@mosaik/primitives';
 import {
@@ -29,6 +28,8 @@ interface SpreaderOptions {
   readonly transport: Transport;
   /** Interval between comparisons with a random neighbour, in ms. */
   readonly intervalMs: number;
+  /** Chooses the neighbour for a regular comparison. */
+  readonly partner: () => PeerId | undefined;
   /** Returns the other nodes of the catalog. */
   readonly peers: () => readonly PeerId[];
   /** Sends a revocation to all nodes. */
@@ -100,9 +101,8 @@ export class RevocationSpreader {
   }
 
   #compareWithSome(): void {
-    const { scope, transport } = this.#options;
-    for (const peer of sample(scope.runtime, [...transport.connections.value.keys()].sort(), 1))
-      this.compareWith(peer);
+    const peer = this.#options.partner();
+    if (peer !== undefined) this.compareWith(peer);
   }
 
   /** Applies a revocation that another node has gossiped. Returns whether it is new. */

@@ -141,6 +141,7 @@ export class DiscoveryWiring {
       scope: this.scope,
       transport,
       intervalMs: this.settings.syncIntervalMs,
+      partner: () => this.overlay.partner(),
       peers: () => this.state.peers(),
       publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
       onExpelled: (peer, { code }) => {
@@ -332,6 +333,7 @@ export class DiscoveryWiring {
       count: () => this.state.size,
       peers: () => this.state.peers(),
       isKnown: (peer) => this.state.get(peer) !== undefined,
+      isWatched: (peer) => this.detector.watchedWith(peer) > 0,
       reach: (peer, signal) => this.probes.ping(peer, signal),
       reachThrough: (helper, peer, signal) => this.probes.pingThrough(helper, peer, signal),
       onReached: (peer) => this.syncer.reached(peer),
@@ -358,6 +360,7 @@ export class DiscoveryWiring {
       transport: this.transport,
       source: syncSource(this),
       intervalMs: this.settings.syncIntervalMs,
+      partner: () => this.overlay.partner(),
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {
         for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });

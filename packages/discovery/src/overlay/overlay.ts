@@ -24,6 +24,8 @@ const DIAL_TIMEOUT_MS = 3_000;
 const FAILED_DIAL_MS = 5_000;
 /** Connections beyond this multiple of the wanted number, plus two, are closed. The margin is for dials from other nodes. */
 const EXCESS = 1.5;
+/** Number of connections that a node keeps for discovery alone. This suffices for the neighbours that it watches. */
+const DISCOVERY_ONLY_MIN = 4;
 /** Share of the excess that is closed at once. A bootstrap node has to close connections as fast as new nodes arrive. */
 const PRUNED_SHARE = 1 / 8;
 /** Interval between checks of one random peer to which there is no connection. */
@@ -42,6 +44,8 @@ interface OverlayOptions {
   readonly count: () => number;
   /** The peers in the catalog. */
   readonly peers: () => readonly PeerId[];
+  /** Whether the failure detector probes a neighbour in each interval. */
+  readonly isWatched: (peer: PeerId) => boolean;
   readonly isKnown: (peer: PeerId) => boolean;
   /** Connects to a peer through the addresses that the transport has of it, and waits for an answer. */
   readonly reach: (peer: PeerId, signal: AbortSignal) => Promise<unknown>;
@@ -64,6 +68,10 @@ interface OverlayOptions {
  */
 export function degreeFor(peers: number): number {
   return Math.min(peers, 4 + Math.ceil(Math.log2(peers + 1)));
+}
+
+function withMargin(wanted: number): number {
+  return Math.ceil(wanted * EXCESS) + 2;
 }
 
 /**
@@ -119,6 +127,19 @@ export class Overlay {
     });
   }
 
+  /**
+   * Chooses a neighbour for a regular exchange. With a uniform choice, a node to which all others are connected would serve a fixed share of the
+   * whole network. So this usually chooses a watched neighbour, because only a few nodes watch each one. The other neighbours together get
+   * this node's share of the catalog, so that each node is chosen about equally often.
+   */
+  partner(): PeerId | undefined {
+    const { transport, scope, count, isWatched } = this.#options;
+    const connected = [...transport.connections.value.keys()].sort();
+    const mayBeAny = connected.length >= count() || scope.runtime.random() < connected.length / count();
+    const watched = mayBeAny ? [] : connected.filter(isWatched);
+    return sample(scope.runtime, watched.length > 0 ? watched : connected, 1)[0];
+  }
+
   /** Protects the connection to a peer from being closed, until disposed. */
   pin(peer: PeerId): Disposable {
     this.#pins.set(peer, (this.#pins.get(peer) ?? 0) + 1);
@@ -161,11 +182,10 @@ export class Overlay {
   #balance(): void {
     const { transport, count } = this.#options;
     const connected = transport.connections.value;
-    const wanted = this.#wanted();
+    const { wanted, most } = this.#bounds();
     this.#bootstrap.wake();
     const missing = Math.min(wanted, count()) - connected.size - this.#dialling.size;
     if (missing > 0) this.#grow(missing);
-    const most = Math.ceil(wanted * EXCESS) + 2;
     if (connected.size > most) this.#shrink(connected.size - most);
     this.#forgetFailures();
     const isBalanced = missing <= 0 && connected.size <= most;
@@ -174,6 +194,22 @@ export class Overlay {
       jitter(this.#options.scope.runtime, isBalanced ? BALANCED_TICK_MS : TICK_MS),
       () => this.#balance(),
     );
+  }
+
+  /**
+   * Returns the range for the number of connections. A client of many servers needs further ones. Otherwise it could only watch these servers,
+   * like all other clients. A node that uses most of the network needs none, because all such nodes would dial the same few others.
+   */
+  #bounds(): { readonly wanted: number; readonly most: number } {
+    const { count, used } = this.#options;
+    const degree = this.#wanted();
+    const inUse = count() > degree ? used().size : 0;
+    const servers = 2 * inUse < count() ? inUse : 0;
+    const further = Math.min(DISCOVERY_ONLY_MIN, degree);
+    return {
+      wanted: Math.max(degree, servers + further),
+      most: Math.max(withMargin(degree), servers + withMargin(further)),
+    };
   }
 
   #wanted(peers: number = this.#options.count()): number {
@@ -244,7 +280,7 @@ export class Overlay {
       peers().filter((other) => !connected.has(other)),
       1,
     );
-    const [helper] = sample(scope.runtime, [...connected.keys()].sort(), 1);
+    const helper = this.partner();
     if (peer === undefined || helper === undefined) return;
     scope.spawn('look after', async (signal) => {
       const options = { what: 'looking after a member', timeoutMs: DIAL_TIMEOUT_MS, signal };

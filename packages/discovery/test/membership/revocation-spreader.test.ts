@@ -39,6 +39,7 @@ it('a peer that always asks for revocations does not make this node compute thei
     scope,
     transport,
     intervalMs: 60_000,
+    partner: () => undefined,
     peers: () => [],
     publish: () => {},
     onExpelled: () => {},

@@ -23,6 +23,7 @@ function overlayWith(
     count: () => PEERS.length,
     peers: () => PEERS,
     isKnown: (peer) => PEERS.includes(peer),
+    isWatched: () => false,
     reach: async () => {},
     reachThrough: async () => true,
     onReached: () => {},

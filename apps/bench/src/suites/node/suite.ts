@@ -5,6 +5,7 @@ import { resultOf } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { inTurns, pairsWith, takeTurns } from '../../turns.ts';
 import { publish } from './published.ts';
+import { measureRecovery, RECOVERY_NAME } from './recovery.ts';
 
 /** Number of other nodes in the network, so that the measured node has neighbours to probe. */
 const OTHERS = 4;
@@ -50,8 +51,9 @@ export const nodeSuite: Suite = {
     pause.name,
     cpuLarger.name,
     cpuSharing.name,
+    RECOVERY_NAME,
   ],
-  extras: [startMany.name, cpuLarger.name, cpuSharing.name],
+  extras: [startMany.name, cpuLarger.name, cpuSharing.name, RECOVERY_NAME],
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
@@ -70,6 +72,9 @@ export const nodeSuite: Suite = {
         bootstrap ||= child.ready;
       }
     };
+    await context.measure([RECOVERY_NAME], () =>
+      measureRecovery(context, (address) => startNode('ours', address)),
+    );
     await growTo(OTHERS);
     await measureStarts(context, starter('watch'));
     await context.measure([cpu.name, rss.name, pause.name], async () => {

@@ -101,6 +101,8 @@ export interface Detector {
   onPing(peer: PeerId, watched: number): number;
   /** A neighbour has answered. `own` and `watched` are the numbers of watched neighbours in the question and in the answer. */
   onAnswer(peer: PeerId, own: number, watched: number): void;
+  /** Counts a dial on behalf of another node. Returns false if this node must not make it. */
+  takeDial(): boolean;
   /** The connection to a peer ended without an announcement, or a dial to a member failed. */
   onConnectionLost(peer: PeerId): void;
   /** The connection to a peer is being closed because it is not needed. Failed probes over it are ignored. */
@@ -109,6 +111,8 @@ export interface Detector {
   onEntry(peer: PeerId, version: EntryVersion): void;
   /** The peer is no longer in the catalog, for whatever reason. */
   onGone(peer: PeerId): void;
+  /** Whether several suspicions were false, or this process has stalled several times. A timeout then shows little about a peer. */
+  readonly isOverloaded: boolean;
   /** Peers that this node suspects, ascending by id. */
   readonly suspects: readonly PeerId[];
   /** Lifeguard's local health score: 0 when this node is healthy, up to 8 when missing answers are probably its own fault. */

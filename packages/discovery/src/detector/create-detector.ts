@@ -1,11 +1,12 @@
 import { invariant, type PeerId } from '@mosaik/primitives';
 import { compareVersions, type EntryVersion } from '../entry/peer-entry.ts';
 import type { Detector, DetectorHost, DetectorOptions, Rumour, RumourOutcome } from './contract.ts';
+import { DialBudget } from './dial-budget.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 import { Health } from './health.ts';
 import { resolveDetectorOptions } from './options.ts';
 import { ProbePool } from './probe-pool.ts';
-import type { ProbeOutcome, ProbePlan, ProbeRun } from './probe-run.ts';
+import type { ProbeOutcome, ProbePlan, ProbeReason, ProbeRun } from './probe-run.ts';
 import { ProbeSchedule } from './probe-schedule.ts';
 import { Refuter } from './refuter.ts';
 import { Suspicions } from './suspicions.ts';
@@ -41,6 +42,7 @@ class SwimDetector implements Detector {
   readonly #watch: EventLoopLag;
   readonly #schedule: ProbeSchedule;
   readonly #watched: WatchedPeers;
+  readonly #dials: DialBudget;
   readonly #probes: ProbePool;
   readonly #suspicions: Suspicions;
   readonly #refuter: Refuter;
@@ -66,11 +68,13 @@ class SwimDetector implements Detector {
       health,
       onExpire: (peer, version, isFirstHand) => this.#onExpire(peer, version, isFirstHand),
     });
+    this.#dials = new DialBudget(host.runtime);
     this.#probes = new ProbePool({
       host,
       watch,
       indirectProbes: options.indirectProbes,
       timeoutMs: () => options.probeTimeoutMs * health.factor,
+      mayProbe: (peer, reason) => this.#mayProbe(peer, reason),
       isDoubtful: (peer) => this.#suspicions.has(peer),
       onEnd: (run, outcome, missingNacks) => this.#onProbed(run, outcome, missingNacks),
     });
@@ -82,6 +86,10 @@ class SwimDetector implements Detector {
 
   get health(): number {
     return this.#health.score;
+  }
+
+  get isOverloaded(): boolean {
+    return this.#dials.isOverloaded;
   }
 
   start(): void {
@@ -126,6 +134,10 @@ class SwimDetector implements Detector {
     this.#watched.agree(peer, own, watched);
   }
 
+  takeDial(): boolean {
+    return this.#dials.take({ isUrgent: false });
+  }
+
   onConnectionLost(peer: PeerId): void {
     if (this.#host.scope.isClosing) return;
     this.#watch.look();
@@ -140,8 +152,12 @@ class SwimDetector implements Detector {
   }
 
   onEntry(peer: PeerId, version: EntryVersion): void {
+    const wasInDoubt = this.#suspicions.isInDoubt(peer);
     this.#suspicions.clear(peer, version);
-    if (!this.#suspicions.isInDoubt(peer)) this.#host.report(peer, 'alive');
+    if (this.#suspicions.isInDoubt(peer)) return;
+    if (wasInDoubt) this.#dials.recordFalseAlarm();
+    this.#probes.forgetRumour(peer);
+    this.#host.report(peer, 'alive');
   }
 
   onGone(peer: PeerId): void {
@@ -176,7 +192,12 @@ class SwimDetector implements Detector {
   #probed(): readonly PeerId[] {
     const neighbours = this.#host.neighbours();
     const watched = this.#watched.among(neighbours);
-    return this.#suspicions.isCalm ? watched : neighbours;
+    return this.#suspicions.isCalm || this.isOverloaded ? watched : neighbours;
+  }
+
+  #mayProbe(peer: PeerId, reason: ProbeReason): boolean {
+    if (!this.isOverloaded || this.#host.neighbours().includes(peer)) return true;
+    return this.#dials.take({ isUrgent: reason !== 'rumour' || this.#suspicions.isDeclaredDead(peer) });
   }
 
   #isKnownAlive(peer: PeerId): boolean {
@@ -215,6 +236,7 @@ class SwimDetector implements Detector {
     if (outcome.kind === 'answered' && !outcome.isLate) this.#health.recover();
     else this.#health.recordMiss();
     this.#aliveAtMs.set(target, this.#host.runtime.now());
+    if (this.#suspicions.isInDoubt(target)) this.#dials.recordFalseAlarm();
     this.#suspicions.clear(target);
     if (this.#health.factor < factor) this.#suspicions.review();
     this.#host.report(target, 'alive');
@@ -278,6 +300,7 @@ class SwimDetector implements Detector {
 
   #onStall(stalledMs: number): void {
     this.#health.recordMiss();
+    this.#dials.recordFalseAlarm();
     this.#suspicions.extend(stalledMs);
     this.#probes.restart();
   }

@@ -1,15 +1,19 @@
-import { type PeerId, sample } from '@mosaik/primitives';
+import { type PeerId, sample, type Timer } from '@mosaik/primitives';
 import type { DetectorHost } from './contract.ts';
 import type { EventLoopLag } from './event-loop-lag.ts';
 import { type ProbeListener, type ProbeReason, ProbeRun } from './probe-run.ts';
 
 /** Maximum number of simultaneous probes. Further ones wait, at most one for each peer. */
 const PROBES_MAX = 64;
+/** Interval at which waiting probes try to start, in ms. */
+const RETRY_MS = 250;
 
 /** Dependencies of a {@link ProbePool}. */
 export interface ProbePoolParts {
   readonly host: DetectorHost;
   readonly watch: EventLoopLag;
+  /** Returns false if a probe needs a dial that has to wait. */
+  readonly mayProbe: (target: PeerId, reason: ProbeReason) => boolean;
   /** Number of helpers for indirect probes. */
   readonly indirectProbes: number;
   /** Returns the timeout of a probe that starts now, in ms. */
@@ -25,6 +29,7 @@ export class ProbePool {
   readonly #runs = new Map<PeerId, ProbeRun>();
   /** Peers that wait for a free probe, with the reason. */
   readonly #waiting = new Map<PeerId, ProbeReason>();
+  #retry: Timer | undefined;
 
   constructor(parts: ProbePoolParts) {
     this.#parts = parts;
@@ -43,10 +48,12 @@ export class ProbePool {
     const version = host.versionOf(target);
     if (host.scope.isClosing || target === host.self || version === undefined || this.#runs.has(target))
       return;
-    if (this.#runs.size >= PROBES_MAX) {
+    if (this.#runs.size >= PROBES_MAX || !this.#parts.mayProbe(target, reason)) {
       if (reason !== 'rumour' || !this.#waiting.has(target)) this.#waiting.set(target, reason);
+      this.#retryLater();
       return;
     }
+    this.#waiting.delete(target);
     const plan = {
       target,
       version,
@@ -74,6 +81,11 @@ export class ProbePool {
     if (this.#runs.delete(target)) this.#launchWaiting();
   }
 
+  /** Cancels the running or waiting probe of a peer if only a rumour has caused it. */
+  forgetRumour(target: PeerId): void {
+    if ((this.#runs.get(target)?.plan.reason ?? this.#waiting.get(target)) === 'rumour') this.forget(target);
+  }
+
   /** Restarts all running probes and discards their intermediate results. */
   restart(): void {
     const runs = [...this.#runs.values()];
@@ -88,12 +100,22 @@ export class ProbePool {
     this.#launchWaiting();
   };
 
+  /** Probes that still have to wait move to the end. */
   #launchWaiting(): void {
-    for (const [peer, reason] of this.#waiting) {
+    for (const [peer, reason] of [...this.#waiting.entries().take(PROBES_MAX)]) {
       if (this.#runs.size >= PROBES_MAX) return;
       this.#waiting.delete(peer);
       this.launch(peer, reason);
     }
+  }
+
+  /** The budget for dials gets room without the end of a probe. */
+  #retryLater(): void {
+    this.#retry ??= this.#parts.watch.after(RETRY_MS, () => {
+      this.#retry = undefined;
+      this.#launchWaiting();
+      if (this.#waiting.size > 0) this.#retryLater();
+    });
   }
 
   /** Chooses random neighbours, which answer without a dial. If there are too few, adds other members. */

@@ -34,8 +34,8 @@ interface ProbesOptions {
   readonly clocks: Clocks;
   /** Time limit of a probe on behalf of another node, in ms. */
   readonly timeoutMs: number;
-  /** The part of the failure detector that agrees with neighbours on who watches whom. */
-  readonly watching: () => Pick<Detector, 'watchedWith' | 'onPing' | 'onAnswer'>;
+  /** The part of the failure detector that agrees with neighbours on who watches whom, and limits dials. */
+  readonly watching: () => Pick<Detector, 'watchedWith' | 'onPing' | 'onAnswer' | 'takeDial'>;
   /** Called when a connection was made only to probe a peer on behalf of another node. */
   readonly onUnneeded: (peer: PeerId) => void;
   /** Called when a peer closes its connection to this node but still runs. */
@@ -184,6 +184,10 @@ export class Probes {
         link.trySend({ kind: 'answer', sequence, isAlive, wallMs: this.#options.clocks.wallMs, watched: 0 });
     };
     const wasConnected = this.#transport.connections.value.has(target);
+    if (!wasConnected && !this.#options.watching().takeDial()) {
+      answer(false);
+      return;
+    }
     this.#askForOther(target, { requester: link.peer }, (isAlive) => {
       answer(isAlive);
       if (isAlive && !wasConnected) this.#options.onUnneeded(target);

@@ -80,6 +80,11 @@ export class Suspicions {
     return this.#confirmations.has(peer);
   }
 
+  /** Whether another node has waited for the whole suspicion time of a peer. */
+  isDeclaredDead(peer: PeerId): boolean {
+    return this.#confirmations.get(peer)?.isDead === true;
+  }
+
   /** Suspects a version of a peer, or records that its process has ended. */
   raise(
     peer: PeerId,
@@ -186,7 +191,7 @@ export class Suspicions {
     const { host, options, health } = this.#parts;
     const { isLost, version } = suspicion;
     // A node in poor health waits longer, unless another node has come to the same result.
-    const factor = this.#confirmations.get(peer)?.isDead ? 1 : health.factor;
+    const factor = this.isDeclaredDead(peer) ? 1 : health.factor;
     const state = { isLost, confirmations: this.#confirmationsOf(peer, version), factor };
     const untilMs = suspicion.startedAtMs + suspicion.stalledMs + suspicionTimeMs(options, state);
     return untilMs - host.runtime.now();

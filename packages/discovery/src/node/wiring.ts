@@ -334,6 +334,7 @@ export class DiscoveryWiring {
       peers: () => this.state.peers(),
       isKnown: (peer) => this.state.get(peer) !== undefined,
       isWatched: (peer) => this.detector.watchedWith(peer) > 0,
+      isOverloaded: () => this.detector.isOverloaded,
       reach: (peer, signal) => this.probes.ping(peer, signal),
       reachThrough: (helper, peer, signal) => this.probes.pingThrough(helper, peer, signal),
       onReached: (peer) => this.syncer.reached(peer),

@@ -46,6 +46,8 @@ interface OverlayOptions {
   readonly peers: () => readonly PeerId[];
   /** Whether the failure detector probes a neighbour in each interval. */
   readonly isWatched: (peer: PeerId) => boolean;
+  /** See `Detector.isOverloaded`. */
+  readonly isOverloaded: () => boolean;
   readonly isKnown: (peer: PeerId) => boolean;
   /** Connects to a peer through the addresses that the transport has of it, and waits for an answer. */
   readonly reach: (peer: PeerId, signal: AbortSignal) => Promise<unknown>;
@@ -281,7 +283,7 @@ export class Overlay {
       1,
     );
     const helper = this.partner();
-    if (peer === undefined || helper === undefined) return;
+    if (peer === undefined || helper === undefined || this.#options.isOverloaded()) return;
     scope.spawn('look after', async (signal) => {
       const options = { what: 'looking after a member', timeoutMs: DIAL_TIMEOUT_MS, signal };
       const isThere = await withTimeout(scope.runtime, options, (until) =>

@@ -15,7 +15,7 @@ function startProbes(host: Host) {
     scope: createScope({ runtime, name: 'probes', onError: (error) => expect.unreachable(error.message) }),
     clocks,
     timeoutMs: 400,
-    watching: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {} }),
+    watching: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {}, takeDial: () => true }),
     onUnneeded: () => {},
     onPrune: (peer) => prunedBy.push(peer),
   });

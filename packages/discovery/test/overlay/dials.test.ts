@@ -24,6 +24,7 @@ function overlayWith(
     peers: () => PEERS,
     isKnown: (peer) => PEERS.includes(peer),
     isWatched: () => false,
+    isOverloaded: () => false,
     reach: async () => {},
     reachThrough: async () => true,
     onReached: () => {},

@@ -152,10 +152,11 @@ class SwimDetector implements Detector {
   }
 
   onEntry(peer: PeerId, version: EntryVersion): void {
-    const wasInDoubt = this.#suspicions.isInDoubt(peer);
+    const doubted = this.#suspicions.doubtedVersionOf(peer);
     this.#suspicions.clear(peer, version);
     if (this.#suspicions.isInDoubt(peer)) return;
-    if (wasInDoubt) this.#dials.recordFalseAlarm();
+    // The suspicion of a process that has restarted was true.
+    if (doubted?.start === version.start) this.#dials.recordRefutation(peer);
     this.#probes.forgetRumour(peer);
     this.#host.report(peer, 'alive');
   }
@@ -197,7 +198,9 @@ class SwimDetector implements Detector {
 
   #mayProbe(peer: PeerId, reason: ProbeReason): boolean {
     if (!this.isOverloaded || this.#host.neighbours().includes(peer)) return true;
-    return this.#dials.take({ isUrgent: reason !== 'rumour' || this.#suspicions.isDeclaredDead(peer) });
+    const hasProbablyFailed = reason !== 'rumour' || this.#suspicions.isDeclaredDead(peer);
+    // A suspected peer has failed a probe already.
+    return this.#dials.take({ isUrgent: hasProbablyFailed && !this.#suspicions.has(peer) });
   }
 
   #isKnownAlive(peer: PeerId): boolean {
@@ -236,7 +239,6 @@ class SwimDetector implements Detector {
     if (outcome.kind === 'answered' && !outcome.isLate) this.#health.recover();
     else this.#health.recordMiss();
     this.#aliveAtMs.set(target, this.#host.runtime.now());
-    if (this.#suspicions.isInDoubt(target)) this.#dials.recordFalseAlarm();
     this.#suspicions.clear(target);
     if (this.#health.factor < factor) this.#suspicions.review();
     this.#host.report(target, 'alive');
@@ -259,6 +261,7 @@ class SwimDetector implements Detector {
   #suspect(run: ProbeRun, isRefused: boolean): void {
     const { target, version, reason } = run.plan;
     const isFirstHand = reason !== 'rumour';
+    if (isRefused && !this.#suspicions.has(target)) this.#dials.recordRefusal();
     this.#aliveAtMs.delete(target);
     if (run.lacksAllNacks && !this.#suspicions.has(target)) this.#host.report(this.#host.self, 'suspected');
     this.#reportSuspicion(target);
@@ -300,8 +303,10 @@ class SwimDetector implements Detector {
 
   #onStall(stalledMs: number): void {
     this.#health.recordMiss();
-    this.#dials.recordFalseAlarm();
+    this.#dials.recordStall();
     this.#suspicions.extend(stalledMs);
-    this.#probes.restart();
+    // New probes would open new links and connections, which could cause the next stall.
+    if (this.isOverloaded) this.#probes.resetTimeouts();
+    else this.#probes.restart();
   }
 }

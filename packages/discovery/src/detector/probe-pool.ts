@@ -94,6 +94,11 @@ export class ProbePool {
     for (const { plan } of runs) this.launch(plan.target, plan.reason);
   }
 
+  /** Gives all running probes their whole time again. */
+  resetTimeouts(): void {
+    for (const run of this.#runs.values()) run.resetTimeout();
+  }
+
   readonly #onEnd: ProbeListener = (run, outcome, missingNacks) => {
     this.#runs.delete(run.plan.target);
     this.#parts.onEnd(run, outcome, missingNacks);

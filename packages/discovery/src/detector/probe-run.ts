@@ -67,12 +67,24 @@ export class ProbeRun {
 
   start(): void {
     const { signal } = this.#abort;
-    this.#timer = this.#watch.after(this.plan.timeoutMs, () => this.#askHelpers());
+    this.resetTimeout();
     this.#ask(
       async () => this.#host.ping(this.plan.target, signal),
       () => this.#end({ kind: 'answered', isLate: this.#phase === 'indirect' }),
       (error) => this.#onPingFailed(error),
     );
+  }
+
+  /** Gives the current phase its whole time from now on. */
+  resetTimeout(): void {
+    this.#timer?.cancel();
+    const timer = this.#watch.after(this.plan.timeoutMs, () => {
+      // This timer may have revealed a stall, which has reset it.
+      if (this.#timer !== timer) return;
+      if (this.#phase === 'direct') this.#askHelpers();
+      else this.#onTimeUp();
+    });
+    this.#timer = timer;
   }
 
   /** Cancels the probe without calling the listener. */
@@ -112,11 +124,10 @@ export class ProbeRun {
 
   #askHelpers(): void {
     if (this.#phase !== 'direct') return;
-    const { target, timeoutMs } = this.plan;
+    const { target } = this.plan;
     const { signal } = this.#abort;
     this.#phase = 'indirect';
-    this.#timer?.cancel();
-    this.#timer = this.#watch.after(timeoutMs, () => this.#onTimeUp());
+    this.resetTimeout();
     const helpers = this.plan.chooseHelpers();
     this.#helpersOpen = helpers.length;
     for (const helper of helpers) {

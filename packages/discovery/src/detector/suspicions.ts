@@ -75,6 +75,11 @@ export class Suspicions {
     return this.has(peer) || this.isRumoured(peer);
   }
 
+  /** Returns the version of a peer that this node or another one suspects. */
+  doubtedVersionOf(peer: PeerId): EntryVersion | undefined {
+    return (this.#suspicions.get(peer) ?? this.#confirmations.get(peer))?.version;
+  }
+
   /** Whether other nodes suspect the held version of a peer. */
   isRumoured(peer: PeerId): boolean {
     return this.#confirmations.has(peer);

@@ -1,7 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import type { Rumour } from '../../src/detector/contract.ts';
-import { peerNamed, ScriptedHost, version } from './scripted-host.ts';
+import { peerNamed, refused, ScriptedHost, version } from './scripted-host.ts';
 
 /** Adds members that are no neighbours and do not answer. */
 function addSilent(host: ScriptedHost, name: string, count: number): PeerId[] {
@@ -21,7 +21,7 @@ function refute(host: ScriptedHost, peers: readonly PeerId[]): void {
   }
 }
 
-function raiseFalseAlarms(host: ScriptedHost, count = 4): void {
+function raiseFalseAlarms(host: ScriptedHost, count = 5): void {
   const peers = addSilent(host, `slow at ${host.nowMs}`, count);
   spread(host, peers);
   refute(host, peers);
@@ -35,6 +35,22 @@ describe('a node without several false alarms', () => {
       spread(host, addSilent(host, 'failed', 50));
       await host.world.sleep(2_501);
       expect(host.of('declareDead')).toHaveLength(50);
+    });
+  });
+
+  it('assumes no overload because of restarted peers, or of three that are slow again and again', async () => {
+    const host = new ScriptedHost(['a']);
+    await host.run(async () => {
+      const restarted = addSilent(host, 'restarted', 20);
+      spread(host, restarted);
+      for (const peer of restarted) host.detector.onEntry(peer, { start: version(0).start + 1, update: 0 });
+      for (let round = 0; round < 100; round++) {
+        const slow = addSilent(host, 'slow', 3);
+        spread(host, slow);
+        refute(host, slow);
+        expect(host.detector.isOverloaded).toBe(false);
+        await host.world.sleep(1_000);
+      }
     });
   });
 
@@ -82,6 +98,19 @@ describe('a node after several false alarms', () => {
     });
   });
 
+  it('removes 30 killed processes within 2 s', async () => {
+    const host = new ScriptedHost(['a', 'b', 'c']);
+    await host.run(async () => {
+      raiseFalseAlarms(host);
+      for (const peer of addSilent(host, 'killed', 30)) {
+        host.pings.set(peer, refused());
+        host.detector.onConnectionLost(peer);
+      }
+      await host.world.sleep(2_000);
+      expect(host.of('declareDead')).toHaveLength(30);
+    });
+  });
+
   it('probes a suspected neighbour at once', async () => {
     const host = new ScriptedHost(['a', 'b', 'c', 'd']);
     await host.run(async () => {
@@ -101,6 +130,11 @@ it('a node that stalls again and again dials few of the peers whose connections 
       await host.world.sleep(1_510);
     }
     for (const peer of addSilent(host, 'lost', 50)) host.detector.onConnectionLost(peer);
-    expect(host.of('ping')).toHaveLength(2);
+    expect(host.of('ping')).toHaveLength(1);
+    host.process.stall(3_000);
+    await host.world.sleep(3_001);
+    // The running probe continues with a new timeout.
+    expect([host.of('ping').length, host.pendingPings]).toEqual([1, 1]);
+    expect(host.of('pingThrough')).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import { Clocks } from '../../src/catalog/clocks.ts';
 import { Probes } from '../../src/detector/probes.ts';
 import { inWorld } from '../sim/cluster.ts';
 
-function startProbes(host: Host) {
+function startProbes(host: Host, mayDial = true) {
   const transport = host.transport();
   const { runtime } = transport;
   const prunedBy: PeerId[] = [];
@@ -15,7 +15,7 @@ function startProbes(host: Host) {
     scope: createScope({ runtime, name: 'probes', onError: (error) => expect.unreachable(error.message) }),
     clocks,
     timeoutMs: 400,
-    watching: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {}, takeDial: () => true }),
+    watching: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {}, takeDial: () => mayDial }),
     onUnneeded: () => {},
     onPrune: (peer) => prunedBy.push(peer),
   });
@@ -37,6 +37,18 @@ it.each(['prober', 'answerer'])(
     });
   },
 );
+
+it('a helper that must not dial reaches only a connected target', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { signal } = new AbortController();
+    const [prober, target] = [startProbes(world.host('prober')), startProbes(world.host('target'))];
+    const helper = startProbes(world.host('helper'), false);
+    prober.transport.setAddresses(helper.peer, ['sim://helper']);
+    helper.transport.setAddresses(target.peer, ['sim://target']);
+    expect(await prober.probes.pingThrough(helper.peer, target.peer, signal)).toBe(false);
+    await helper.transport.connect('sim://target');
+    expect(await prober.probes.pingThrough(helper.peer, target.peer, signal)).toBe(true);
+  }));
 
 const HOUR_MS = 3_600_000;
 

@@ -35,7 +35,7 @@ interface ProbesOptions {
   /** Time limit of a probe on behalf of another node, in ms. */
   readonly timeoutMs: number;
   /** The part of the failure detector that agrees with neighbours on who watches whom, and limits dials. */
-  readonly watching: () => Pick<Detector, 'watchedWith' | 'onPing' | 'onAnswer' | 'takeDial'>;
+  readonly detector: () => Pick<Detector, 'watchedWith' | 'onPing' | 'onAnswer' | 'takeDial'>;
   /** Called when a connection was made only to probe a peer on behalf of another node. */
   readonly onUnneeded: (peer: PeerId) => void;
   /** Called when a peer closes its connection to this node but still runs. */
@@ -126,7 +126,7 @@ export class Probes {
         clocks.seemsSetBack(peer, message.wallMs) && !clocks.seemsSetBack(peer, message.wallMs + delayMs);
       if (!mayBeLate) clocks.read(peer, message.wallMs, answered?.ownMs);
       if (answered === undefined) continue;
-      this.#options.watching().onAnswer(peer, answered.watched, message.watched);
+      this.#options.detector().onAnswer(peer, answered.watched, message.watched);
       answered.resolve(message.isAlive);
     }
     this.#probers.delete(peer);
@@ -137,7 +137,7 @@ export class Probes {
 
   #ask({ link, waiting }: Prober, { target, requester }: Subject, signal: AbortSignal): Promise<boolean> {
     const sequence = ++this.#sequence;
-    const watched = target === undefined ? this.#options.watching().watchedWith(link.peer) : 0;
+    const watched = target === undefined ? this.#options.detector().watchedWith(link.peer) : 0;
     return waitFor<boolean>('probing', signal, (resolve, reject) => {
       const { wallMs, ownMs } = this.#options.clocks;
       waiting.set(sequence, { watched, sentAtMs: this.#scope.runtime.now(), ownMs, resolve, reject });
@@ -162,11 +162,11 @@ export class Probes {
     link: Link<ProbeMessage>,
     { sequence, target, wallMs, watched, requester }: Extract<ProbeMessage, { kind: 'ask' }>,
   ): Promise<void> {
-    const { clocks, watching } = this.#options;
+    const { clocks, detector } = this.#options;
     if (clocks.seemsSetBack(link.peer, wallMs)) this.compareClocks(link.peer);
     else clocks.read(link.peer, wallMs);
     if (requester !== undefined) this.#checkConnection(requester);
-    const ownWatched = watching().onPing(link.peer, watched);
+    const ownWatched = detector().onPing(link.peer, watched);
     if (target === undefined)
       await link.send({
         kind: 'answer',
@@ -184,7 +184,7 @@ export class Probes {
         link.trySend({ kind: 'answer', sequence, isAlive, wallMs: this.#options.clocks.wallMs, watched: 0 });
     };
     const wasConnected = this.#transport.connections.value.has(target);
-    if (!wasConnected && !this.#options.watching().takeDial()) {
+    if (!wasConnected && !this.#options.detector().takeDial()) {
       answer(false);
       return;
     }

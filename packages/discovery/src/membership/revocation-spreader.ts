@@ -29,7 +29,7 @@ interface SpreaderOptions {
   /** Interval between comparisons with a random neighbour, in ms. */
   readonly intervalMs: number;
   /** Chooses the neighbour for a regular comparison. */
-  readonly partner: () => PeerId | undefined;
+  readonly chooseNeighbour: () => PeerId | undefined;
   /** Returns the other nodes of the catalog. */
   readonly peers: () => readonly PeerId[];
   /** Sends a revocation to all nodes. */
@@ -101,7 +101,7 @@ export class RevocationSpreader {
   }
 
   #compareWithSome(): void {
-    const peer = this.#options.partner();
+    const peer = this.#options.chooseNeighbour();
     if (peer !== undefined) this.compareWith(peer);
   }
 

@@ -131,7 +131,7 @@ export class DiscoveryWiring {
       clocks: this.clocks,
       timeoutMs: nackAfterMs(timings),
       onPrune: (peer) => this.#release(peer),
-      watching: () => this.detector,
+      detector: () => this.detector,
       onUnneeded: (peer) => this.overlay.spare(peer),
     });
     this.detector = this.#createDetector(timings);
@@ -141,7 +141,7 @@ export class DiscoveryWiring {
       scope: this.scope,
       transport,
       intervalMs: this.settings.syncIntervalMs,
-      partner: () => this.overlay.partner(),
+      chooseNeighbour: () => this.overlay.chooseNeighbour(),
       peers: () => this.state.peers(),
       publish: (bytes) => this.gossip.publish({ kind: 'revocation', bytes }),
       onExpelled: (peer, { code }) => {
@@ -361,7 +361,7 @@ export class DiscoveryWiring {
       transport: this.transport,
       source: syncSource(this),
       intervalMs: this.settings.syncIntervalMs,
-      partner: () => this.overlay.partner(),
+      chooseNeighbour: () => this.overlay.chooseNeighbour(),
       isUnknown: (peer) => this.state.get(peer) === undefined,
       onNews: (entries) => {
         for (const bytes of entries) this.gossip.publish({ kind: 'entry', bytes });

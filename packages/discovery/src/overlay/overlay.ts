@@ -134,7 +134,7 @@ export class Overlay {
    * whole network. So this usually chooses a watched neighbour, because only a few nodes watch each one. The other neighbours together get
    * this node's share of the catalog, so that each node is chosen about equally often.
    */
-  partner(): PeerId | undefined {
+  chooseNeighbour(): PeerId | undefined {
     const { transport, scope, count, isWatched } = this.#options;
     const connected = [...transport.connections.value.keys()].sort();
     const mayBeAny = connected.length >= count() || scope.runtime.random() < connected.length / count();
@@ -282,7 +282,7 @@ export class Overlay {
       peers().filter((other) => !connected.has(other)),
       1,
     );
-    const helper = this.partner();
+    const helper = this.chooseNeighbour();
     if (peer === undefined || helper === undefined || this.#options.isOverloaded()) return;
     scope.spawn('look after', async (signal) => {
       const options = { what: 'looking after a member', timeoutMs: DIAL_TIMEOUT_MS, signal };

@@ -21,7 +21,7 @@ interface SyncerOptions {
   readonly source: SyncSource;
   readonly intervalMs: number;
   /** Chooses the neighbour for a regular comparison. */
-  readonly partner: () => PeerId | undefined;
+  readonly chooseNeighbour: () => PeerId | undefined;
   /** Whether a connected peer is missing in the catalog. Such peers are preferred for the next sync. */
   readonly isUnknown: (peer: PeerId) => boolean;
   /** Called with the new entries of a sync, unless there are many. No other node may know a peer that has joined through this node. */
@@ -223,7 +223,7 @@ export class Syncer {
     const { scope, transport, isUnknown } = this.#options;
     const connected = [...transport.connections.value.keys()].sort();
     const [peer] = sample(scope.runtime, connected.filter(isUnknown), 1);
-    const chosen = peer ?? this.#options.partner();
+    const chosen = peer ?? this.#options.chooseNeighbour();
     if (chosen !== undefined) this.syncSoon(chosen);
   }
 }

@@ -15,7 +15,7 @@ function startProbes(host: Host, mayDial = true) {
     scope: createScope({ runtime, name: 'probes', onError: (error) => expect.unreachable(error.message) }),
     clocks,
     timeoutMs: 400,
-    watching: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {}, takeDial: () => mayDial }),
+    detector: () => ({ watchedWith: () => 0, onPing: () => 0, onAnswer: () => {}, takeDial: () => mayDial }),
     onUnneeded: () => {},
     onPrune: (peer) => prunedBy.push(peer),
   });

@@ -39,7 +39,7 @@ it('a peer that always asks for revocations does not make this node compute thei
     scope,
     transport,
     intervalMs: 60_000,
-    partner: () => undefined,
+    chooseNeighbour: () => undefined,
     peers: () => [],
     publish: () => {},
     onExpelled: () => {},

@@ -5,6 +5,11 @@ export function isLoopback(address: Address): boolean {
   return /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/.test(address);
 }
 
+/** Whether an address leads to a peer through a relay. */
+export function isAtRelay(address: Address): boolean {
+  return address.includes('/p2p-circuit');
+}
+
 /**
  * Removes the peer id from the end of an address, because a process may have another one after a restart. Relayed addresses are returned
  * unchanged, because without the peer id they lead only to the relay.

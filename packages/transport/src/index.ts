@@ -5,7 +5,7 @@
  */
 
 export type { NetworkSecretLike } from './adapter/network-keys.ts';
-export { hostOf, isLoopback, withoutPeerId } from './address.ts';
+export { hostOf, isAtRelay, isLoopback, withoutPeerId } from './address.ts';
 export { CloseCode, describeCloseCode } from './codes.ts';
 export { describeReachability } from './describe-reachability.ts';
 export {

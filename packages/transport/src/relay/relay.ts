@@ -127,6 +127,7 @@ export class Relay {
       return link.close(CloseCode.TooMany, `this relay has ${maxNodes} nodes already`);
     this.#reachable.set(link, localPort);
     void link.ended.then(() => this.#reachable.delete(link));
+    link.setIdle(true);
     await link.send(RESERVED);
     const isReached = dialBack === undefined || (await this.#options.dialBack?.(link.peer, dialBack));
     if (isReached === false && link.end === undefined) await link.send(NOT_REACHED);

@@ -39,8 +39,8 @@ interface ReservationsOptions {
  * Keeps a node reachable to which other nodes cannot connect. Two of the peers that it has dialled become its relays, because other nodes
  * can presumably dial them, too. Closing the scope ends the use of relays.
  *
- * A link to each relay stays open. It keeps the connection in use, so neither side closes it as superfluous, and the transport detects
- * quickly when the relay fails.
+ * A link to each relay stays open. It keeps the connection in use, so neither side closes it as superfluous. The link is idle, because
+ * discovery detects when the relay fails.
  */
 export class Reservations {
   readonly #options: ReservationsOptions;
@@ -69,6 +69,7 @@ export class Reservations {
     scope.spawn('reservation', async (signal) => {
       try {
         const link = await this.#request(peer, signal);
+        link.setIdle(true);
         this.#set(peer, 'reserved');
         const stopListening = onAbort(signal, () => void link.close());
         await link.ended;

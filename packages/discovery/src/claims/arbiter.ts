@@ -9,6 +9,7 @@ import {
 } from '@mosaik/primitives';
 import {
   type Address,
+  isAtRelay,
   PeerUnreachableError,
   type Transport,
   WrongPeerError,
@@ -301,7 +302,7 @@ export class Arbiter {
           .connect(address, { signal, claimedBy: peer })
           .then((answering) => answering !== peer, isProofOfEnd)
           // A refusal at a relayed address can come from the relay, so it does not prove that the peer has ended.
-          .then((proof) => proof && !address.includes('/p2p-circuit'));
+          .then((proof) => proof && !isAtRelay(address));
       const ended = (await Promise.all(addresses.map(hasEnded))).filter((proof) => proof !== undefined);
       if (ended.length > 0 && ended.every((proof) => proof)) holders.ended(peer);
       this.#checking.delete(peer);

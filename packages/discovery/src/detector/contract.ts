@@ -6,8 +6,10 @@ export interface DetectorHost {
   readonly runtime: Runtime;
   readonly scope: Scope;
   readonly self: PeerId;
-  /** The connected peers of the catalog, ascending by id. The detector probes some of them regularly. */
+  /** The connected peers of the catalog, ascending by id. */
   neighbours(): readonly PeerId[];
+  /** The neighbours of which the detector probes some regularly, ascending by id. */
+  watchable(): readonly PeerId[];
   /** All peers in the catalog, ascending by id. They serve as helpers when there are too few neighbours. */
   members(): readonly PeerId[];
   /** Version of the entry that this node holds of a peer, or of itself; undefined when the peer is not in the catalog. */

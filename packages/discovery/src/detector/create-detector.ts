@@ -191,9 +191,8 @@ class SwimDetector implements Detector {
 
   /** The neighbours that are probed in each interval. */
   #probed(): readonly PeerId[] {
-    const neighbours = this.#host.neighbours();
-    const watched = this.#watched.among(neighbours);
-    return this.#suspicions.isCalm || this.isOverloaded ? watched : neighbours;
+    const watched = this.#watched.among(this.#host.watchable());
+    return this.#suspicions.isCalm || this.isOverloaded ? watched : this.#host.neighbours();
   }
 
   #mayProbe(peer: PeerId, reason: ProbeReason): boolean {

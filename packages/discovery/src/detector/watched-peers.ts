@@ -14,6 +14,8 @@ export class WatchedPeers {
   readonly #peers = new Set<PeerId>();
   /** Whether to watch a further neighbour, so that a crowded one can be dropped. */
   #needsReplacement = false;
+  /** The last result of `among`, until the watched peers change. It is needed for each probe, and a relay may watch hundreds of peers. */
+  #last: { readonly neighbours: readonly PeerId[]; readonly watched: readonly PeerId[] } | undefined;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -26,6 +28,7 @@ export class WatchedPeers {
 
   /** Adds a neighbour that watches this node. */
   add(peer: PeerId): void {
+    if (!this.#peers.has(peer)) this.#last = undefined;
     this.#peers.add(peer);
   }
 
@@ -38,15 +41,19 @@ export class WatchedPeers {
   agree(peer: PeerId, own: number, theirs: number): void {
     if (own > WATCHED_MIN && theirs > WATCHED_MIN) this.#peers.delete(peer);
     else if (own > 0 && theirs > CROWDED) this.#needsReplacement = true;
+    if (theirs > WATCHED_MIN) this.#last = undefined;
   }
 
   /** Returns the watched ones of the current neighbours. Replaces those that are no longer connected. */
   among(neighbours: readonly PeerId[]): readonly PeerId[] {
-    for (const peer of this.#peers) if (!neighbours.includes(peer)) this.#peers.delete(peer);
+    if (this.#last?.neighbours === neighbours) return this.#last.watched;
+    const present = new Set(neighbours);
+    for (const peer of this.#peers) if (!present.has(peer)) this.#peers.delete(peer);
     const missing = WATCHED_MIN + Number(this.#needsReplacement) - this.#peers.size;
     this.#needsReplacement = false;
     const others = missing > 0 ? neighbours.filter((peer) => !this.#peers.has(peer)) : [];
     for (const peer of sample(this.#runtime, others, missing)) this.#peers.add(peer);
-    return neighbours.filter((peer) => this.#peers.has(peer));
+    this.#last = { neighbours, watched: neighbours.filter((peer) => this.#peers.has(peer)) };
+    return this.#last.watched;
   }
 }

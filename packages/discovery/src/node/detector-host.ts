@@ -20,11 +20,13 @@ interface DetectorHostOptions
 export function detectorHost(options: DetectorHostOptions): DetectorHost {
   const { scope, transport, state, probes, releases, ownVersion } = options;
   const self = transport.local.peerId;
+  const neighbours = neighboursOf(transport, state, releases);
   return {
     runtime: scope.runtime,
     scope,
     self,
-    neighbours: neighboursOf(transport, state, releases),
+    neighbours: () => neighbours().all,
+    watchable: () => neighbours().watchable,
     members: () => state.peers(),
     versionOf: (peer) => (peer === self ? ownVersion() : state.get(peer)?.entry.version),
     ping: (peer, signal) => probes.ping(peer, signal),
@@ -37,22 +39,30 @@ export function detectorHost(options: DetectorHostOptions): DetectorHost {
   };
 }
 
-/** Returns the connected members, ascending by id. The list is cached, because it is read many times a second but rarely changes. */
+interface Neighbours {
+  readonly all: readonly PeerId[];
+  /** Those with a direct connection, if there are any. A relay does less work if it probes a peer than if it forwards a probe. */
+  readonly watchable: readonly PeerId[];
+}
+
+/** Returns the connected members, ascending by id. The lists are cached, because they are read many times a second but rarely change. */
 function neighboursOf(
   { connections }: Transport,
   state: CatalogState,
   releases: PlannedDisconnects,
-): () => readonly PeerId[] {
-  let peers: readonly PeerId[] = [];
+): () => Neighbours {
+  let neighbours: Neighbours = { all: [], watchable: [] };
   let madeOf: readonly unknown[] = [];
   const isNeighbour = (peer: PeerId): boolean => state.get(peer) !== undefined && !releases.has(peer);
   return () => {
     const { value } = connections;
     const parts = [value, state.memberships, releases.changes];
     if (parts.some((part, index) => part !== madeOf[index])) {
-      peers = [...value.keys()].filter(isNeighbour).sort();
+      const all = [...value.keys()].filter(isNeighbour).sort();
+      const direct = all.filter((peer) => value.get(peer)?.relay === undefined);
+      neighbours = { all, watchable: direct.length > 0 ? direct : all };
       madeOf = parts;
     }
-    return peers;
+    return neighbours;
   };
 }

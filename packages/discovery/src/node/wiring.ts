@@ -333,6 +333,7 @@ export class DiscoveryWiring {
       count: () => this.state.size,
       peers: () => this.state.peers(),
       isKnown: (peer) => this.state.get(peer) !== undefined,
+      addressesOf: (peer) => this.state.get(peer)?.entry.addresses ?? [],
       isWatched: (peer) => this.detector.watchedWith(peer) > 0,
       isOverloaded: () => this.detector.isOverloaded,
       reach: (peer, signal) => this.probes.ping(peer, signal),
@@ -348,6 +349,7 @@ export class DiscoveryWiring {
   #release(peer: PeerId): void {
     this.releases.add(peer);
     this.detector.onReleased(peer);
+    this.overlay.released(peer);
   }
 
   async #prune(peer: PeerId): Promise<void> {

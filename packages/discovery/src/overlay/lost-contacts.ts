@@ -1,55 +1,109 @@
-import type { PeerId, Runtime } from '@mosaik/primitives';
-import type { Address } from '@mosaik/transport';
+import { jitter, type PeerId, randomInt, type Scope } from '@mosaik/primitives';
+import { type Address, isAtRelay, withoutPeerId } from '@mosaik/transport';
 
 /** Maximum number of remembered peers. The one that was lost first is removed first. */
 const MAX_CONTACTS = 1_024;
 const REMEMBERED_MS = 24 * 3_600_000;
+/** Interval in which a node dials at most one lost peer. */
+const INTERVAL_MS = 1_500;
+/** Mean number of nodes that dial the same lost peer in an interval, however large the network is. */
+const DIALLERS = 8;
 
 interface Contact {
+  /** Addresses at relays are omitted. A peer that connects to a relay syncs with it, and a lost relay is dialled itself. */
   readonly addresses: readonly Address[];
   readonly lostAtMs: number;
 }
 
-/** Stores the addresses of peers that disconnected without announcing it, so that the network can reunite after a partition. */
-export class LostContacts {
-  readonly #runtime: Runtime;
-  readonly #isAlone: () => boolean;
-  readonly #onForgotten: (peer: PeerId) => void;
-  readonly #contacts = new Map<PeerId, Contact>();
+interface LostContactsOptions {
+  readonly scope: Scope;
+  /** Number of peers in the catalog. */
+  readonly count: () => number;
+  readonly peers: () => readonly PeerId[];
+  /** Returns the addresses of a peer in the catalog. */
+  readonly addressesOf: (peer: PeerId) => readonly Address[];
+  readonly isDialling: (peer: PeerId) => boolean;
+  readonly dial: (peer: PeerId, addresses: readonly Address[]) => void;
+  readonly onForgotten: (peer: PeerId) => void;
+}
 
-  constructor(runtime: Runtime, isAlone: () => boolean, onForgotten: (peer: PeerId) => void) {
-    this.#onForgotten = onForgotten;
-    this.#runtime = runtime;
-    this.#isAlone = isAlone;
+/** Dials the peers that disconnected without announcing it, so that the network reunites after a partition. */
+export class LostContacts {
+  readonly #options: LostContactsOptions;
+  readonly #contacts = new Map<PeerId, Contact>();
+  #isWaiting = false;
+
+  constructor(options: LostContactsOptions) {
+    this.#options = options;
   }
 
-  add(peer: PeerId, addresses: readonly Address[]): void {
-    if (addresses.length === 0) return;
+  add(peer: PeerId, announced: readonly Address[]): void {
+    if (announced.length === 0) return;
+    const addresses = announced.filter((address) => !isAtRelay(address));
     this.#contacts.delete(peer);
-    this.#contacts.set(peer, { addresses, lostAtMs: this.#runtime.now() });
+    this.#contacts.set(peer, { addresses, lostAtMs: this.#options.scope.runtime.now() });
     if (this.#contacts.size > MAX_CONTACTS) this.#forget(this.#contacts.keys().next().value as PeerId);
+    this.#dialLater();
   }
 
   delete(peer: PeerId): void {
     this.#contacts.delete(peer);
   }
 
-  addressesOf(peer: PeerId): readonly Address[] {
-    return this.#contacts.get(peer)?.addresses ?? [];
+  has(peer: PeerId): boolean {
+    return this.#contacts.has(peer);
   }
 
-  /** Returns the peers that may still come back, in the order in which they were lost. A node that is alone forgets none. */
-  peers(): PeerId[] {
-    const beforeMs = this.#runtime.now() - REMEMBERED_MS;
+  #dialLater(): void {
+    const { scope } = this.#options;
+    if (this.#isWaiting || this.#contacts.size === 0) return;
+    this.#isWaiting = true;
+    scope.after(jitter(scope.runtime, INTERVAL_MS, 0.3), () => {
+      this.#isWaiting = false;
+      this.#forgetOld();
+      this.#dialOne();
+      this.#dialLater();
+    });
+  }
+
+  /** The nodes of the smaller part of a partitioned network dial in each interval. Those of a much larger part skip most intervals. */
+  #dialOne(): void {
+    const { scope, count, isDialling, dial } = this.#options;
+    const candidates = [...this.#contacts].filter(
+      ([peer, { addresses }]) => addresses.length > 0 && !isDialling(peer),
+    );
+    const slots = Math.max(candidates.length, Math.ceil(count() / DIALLERS));
+    const chosen = candidates[randomInt(scope.runtime, slots)];
+    if (chosen === undefined) return;
+    const [peer, { addresses }] = chosen;
+    if (this.#areReused(addresses)) this.#forget(peer);
+    else dial(peer, addresses);
+  }
+
+  /** Whether one peer in the catalog has all of these addresses now, as after a restart with a new key. Each dial would cost it a handshake. */
+  #areReused(addresses: readonly Address[]): boolean {
+    const { peers, addressesOf } = this.#options;
+    const places = addresses.map(withoutPeerId);
+    const isAt = (peer: PeerId, place: Address): boolean =>
+      addressesOf(peer).some((address) => address.startsWith(place) && withoutPeerId(address) === place);
+    // Nodes behind different NATs can have the same private addresses.
+    return peers().some(
+      (peer) => places.every((place) => isAt(peer, place)) && !addressesOf(peer).some(isAtRelay),
+    );
+  }
+
+  /** A node that is alone forgets no peer. */
+  #forgetOld(): void {
+    const { scope, count } = this.#options;
+    const beforeMs = scope.runtime.now() - REMEMBERED_MS;
     for (const [peer, { lostAtMs }] of this.#contacts) {
-      if (lostAtMs >= beforeMs || this.#isAlone()) break;
+      if (lostAtMs >= beforeMs || count() === 0) break;
       this.#forget(peer);
     }
-    return [...this.#contacts.keys()];
   }
 
   #forget(peer: PeerId): void {
     this.#contacts.delete(peer);
-    this.#onForgotten(peer);
+    this.#options.onForgotten(peer);
   }
 }

@@ -1,13 +1,5 @@
-import {
-  jitter,
-  type PeerId,
-  randomInt,
-  type Scope,
-  sample,
-  type Timer,
-  withTimeout,
-} from '@mosaik/primitives';
-import type { Address, Connection, Transport } from '@mosaik/transport';
+import { jitter, type PeerId, type Scope, sample, type Timer, withTimeout } from '@mosaik/primitives';
+import { type Address, type Connection, isAtRelay, type Transport } from '@mosaik/transport';
 import type { Bootstrap } from './bootstrap.ts';
 import { LostContacts } from './lost-contacts.ts';
 
@@ -26,14 +18,18 @@ const FAILED_DIAL_MS = 5_000;
 const EXCESS = 1.5;
 /** Number of connections that a node keeps for discovery alone. This suffices for the neighbours that it watches. */
 const DISCOVERY_ONLY_MIN = 4;
+/** Number of relayed connections that a node dials for discovery. They cost their relays much, but a node needs other clocks to check its own. */
+const RELAYED_MAX = 2;
+/** Number of direct connections that a node still wants then. With more, all clients would compete for the connections of a few servers. */
+const DIRECT_MIN = 2;
+/** Time for which such a node does not dial a peer again after either side has closed their connection as superfluous. */
+const RELEASED_MS = 600_000;
 /** Share of the excess that is closed at once. A bootstrap node has to close connections as fast as new nodes arrive. */
 const PRUNED_SHARE = 1 / 8;
 /** Interval between checks of one random peer to which there is no connection. */
 const LOOK_AFTER_MS = 30_000;
 /** Minimum age of a connection that may be closed. A node that has just joined may have no other connection. */
 const NEWCOMER_MS = 5_000;
-/** Interval between dials of lost peers, by which the parts of a partitioned network find each other again. */
-const RECONCILE_MS = 1_500;
 
 interface OverlayOptions {
   readonly scope: Scope;
@@ -49,6 +45,8 @@ interface OverlayOptions {
   /** See `Detector.isOverloaded`. */
   readonly isOverloaded: () => boolean;
   readonly isKnown: (peer: PeerId) => boolean;
+  /** Returns the addresses in the entry of a peer. */
+  readonly addressesOf: (peer: PeerId) => readonly Address[];
   /** Connects to a peer through the addresses that the transport has of it, and waits for an answer. */
   readonly reach: (peer: PeerId, signal: AbortSignal) => Promise<unknown>;
   /** Asks another peer to probe a peer to which there is no connection. */
@@ -89,19 +87,23 @@ export class Overlay {
   /** The dials that add connections, as opposed to those of lost peers. */
   readonly #growing = new Set<PeerId>();
   readonly #failedAtMs = new Map<PeerId, number>();
+  readonly #releasedAtMs = new Map<PeerId, number>();
   #isSettling = false;
   #nextCheck: Timer | undefined;
-  #isReconciling = false;
 
   constructor(options: OverlayOptions) {
     this.#options = options;
-    this.#lost = new LostContacts(
-      options.scope.runtime,
-      () => options.count() === 0,
-      (peer) => {
+    this.#lost = new LostContacts({
+      ...options,
+      isDialling: (peer) => this.#dialling.has(peer),
+      dial: (peer, addresses) => {
+        options.transport.setAddresses(peer, addresses);
+        this.#dial(peer);
+      },
+      onForgotten: (peer) => {
         if (!options.isKnown(peer)) options.transport.setAddresses(peer, []);
       },
-    );
+    });
     this.#bootstrap = options.bootstrap;
   }
 
@@ -161,18 +163,24 @@ export class Overlay {
   spare(peer: PeerId): void {
     const { transport, scope, used, prune, count } = this.#options;
     const { size } = transport.connections.value;
+    const { direction, relay } = transport.connections.value.get(peer) ?? {};
     // A peer that has dialled this node may be about to open its first link.
-    const isInbound = transport.connections.value.get(peer)?.direction === 'inbound';
+    const isInbound = direction === 'inbound';
     // A peer that has just returned is not in the catalog yet, but a small network wants connections to all of its nodes.
     const wanted = this.#wanted(Math.max(count(), size));
-    const isNeeded = this.#pins.has(peer) || isInbound || size <= wanted || used().has(peer);
+    const isWanted = size <= wanted && (relay === undefined || this.#relayed() <= RELAYED_MAX);
+    const isNeeded = this.#pins.has(peer) || isInbound || isWanted || used().has(peer);
     if (!isNeeded && !scope.isClosing) scope.spawn('overlay prune', () => prune(peer));
+  }
+
+  /** Records that this node or the peer closes their connection because it has too many. */
+  released(peer: PeerId): void {
+    if (this.#relayed() >= RELAYED_MAX) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
   lost(peer: PeerId, addresses: readonly Address[]): void {
     this.#lost.add(peer, addresses);
-    this.#reconcile();
   }
 
   /** Handles a peer that is in the catalog, possibly again. */
@@ -186,11 +194,17 @@ export class Overlay {
     const connected = transport.connections.value;
     const { wanted, most } = this.#bounds();
     this.#bootstrap.wake();
-    const missing = Math.min(wanted, count()) - connected.size - this.#dialling.size;
-    if (missing > 0) this.#grow(missing);
-    if (connected.size > most) this.#shrink(connected.size - most);
     this.#forgetFailures();
-    const isBalanced = missing <= 0 && connected.size <= most;
+    const mayRelay = this.#relayed() < RELAYED_MAX;
+    const missing = mayRelay
+      ? Math.min(wanted, count()) - connected.size - this.#dialling.size
+      : Math.min(wanted, DIRECT_MIN) -
+        [...connected.values()].filter(({ relay }) => relay === undefined).length -
+        this.#growing.size;
+    const candidates = missing > 0 ? this.#candidates(mayRelay) : [];
+    this.#grow(candidates, missing);
+    if (connected.size > most) this.#shrink(connected.size - most);
+    const isBalanced = candidates.length === 0 && connected.size <= most;
     this.#nextCheck?.cancel();
     this.#nextCheck = this.#options.scope.after(
       jitter(this.#options.scope.runtime, isBalanced ? BALANCED_TICK_MS : TICK_MS),
@@ -218,17 +232,36 @@ export class Overlay {
     return this.#options.degree ?? degreeFor(peers);
   }
 
-  #grow(missing: number): void {
-    const { transport, scope, peers } = this.#options;
-    const nowMs = scope.runtime.now();
-    const candidates = peers().filter(
+  #usesRelay(peer: PeerId): boolean {
+    return this.#options.addressesOf(peer).some(isAtRelay);
+  }
+
+  /** Returns the number of relayed connections that this node has dialled, or may be dialling. Hole punching turns some into direct ones. */
+  #relayed(): number {
+    const { transport } = this.#options;
+    const peers = new Set(this.#growing.values().filter((peer) => this.#usesRelay(peer)));
+    for (const { peer, direction, relay } of transport.connections.value.values())
+      if (direction === 'outbound' && relay !== undefined) peers.add(peer);
+    return peers.size;
+  }
+
+  /** Returns the peers to which this node could add a connection. */
+  #candidates(mayRelay: boolean): readonly PeerId[] {
+    const { transport, peers } = this.#options;
+    return peers().filter(
       (peer) =>
         !transport.connections.value.has(peer) &&
         !this.#dialling.has(peer) &&
-        nowMs - (this.#failedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) > FAILED_DIAL_MS,
+        (mayRelay || !(this.#usesRelay(peer) || this.#releasedAtMs.has(peer))),
     );
+  }
+
+  #grow(candidates: readonly PeerId[], missing: number): void {
+    const { scope } = this.#options;
+    const ready = candidates.filter((peer) => !this.#failedAtMs.has(peer));
     const room = Math.min(missing, MAX_DIALS - this.#dialling.size, this.#dialsAtOnce() - this.#growing.size);
-    for (const peer of sample(scope.runtime, candidates, room)) {
+    for (const peer of sample(scope.runtime, ready, room)) {
+      if (this.#usesRelay(peer) && this.#relayed() >= RELAYED_MAX) continue;
       this.#growing.add(peer);
       this.#dial(peer);
     }
@@ -315,32 +348,14 @@ export class Overlay {
 
   /** Whether a peer has disconnected without announcing it, and has not returned to the catalog. */
   isLost(peer: PeerId): boolean {
-    return this.#lost.addressesOf(peer).length > 0;
-  }
-
-  /** Dials one lost peer after the other, until none is left. */
-  #reconcile(): void {
-    const { scope } = this.#options;
-    if (this.#isReconciling || this.#lost.peers().length === 0) return;
-    this.#isReconciling = true;
-    scope.after(jitter(scope.runtime, RECONCILE_MS, 0.3), () => {
-      this.#isReconciling = false;
-      this.#tryLost();
-      this.#reconcile();
-    });
-  }
-
-  #tryLost(): void {
-    const { transport, scope } = this.#options;
-    const candidates = this.#lost.peers().filter((peer) => !this.#dialling.has(peer));
-    const peer = candidates[randomInt(scope.runtime, candidates.length)];
-    if (peer === undefined) return;
-    transport.setAddresses(peer, this.#lost.addressesOf(peer));
-    this.#dial(peer);
+    return this.#lost.has(peer);
   }
 
   #forgetFailures(): void {
-    const beforeMs = this.#options.scope.runtime.now() - FAILED_DIAL_MS;
-    for (const [peer, atMs] of this.#failedAtMs) if (atMs < beforeMs) this.#failedAtMs.delete(peer);
+    const nowMs = this.#options.scope.runtime.now();
+    for (const [peer, atMs] of this.#failedAtMs)
+      if (nowMs - atMs > FAILED_DIAL_MS) this.#failedAtMs.delete(peer);
+    for (const [peer, atMs] of this.#releasedAtMs)
+      if (nowMs - atMs > RELEASED_MS) this.#releasedAtMs.delete(peer);
   }
 }

@@ -135,6 +135,10 @@ export class MeshNode implements DetectorHost {
     return this.host.isUp;
   }
 
+  watchable(): readonly PeerId[] {
+    return this.neighbours();
+  }
+
   neighbours(): readonly PeerId[] {
     return [...this.links].filter((peer) => this.held.has(peer)).sort(compareIds);
   }

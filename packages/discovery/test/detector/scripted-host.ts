@@ -96,6 +96,10 @@ export class ScriptedHost implements DetectorHost {
     return this.of(what, peer)[before]!;
   }
 
+  watchable(): readonly PeerId[] {
+    return this.neighbours();
+  }
+
   neighbours(): readonly PeerId[] {
     return this.links;
   }

@@ -23,6 +23,7 @@ function overlayWith(
     count: () => PEERS.length,
     peers: () => PEERS,
     isKnown: (peer) => PEERS.includes(peer),
+    addressesOf: () => [],
     isWatched: () => false,
     isOverloaded: () => false,
     reach: async () => {},
@@ -70,6 +71,29 @@ describe('the dials of the overlay', () => {
     expect(new Set(late.map(({ concurrent }) => concurrent))).toEqual(new Set([1]));
     expect(connected).toBeGreaterThanOrEqual(DEGREE - 2);
   });
+});
+
+it('a node with two relayed connections dials a server that has released it only once in ten minutes', async () => {
+  const world = createWorld({ seed: 'released' });
+  const [relay, server, ...clients] = PEERS as [PeerId, PeerId, ...PeerId[]];
+  const relayed = clients.slice(0, 2).map((peer) => ({ peer, direction: 'outbound', relay }));
+  const all = [{ peer: relay }, ...relayed].map((each) => [each.peer, each as Connection] as const);
+  const dialled: PeerId[] = [];
+  await world.run(
+    async () => {
+      await using scope = createScope({ runtime: world.runtime, name: 'test', onError: () => {} });
+      const overlay: Overlay = overlayWith(createWatch(new Map(all)), {
+        scope,
+        addressesOf: (peer) => [peer === server ? 'sim://server' : `sim://${relay}/p2p-circuit/${peer}`],
+        reach: async (peer) => void dialled.push(peer),
+        onReached: (peer) => overlay.released(peer),
+      });
+      overlay.start();
+      await world.sleep(900_000);
+    },
+    { maxVirtualMs: 1_000_000 },
+  );
+  expect(dialled).toEqual([server, server]);
 });
 
 describe('a connection that has served a probe', () => {

@@ -1,78 +1,131 @@
-import { type Runtime, systemRuntime } from '@mosaik/primitives';
+import { createScope, type PeerId } from '@mosaik/primitives';
+import { createWorld, type World } from '@mosaik/testing';
+import type { Address } from '@mosaik/transport';
 import { describe, expect, it } from 'vitest';
 import { LostContacts } from '../../src/overlay/lost-contacts.ts';
 import { peerId } from '../support/entries.ts';
 
 const HOUR_MS = 3_600_000;
-let nowMs = 0;
-const runtime: Runtime = { ...systemRuntime, now: () => nowMs };
+/** Number of intervals in an hour. */
+const INTERVALS = 2_400;
+const [lost, member] = [peerId('lost'), peerId('member')];
+const AT_RELAY = `sim://${peerId('relay')}/p2p-circuit/${lost}`;
 
-function contactsOf(count: number): LostContacts {
-  const contacts = new LostContacts(
-    runtime,
-    () => false,
-    () => {},
+interface Fixture {
+  readonly world: World;
+  readonly contacts: LostContacts;
+  readonly catalog: Map<PeerId, readonly Address[]>;
+  readonly dialled: (readonly Address[])[];
+  readonly forgotten: PeerId[];
+}
+
+async function withContacts(members: number, test: (fixture: Fixture) => Promise<void>): Promise<void> {
+  const world = createWorld({ seed: 'lost contacts' });
+  const catalog: Fixture['catalog'] = new Map(
+    Array.from({ length: members }, (_, index) => [peerId(`member ${index}`), []]),
   );
-  for (let index = 0; index < count; index++) contacts.add(peerId(index), [`sim://n${index}`]);
-  return contacts;
+  const dialled: Fixture['dialled'] = [];
+  const forgotten: PeerId[] = [];
+  const run = async (): Promise<void> => {
+    await using scope = createScope({ runtime: world.runtime, name: 'test', onError: () => {} });
+    const contacts = new LostContacts({
+      scope,
+      count: () => catalog.size,
+      peers: () => [...catalog.keys()],
+      addressesOf: (peer) => catalog.get(peer) ?? [],
+      isDialling: () => false,
+      dial: (_, addresses) => dialled.push(addresses),
+      onForgotten: (peer) => forgotten.push(peer),
+    });
+    await test({ world, contacts, catalog, dialled, forgotten });
+  };
+  await world.run(run, { maxVirtualMs: 48 * HOUR_MS });
 }
 
 describe('lost contacts', () => {
-  it('are remembered with their addresses, in the order in which they were lost', () => {
-    const contacts = contactsOf(3);
-    contacts.add(peerId(0), ['sim://elsewhere']);
-    expect(contacts.peers()).toEqual([1, 2, 0].map(peerId));
-    expect(contacts.addressesOf(peerId(0))).toEqual(['sim://elsewhere']);
-    expect(contacts.addressesOf(peerId('nobody'))).toEqual([]);
-  });
+  it('are dialled at their last direct addresses until they are found', () =>
+    withContacts(1, async ({ world, contacts, dialled }) => {
+      contacts.add(lost, ['sim://former']);
+      contacts.add(lost, ['sim://last', AT_RELAY]);
+      await world.sleep(2_000);
+      contacts.delete(lost);
+      await world.sleep(60_000);
+      expect(dialled).toEqual([['sim://last']]);
+    }));
 
-  it('are forgotten if they have no address', () => {
-    const contacts = new LostContacts(
-      runtime,
-      () => false,
-      () => {},
-    );
-    contacts.add(peerId('a'), []);
-    expect(contacts.peers()).toEqual([]);
-  });
+  it('are remembered, but not dialled, if they only have addresses at relays', () =>
+    withContacts(1, async ({ world, contacts, dialled }) => {
+      contacts.add(lost, [AT_RELAY]);
+      await world.sleep(60_000);
+      expect(dialled).toEqual([]);
+      expect(contacts.has(lost)).toBe(true);
+    }));
 
-  it('are forgotten when they are found', () => {
-    const contacts = contactsOf(2);
-    contacts.delete(peerId(0));
-    expect(contacts.peers()).toEqual([peerId(1)]);
-  });
+  it('are forgotten if they have no address', () =>
+    withContacts(1, async ({ contacts }) => {
+      contacts.add(lost, []);
+      expect(contacts.has(lost)).toBe(false);
+    }));
 
-  it('are remembered for longer than a day while the node is alone', () => {
-    let isAlone = true;
-    const forgotten: unknown[] = [];
-    const contacts = new LostContacts(
-      runtime,
-      () => isAlone,
-      (peer) => forgotten.push(peer),
-    );
-    contacts.add(peerId('a'), ['sim://a']);
-    nowMs += 100 * HOUR_MS;
-    expect(contacts.peers()).toEqual([peerId('a')]);
-    isAlone = false;
-    expect(contacts.peers()).toEqual([]);
-    expect(forgotten).toEqual([peerId('a')]);
-  });
+  it.each([
+    { members: 8, missing: 1, share: 1 },
+    { members: 80, missing: 1, share: 0.1 },
+    { members: 80, missing: 10, share: 1 },
+  ])('are dialled in $share of the intervals with $members known and $missing lost peers', (row) =>
+    withContacts(row.members, async ({ world, contacts, dialled }) => {
+      for (let index = 0; index < row.missing; index++) contacts.add(peerId(index), [`sim://n${index}`]);
+      await world.sleep(HOUR_MS);
+      expect(dialled.length / INTERVALS).toBeCloseTo(row.share, 1);
+    }),
+  );
 
-  it('are forgotten after a day', () => {
-    nowMs = 0;
-    const contacts = contactsOf(1);
-    nowMs = 12 * HOUR_MS;
-    contacts.add(peerId('later'), ['sim://later']);
-    nowMs = 24 * HOUR_MS;
-    expect(contacts.peers()).toEqual([peerId(0), peerId('later')]);
-    nowMs = 24 * HOUR_MS + 1;
-    expect(contacts.peers()).toEqual([peerId('later')]);
-  });
+  it('are forgotten without a dial when another member has their addresses', () =>
+    withContacts(1, async ({ world, contacts, catalog, dialled, forgotten }) => {
+      contacts.add(lost, [`sim://host/${lost}`]);
+      catalog.set(member, [`sim://host/${member}`]);
+      await world.sleep(2_000);
+      expect({ dialled, forgotten }).toEqual({ dialled: [], forgotten: [lost] });
+    }));
 
-  it('are limited to 1,024, and the oldest is removed first', () => {
-    const contacts = contactsOf(1_025);
-    expect(contacts.peers()).toHaveLength(1_024);
-    expect(contacts.addressesOf(peerId(0))).toEqual([]);
-    expect(contacts.addressesOf(peerId(1))).toEqual(['sim://n1']);
-  });
+  it.each([
+    ['only some of their addresses', ['sim://local']],
+    ['another port', ['sim://local:2', 'sim://host:2']],
+    ['their addresses behind a NAT', ['sim://local', 'sim://host', AT_RELAY]],
+  ])('are still dialled when another member has %s', (_, addresses) =>
+    withContacts(1, async ({ world, contacts, catalog, dialled }) => {
+      contacts.add(lost, ['sim://local', 'sim://host']);
+      catalog.set(member, addresses);
+      await world.sleep(2_000);
+      expect(dialled).toHaveLength(1);
+    }),
+  );
+
+  it('are remembered for longer than a day while the node is alone', () =>
+    withContacts(0, async ({ world, contacts, catalog, forgotten }) => {
+      contacts.add(lost, ['sim://host']);
+      await world.sleep(25 * HOUR_MS);
+      expect(contacts.has(lost)).toBe(true);
+      catalog.set(member, []);
+      await world.sleep(2_000);
+      expect(forgotten).toEqual([lost]);
+    }));
+
+  it('are forgotten after a day', () =>
+    withContacts(1, async ({ world, contacts, forgotten }) => {
+      contacts.add(lost, ['sim://host']);
+      await world.sleep(12 * HOUR_MS);
+      contacts.add(peerId('later'), ['sim://later']);
+      await world.sleep(12 * HOUR_MS);
+      expect(forgotten).toEqual([]);
+      await world.sleep(2_000);
+      expect(forgotten).toEqual([lost]);
+    }));
+
+  it('are limited to 1,024, and the one that was lost first is removed', () =>
+    withContacts(1, async ({ contacts, forgotten }) => {
+      for (const index of [...Array(1_024).keys(), 0, 1_024])
+        contacts.add(peerId(index), [`sim://n${index}`]);
+      expect(forgotten).toEqual([peerId(1)]);
+      expect(contacts.has(peerId(1))).toBe(false);
+    }));
 });

@@ -119,6 +119,11 @@ export interface ConnectOptions extends WaitOptions {
    * have a port below 1024 other than 443.
    */
   readonly claimedBy?: AddressSource | undefined;
+  /**
+   * Called when the other machine has accepted the TCP connection. Its process may still be busy. Not called in the simulator, or if this
+   * call shares the attempt of an earlier one.
+   */
+  readonly onAccepted?: (() => void) | undefined;
 }
 
 /** Network access of a node: connections and links. */

@@ -1,12 +1,13 @@
 import {
   createLog,
   jitter,
+  onAbort,
   type PeerId,
   randomInt,
   type Scope,
   setNewest,
+  TimeoutError,
   toError,
-  withTimeout,
 } from '@mosaik/primitives';
 import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
@@ -336,30 +337,46 @@ export class Bootstrap {
   }
 
   #dial(address: Address): void {
-    const { scope, transport } = this.#options;
+    const { scope } = this.#options;
     this.#dialling.add(address);
     scope.spawn('bootstrap', async (signal) => {
       const startedAtMs = scope.runtime.now();
-      const options = { what: 'bootstrap', timeoutMs: this.#dialTimeoutMs(address), signal };
+      const timeoutMs = this.#dialTimeoutMs(address);
       this.#slow.delete(address);
       try {
-        const peer = await withTimeout(scope.runtime, options, (until) =>
-          transport.connect(address, { signal: until }),
-        );
+        const peer = await this.#connect(address, timeoutMs, signal);
         this.#answered(address, peer, scope.runtime.now() - startedAtMs);
       } catch (thrown) {
         if (thrown instanceof PeerUnreachableError && thrown.reason === 'self') this.#isSelf(address);
         else if (!signal.aborted) {
           this.#problems.set(address, toError(thrown).message);
           this.#failed(address, thrown);
-          if (toError(thrown).name === 'TimeoutError' && options.timeoutMs < SLOW_DIAL_MS)
-            this.#slow.add(address);
+          if (toError(thrown).name === 'TimeoutError' && timeoutMs < SLOW_DIAL_MS) this.#slow.add(address);
         }
         log('%s: %s', address, toError(thrown).message);
       } finally {
         this.#dialling.delete(address);
       }
     });
+  }
+
+  /**
+   * Once the machine has accepted the connection, only the time limit of the transport applies. Node takes one connection from the kernel
+   * in each turn of its event loop, also an abandoned one. Short dials would therefore keep the queue of a busy node full for ever.
+   */
+  async #connect(address: Address, timeoutMs: number, signal: AbortSignal): Promise<PeerId> {
+    const { scope, transport } = this.#options;
+    const limit = new AbortController();
+    const timer = scope.after(timeoutMs, () => limit.abort(new TimeoutError('bootstrap', timeoutMs)));
+    const stopListening = onAbort(signal, () => limit.abort(signal.reason));
+    try {
+      return await transport.connect(address, { signal: limit.signal, onAccepted: () => timer.cancel() });
+    } catch (thrown) {
+      throw limit.signal.reason ?? thrown;
+    } finally {
+      timer.cancel();
+      stopListening();
+    }
   }
 
   #isSelf(address: Address): void {

@@ -1,4 +1,5 @@
 import {
+  abortable,
   createScope,
   createWatch,
   type PeerId,
@@ -6,7 +7,13 @@ import {
   type Scope,
   systemRuntime,
 } from '@mosaik/primitives';
-import { type Address, type Connection, PeerUnreachableError, type Transport } from '@mosaik/transport';
+import {
+  type Address,
+  type Connection,
+  type ConnectOptions,
+  PeerUnreachableError,
+  type Transport,
+} from '@mosaik/transport';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DialRetry } from '../../src/finders/platform/node/dial-retry.ts';
 import { Bootstrap } from '../../src/overlay/bootstrap.ts';
@@ -22,6 +29,7 @@ class Room {
   readonly names = new Map<Address, () => Promise<readonly Address[]>>();
   readonly connections = createWatch<ReadonlyMap<PeerId, Connection>>(new Map());
   readonly timers: { readonly delayMs: number; readonly fire: () => void }[] = [];
+  onDial: ((options: ConnectOptions) => Promise<unknown>) | undefined;
   now: () => number = systemRuntime.now;
   /** Number of peers in the catalog. */
   peers = 0;
@@ -57,8 +65,9 @@ class Room {
       local: { peerId: SELF, addresses: createWatch(this.#own) },
       connections: this.connections,
       resolve: (address: Address) => this.names.get(address)?.(),
-      connect: async (address: Address) => {
+      connect: async (address: Address, options: ConnectOptions) => {
         this.dialled.push(address);
+        await this.onDial?.(options);
         if (this.selves.has(address)) throw new PeerUnreachableError(address, [address], { reason: 'self' });
         const peer = this.answers.get(address);
         if (peer === undefined) throw new PeerUnreachableError(address, [address]);
@@ -110,6 +119,23 @@ describe('the address of this node is removed from the bootstrap addresses, and 
 });
 
 describe('an address where no node answers', () => {
+  it.each([
+    ['is dialled again after a short time if its machine is off', false, 2],
+    ['is not dialled again while its machine has accepted a connection', true, 1],
+  ])('%s', async (_, isAccepted, dials) => {
+    room = new Room();
+    room.onDial = ({ onAccepted, signal }) => {
+      if (isAccepted) onAccepted?.();
+      return abortable(new Promise(() => {}), 'connecting', { signal });
+    };
+    const bootstrap = room.seeds(['sim://seed']);
+    bootstrap.wake();
+    for (const timer of room.timers.splice(0)) timer.fire();
+    await settled();
+    bootstrap.wake();
+    expect(room.dialled).toHaveLength(dials);
+  });
+
   it('is dialled at each regular attempt in a large network, also during a pause', async () => {
     room = new Room();
     room.peers = 110;

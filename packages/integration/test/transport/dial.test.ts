@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, Server, Socket } from 'node:net';
 import { AbortedError, ClosedError } from '@mosaik/primitives';
 import { PeerUnreachableError } from '@mosaik/transport';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { addressOf, startNode } from '../support/nodes.ts';
 import { Echo, echo, roundTrip } from '../support/protocols.ts';
 import { until, within } from '../support/wait.ts';
@@ -42,6 +42,12 @@ describe('simultaneous dials of one peer', () => {
   });
 });
 
+it('a listener lets no more dials wait than it accepts within their time limit, with turns of 50 ms', async () => {
+  using listen = vi.spyOn(Server.prototype, 'listen');
+  await using _node = await startNode({ secretKey: 'listen' });
+  expect(listen.mock.calls[0]?.[0].backlog * 50).toBeLessThan(10_000);
+});
+
 describe('a dial', () => {
   it('without an answer is given up after its timeout', async () => {
     await using silent = await startSilent();
@@ -50,6 +56,30 @@ describe('a dial', () => {
     await expect(connecting).rejects.toBeInstanceOf(PeerUnreachableError);
     expect(node.connections.value.size).toBe(0);
     await until('the socket is closed', 3_000, () => silent.sockets.size === 0);
+  });
+
+  it('reports that a machine has accepted the connection before any answer, and not if it refuses', async () => {
+    await using silent = await startSilent();
+    await using node = await startNode({ secretKey: 'dial' });
+    const abort = new AbortController();
+    const onAccepted = vi.fn(() => abort.abort());
+    await expect(node.connect(silent.address, { signal: abort.signal, onAccepted })).rejects.toThrow(
+      AbortedError,
+    );
+    silent.server.close();
+    await expect(node.connect(silent.address, { onAccepted })).rejects.toThrow(PeerUnreachableError);
+    expect(onAccepted).toHaveBeenCalledOnce();
+  });
+
+  it('writes its greeting together with its first proposal', async () => {
+    await using silent = await startSilent();
+    await using node = await startNode({ secretKey: 'dial' });
+    using writev = vi.spyOn(Socket.prototype as Required<Socket>, '_writev').mockImplementation(() => {});
+    node.connect(silent.address).catch(() => {});
+    await until('the dial has written', 3_000, () => writev.mock.calls.length > 0);
+    const written = Buffer.concat(writev.mock.calls[0]?.[0].map(({ chunk }) => chunk) ?? []);
+    // The greeting has 80 bytes, and the length of the proposal one.
+    expect(written.indexOf('/multistream')).toBe(81);
   });
 
   it('can be aborted, and leaves nothing behind', async () => {

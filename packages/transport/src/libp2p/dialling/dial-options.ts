@@ -9,5 +9,8 @@ export interface DialOptions {
   readonly onProgress?: (step: { readonly type: string }) => void;
 }
 
+/** The type of libp2p's step at which the socket is connected. */
+export const ACCEPTED = 'upgrader:encrypt-outbound-connection';
+
 /** The step of a dial at which the other node has answered the greeting. */
 export const ANSWERED = { type: 'mosaik:answered' };

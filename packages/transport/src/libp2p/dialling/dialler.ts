@@ -43,7 +43,7 @@ interface DiallerOptions {
 }
 
 /** What to dial, and its name in error messages. */
-interface Target {
+interface Target extends Pick<ConnectOptions, 'onAccepted'> {
   readonly who: string;
   /** The expected peer, or undefined to accept any. */
   readonly peer: PeerId | undefined;
@@ -92,11 +92,11 @@ export class Dialler {
   }
 
   /** Connects to the node at an address. */
-  async connect(text: Address, { claimedBy, signal }: ConnectOptions): Promise<PeerId> {
+  async connect(text: Address, { claimedBy, signal, onAccepted }: ConnectOptions): Promise<PeerId> {
     const address = parseAddress(text);
     if (claimedBy === undefined) this.#names.trust(address);
     else this.#requireDialable(address, claimedBy);
-    const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy };
+    const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy, onAccepted };
     return peerOf(await this.#stagger.run(target.peer, signal, () => this.#dial(target, signal)));
   }
 
@@ -238,7 +238,7 @@ export class Dialler {
   }
 
   async #connect(
-    { who, peer, addresses, claimedBy, permitted }: Target,
+    { who, peer, addresses, claimedBy, permitted, onAccepted }: Target,
     signal: AbortSignal,
     onAnswer: () => void,
   ): Promise<Libp2pConnection> {
@@ -252,6 +252,7 @@ export class Dialler {
         names: this.#names,
         signal,
         claimedBy,
+        onAccepted,
         onAnswer,
         dialRelayed: async (address, until) => {
           const connection = await relayed.dial(address, until);

@@ -2,15 +2,15 @@ import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import type { Runtime } from '@mosaik/primitives';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { staggeredRace } from '../../adapter/staggered-race.ts';
-import type { Address, AddressSource } from '../../transport.ts';
+import type { Address, AddressSource, ConnectOptions } from '../../transport.ts';
 import { dropConnection } from '../connection.ts';
 import type { Libp2pNode } from '../node.ts';
 import { isRelayed } from '../relay/address.ts';
 import { isSecure } from '../websocket/address.ts';
-import { ANSWERED } from './dial-options.ts';
+import { ACCEPTED, ANSWERED } from './dial-options.ts';
 import type { NameResolver } from './resolve-names.ts';
 
-interface RaceAddressesOptions {
+interface RaceAddressesOptions extends Pick<ConnectOptions, 'onAccepted'> {
   readonly node: Libp2pNode;
   readonly runtime: Runtime;
   readonly names: NameResolver;
@@ -31,7 +31,17 @@ interface RaceAddressesOptions {
  */
 export function raceAddresses(
   addresses: readonly Address[],
-  { node, runtime, names, signal, claimedBy, dialRelayed, mayDial, onAnswer }: RaceAddressesOptions,
+  {
+    node,
+    runtime,
+    names,
+    signal,
+    claimedBy,
+    dialRelayed,
+    mayDial,
+    onAccepted,
+    onAnswer,
+  }: RaceAddressesOptions,
 ): Promise<Libp2pConnection> {
   const race = <Candidate>(
     candidates: readonly Candidate[],
@@ -45,7 +55,8 @@ export function raceAddresses(
       discard: (late) => dropConnection(late, 'another address was faster'),
       signal: until,
     });
-  const onProgress = (step: object): void => {
+  const onProgress = (step: { readonly type: string }): void => {
+    if (step.type === ACCEPTED) onAccepted?.();
     if (step === ANSWERED) onAnswer();
   };
   const dial = (address: Multiaddr, until: AbortSignal): Promise<Libp2pConnection> =>

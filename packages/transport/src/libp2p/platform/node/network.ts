@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import type { Transport, Upgrader } from '@libp2p/interface';
 import { type TCPComponents, tcp } from '@libp2p/tcp';
@@ -31,6 +32,12 @@ export const LOOPBACK: readonly Address[] = ['/ip4/127.0.0.1/tcp/0'];
 
 /** Without `exclusive`, the workers of `node:cluster` that listen on port 0 would share one port, and could not be dialled individually. */
 const LISTEN_OPTIONS = { noDelay: true, exclusive: true };
+
+/**
+ * Number of connections that may wait in the kernel. Node takes one in each turn of its event loop. With its default of 511 and turns of
+ * 20 ms, each would wait until its dial has timed out, and the repeated dials would keep it so. See decision 52.
+ */
+const BACKLOG = 128;
 
 /** Origins of pages that were loaded from this machine. */
 const LOCAL_ORIGIN = /^https?:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/;
@@ -85,15 +92,30 @@ function asInbound(upgrader: Upgrader): Upgrader {
   };
 }
 
+/** Sends the greeting and the first proposal together. A listener with a full backlog drops the first segment, and would reset a second one. */
+function withOneSegment(upgrader: Upgrader): Upgrader {
+  return {
+    ...upgrader,
+    upgradeOutbound: (connection, options) => {
+      const { socket } = connection as { socket?: Socket };
+      socket?.cork();
+      process.nextTick(() => socket?.uncork());
+      return upgrader.upgradeOutbound(connection, options);
+    },
+  };
+}
+
 function createTcp(components: TCPComponents): Transport {
-  const transport = tcp({ listenOpts: LISTEN_OPTIONS })(components);
+  const transport = tcp({ listenOpts: LISTEN_OPTIONS, backlog: BACKLOG })(components);
   const dial = transport.dial.bind(transport);
   transport.dial = (address, { upgrader, ...options }) =>
     dial(address, {
       ...options,
       ...localAddressFor(`${address}`),
       upgrader:
-        (options as Pick<DialOptions, 'initiator'>).initiator === false ? asInbound(upgrader) : upgrader,
+        (options as Pick<DialOptions, 'initiator'>).initiator === false
+          ? asInbound(upgrader)
+          : withOneSegment(upgrader),
     });
   const createListener = transport.createListener.bind(transport);
   transport.createListener = (options) => {

@@ -26,6 +26,9 @@ export class MemberAddresses {
   #due: { readonly log: LogStorage; readonly commit: LogIndex; readonly timer: Timer } | undefined;
   /** The commit index at the last review. */
   #commit: LogIndex | undefined;
+  #addresses: readonly string[] | undefined;
+  /** The values from which `#addresses` was computed. That takes long in a large group. */
+  #sources: readonly unknown[] = [];
   #isDialling = false;
 
   constructor(member: MemberContext) {
@@ -35,6 +38,18 @@ export class MemberAddresses {
   /** Called regularly, and after changes of the members. */
   review(log: LogStorage, configuration: Configuration): void {
     const { peers, leader, options } = this.#member;
+    const announced = peers.all().map(({ bond }) => options.discovery.catalog.get(bond.peer)?.addresses);
+    const sources = [peers.all(), configuration, ...announced];
+    if (sources.some((source, index) => source !== this.#sources[index]))
+      this.#addresses = this.#collect(configuration);
+    this.#sources = sources;
+    if (this.#addresses !== undefined) this.#store(log, this.#addresses);
+    else if (leader === undefined) this.#dial(log.recovered.addresses ?? []);
+  }
+
+  /** Returns undefined until each member has been seen since the start. The stored addresses stay until then. */
+  #collect(configuration: Configuration): readonly string[] | undefined {
+    const { peers, options } = this.#member;
     const others = membersOf(configuration).filter((id) => id !== peers.self?.member);
     for (const { status, bond } of peers.all()) {
       const info = options.discovery.catalog.get(bond.peer);
@@ -46,9 +61,8 @@ export class MemberAddresses {
         );
     }
     for (const id of this.#known.keys()) if (!others.includes(id)) this.#known.delete(id);
-    // The stored addresses stay until each member has been seen since the start.
-    if (others.length > 0 && this.#known.size === others.length) this.#store(log);
-    else if (leader === undefined) this.#dial(log.recovered.addresses ?? []);
+    if (others.length === 0 || this.#known.size !== others.length) return undefined;
+    return [...new Set([...this.#known.values()].flat())].sort();
   }
 
   /** Called when the group begins to rest. No review follows that could store the commit index. */
@@ -71,13 +85,13 @@ export class MemberAddresses {
     this.#due = { log, commit, timer };
   }
 
-  #store(log: LogStorage): void {
-    const addresses = [...new Set([...this.#known.values()].flat())].sort();
+  #store(log: LogStorage, addresses: readonly string[]): void {
     const { commit } = this.#member.works?.replica ?? {};
     // Entries are written before they are committed. When no more follow, the log would not show that the last ones are.
     const isIdle = commit === this.#commit;
     this.#commit = commit;
-    const isStored = log === this.#stored?.log && addresses.join() === this.#stored.addresses.join();
+    const stored = log === this.#stored?.log ? this.#stored.addresses : undefined;
+    const isStored = addresses === stored || addresses.join() === stored?.join();
     if (commit === undefined || (isStored && (!isIdle || commit === this.#stored?.commit))) return;
     this.#write(log, addresses, commit);
   }

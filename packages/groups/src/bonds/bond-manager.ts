@@ -69,13 +69,17 @@ export class BondManager implements ConnectionHost<BondConnection> {
     this.#refused = transport.metrics.counter('mosaik.groups.bonds.refused');
     this.#budget = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     const { settings } = this;
-    this.#connections = new BondConnections({
-      self: this.self,
-      peersMax: settings.maxPeers,
-      isVoter: (peer) => this.#members.values().some(({ group }) => group.hasVoterOn?.(peer)),
-    });
+    const isVoter = (peer: PeerId): boolean =>
+      this.#members.values().some(({ group }) => group.hasVoterOn?.(peer));
+    this.#connections = new BondConnections({ self: this.self, peersMax: settings.maxPeers, isVoter });
     this.#entries = new PeerRecords(scope, discovery);
-    this.#dials = new Dialer({ scope, transport, settings, onLink: (link) => this.#onDialled(link) });
+    this.#dials = new Dialer({
+      scope,
+      transport,
+      settings,
+      isVoter,
+      onLink: (link) => this.#onDialled(link),
+    });
     this.#review = new PeerReview({
       scope,
       discovery,

@@ -1,11 +1,18 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { type Backoff, createBackoff, type PeerId, type Scope } from '@mosaik/primitives';
+import { type Backoff, createBackoff, type PeerId, type Scope, sample } from '@mosaik/primitives';
 import type { Link, Transport } from '@mosaik/transport';
 import type { BondSettings } from './options.ts';
 import { bondProtocol } from './protocol.ts';
 
 /** Average time for which the node with the larger id waits for the other one to dial, in ms. It makes simultaneous dials rare. */
 const INITIAL_DELAY_MS = 150;
+/**
+ * Number of peers that a node dials at once. If all members of a large group dialled each other at once, the handshakes would
+ * wait longer than their time limit, and be repeated for minutes.
+ */
+const CONNECTING_MAX = 4;
+/** Duration of a successful dial from which the nodes count as busy, in ms. They then dial one peer at a time. */
+const SLOW_DIAL_MS = 1_500;
 
 interface Attempts {
   readonly process: PeerInfo['process'];
@@ -19,6 +26,8 @@ interface DialsOptions {
   readonly scope: Scope;
   readonly transport: Transport;
   readonly settings: BondSettings;
+  /** Whether a node votes in a group of this one. Connections of voters do not wait for others. */
+  readonly isVoter: (peer: PeerId) => boolean;
   readonly onLink: (link: Link<Uint8Array>) => void;
 }
 
@@ -26,20 +35,37 @@ interface DialsOptions {
 export class Dialer {
   readonly #options: DialsOptions;
   readonly #attempts = new Map<PeerId, Attempts>();
+  readonly #connecting = new Set<PeerId>();
+  #isSlow = false;
 
   constructor(options: DialsOptions) {
     this.#options = options;
   }
 
-  /** Dials a peer if an attempt is due. The failures of its former process do not count. */
-  want({ peer, process }: PeerInfo, nowMs: number): void {
+  /** Dials those of the peers for which an attempt is due. The order is random, so that the members do not all dial the same ones. */
+  want(peers: readonly PeerInfo[]): void {
+    const { runtime } = this.#options.scope;
+    const ordered = peers.length > CONNECTING_MAX ? sample(runtime, peers, peers.length) : peers;
+    for (const peer of ordered) this.#dialIfDue(peer, runtime.now());
+  }
+
+  /** The failures of the peer's former process do not count. */
+  #dialIfDue({ peer, process }: PeerInfo, nowMs: number): void {
     const known = this.#attempts.get(peer);
     const attempts = known?.process === process ? known : this.#begin(peer, process, nowMs);
-    if (attempts.isDialling || nowMs < attempts.dueAtMs) return;
+    if (attempts.isDialling || nowMs < attempts.dueAtMs || !this.#admit(peer)) return;
     attempts.isDialling = true;
     const { scope, settings } = this.#options;
     attempts.dueAtMs = nowMs + settings.retryBaseMs / 2 + attempts.backoff.next();
     scope.spawn('dial', (signal) => this.#dial(peer, attempts, signal));
+  }
+
+  #admit(peer: PeerId): boolean {
+    const { transport, isVoter } = this.#options;
+    if (this.#connecting.size >= (this.#isSlow ? 1 : CONNECTING_MAX))
+      return isVoter(transport.local.peerId) || isVoter(peer);
+    this.#connecting.add(peer);
+    return true;
   }
 
   /** Resets the backoff after a bond with the peer was established, so that a lost bond is redialled at once. */
@@ -49,6 +75,8 @@ export class Dialer {
 
   /** Forgets the attempts to all peers that are no longer wanted. */
   forget(isWanted: (peer: PeerId) => boolean): void {
+    // The dial of a failed peer lasts until its time limit.
+    for (const peer of this.#connecting) if (!isWanted(peer)) this.#connecting.delete(peer);
     for (const [peer, { isDialling }] of this.#attempts)
       if (!isDialling && !isWanted(peer)) this.#attempts.delete(peer);
   }
@@ -66,9 +94,13 @@ export class Dialer {
 
   async #dial(peer: PeerId, attempts: Attempts, signal: AbortSignal): Promise<void> {
     const { transport, onLink } = this.#options;
+    const startMs = transport.runtime.now();
     // A failed attempt is repeated later. Discovery removes peers that are permanently unavailable.
     const link = await transport.open(peer, bondProtocol, { signal }).catch(() => undefined);
     attempts.isDialling = false;
-    if (link !== undefined) onLink(link);
+    this.#connecting.delete(peer);
+    if (link === undefined) return;
+    this.#isSlow = transport.runtime.now() - startMs > SLOW_DIAL_MS;
+    onLink(link);
   }
 }

@@ -168,14 +168,17 @@ export class PeerReview {
     const { scope, connections, dials, entries, discovery } = this.#options;
     const startMs = scope.runtime.now();
     const wanted = yield* this.#wantedPeers();
-    let isIncomplete = false;
+    const missing: PeerId[] = [];
     for (const peer of wanted) {
-      if (connections.has(peer) || !(yield* this.#hasDueJoin(peer)) || connections.has(peer)) continue;
-      const info = discovery.catalog.get(peer);
-      if (info !== undefined) dials.want(info, scope.runtime.now());
-      isIncomplete = true;
+      if (!connections.has(peer) && (yield* this.#hasDueJoin(peer))) missing.push(peer);
     }
+    const isIncomplete = missing.length > 0;
     dials.forget((peer) => wanted.has(peer));
+    // A second link would replace one whose hello is only late.
+    const linked = new Set(isIncomplete ? connections.all.map(({ peer }) => peer) : []);
+    dials.want(
+      missing.filter((peer) => !linked.has(peer)).flatMap((peer) => discovery.catalog.get(peer) ?? []),
+    );
     for (const connection of connections.inForce) {
       yield* this.#admissions(connection);
       this.joinGroups(connection);

@@ -1,6 +1,6 @@
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { GroupCode } from '../../src/codes.ts';
 import { inWorld, startBase } from '../support/world.ts';
 import { isFullMesh, type Member, type Node, startNode, startNodes } from './members.ts';
@@ -29,6 +29,18 @@ describe('members that find each other through the catalog', () => {
       }),
     LONG_MS,
   );
+
+  it('open no further link while the hello of a distant member is on its way', () =>
+    inWorld({ seed: 1, network: { latencyMs: 200 } }, async (world) => {
+      const nodes = await startNodes(world, 2);
+      const opens = nodes.map(({ transport }) => vi.spyOn(transport, 'open'));
+      const members = joinAll(nodes);
+      await world.until(() => isFullMesh(nodes, members));
+      for (const { mock } of opens)
+        expect(
+          mock.calls.filter(([, protocol]) => protocol.name === 'groups/bond').length,
+        ).toBeLessThanOrEqual(1);
+    }));
 
   it('exchange messages in order in both directions, and the records about themselves', async () => {
     await inWorld({ seed: 1 }, async (world) => {

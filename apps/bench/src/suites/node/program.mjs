@@ -5,23 +5,27 @@ const MIB = 1024 * 1024;
 const PAUSE_RESOLUTION_MS = 5;
 /** A coarser resolution for starts, whose CPU time is measured. */
 const START_RESOLUTION_MS = 20;
+const CLIENT_INTERVAL_MS = 150;
 
 /** Resolves when the node knows a number of others. */
 let joined;
 /** Opens a map that all nodes share, and writes to it. */
 let share;
+/** Produces a stream, without any datums. */
+let produce;
 /** The longest pause of the last measurement, in ms. */
 let longestMs = 0;
 
 /** Functions that start a node. Each imports only what it needs. */
 const start = {
   async ours(bootstrap) {
-    const { Network, map, memory } = await import('mosaik');
+    const { Network, map, memory, stream } = await import('mosaik');
     // As in the other benchmarks, loading the program does not count as a pause.
     if (watch !== undefined) watchPauses(START_RESOLUTION_MS);
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const node = await Network.create('bench', { listen, bootstrap: bootstrap === '' ? [] : [bootstrap] });
     joined = (others) => node.discovery.watch().until(({ size }) => size >= others);
+    produce = () => void node.streams.producer(stream('idle'));
     share = async () => {
       const options = { storage: memory(), consensus: { founders: 1 } };
       const shared = await node.collections.open(map('shared'), options);
@@ -82,7 +86,32 @@ async function pause(durationMs) {
   return longestMs;
 }
 
-const requests = { idle, startCpu, pause, share: () => share?.() };
+/** Starts further nodes in this process, one after the other. Each subscribes to the stream. */
+async function addClients(count, isListening) {
+  const { Network, stream } = await import('mosaik');
+  const listen = isListening ? ['/ip4/127.0.0.1/tcp/0'] : [];
+  for (let index = 0; index < count; index++) {
+    const node = await Network.create('bench', { listen, bootstrap: [bootstrap] });
+    await node.streams.consumer(stream('idle')).when().subscribed();
+    await new Promise((resolve) => setTimeout(resolve, CLIENT_INTERVAL_MS));
+  }
+}
+
+/** Blocks each further turn of the event loop, without taking a core from other processes. */
+function blockTurns(durationMs) {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
+  setImmediate(blockTurns, durationMs);
+}
+
+const requests = {
+  idle,
+  startCpu,
+  pause,
+  addClients,
+  blockTurns,
+  share: () => share?.(),
+  produce: () => produce(),
+};
 const [system, bootstrap = '', watch] = process.argv.slice(2);
 process.on('disconnect', () => process.exit(0));
 process.on('message', async ({ what, numbers }) =>

@@ -16,18 +16,21 @@ export const RECOVERY_NAME: string = `node/recovery-${NODES}`;
 /** Stops a third of an idle network for a few seconds. Measures the time after that until all catalogs are complete and the nodes are calm. */
 export async function measureRecovery(
   context: SuiteContext,
-  startNode: (bootstrap: string) => Promise<Child>,
+  startNode: (bootstrap: string, ...flags: string[]) => Promise<Child>,
 ): Promise<Result[]> {
   const nodes: Child[] = [];
   const runs: Run[] = [];
   await using stack = new AsyncDisposableStack();
   // Nodes that end one after the other would cause rumours.
   stack.defer(async () => void (await Promise.all(nodes.map((node) => node.kill()))));
-  while (nodes.length < NODES) nodes.push(await startNode(nodes[0]?.ready ?? ''));
+  while (nodes.length < NODES - 1) nodes.push(await startNode(nodes[0]?.ready ?? ''));
+  // This node reports its pauses, so it is never stopped.
+  const observer = await startNode(nodes[0]?.ready ?? '', 'watch');
+  nodes.push(observer);
   await msUntilCalm(nodes);
   for (let run = 0; run < context.runs; run++) {
     context.progress(`${RECOVERY_NAME}: a third of ${NODES} processes stop for ${STALL_MS} ms`);
-    const stalled = nodes.filter((_, index) => index % 3 === run % 3);
+    const stalled = nodes.filter((node, index) => node !== observer && index % 3 === run % 3);
     for (const node of stalled) node.signal('SIGSTOP');
     await setTimeout(STALL_MS);
     for (const node of stalled) node.signal('SIGCONT');

@@ -4,28 +4,20 @@ import { type Child, startChild } from '../../child.ts';
 import { resultOf } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { inTurns, pairsWith, takeTurns } from '../../turns.ts';
+import { IDLE_MS, type Idle, idleFor, SETTLE_MS } from './idle.ts';
 import { publish } from './published.ts';
 import { measureRecovery, RECOVERY_NAME } from './recovery.ts';
+import { measureServers, SERVER_NAMES } from './servers.ts';
 
 /** Number of other nodes in the network, so that the measured node has neighbours to probe. */
 const OTHERS = 4;
 /** Number of nodes in a larger network, in which a node is not connected to all others. */
 const LARGER = 20;
-/** Time after the start until a node counts as idle. Catalogs and connections have to settle, and V8 compiles code that runs for the first time. */
-const SETTLE_MS = 60_000;
-const IDLE_MS = 15_000;
-const PAUSE_MS = 5_000;
 
 type System = 'ours' | 'bare' | 'empty';
 
 /** Starts a process with a node that joins the network, or the one at an address. An empty address starts a new one. */
 type StartNode = (system: System, address?: string) => Promise<Child>;
-
-interface Idle {
-  readonly cpuPercent: number;
-  readonly rssMib: number;
-  readonly pauseMs: number;
-}
 
 const start = { name: 'node/start-ms', unit: 'ms' };
 const startCpu = { name: 'node/start-cpu', unit: 'ms of CPU' };
@@ -52,8 +44,9 @@ export const nodeSuite: Suite = {
     cpuLarger.name,
     cpuSharing.name,
     RECOVERY_NAME,
+    ...SERVER_NAMES,
   ],
-  extras: [startMany.name, cpuLarger.name, cpuSharing.name, RECOVERY_NAME],
+  extras: [startMany.name, cpuLarger.name, cpuSharing.name, RECOVERY_NAME, ...SERVER_NAMES],
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const { program } = stack.use(await publish(new URL('./program.mjs', import.meta.url)));
@@ -72,9 +65,9 @@ export const nodeSuite: Suite = {
         bootstrap ||= child.ready;
       }
     };
-    await context.measure([RECOVERY_NAME], () =>
-      measureRecovery(context, (address) => startNode('ours', address)),
-    );
+    const startOurs = (address: string, ...flags: string[]) => starter(...flags)('ours', address);
+    await context.measure([RECOVERY_NAME], () => measureRecovery(context, startOurs));
+    await measureServers(context, startOurs);
     await growTo(OTHERS);
     await measureStarts(context, starter('watch'));
     await context.measure([cpu.name, rss.name, pause.name], async () => {
@@ -165,9 +158,4 @@ async function measureIdle(context: SuiteContext, startNode: StartNode, { isShar
   for (let run = 0; run < context.runs; run++) runs.push(await idle(IDLE_MS));
   return (field: keyof Idle) =>
     runs.map(([taken, ofPeer]) => ({ ours: taken?.[field], peer: ofPeer?.[field] }));
-}
-
-async function idleFor(child: Child, durationMs: number): Promise<Idle> {
-  const usage = (await child.request('idle', durationMs)) as Omit<Idle, 'pauseMs'>;
-  return { ...usage, pauseMs: (await child.request('pause', PAUSE_MS)) as number };
 }

@@ -51,6 +51,7 @@ export type {
   AddressSource,
   Connection,
   ConnectOptions,
+  DialStep,
   DirectObstacle,
   DisconnectReason,
   LinkHandler,

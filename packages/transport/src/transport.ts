@@ -111,6 +111,9 @@ export type LinkHandler<M> = (link: Link<M>) => void | Promise<void>;
 /** The source of an address that this node did not get from its user: a peer, or `stranger` for an unknown host. */
 export type AddressSource = PeerId | 'stranger';
 
+/** `accepted`: a machine or a proxy has accepted the connection. `answered`: a node has answered, and the handshake begins. */
+export type DialStep = 'accepted' | 'answered';
+
 /** Options for {@link Transport.connect}. */
 export interface ConnectOptions extends WaitOptions {
   /**
@@ -119,11 +122,8 @@ export interface ConnectOptions extends WaitOptions {
    * have a port below 1024 other than 443.
    */
   readonly claimedBy?: AddressSource | undefined;
-  /**
-   * Called when the other machine has accepted the TCP connection. Its process may still be busy. Not called in the simulator, or if this
-   * call shares the attempt of an earlier one.
-   */
-  readonly onAccepted?: (() => void) | undefined;
+  /** Reports the progress, except in the simulator. A call with this option shares no attempt with other calls for the same address. */
+  readonly onStep?: ((step: DialStep) => void) | undefined;
 }
 
 /** Network access of a node: connections and links. */

@@ -334,6 +334,7 @@ export class DiscoveryWiring {
       peers: () => this.state.peers(),
       isKnown: (peer) => this.state.get(peer) !== undefined,
       addressesOf: (peer) => this.state.get(peer)?.entry.addresses ?? [],
+      needsClocks: () => this.clocks.wrong().length > 0,
       isWatched: (peer) => this.detector.watchedWith(peer) > 0,
       isOverloaded: () => this.detector.isOverloaded,
       reach: (peer, signal) => this.probes.ping(peer, signal),

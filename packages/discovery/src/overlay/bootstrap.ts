@@ -1,17 +1,17 @@
 import {
   createLog,
   jitter,
-  onAbort,
   type PeerId,
   randomInt,
   type Scope,
   setNewest,
-  TimeoutError,
   toError,
+  withTimeout,
 } from '@mosaik/primitives';
 import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
 import type { Finder } from '../finders/finder.ts';
+import { BootstrapDials } from './bootstrap-dials.ts';
 import { type FoundNodes, findNodes } from './find-nodes.ts';
 
 /**
@@ -122,10 +122,12 @@ export class Bootstrap {
   /** In a large network, the time before which a failed address is not dialled, although each change of the catalog calls `wake`. */
   readonly #pausedUntilMs = new Map<Address, number>();
   readonly #retry: DialRetry;
+  readonly #dials: BootstrapDials;
   #isWaiting = false;
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
+    this.#dials = new BootstrapDials({ ...options, onConnected: (...answer) => this.#answered(...answer) });
     this.#startedAtMs = options.scope.runtime.now();
     this.#finders = new Map(options.finders?.map((finder) => [finder.name, finder]));
     this.#given = [...new Set([...options.bootstrap, ...this.#finders.keys()])].sort();
@@ -295,7 +297,7 @@ export class Bootstrap {
   #isDue(address: Address): boolean {
     // A name must not be dialled before it is known whether it leads to several nodes.
     if (this.#lookups.has(address) && this.#lookups.get(address) === undefined) return false;
-    if (this.isBackingOff(address)) return false;
+    if (this.isBackingOff(address) || this.#awaitsDial(address)) return false;
     const nowMs = this.#options.scope.runtime.now();
     if (nowMs < (this.#pausedUntilMs.get(address) ?? 0)) return false;
     const { atMs, breaks } = this.#answers.get(address) ?? { atMs: 0, breaks: 0 };
@@ -303,8 +305,20 @@ export class Bootstrap {
     return nowMs - atMs >= Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** breaks);
   }
 
+  /** Whether an earlier dial is enough. A proxy may have accepted it for a node that is down, and that node must learn of the network when it starts. */
+  #awaitsDial(address: Address): boolean {
+    const { transport, count, isHolder } = this.#options;
+    const step = this.#dials.stepAt(address);
+    if (step !== 'accepted') return step === 'answered';
+    const peer = this.peerAt(address);
+    return peer === undefined ? count() === 0 && !isHolder() : transport.connections.value.has(peer);
+  }
+
   #failed(address: Address, thrown: unknown): void {
     const { scope, isHolder } = this.#options;
+    // An earlier dial may have succeeded meanwhile.
+    if (this.#isAnswered(address)) return;
+    this.#problems.set(address, toError(thrown).message);
     // The pauses are spread evenly, so that a restarted node is reached at once, although all nodes have lost it together.
     if (this.#retryMs > RETRY_MS)
       this.#pausedUntilMs.set(address, scope.runtime.now() + scope.runtime.random() * this.#retryMs);
@@ -340,43 +354,22 @@ export class Bootstrap {
     const { scope } = this.#options;
     this.#dialling.add(address);
     scope.spawn('bootstrap', async (signal) => {
-      const startedAtMs = scope.runtime.now();
-      const timeoutMs = this.#dialTimeoutMs(address);
+      const options = { what: 'bootstrap', timeoutMs: this.#dialTimeoutMs(address), signal };
       this.#slow.delete(address);
       try {
-        const peer = await this.#connect(address, timeoutMs, signal);
-        this.#answered(address, peer, scope.runtime.now() - startedAtMs);
+        await withTimeout(scope.runtime, options, (until) => this.#dials.connect(address, until));
       } catch (thrown) {
         if (thrown instanceof PeerUnreachableError && thrown.reason === 'self') this.#isSelf(address);
         else if (!signal.aborted) {
-          this.#problems.set(address, toError(thrown).message);
           this.#failed(address, thrown);
-          if (toError(thrown).name === 'TimeoutError' && timeoutMs < SLOW_DIAL_MS) this.#slow.add(address);
+          if (toError(thrown).name === 'TimeoutError' && options.timeoutMs < SLOW_DIAL_MS)
+            this.#slow.add(address);
         }
         log('%s: %s', address, toError(thrown).message);
       } finally {
         this.#dialling.delete(address);
       }
     });
-  }
-
-  /**
-   * Once the machine has accepted the connection, only the time limit of the transport applies. Node takes one connection from the kernel
-   * in each turn of its event loop, also an abandoned one. Short dials would therefore keep the queue of a busy node full for ever.
-   */
-  async #connect(address: Address, timeoutMs: number, signal: AbortSignal): Promise<PeerId> {
-    const { scope, transport } = this.#options;
-    const limit = new AbortController();
-    const timer = scope.after(timeoutMs, () => limit.abort(new TimeoutError('bootstrap', timeoutMs)));
-    const stopListening = onAbort(signal, () => limit.abort(signal.reason));
-    try {
-      return await transport.connect(address, { signal: limit.signal, onAccepted: () => timer.cancel() });
-    } catch (thrown) {
-      throw limit.signal.reason ?? thrown;
-    } finally {
-      timer.cancel();
-      stopListening();
-    }
   }
 
   #isSelf(address: Address): void {

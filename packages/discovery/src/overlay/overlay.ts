@@ -44,6 +44,8 @@ interface OverlayOptions {
   readonly isWatched: (peer: PeerId) => boolean;
   /** See `Detector.isOverloaded`. */
   readonly isOverloaded: () => boolean;
+  /** Whether the clock of a neighbour differs from this one. A few neighbours are then too few for a reliable majority. */
+  readonly needsClocks: () => boolean;
   readonly isKnown: (peer: PeerId) => boolean;
   /** Returns the addresses in the entry of a peer. */
   readonly addressesOf: (peer: PeerId) => readonly Address[];
@@ -168,14 +170,14 @@ export class Overlay {
     const isInbound = direction === 'inbound';
     // A peer that has just returned is not in the catalog yet, but a small network wants connections to all of its nodes.
     const wanted = this.#wanted(Math.max(count(), size));
-    const isWanted = size <= wanted && (relay === undefined || this.#relayed() <= RELAYED_MAX);
+    const isWanted = size <= wanted && (relay === undefined || this.#mayRelay(0));
     const isNeeded = this.#pins.has(peer) || isInbound || isWanted || used().has(peer);
     if (!isNeeded && !scope.isClosing) scope.spawn('overlay prune', () => prune(peer));
   }
 
   /** Records that this node or the peer closes their connection because it has too many. */
   released(peer: PeerId): void {
-    if (this.#relayed() >= RELAYED_MAX) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
+    if (!this.#mayRelay()) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
@@ -195,7 +197,7 @@ export class Overlay {
     const { wanted, most } = this.#bounds();
     this.#bootstrap.wake();
     this.#forgetFailures();
-    const mayRelay = this.#relayed() < RELAYED_MAX;
+    const mayRelay = this.#mayRelay();
     const missing = mayRelay
       ? Math.min(wanted, count()) - connected.size - this.#dialling.size
       : Math.min(wanted, DIRECT_MIN) -
@@ -236,13 +238,13 @@ export class Overlay {
     return this.#options.addressesOf(peer).some(isAtRelay);
   }
 
-  /** Returns the number of relayed connections that this node has dialled, or may be dialling. Hole punching turns some into direct ones. */
-  #relayed(): number {
-    const { transport } = this.#options;
+  /** Whether this node may dial `further` relayed connections. Pending dials count, and connections that hole punching has replaced do not. */
+  #mayRelay(further = 1): boolean {
+    const { transport, needsClocks } = this.#options;
     const peers = new Set(this.#growing.values().filter((peer) => this.#usesRelay(peer)));
     for (const { peer, direction, relay } of transport.connections.value.values())
       if (direction === 'outbound' && relay !== undefined) peers.add(peer);
-    return peers.size;
+    return peers.size + further <= RELAYED_MAX || needsClocks();
   }
 
   /** Returns the peers to which this node could add a connection. */
@@ -261,7 +263,7 @@ export class Overlay {
     const ready = candidates.filter((peer) => !this.#failedAtMs.has(peer));
     const room = Math.min(missing, MAX_DIALS - this.#dialling.size, this.#dialsAtOnce() - this.#growing.size);
     for (const peer of sample(scope.runtime, ready, room)) {
-      if (this.#usesRelay(peer) && this.#relayed() >= RELAYED_MAX) continue;
+      if (this.#usesRelay(peer) && !this.#mayRelay()) continue;
       this.#growing.add(peer);
       this.#dial(peer);
     }

@@ -120,20 +120,28 @@ describe('the address of this node is removed from the bootstrap addresses, and 
 
 describe('an address where no node answers', () => {
   it.each([
-    ['is dialled again after a short time if its machine is off', false, 2],
-    ['is not dialled again while its machine has accepted a connection', true, 1],
-  ])('%s', async (_, isAccepted, dials) => {
+    ['is dialled again and again if its machine is off', undefined, 0, [false, false, false]],
+    ['keeps its accepted dial, and gets no other from a new node', 'accepted', 0, [true]],
+    ['keeps its accepted dial, and gets short ones from a member', 'accepted', 1, [true, false, false]],
+    ['gets no other dial during a slow handshake', 'answered', 1, [true]],
+  ] as const)('%s', async (_, step, peers, areRunning) => {
+    const signals: ConnectOptions['signal'][] = [];
     room = new Room();
-    room.onDial = ({ onAccepted, signal }) => {
-      if (isAccepted) onAccepted?.();
+    room.peers = peers;
+    room.onDial = ({ onStep, signal }) => {
+      signals.push(signal);
+      if (step !== undefined) onStep?.(step);
       return abortable(new Promise(() => {}), 'connecting', { signal });
     };
     const bootstrap = room.seeds(['sim://seed']);
-    bootstrap.wake();
-    for (const timer of room.timers.splice(0)) timer.fire();
-    await settled();
-    bootstrap.wake();
-    expect(room.dialled).toHaveLength(dials);
+    for (let round = 0; round < 3; round++) {
+      bootstrap.wake();
+      for (const timer of room.timers.splice(0)) timer.fire();
+      await settled();
+    }
+    expect(signals.map((signal) => !signal?.aborted)).toEqual(areRunning);
+    await room.scope.close();
+    expect(signals[0]?.aborted).toBe(true);
   });
 
   it('is dialled at each regular attempt in a large network, also during a pause', async () => {

@@ -24,6 +24,7 @@ function overlayWith(
     peers: () => PEERS,
     isKnown: (peer) => PEERS.includes(peer),
     addressesOf: () => [],
+    needsClocks: () => false,
     isWatched: () => false,
     isOverloaded: () => false,
     reach: async () => {},

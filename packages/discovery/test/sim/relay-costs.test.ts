@@ -52,6 +52,13 @@ describe('clients that accept no connections', { timeout: 600_000 }, () => {
       expect(changes).toBeLessThan(4 * CLIENTS);
     }));
 
+  it('compare their clock with more than a few others if it differs from one', () =>
+    withClients(1, async (world, _servers, clients) => {
+      const { host, transport } = clients.at(-1) as Node;
+      host.setClock(3_600_000);
+      await world.until(() => transport.connections.value.size >= 9, { withinMs: 15_000 });
+    }));
+
   it('exchange their regular probes with their relay, and not through it', () =>
     withClients(1, async (world, servers, clients) => {
       const [ofServer, ofClients] = [probeBytesOf(servers), probeBytesOf(clients)];

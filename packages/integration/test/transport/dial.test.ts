@@ -58,17 +58,16 @@ describe('a dial', () => {
     await until('the socket is closed', 3_000, () => silent.sockets.size === 0);
   });
 
-  it('reports that a machine has accepted the connection before any answer, and not if it refuses', async () => {
+  it('reports its steps, and then shares no attempt with another dial', async () => {
     await using silent = await startSilent();
     await using node = await startNode({ secretKey: 'dial' });
-    const abort = new AbortController();
-    const onAccepted = vi.fn(() => abort.abort());
-    await expect(node.connect(silent.address, { signal: abort.signal, onAccepted })).rejects.toThrow(
-      AbortedError,
-    );
-    silent.server.close();
-    await expect(node.connect(silent.address, { onAccepted })).rejects.toThrow(PeerUnreachableError);
-    expect(onAccepted).toHaveBeenCalledOnce();
+    await using other = await startNode({ secretKey: 'other' });
+    const steps: string[] = [];
+    const dial = (address: string) => node.connect(address, { onStep: (step) => steps.push(step) });
+    await dial(addressOf(other));
+    for (const address of [silent.address, silent.address]) dial(address).catch(() => {});
+    await until('both dials are accepted', 3_000, () => silent.sockets.size === 2 && steps.length >= 4);
+    expect(steps).toEqual(['accepted', 'answered', 'accepted', 'accepted']);
   });
 
   it('writes its greeting together with its first proposal', async () => {

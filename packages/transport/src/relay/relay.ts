@@ -31,7 +31,7 @@ const log = createLog('transport:relay');
 export interface RelayLimits {
   /** Maximum number of nodes that are reachable through this node. Others use another relay. Default 256. */
   readonly maxNodes: number;
-  /** Maximum number of connections that this node forwards at the same time. Further ones fail. Default 4096, because each node keeps about a dozen for discovery. */
+  /** Maximum number of connections that this node forwards at the same time. Further ones fail. Default 4096. Each node dials two for discovery. */
   readonly maxConnections: number;
   /** Maximum rate at which this node forwards data, for all connections together. Faster data is delayed. Default 16 MiB/s. */
   readonly maxBytesPerSecond: number;

@@ -27,7 +27,7 @@ it('dials all addresses of a host name with staggered starts, until one answers'
     claimedBy: undefined,
     dialRelayed: () => Promise.reject(new Error('not a relayed address')),
     mayDial: () => true,
-    onAnswer: () => {},
+    onStep: () => {},
   });
   for (let step = 0; step < 10; step++) {
     await settle();

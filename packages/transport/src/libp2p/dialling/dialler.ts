@@ -43,7 +43,7 @@ interface DiallerOptions {
 }
 
 /** What to dial, and its name in error messages. */
-interface Target extends Pick<ConnectOptions, 'onAccepted'> {
+interface Target extends Pick<ConnectOptions, 'onStep'> {
   readonly who: string;
   /** The expected peer, or undefined to accept any. */
   readonly peer: PeerId | undefined;
@@ -92,11 +92,11 @@ export class Dialler {
   }
 
   /** Connects to the node at an address. */
-  async connect(text: Address, { claimedBy, signal, onAccepted }: ConnectOptions): Promise<PeerId> {
+  async connect(text: Address, { claimedBy, signal, onStep }: ConnectOptions): Promise<PeerId> {
     const address = parseAddress(text);
     if (claimedBy === undefined) this.#names.trust(address);
     else this.#requireDialable(address, claimedBy);
-    const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy, onAccepted };
+    const target = { who: text, peer: peerNamedIn(address), addresses: [address], claimedBy, onStep };
     return peerOf(await this.#stagger.run(target.peer, signal, () => this.#dial(target, signal)));
   }
 
@@ -168,9 +168,10 @@ export class Dialler {
     const limits = { what: `connecting to ${who}`, timeoutMs: dialTimeoutMs };
     // Each explicit address gets its own attempt, because other addresses of the same peer can have other results.
     const key = target.permitted === undefined ? who : (peer as PeerId);
+    const dials = target.onStep === undefined ? this.#dials : new SingleFlight<Libp2pConnection>();
     // The attempt has its own timeout. Otherwise overlapping calls would keep one with outdated addresses running.
     const attempt = (wanted?: AbortSignal): Promise<Libp2pConnection> =>
-      this.#dials.run(key, { signal: wanted }, (ending) =>
+      dials.run(key, { signal: wanted }, (ending) =>
         withTimeout(scope.runtime, { ...limits, signal: ending }, (until) =>
           this.#join(target, until, () => {
             // Callers give up early, because a machine may be off. This one is on, so the attempt continues without them.
@@ -238,7 +239,7 @@ export class Dialler {
   }
 
   async #connect(
-    { who, peer, addresses, claimedBy, permitted, onAccepted }: Target,
+    { who, peer, addresses, claimedBy, permitted, onStep }: Target,
     signal: AbortSignal,
     onAnswer: () => void,
   ): Promise<Libp2pConnection> {
@@ -252,8 +253,10 @@ export class Dialler {
         names: this.#names,
         signal,
         claimedBy,
-        onAccepted,
-        onAnswer,
+        onStep: (step) => {
+          onStep?.(step);
+          if (step === 'answered') onAnswer();
+        },
         dialRelayed: async (address, until) => {
           const connection = await relayed.dial(address, until);
           atRelays.set(connection, address);

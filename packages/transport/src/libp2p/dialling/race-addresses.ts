@@ -2,7 +2,7 @@ import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import type { Runtime } from '@mosaik/primitives';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import { staggeredRace } from '../../adapter/staggered-race.ts';
-import type { Address, AddressSource, ConnectOptions } from '../../transport.ts';
+import type { Address, AddressSource, DialStep } from '../../transport.ts';
 import { dropConnection } from '../connection.ts';
 import type { Libp2pNode } from '../node.ts';
 import { isRelayed } from '../relay/address.ts';
@@ -10,7 +10,7 @@ import { isSecure } from '../websocket/address.ts';
 import { ACCEPTED, ANSWERED } from './dial-options.ts';
 import type { NameResolver } from './resolve-names.ts';
 
-interface RaceAddressesOptions extends Pick<ConnectOptions, 'onAccepted'> {
+interface RaceAddressesOptions {
   readonly node: Libp2pNode;
   readonly runtime: Runtime;
   readonly names: NameResolver;
@@ -21,8 +21,7 @@ interface RaceAddressesOptions extends Pick<ConnectOptions, 'onAccepted'> {
   readonly dialRelayed: (address: Address, signal: AbortSignal) => Promise<Libp2pConnection>;
   /** Whether an address may be dialled that a host name resolves to. */
   readonly mayDial: (resolved: Address) => boolean;
-  /** Called when a node has answered, and the handshake begins. */
-  readonly onAnswer: () => void;
+  readonly onStep: (step: DialStep) => void;
 }
 
 /**
@@ -31,17 +30,7 @@ interface RaceAddressesOptions extends Pick<ConnectOptions, 'onAccepted'> {
  */
 export function raceAddresses(
   addresses: readonly Address[],
-  {
-    node,
-    runtime,
-    names,
-    signal,
-    claimedBy,
-    dialRelayed,
-    mayDial,
-    onAccepted,
-    onAnswer,
-  }: RaceAddressesOptions,
+  { node, runtime, names, signal, claimedBy, dialRelayed, mayDial, onStep }: RaceAddressesOptions,
 ): Promise<Libp2pConnection> {
   const race = <Candidate>(
     candidates: readonly Candidate[],
@@ -56,8 +45,8 @@ export function raceAddresses(
       signal: until,
     });
   const onProgress = (step: { readonly type: string }): void => {
-    if (step.type === ACCEPTED) onAccepted?.();
-    if (step === ANSWERED) onAnswer();
+    if (step.type === ACCEPTED) onStep('accepted');
+    if (step === ANSWERED) onStep('answered');
   };
   const dial = (address: Multiaddr, until: AbortSignal): Promise<Libp2pConnection> =>
     node.services.addresses.dial(address, until, { onProgress });

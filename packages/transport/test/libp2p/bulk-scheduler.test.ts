@@ -45,6 +45,24 @@ describe('turns of bulk data', () => {
     expect(sent).toEqual(['bulk']);
   });
 
+  it('grow up to 2 MiB while other events keep the event loop busy, but not after a single pause', () => {
+    const pending: (() => void)[] = [];
+    let nowMs = 0;
+    const turns = new BulkScheduler({
+      ...manualRuntime(),
+      now: () => nowMs,
+      yieldTo: (task) => void pending.push(task),
+    });
+    const sent: string[] = [];
+    turns.join(link(turns, 'bulk', 1_000, sent));
+    const framesAfter = (othersMs: number): number => {
+      nowMs += othersMs;
+      pending.shift()?.();
+      return sent.splice(0).length;
+    };
+    expect([1, 100, 1, 20, 20, 100, 100, 1].map(framesAfter)).toEqual([4, 4, 4, 4, 20, 20, 32, 4]);
+  });
+
   it('let other events run after 256 KiB', () => {
     const pending: (() => void)[] = [];
     const turns = new BulkScheduler({

@@ -61,6 +61,27 @@ describe('the send window', () => {
     expect(model.run(30_000).rates[0]).toBeGreaterThan((0.95 * MIB) / turnMs);
   });
 
+  it.each([50, 150, 500])(
+    'grows for a sender whose turns take %d ms, and that writes one piece in each',
+    (turnMs) => {
+      let nowMs = 0;
+      const arrivals: number[] = [];
+      const window = new SendWindow({
+        runtime: { now: () => nowMs },
+        minBytes: SEND_WINDOW_BYTES_MIN,
+        rttMs: () => 1,
+        turnMs: () => turnMs,
+        ping: () => arrivals.push(nowMs),
+      });
+      for (let turn = 0; turn < 200; turn++) {
+        window.sent(window.pieceBytes);
+        nowMs += turnMs;
+        if (arrivals.length > 1) window.answered(arrivals.shift() as number);
+      }
+      expect(window.pieceBytes).toBeGreaterThan(256 * 1024);
+    },
+  );
+
   it('shrinks when the path becomes slow, and grows again afterwards', () => {
     const { model, flow } = start(20_000, 20, { creditBytes: MIB });
     flow.there.bytesPerMs = 500;

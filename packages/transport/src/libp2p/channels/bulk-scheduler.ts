@@ -6,6 +6,9 @@ import { BulkPacer } from './bulk-pacer.ts';
  * long a heartbeat of the same node may be delayed.
  */
 const TURN_BYTES = 256 * 1024;
+/** If other events take longer than this in each turn, the limit grows in proportion. Otherwise a busy process could send only a few MB/s. */
+const BUSY_MS = 4;
+const TURN_BYTES_MAX = 8 * TURN_BYTES;
 
 /** A sender that waits for its turn to send bulk data. */
 export interface WaitingSender {
@@ -21,11 +24,15 @@ export interface WaitingSender {
  * ten seconds. Bulk links therefore continue one turn of the event loop after the notification, when links with little data have sent it.
  */
 export class BulkScheduler {
+  /** The shorter one of the last two waits for other events, in ms. A single long one, such as a garbage collection, does not count. */
+  othersMs = 0;
   readonly #runtime: Runtime;
   readonly #pacer: BulkPacer;
   readonly #waiting = new Set<WaitingSender>();
   #spentBytes = 0;
   #isTurnPending = false;
+  #waitsSinceMs = 0;
+  #lastWaitMs = 0;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -66,6 +73,7 @@ export class BulkScheduler {
   #awaitTurn(): void {
     if (this.#isTurnPending) return;
     this.#isTurnPending = true;
+    this.#waitsSinceMs = this.#runtime.now();
     const { restMs } = this.#pacer;
     if (restMs > 0) this.#runtime.setTimer(restMs, () => this.#take());
     else this.#runtime.yieldTo(() => this.#take());
@@ -80,11 +88,24 @@ export class BulkScheduler {
       return;
     }
     this.#spentBytes = 0;
+    const extraBytes = this.#endWait();
+    let sentBytes = 0;
     for (const waiting of this.#waiting) {
       if (this.#spentBytes >= TURN_BYTES || this.#pacer.restMs > 0) break;
       this.#waiting.delete(waiting);
-      this.#spend(waiting.go());
+      const bytes = waiting.go();
+      sentBytes += bytes;
+      if (sentBytes > extraBytes) this.#spend(bytes);
     }
-    if (this.#spentBytes > 0 || this.#waiting.size > 0) this.#awaitTurn();
+    if (sentBytes + this.#spentBytes > 0 || this.#waiting.size > 0) this.#awaitTurn();
+    this.#waitsSinceMs = this.#runtime.now();
+  }
+
+  /** Measures the wait for this turn. Returns the bytes that a busy process may send beyond the limits. */
+  #endWait(): number {
+    const waitMs = this.#runtime.now() - this.#waitsSinceMs;
+    this.othersMs = Math.min(waitMs, this.#lastWaitMs);
+    this.#lastWaitMs = waitMs;
+    return Math.min((TURN_BYTES * this.othersMs) / BUSY_MS, TURN_BYTES_MAX) - TURN_BYTES;
   }
 }

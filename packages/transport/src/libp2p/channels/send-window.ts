@@ -14,6 +14,8 @@ export const SEND_WINDOW_BYTES_MIN: number = 2 * RECORD_BYTES;
  */
 const KEPT_BYTES = 256 * 1024;
 const KEPT_MS = 500;
+/** Number of turns of the event loop that data can take from a link to the socket, and its answer back. They are a part of the round trip. */
+const TURNS_PER_ROUND_TRIP = 5;
 const PINGS_PER_WINDOW = 4;
 /** Maximum distance of pings while answers are late. The streams may use only a part of the window, and each burst needs several pings. */
 const LATE_PING_BYTES = 128 * 1024;
@@ -34,6 +36,8 @@ interface SendWindowOptions {
   readonly runtime: Pick<Runtime, 'now'>;
   /** The shortest round trip of the connection, or undefined before the first. */
   readonly rttMs: () => number | undefined;
+  /** The usual duration of a turn of this event loop. Default 0. */
+  readonly turnMs?: () => number;
   /** The first and smallest window. */
   readonly minBytes: number;
   /** Sends a ping behind all previous data. */
@@ -125,7 +129,8 @@ export class SendWindow {
     if (ping === undefined) return false;
     this.#answeredAtMs = this.#options.runtime.now();
     const pathMs = this.#options.rttMs() ?? 0;
-    const targetMs = pathMs + Math.max(QUEUE_MS, pathMs);
+    const ownMs = TURNS_PER_ROUND_TRIP * (this.#options.turnMs?.() ?? 0);
+    const targetMs = ownMs + pathMs + Math.max(QUEUE_MS, pathMs);
     const rate = this.#measure({ offset: ping.offset, atMs: arrivedAtMs });
     // If answers are in time, a low rate only shows that there was little to send.
     this.#isLate = this.#answeredAtMs - ping.atMs > targetMs;

@@ -133,7 +133,8 @@ export class Connections {
     const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
     const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
     const ping = (): void => sendPing(raw, (atMs) => sendWindow.answered(atMs));
-    const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, ping, minBytes });
+    const turnMs = (): number => this.#options.scheduler.othersMs;
+    const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, turnMs, ping, minBytes });
     const shared: Shared = { windows, sendWindow, traffic: createTraffic() };
     this.#shared.set(raw, shared);
     return shared;

@@ -99,3 +99,20 @@ describe('callbacks that yield together', () => {
     expect(loop.done).toHaveLength(11);
   });
 });
+
+describe('a callback that yields again and again', () => {
+  function slicesPerTurn(othersMs: readonly number[]): readonly number[] {
+    const loop = new PacedLoop();
+    const again = (): void => loop.work(1, again);
+    again();
+    return othersMs.map((otherMs) => loop.turn(otherMs));
+  }
+
+  it('runs once in each short turn, also after a single long one', () => {
+    expect(slicesPerTurn([0, 1, 100, 1, 1])).toEqual([1, 1, 1, 1, 1]);
+  });
+
+  it('gets half as much time as the other events while they keep the event loop busy', () => {
+    expect(slicesPerTurn([20, 20, 20, 20, 6, 0, 0])).toEqual([1, 1, 10, 10, 3, 1, 1]);
+  });
+});

@@ -41,7 +41,8 @@ export interface Runtime {
 export interface YieldOptions {
   /**
    * Whether the callback may wait for further turns of the event loop, behind other paced callbacks. Set it for work that any number of objects can do
-   * at the same time. Do not set it for sending or receiving, because timeouts would expire in the meantime.
+   * at the same time. Do not set it for sending or receiving, because timeouts would expire in the meantime. While the event loop is busy, the callback
+   * may also run in the current turn, before events that are ready.
    */
   readonly isPaced?: boolean | undefined;
 }

@@ -3,13 +3,20 @@ import type { Runtime } from './runtime.ts';
 
 /** Time that the callbacks may take in one turn of the event loop, in ms, unless other events take longer. */
 const TURN_MS = 8;
+/** Time of the other events in each turn from which the event loop counts as busy, in ms. */
+const BUSY_MS = 2;
 /** Number of tasks that a turn has for postponed callbacks. */
 const TASKS_MIN = 32;
 const TASKS_MAX = 1_024;
+/** Further tasks for each ms of other events. They suffice for slices of about 0.1 ms. */
+const TASKS_PER_MS = 4;
 
 /**
  * Limits the time that all paced callbacks of `yieldTo` take in one turn of the event loop, and postpones the others in their order. Node runs all of
  * them in one turn, so 200 groups that each work for a millisecond would block it for 200 ms.
+ *
+ * While the event loop is busy, a callback that yields again continues in the same turn. Otherwise work in short slices would get only one slice in
+ * each long turn, and a member of a group would fall behind for ever.
  *
  * Each callback runs in a task of its own, so the promises that it settles count towards its time.
  */
@@ -23,21 +30,34 @@ export class YieldPacer {
   /** Time since which the postponed callbacks have waited for other events. */
   #pausedAtMs = 0;
   #lastPauseMs = 0;
+  /** The shorter one of the last two waits for other events. A single long one, such as a garbage collection, does not count. */
+  #othersMs = 0;
 
   constructor(platform: Pick<Runtime, 'now' | 'yieldTo'>) {
     this.#platform = platform;
   }
 
   yieldTo(callback: () => void): void {
+    if (this.#postponed.length === 0) this.#pausedAtMs = this.#platform.now();
+    if (this.#othersMs >= BUSY_MS) {
+      this.#postpone(callback);
+      return;
+    }
     const turn = this.#turn;
     this.#platform.yieldTo(() => {
+      const isFirstInTurn = turn === this.#turn;
       const nowMs = this.#beginTask(turn);
-      const isFirstInLine = this.#postponed.length === 0;
-      if (isFirstInLine && nowMs < this.#turnEndsAtMs) return callback();
-      if (isFirstInLine) this.#pausedAtMs = nowMs;
-      this.#postponed.push(callback);
-      this.#schedulePostponed();
+      if (this.#postponed.length > 0) return this.#postpone(callback);
+      if (isFirstInTurn) this.#endPause(nowMs);
+      this.#pausedAtMs = nowMs;
+      if (nowMs < this.#turnEndsAtMs) callback();
+      else this.#postpone(callback);
     });
+  }
+
+  #postpone(callback: () => void): void {
+    this.#postponed.push(callback);
+    this.#schedulePostponed();
   }
 
   /** Returns the current time. A task that was scheduled in the latest turn begins a new one. */
@@ -55,26 +75,28 @@ export class YieldPacer {
     const turn = this.#turn;
     if (this.#scheduledInTurn === turn) return;
     this.#scheduledInTurn = turn;
-    let endsAtMs: number | undefined;
+    let startMs: number | undefined;
+    let earlier = 0;
     const task = (): void => {
       const nowMs = this.#beginTask(turn);
-      endsAtMs ??= nowMs + this.#shareMs(nowMs - this.#pausedAtMs);
+      if (startMs === undefined) {
+        [startMs, earlier] = [nowMs, this.#postponed.length];
+        this.#endPause(nowMs);
+      }
       this.#pausedAtMs = nowMs;
-      const next = nowMs < endsAtMs ? this.#postponed.shift() : undefined;
+      // In a busy process, the callbacks get half as much time as the other events.
+      const shareMs = Math.max(earlier-- > 0 ? TURN_MS : 0, this.#othersMs / 2);
+      const next = nowMs < startMs + shareMs ? this.#postponed.shift() : undefined;
       if (this.#postponed.length > 0) this.#schedulePostponed();
       next?.();
     };
-    const count = Math.min(TASKS_MIN + this.#postponed.length, TASKS_MAX);
+    const count = Math.min(TASKS_MIN + this.#postponed.length + TASKS_PER_MS * this.#othersMs, TASKS_MAX);
     for (let index = 0; index < count; index++) this.#platform.yieldTo(task);
   }
 
-  /**
-   * Returns the time for postponed callbacks in this turn. In a busy process, they get half as much as the other events. A single long pause,
-   * such as a garbage collection, does not count.
-   */
-  #shareMs(pauseMs: number): number {
-    const shareMs = Math.max(TURN_MS, Math.min(pauseMs, this.#lastPauseMs) / 2);
+  #endPause(nowMs: number): void {
+    const pauseMs = nowMs - this.#pausedAtMs;
+    this.#othersMs = Math.min(pauseMs, this.#lastPauseMs);
     this.#lastPauseMs = pauseMs;
-    return shareMs;
   }
 }

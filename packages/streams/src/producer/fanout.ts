@@ -3,6 +3,7 @@ import {
   activeTrace,
   ClosedError,
   type Codec,
+  PACED,
   type Runtime,
   requireWaitOptions,
   type Scope,
@@ -371,7 +372,7 @@ export class Fanout {
         this.#turn = undefined;
         this.#isBulk = true;
         resolve();
-      }),
+      }, PACED),
     );
   }
 

@@ -1,0 +1,26 @@
+import { map, Network } from 'mosaik';
+import { expect, it } from 'vitest';
+
+/** Takes 20 ms of each turn of the event loop, like a busy application, and counts the turns. */
+function occupyEventLoop() {
+  const load = { turns: 0, [Symbol.dispose]: () => clearImmediate(next) };
+  const block = (): void => {
+    load.turns++;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    next = setImmediate(block);
+  };
+  let next = setImmediate(block);
+  return load;
+}
+
+it('a busy process applies several log entries in each turn of its event loop', async () => {
+  await using node = await Network.create('busy', { listen: ['127.0.0.1:0'] });
+  const values = await node.collections.open(map<Uint8Array>('values'));
+  const count = 200;
+  using load = occupyEventLoop();
+  // Each value fills an entry.
+  await Promise.all(
+    Array.from({ length: count }, (_, key) => values.set(`${key}`, new Uint8Array(16 * 1024))),
+  );
+  expect(load.turns).toBeLessThan(count / 2);
+}, 30_000);

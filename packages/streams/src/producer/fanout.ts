@@ -3,7 +3,6 @@ import {
   activeTrace,
   ClosedError,
   type Codec,
-  PACED,
   type Runtime,
   requireWaitOptions,
   type Scope,
@@ -372,7 +371,7 @@ export class Fanout {
         this.#turn = undefined;
         this.#isBulk = true;
         resolve();
-      }, PACED),
+      }),
     );
   }
 

@@ -112,6 +112,23 @@ describe('a callback that yields again and again', () => {
     expect(slicesPerTurn([0, 1, 100, 1, 1])).toEqual([1, 1, 1, 1, 1]);
   });
 
+  it('gets at most 25 ms of very long turns', () => {
+    expect(slicesPerTurn([500, 500, 500])).toEqual([1, 1, 25]);
+  });
+
+  it('does not block later ones if fake timers have discarded its tasks in a busy event loop', () => {
+    const loop = new PacedLoop();
+    for (const otherMs of [20, 20]) {
+      loop.work(1);
+      loop.turn(otherMs);
+    }
+    loop.work(1);
+    loop.tasks.length = 0;
+    loop.work(1);
+    while (loop.tasks.length > 0) loop.turn();
+    expect(loop.done).toHaveLength(4);
+  });
+
   it('gets half as much time as the other events while they keep the event loop busy', () => {
     expect(slicesPerTurn([20, 20, 20, 20, 6, 0, 0])).toEqual([1, 1, 10, 10, 3, 1, 1]);
   });

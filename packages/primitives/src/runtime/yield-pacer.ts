@@ -5,6 +5,8 @@ import type { Runtime } from './runtime.ts';
 const TURN_MS = 8;
 /** Time of the other events in each turn from which the event loop counts as busy, in ms. */
 const BUSY_MS = 2;
+/** Limit for continuing in the same turn, in ms. The other events may be work that the callbacks have caused. */
+const CONTINUED_MS_MAX = 25;
 /** Number of tasks that a turn has for postponed callbacks. */
 const TASKS_MIN = 32;
 const TASKS_MAX = 1_024;
@@ -39,11 +41,16 @@ export class YieldPacer {
 
   yieldTo(callback: () => void): void {
     if (this.#postponed.length === 0) this.#pausedAtMs = this.#platform.now();
+    const turn = this.#turn;
     if (this.#othersMs >= BUSY_MS) {
       this.#postpone(callback);
+      // The fake timers of a test may have discarded the tasks that were scheduled in this turn.
+      this.#platform.yieldTo(() => {
+        this.#beginTask(turn);
+        this.#schedulePostponed();
+      });
       return;
     }
-    const turn = this.#turn;
     this.#platform.yieldTo(() => {
       const isFirstInTurn = turn === this.#turn;
       const nowMs = this.#beginTask(turn);
@@ -73,7 +80,7 @@ export class YieldPacer {
   /** Schedules adjacent tasks, so that no task of the application runs between them and takes their time. */
   #schedulePostponed(): void {
     const turn = this.#turn;
-    if (this.#scheduledInTurn === turn) return;
+    if (this.#scheduledInTurn === turn || this.#postponed.length === 0) return;
     this.#scheduledInTurn = turn;
     let startMs: number | undefined;
     let earlier = 0;
@@ -85,9 +92,10 @@ export class YieldPacer {
       }
       this.#pausedAtMs = nowMs;
       // In a busy process, the callbacks get half as much time as the other events.
-      const shareMs = Math.max(earlier-- > 0 ? TURN_MS : 0, this.#othersMs / 2);
+      const halfMs = this.#othersMs / 2;
+      const shareMs = earlier-- > 0 ? Math.max(TURN_MS, halfMs) : Math.min(halfMs, CONTINUED_MS_MAX);
       const next = nowMs < startMs + shareMs ? this.#postponed.shift() : undefined;
-      if (this.#postponed.length > 0) this.#schedulePostponed();
+      this.#schedulePostponed();
       next?.();
     };
     const count = Math.min(TASKS_MIN + this.#postponed.length + TASKS_PER_MS * this.#othersMs, TASKS_MAX);

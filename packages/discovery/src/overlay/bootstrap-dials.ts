@@ -6,6 +6,8 @@ interface BootstrapDialsOptions {
   readonly transport: Transport;
   /** `dialMs` is the time until the machine accepted the connection, or else that of the whole dial. */
   readonly onConnected: (address: Address, peer: PeerId, dialMs: number) => void;
+  /** Called when a dial fails after its time limit. */
+  readonly onLateFailure: (address: Address, thrown: unknown) => void;
 }
 
 /**
@@ -27,7 +29,7 @@ export class BootstrapDials {
 
   /** @param limit Ends the dial unless it is kept. */
   async connect(address: Address, limit: AbortSignal): Promise<void> {
-    const { scope, transport, onConnected } = this.#options;
+    const { scope, transport, onConnected, onLateFailure } = this.#options;
     const startMs = scope.runtime.now();
     const dial = new AbortController();
     const isKept = (): boolean => this.#kept.get(address)?.dial === dial;
@@ -44,6 +46,9 @@ export class BootstrapDials {
     try {
       const peer = await transport.connect(address, { signal: dial.signal, onStep });
       onConnected(address, peer, (acceptedAtMs ?? scope.runtime.now()) - startMs);
+    } catch (thrown) {
+      if (limit.aborted && !dial.signal.aborted) onLateFailure(address, thrown);
+      throw thrown;
     } finally {
       stopListening();
       // Later steps must not be recorded.

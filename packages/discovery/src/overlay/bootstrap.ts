@@ -127,7 +127,11 @@ export class Bootstrap {
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
-    this.#dials = new BootstrapDials({ ...options, onConnected: (...answer) => this.#answered(...answer) });
+    this.#dials = new BootstrapDials({
+      ...options,
+      onLateFailure: (address, thrown) => this.#failed(address, thrown),
+      onConnected: (...answer) => this.#answered(...answer),
+    });
     this.#startedAtMs = options.scope.runtime.now();
     this.#finders = new Map(options.finders?.map((finder) => [finder.name, finder]));
     this.#given = [...new Set([...options.bootstrap, ...this.#finders.keys()])].sort();
@@ -316,8 +320,10 @@ export class Bootstrap {
 
   #failed(address: Address, thrown: unknown): void {
     const { scope, isHolder } = this.#options;
-    // An earlier dial may have succeeded meanwhile.
-    if (this.#isAnswered(address)) return;
+    const isSelf = thrown instanceof PeerUnreachableError && thrown.reason === 'self';
+    if (isSelf) this.#isSelf(address);
+    // Another dial may have succeeded meanwhile.
+    if (isSelf || this.#isAnswered(address)) return;
     this.#problems.set(address, toError(thrown).message);
     // The pauses are spread evenly, so that a restarted node is reached at once, although all nodes have lost it together.
     if (this.#retryMs > RETRY_MS)
@@ -359,12 +365,9 @@ export class Bootstrap {
       try {
         await withTimeout(scope.runtime, options, (until) => this.#dials.connect(address, until));
       } catch (thrown) {
-        if (thrown instanceof PeerUnreachableError && thrown.reason === 'self') this.#isSelf(address);
-        else if (!signal.aborted) {
-          this.#failed(address, thrown);
-          if (toError(thrown).name === 'TimeoutError' && options.timeoutMs < SLOW_DIAL_MS)
-            this.#slow.add(address);
-        }
+        if (!signal.aborted) this.#failed(address, thrown);
+        if (toError(thrown).name === 'TimeoutError' && options.timeoutMs < SLOW_DIAL_MS)
+          this.#slow.add(address);
         log('%s: %s', address, toError(thrown).message);
       } finally {
         this.#dialling.delete(address);

@@ -144,6 +144,23 @@ describe('an address where no node answers', () => {
     expect(signals[0]?.aborted).toBe(true);
   });
 
+  it('is recognised as an address of this node by a dial that has exceeded its short time limit', async () => {
+    const answer = Promise.withResolvers<void>();
+    room = new Room();
+    room.selves.add('sim://proxy');
+    room.onDial = ({ onStep }) => {
+      onStep?.('accepted');
+      return answer.promise;
+    };
+    const bootstrap = room.seeds(['sim://proxy']);
+    bootstrap.wake();
+    for (const timer of room.timers.splice(0)) timer.fire();
+    await settled();
+    answer.resolve();
+    await settled();
+    expect(bootstrap.others).toEqual([]);
+  });
+
   it('is dialled at each regular attempt in a large network, also during a pause', async () => {
     room = new Room();
     room.peers = 110;

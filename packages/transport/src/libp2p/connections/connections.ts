@@ -9,6 +9,7 @@ import {
   type Scope,
   type WatchSource,
 } from '@mosaik/primitives';
+import { tcpKeepaliveOf } from '#platform/network';
 import { FlowControl } from '../../adapter/flow-control.ts';
 import { CloseCode } from '../../codes.ts';
 import type { ChannelEnd } from '../../link/channel.ts';
@@ -27,7 +28,6 @@ import { sendPing } from '../yamux/muxer.ts';
 import { watchLiveness } from './liveness.ts';
 import { type LivenessMessage, livenessProtocol } from './liveness-protocol.ts';
 import { smoothedRtt } from './smoothed-rtt.ts';
-import { tcpKeepaliveOf } from './tcp-keepalive.ts';
 
 const log = createLog('transport');
 

@@ -15,3 +15,5 @@ export const forwardPort: typeof Node.forwardPort = () => undefined;
 export const transportsOf: typeof Node.transportsOf = async ({ runtime }) => [
   ({ logger }) => webSocketTransport({ runtime, logger }),
 ];
+
+export const tcpKeepaliveOf: typeof Node.tcpKeepaliveOf = () => undefined;

@@ -164,3 +164,5 @@ export async function transportsOf({
 export function forwardPort(options: ForwardedPortOptions): ForwardedPort | undefined {
   return new ForwardedPort(options);
 }
+
+export { tcpKeepaliveOf } from '../../connections/tcp-keepalive.ts';

@@ -1,7 +1,7 @@
 import { inspect, type Surveyed, surveyedOf } from '@mosaik/dashboard';
 import type { Network, PeerInfo } from 'mosaik';
 import { shortId, toError } from 'mosaik/primitives';
-import { describeReachability } from 'mosaik/transport';
+import { describeReachability, isAtRelay } from 'mosaik/transport';
 import type { Context } from '../context.ts';
 import { PASS_MISSING, PASS_REMEDY, reach } from '../node/join.ts';
 import { plural } from '../output/format.ts';
@@ -52,9 +52,7 @@ export function checkAccess(network: Network): Finding {
 
 /** Reports which nodes cannot be dialled, including this one. */
 export function checkReach({ local, discovery }: Network): readonly Finding[] {
-  const relayed = discovery.catalog.filter(({ addresses }) =>
-    addresses.some((address) => address.includes('/p2p-circuit/')),
-  );
+  const relayed = discovery.catalog.filter(({ addresses }) => addresses.some(isAtRelay));
   const names = relayed.slice(0, RELAYED_MAX).map(({ peer }) => shortId(peer));
   const others = relayed.length > RELAYED_MAX ? ` and ${relayed.length - RELAYED_MAX} more` : '';
   const texts = [

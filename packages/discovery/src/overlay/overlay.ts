@@ -20,9 +20,9 @@ const EXCESS = 1.5;
 const DISCOVERY_ONLY_MIN = 4;
 /** Number of relayed connections that a node dials for discovery. They cost their relays much, but a node needs other clocks to check its own. */
 const RELAYED_MAX = 2;
-/** Number of direct connections that a node still wants then. With more, all clients would compete for the connections of a few servers. */
+/** Number of direct connections that a node wants once it has {@link RELAYED_MAX} relayed ones. With more, all clients would compete for the connections of a few servers. */
 const DIRECT_MIN = 2;
-/** Time for which such a node does not dial a peer again after either side has closed their connection as superfluous. */
+/** Time for which a node with {@link RELAYED_MAX} relayed connections does not dial a peer again after either side has closed their connection as superfluous. */
 const RELEASED_MS = 600_000;
 /** Share of the excess that is closed at once. A bootstrap node has to close connections as fast as new nodes arrive. */
 const PRUNED_SHARE = 1 / 8;
@@ -170,14 +170,14 @@ export class Overlay {
     const isInbound = direction === 'inbound';
     // A peer that has just returned is not in the catalog yet, but a small network wants connections to all of its nodes.
     const wanted = this.#wanted(Math.max(count(), size));
-    const isWanted = size <= wanted && (relay === undefined || this.#mayRelay(0));
+    const isWanted = size <= wanted && (relay === undefined || this.#mayDialRelayed(0));
     const isNeeded = this.#pins.has(peer) || isInbound || isWanted || used().has(peer);
     if (!isNeeded && !scope.isClosing) scope.spawn('overlay prune', () => prune(peer));
   }
 
   /** Records that this node or the peer closes their connection because it has too many. */
   released(peer: PeerId): void {
-    if (!this.#mayRelay()) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
+    if (!this.#mayDialRelayed()) this.#releasedAtMs.set(peer, this.#options.scope.runtime.now());
   }
 
   /** Records a peer that disconnected without announcing it. It may only be out of reach. */
@@ -197,13 +197,13 @@ export class Overlay {
     const { wanted, most } = this.#bounds();
     this.#bootstrap.wake();
     this.#forgetFailures();
-    const mayRelay = this.#mayRelay();
-    const missing = mayRelay
+    const mayDialRelayed = this.#mayDialRelayed();
+    const missing = mayDialRelayed
       ? Math.min(wanted, count()) - connected.size - this.#dialling.size
       : Math.min(wanted, DIRECT_MIN) -
         [...connected.values()].filter(({ relay }) => relay === undefined).length -
         this.#growing.size;
-    const candidates = missing > 0 ? this.#candidates(mayRelay) : [];
+    const candidates = missing > 0 ? this.#candidates(mayDialRelayed) : [];
     this.#grow(candidates, missing);
     if (connected.size > most) this.#shrink(connected.size - most);
     const isBalanced = candidates.length === 0 && connected.size <= most;
@@ -239,7 +239,7 @@ export class Overlay {
   }
 
   /** Whether this node may dial `further` relayed connections. Pending dials count, and connections that hole punching has replaced do not. */
-  #mayRelay(further = 1): boolean {
+  #mayDialRelayed(further = 1): boolean {
     const { transport, needsClocks } = this.#options;
     const peers = new Set(this.#growing.values().filter((peer) => this.#usesRelay(peer)));
     for (const { peer, direction, relay } of transport.connections.value.values())
@@ -248,13 +248,13 @@ export class Overlay {
   }
 
   /** Returns the peers to which this node could add a connection. */
-  #candidates(mayRelay: boolean): readonly PeerId[] {
+  #candidates(mayDialRelayed: boolean): readonly PeerId[] {
     const { transport, peers } = this.#options;
     return peers().filter(
       (peer) =>
         !transport.connections.value.has(peer) &&
         !this.#dialling.has(peer) &&
-        (mayRelay || !(this.#usesRelay(peer) || this.#releasedAtMs.has(peer))),
+        (mayDialRelayed || !(this.#usesRelay(peer) || this.#releasedAtMs.has(peer))),
     );
   }
 
@@ -263,7 +263,7 @@ export class Overlay {
     const ready = candidates.filter((peer) => !this.#failedAtMs.has(peer));
     const room = Math.min(missing, MAX_DIALS - this.#dialling.size, this.#dialsAtOnce() - this.#growing.size);
     for (const peer of sample(scope.runtime, ready, room)) {
-      if (this.#usesRelay(peer) && !this.#mayRelay()) continue;
+      if (this.#usesRelay(peer) && !this.#mayDialRelayed()) continue;
       this.#growing.add(peer);
       this.#dial(peer);
     }

@@ -4,7 +4,9 @@ import {
   type DecodeOptions,
   decodeCbor,
   EncodeError,
+  emptyArray,
   freeMemory,
+  itemAt,
   RestorableParts,
 } from '@mosaik/primitives';
 import type { StateChunks } from './machine.ts';
@@ -46,7 +48,7 @@ type StatePiece =
   | readonly [typeof ADD, content: StateContent]
   | readonly [typeof CLOSE];
 
-const CREATE: readonly (() => Container)[] = [() => ({}), () => [], () => new Map(), () => new Set()];
+const CREATE: readonly (() => Container)[] = [() => ({}), emptyArray, () => new Map(), () => new Set()];
 
 /** The chunks of a piece. Each has its own memory. They do not depend on the state any more, but may be encoded only when they are read. */
 export interface CapturedPiece {
@@ -201,7 +203,7 @@ function* otherItemsOf(
   } else if (Array.isArray(container)) {
     for (let index = 0; index < container.length; index++) {
       assertRestorable(index in container);
-      yield [undefined, container[index]];
+      yield [undefined, itemAt(container, index)];
     }
   } else {
     for (const name of counter.keysOf(container)) {

@@ -14,7 +14,7 @@ import {
   UNSIGNED,
 } from './head.ts';
 import { RECORD_TAG } from './tags.ts';
-import { encodeUtf8Into } from './utf8.ts';
+import { encodeUtf8Into, isSurrogate } from './utf8.ts';
 
 const FIRST_BYTES = 1024;
 /** Memory up to this size is reused for the next encoding. */
@@ -178,7 +178,7 @@ export class CborWriter {
     return (text.length < SHORT_TEXT && this.#shortText(text)) || this.#longText(text);
   }
 
-  /** Writes an ASCII string of fewer than {@link SHORT_TEXT} characters. Returns false for others. */
+  /** Writes a string of fewer than {@link SHORT_TEXT} characters. Returns false if the platform has to encode it. */
   #shortText(text: string): boolean {
     const { length } = text;
     this.#reserve(1 + length);
@@ -187,10 +187,34 @@ export class CborWriter {
     let at = start + 1;
     for (let index = 0; index < length; index++) {
       const unit = text.charCodeAt(index);
-      if (unit >= 0x80) return false;
+      if (unit >= 0x80) return this.#shortUnicode(text);
       bytes[at++] = unit;
     }
     bytes[start] = (TEXT << 5) | length;
+    this.#end = at;
+    return true;
+  }
+
+  #shortUnicode(text: string): boolean {
+    const bytes = this.#bytes;
+    const start = this.#end;
+    if (start + 2 + 3 * text.length > bytes.length) return false;
+    let at = start + 1;
+    for (let index = 0; index < text.length; index++) {
+      const unit = text.charCodeAt(index);
+      if (isSurrogate(unit)) return false;
+      if (unit >= 0x800) {
+        bytes[at++] = 0xe0 | (unit >> 12);
+        bytes[at++] = 0x80 | ((unit >> 6) & 0x3f);
+      } else if (unit >= 0x80) bytes[at++] = 0xc0 | (unit >> 6);
+      bytes[at++] = unit < 0x80 ? unit : 0x80 | (unit & 0x3f);
+    }
+    const length = at - start - 1;
+    bytes[start] = (TEXT << 5) | Math.min(length, ARGUMENT_FOLLOWS);
+    if (length >= ARGUMENT_FOLLOWS) {
+      bytes.copyWithin(start + 2, start + 1, at++);
+      bytes[start + 1] = length;
+    }
     this.#end = at;
     return true;
   }

@@ -11,7 +11,7 @@ import { overLimit } from './head.ts';
  */
 
 /** Smaller collections are not checked. Even if all their keys are in one bucket, they cost only microseconds. */
-export const CHECKED_SIZE_MIN = 64;
+const CHECKED_SIZE_MIN = 64;
 
 /** Maximum number of keys in one bucket. With random keys, one in 10^20 collections of a million keys exceeds it. */
 const CHAIN_MAX = 32;

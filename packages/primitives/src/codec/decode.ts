@@ -1,6 +1,5 @@
-import type { Sliced } from '../slices.ts';
-import { CHECKED_SIZE_MIN, requireSpread } from './colliding-keys.ts';
-import type { DecodeError } from './errors.ts';
+import { numbersEnd, readNumbers } from './arrays.ts';
+import { requireSpread } from './colliding-keys.ts';
 import {
   ARGUMENT_FOLLOWS,
   ARRAY,
@@ -12,7 +11,6 @@ import {
   FLOAT64,
   floatAt,
   INDEFINITE,
-  isContainerAt,
   MAP,
   malformed,
   NEGATIVE,
@@ -27,14 +25,25 @@ import {
   truncated,
   UNDEFINED,
   UNSIGNED,
+  uint64At,
   wordAt,
 } from './head.ts';
 import { type DecodeOptions, type DecodeSettings, limitsOf } from './limits.ts';
 import type { FieldDecoder } from './record-code.ts';
 import type { KeyRecords } from './records.ts';
 import { prepareKey } from './sparse-keys.ts';
-import { bigintOf, dateOf, isDateHead, isTypedArrayTag, RECORD_TAG, Tag, typedArrayOf } from './tags.ts';
+import {
+  bigintAt,
+  dateOf,
+  isDateHead,
+  isTypedArrayTag,
+  RECORD_TAG,
+  Tag,
+  tagError,
+  typedArrayOf,
+} from './tags.ts';
 import { readKeyText, readText } from './text.ts';
+import { learnLayout } from './wide-objects.ts';
 import { decodeWtf8 } from './wtf8.ts';
 
 const BREAK = 0xff;
@@ -44,13 +53,11 @@ const ARRAY_HEAD = ARRAY << 5;
 const RECORD_HEAD = (TAG << 5) | RECORD_TAG;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
-/** Number of bytes that {@link decodeCborInSlices} decodes in a slice. */
-const SLICE_BYTES = 32 * 1024;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
 let bytes: Uint8Array = NO_BYTES;
 /** Offset of the next byte. */
-let at = 0;
+export let at = 0;
 /** Offset after the last byte. */
 let end = 0;
 /** Number of items read so far. */
@@ -120,47 +127,29 @@ export function cborDecoder(
 
 const decodeWithDefaults = cborDecoder();
 
-/** Returns the same value as {@link decodeCbor}, in slices. Only untagged arrays and maps are divided. */
-export function* decodeCborInSlices(input: Uint8Array, options: DecodeOptions = {}): Sliced<unknown> {
-  const own = limitsOf(options);
-  if (!isContainerAt(input, 0) || input.length > own.maxBytes) return decodeCbor(input, options);
-  const reading = readInSlices({ endsAt: SLICE_BYTES });
-  for (let progress = { at: 0, items: 0, depth: 0 }; ; ) {
-    // Other decodings use the shared state between two slices.
-    ({ at, items, depth } = progress);
-    [bytes, end, limits] = [input, input.length, own];
-    try {
-      const step = reading.next();
-      if (step.done === true && at < end) throw malformed(`${end - at} bytes too many`, at);
-      if (step.done === true) return step.value;
-    } finally {
-      bytes = NO_BYTES;
-    }
-    progress = { at, items, depth };
-    yield;
-  }
+/** The state of a decoding in slices. Other decodings use the shared state between them. */
+interface PausedDecoding {
+  readonly input: Uint8Array;
+  readonly limits: DecodeSettings;
+  at: number;
+  items: number;
+  depth: number;
 }
 
-/** Reads an array or an object. Yields when it passes the offset at which the slice ends. */
-function* readInSlices(slice: { endsAt: number }): Sliced<unknown> {
-  const head = readHead();
-  const isArray = head >> 5 === ARRAY;
-  const container = (isArray ? [] : {}) as Record<string | number, unknown>;
-  const count = open(head & 31, isArray ? 1 : 2);
-  for (let index = 0; index !== count; index++) {
-    if (count < 0 && isAtBreak()) break;
-    const key = isArray ? index : prepareKey(container, readKey(container), index);
-    container[key] = isContainerAt(bytes, at) ? yield* readInSlices(slice) : readItem();
-    if (at < slice.endsAt) continue;
-    slice.endsAt = at + SLICE_BYTES;
-    yield;
+/** Runs a step of a decoding, which may call the exported functions below. */
+export function resume<T>(decoding: PausedDecoding, step: () => T): T {
+  ({ input: bytes, limits, at, items, depth } = decoding);
+  end = bytes.length;
+  try {
+    return step();
+  } finally {
+    Object.assign(decoding, { at, items, depth });
+    bytes = NO_BYTES;
   }
-  depth--;
-  return container;
 }
 
 /** Reads the first byte of an item, and counts the item. */
-function readHead(): number {
+export function readHead(): number {
   if (items++ >= limits.maxItems) throw overLimit(`more than ${limits.maxItems} items`, at);
   if (at >= end) throw truncated(at);
   return bytes[at++] as number;
@@ -190,7 +179,7 @@ function skipEight(): number {
 }
 
 /** Reads one item. The most frequent types are handled first. */
-function readItem(): unknown {
+export function readItem(): unknown {
   const head = readHead();
   if (head < ARGUMENT_FOLLOWS) return head;
   if (head === RECORD_HEAD) return readRecord();
@@ -220,18 +209,11 @@ function readItem(): unknown {
 
 /** Reads null, undefined or a float. */
 function readSimple(head: number): unknown {
-  switch (head) {
-    case NULL:
-      return null;
-    case UNDEFINED:
-      return undefined;
-    case FLOAT32:
-      return ofSingle(readArgument(26));
-    case FLOAT16:
-      return ofHalf(readArgument(25));
-    default:
-      throw malformed('an unsupported simple value', at - 1);
-  }
+  if (head === NULL) return null;
+  if (head === UNDEFINED) return undefined;
+  if (head === FLOAT32) return ofSingle(readArgument(26));
+  if (head === FLOAT16) return ofHalf(readArgument(25));
+  throw malformed('an unsupported simple value', at - 1);
 }
 
 function readInt64(major: typeof UNSIGNED | typeof NEGATIVE): number | bigint {
@@ -240,8 +222,7 @@ function readInt64(major: typeof UNSIGNED | typeof NEGATIVE): number | bigint {
     if (argument > Number.MAX_SAFE_INTEGER - major) throw malformed('an integer beyond 2^53 - 1', at - 9);
     return major === UNSIGNED ? argument : -1 - argument;
   }
-  const from = skipEight();
-  const argument = (BigInt(wordAt(bytes, from) >>> 0) << 32n) | BigInt(wordAt(bytes, from + 4) >>> 0);
+  const argument = uint64At(bytes, skipEight());
   return major === UNSIGNED ? argument : -1n - argument;
 }
 
@@ -268,12 +249,26 @@ function readString(low: number): string {
 
 function readArray(low: number): unknown[] {
   const count = open(low, 1);
+  const numbers = count > 0 ? readNumbers(bytes, at, end, count) : undefined;
+  if (numbers !== undefined) {
+    at = numbersEnd;
+    items += count;
+  }
+  const array = numbers ?? readItems(count);
+  depth--;
+  return array;
+}
+
+function readItems(count: number): unknown[] {
+  // The first `push` would reserve memory for 17 items.
+  if (count === 1) return [readItem()];
+  if (count === 2) return [readItem(), readItem()];
+  if (count === 3) return [readItem(), readItem(), readItem()];
   const array: unknown[] = [];
   for (let left = count; left !== 0; left--) {
     if (left < 0 && isAtBreak()) break;
     array.push(readItem());
   }
-  depth--;
   return array;
 }
 
@@ -284,6 +279,7 @@ function readObject(low: number): Record<string, unknown> {
     if (left < 0 && isAtBreak()) break;
     object[prepareKey(object, readKey(object), count - left)] = readItem();
   }
+  learnLayout(object, count);
   depth--;
   return object;
 }
@@ -310,26 +306,28 @@ function readFields(keys: readonly string[]): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   let count = 0;
   for (const key of keys) object[prepareKey(object, key, count++)] = fields.read();
+  learnLayout(object, count);
   return object;
 }
 
 function readMap(low: number): Map<unknown, unknown> {
   const count = open(low, 2);
-  const entries: [key: unknown, value: unknown][] = [];
+  const keys: unknown[] = [];
+  const values: unknown[] = [];
   const from = at;
   for (let left = count; left !== 0; left--) {
     if (left < 0 && isAtBreak()) break;
     const keyAt = at;
     const key = readItem();
     if (key === PROTO && !limits.allowsAnyKey) throw malformed(`the key ${PROTO}`, keyAt);
-    entries.push([key, readItem()]);
+    keys.push(key);
+    values.push(readItem());
   }
   depth--;
-  if (entries.length > CHECKED_SIZE_MIN && !limits.allowsAnyKey) {
-    const keys = entries.map(([key]) => key);
-    requireSpread(keys, from);
-  }
-  return new Map(entries);
+  if (!limits.allowsAnyKey) requireSpread(keys, from);
+  const map = new Map<unknown, unknown>();
+  for (let index = 0; index < keys.length; index++) map.set(keys[index], values[index]);
+  return map;
 }
 
 function readSet(low: number): Set<unknown> {
@@ -340,7 +338,7 @@ function readSet(low: number): Set<unknown> {
 }
 
 /** Enters a container of entries with `itemsEach` items. Returns the number of entries, or -1 if a break ends it. */
-function open(low: number, itemsEach: number): number {
+export function open(low: number, itemsEach: number): number {
   const count = low === INDEFINITE ? -1 : readArgument(low);
   enter(count * itemsEach);
   return count;
@@ -355,15 +353,19 @@ function enter(count: number): void {
   if (items + count > maxItems) throw overLimit(`more than ${maxItems} items`, at);
 }
 
+export function leave(): void {
+  depth--;
+}
+
 /** Whether a container of indefinite length ends here. Skips the break if so. */
-function isAtBreak(): boolean {
+export function isAtBreak(): boolean {
   if (at >= end || bytes[at] !== BREAK) return false;
   at++;
   return true;
 }
 
 /** Reads a key that the caller assigns to `object`. `__proto__` is defined here, because the assignment would set the prototype. */
-function readKey(object: object): string {
+export function readKey(object: object): string {
   const keyAt = at;
   const head = readHead();
   if (head >> 5 === TEXT) {
@@ -388,27 +390,19 @@ function readTagged(tag: number): unknown {
   const head = readHead();
   const major = head >> 5;
   const low = head & 31;
-  const wrong = (): DecodeError => malformed(`tag ${tag} on a value of the wrong type`, contentAt);
-  switch (tag) {
-    case Tag.Date:
-      if (!isDateHead(head)) throw wrong();
-      at--;
-      items--;
-      return dateOf(readItem() as number);
-    case Tag.Set:
-      if (major !== ARRAY) throw wrong();
-      return readSet(low);
-    case Tag.Map:
-      if (major !== MAP) throw wrong();
-      return readMap(low);
-    default:
+  if (tag === Tag.Date && isDateHead(head)) {
+    if (head === FLOAT64) return dateOf(floatAt(bytes, skipEight()));
+    at--;
+    items--;
+    return dateOf(readItem() as number);
   }
-  if (tag === Tag.Wtf8 && major === BYTES && limits.allowsWtf8) return decodeWtf8(readBytes(low));
-  const isBignum = tag === Tag.Bignum || tag === Tag.NegativeBignum;
-  if (!(isBignum || isTypedArrayTag(tag))) throw malformed(`the unsupported tag ${tag}`, contentAt);
-  if (major !== BYTES) throw wrong();
-  const content = readBytes(low);
-  if (!isBignum) return typedArrayOf(tag, content, contentAt);
-  const argument = bigintOf(content, contentAt);
+  if (tag === Tag.Set && major === ARRAY) return readSet(low);
+  if (tag === Tag.Map && major === MAP) return readMap(low);
+  if (major !== BYTES) throw tagError(tag, contentAt);
+  if (tag === Tag.Wtf8 && limits.allowsWtf8) return decodeWtf8(readBytes(low));
+  if (isTypedArrayTag(tag)) return typedArrayOf(tag, readBytes(low), contentAt);
+  if (tag !== Tag.Bignum && tag !== Tag.NegativeBignum) throw tagError(tag, contentAt);
+  const length = skipString(low);
+  const argument = bigintAt(bytes, at - length, length);
   return tag === Tag.Bignum ? argument : -1n - argument;
 }

@@ -1,6 +1,7 @@
+import { itemAt } from './arrays.ts';
 import { CborWriter, NO_ROOM } from './cbor-writer.ts';
 import { requireDistinctHashes } from './colliding-keys.ts';
-import { EncodeError } from './errors.ts';
+import { EncodeError, stepOfKey } from './errors.ts';
 import { ARRAY, BYTES, FALSE, MAP, NEGATIVE, NULL, TAG, TRUE, UNDEFINED, UNSIGNED } from './head.ts';
 import { type CheckedLimits, type CodecLimits, checkedLimits } from './limits.ts';
 import type { FieldEncoder } from './record-code.ts';
@@ -202,7 +203,7 @@ class Encoder implements FieldEncoder {
     for (const [key, item] of map) {
       if (key === '__proto__' && !this.#rules.allowsAnyKey) throw protoError();
       this.#part(key, depth, '(a key)');
-      this.#part(item, depth, typeof key === 'object' ? '(an object as key)' : String(key));
+      this.#part(item, depth, key, stepOfKey);
     }
     requireUnchanged(size, map.size);
   }
@@ -211,7 +212,12 @@ class Encoder implements FieldEncoder {
     const { length } = items;
     this.out.head(ARRAY, length);
     for (let index = 0; index < length; index++) {
-      const item = items[index];
+      const item = itemAt(items, index);
+      if (typeof item === 'number' && this.#itemsLeft > 0) {
+        this.out.number(item);
+        this.#itemsLeft--;
+        continue;
+      }
       if (item === undefined && this.#rules.isLossless && !(index in items)) {
         this.#path.push(index);
         throw new EncodeError('cannot be encoded: an empty array slot; use undefined or null');
@@ -284,11 +290,11 @@ class Encoder implements FieldEncoder {
   }
 
   /** Writes a part of a container, and adds `step` to the path of an error. */
-  #part(value: unknown, depth: number, step: string | number): void {
+  #part(value: unknown, depth: number, step: unknown, describe?: typeof stepOfKey): void {
     try {
       this.#value(value, depth);
     } catch (error) {
-      this.#path.push(step);
+      this.#path.push(describe?.(step) ?? (step as string | number));
       throw error;
     }
   }

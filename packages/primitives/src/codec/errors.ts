@@ -40,3 +40,8 @@ export class EncodeError extends MosaikError {
     this.path = path;
   }
 }
+
+/** Names the key of a `Map` in the path of an {@link EncodeError}. */
+export function stepOfKey(key: unknown): string {
+  return typeof key === 'object' ? '(an object as key)' : String(key);
+}

@@ -1,3 +1,4 @@
+export { emptyArray, itemAt } from './arrays.ts';
 export { type CanonicalOptions, encodeCanonical, encodeCanonicalInSlices } from './canonical.ts';
 export {
   bytesCodec,
@@ -10,11 +11,8 @@ export {
   textCodec,
   withInPlace,
 } from './codec.ts';
-export {
-  cborDecoder,
-  decodeCbor,
-  decodeCborInSlices,
-} from './decode.ts';
+export { cborDecoder, decodeCbor } from './decode.ts';
+export { decodeCborInSlices } from './decode-slices.ts';
 export { type CborEncoder, cborEncoder, type EncodeOptions, encodeCbor } from './encode.ts';
 export { DecodeError, type DecodeErrorDetails, type DecodeFailure, EncodeError } from './errors.ts';
 export { readId, readInteger } from './fields.ts';

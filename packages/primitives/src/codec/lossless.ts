@@ -1,10 +1,11 @@
-import { EncodeError } from './errors.ts';
+import { itemAt } from './arrays.ts';
+import { EncodeError, stepOfKey } from './errors.ts';
 import { SeenObjects } from './seen-objects.ts';
-import { BIGNUM_BYTES_MAX, typedArrayTag } from './tags.ts';
+import { BIGNUM_END, typedArrayTag } from './tags.ts';
 
 /** Maximum depth, which is the highest that `encodeCbor` allows. A cycle exceeds it. */
 const DEPTH_MAX = 512;
-const BIGINT_END = 1n << BigInt(8 * BIGNUM_BYTES_MAX);
+const BIGNUM_MIN = -BIGNUM_END;
 /**
  * Number of objects in a state whose properties are examined individually. This takes four times as long as the rest of the check, and
  * further objects are mostly of the same kinds.
@@ -90,7 +91,7 @@ class LosslessCheck {
       case 'object':
         return value === null ? undefined : this.#flawInObject(value, depth);
       case 'bigint':
-        return value < BIGINT_END && value >= -BIGINT_END ? undefined : flaw('a bigint of this size');
+        return value < BIGNUM_END && value >= BIGNUM_MIN ? undefined : flaw('a bigint of this size');
       case 'function':
       case 'symbol':
         return flaw(`a ${typeof value}`);
@@ -171,7 +172,11 @@ class LosslessCheck {
 
   #flawInItems(items: readonly unknown[], depth: number): Flaw | undefined {
     for (let index = 0; index < items.length; index++) {
-      const item = items[index];
+      const item = itemAt(items, index);
+      if (typeof item === 'number') {
+        this.count++;
+        continue;
+      }
       const isEmpty = item === undefined && !(index in items);
       const found = isEmpty ? flaw('an empty array slot') : this.flawIn(item, depth + 1);
       if (found !== undefined) return at(index, found);
@@ -183,7 +188,7 @@ class LosslessCheck {
     for (const [key, value] of map) {
       const refused = this.#seen === undefined ? keyFlaw(key) : undefined;
       const found = refused ?? this.flawIn(key, depth + 1) ?? this.flawIn(value, depth + 1);
-      if (found !== undefined) return at(typeof key === 'object' ? '(an object as key)' : String(key), found);
+      if (found !== undefined) return at(stepOfKey(key), found);
     }
     return undefined;
   }

@@ -1,3 +1,5 @@
+import { hexToBytes } from '@noble/hashes/utils.js';
+import type { DecodeError } from './errors.ts';
 import { malformed, overLimit } from './head.ts';
 
 /** Supported tags, in addition to those of typed arrays. `Wtf8` needs `allowsAnyKey` or `allowsAnyString`. */
@@ -11,6 +13,7 @@ export const RECORD_TAG = 7;
 
 /** Maximum size of a bignum. Formatting one takes quadratic time. 2,048 bits are enough for an RSA key. */
 export const BIGNUM_BYTES_MAX = 256;
+export const BIGNUM_END: bigint = 1n << BigInt(8 * BIGNUM_BYTES_MAX);
 
 const TYPED_ARRAY_FIRST = 64;
 const LITTLE_ENDIAN = 4;
@@ -69,21 +72,44 @@ export function isTypedArrayTag(tag: number): boolean {
   return TYPES[tag - TYPED_ARRAY_FIRST] !== undefined;
 }
 
-/** @throws {DecodeError} when the bignum is too long. */
-export function bigintOf(bytes: Uint8Array, offset: number): bigint {
-  if (bytes.length > BIGNUM_BYTES_MAX) throw overLimit(`a bignum of ${bytes.length} bytes`, offset);
-  let hex = '0x0';
-  for (const byte of bytes) hex += byte.toString(16).padStart(2, '0');
-  return BigInt(hex);
+/** Returns the error for a tag that cannot be decoded with the content at this offset. */
+export function tagError(tag: number, offset: number): DecodeError {
+  const isSupported = isTypedArrayTag(tag) || (tag !== Tag.Wtf8 && Object.values<number>(Tag).includes(tag));
+  return malformed(
+    isSupported ? `tag ${tag} on a value of the wrong type` : `the unsupported tag ${tag}`,
+    offset,
+  );
 }
 
-/** Returns the big-endian bytes of a bigint, without leading zeros. */
+/** Memory in which bignums are converted 64 bits at a time. */
+const bignum = new Uint8Array(BIGNUM_BYTES_MAX);
+const bignumView = new DataView(bignum.buffer);
+
+/** Reads `length` big-endian bytes. @throws {DecodeError} when they are too many for a bignum. */
+export function bigintAt(bytes: Uint8Array, at: number, length: number): bigint {
+  if (length > BIGNUM_BYTES_MAX) throw overLimit(`a bignum of ${length} bytes`, at);
+  const zeros = -length & 7;
+  bignumView.setFloat64(0, 0);
+  for (let index = 0; index < length; index++) bignum[zeros + index] = bytes[at + index] as number;
+  let value = bignumView.getBigUint64(0);
+  for (let word = 8; word < length; word += 8) value = (value << 64n) | bignumView.getBigUint64(word);
+  return value;
+}
+
+/** Returns the fewest big-endian bytes for a bigint of 0 or more, and at least one. The next conversion may overwrite them. */
 export function bytesOfBigint(value: bigint): Uint8Array {
-  const digits = value.toString(16);
-  const even = digits.length % 2 === 0 ? digits : `0${digits}`;
-  return Uint8Array.from({ length: even.length / 2 }, (_, index) =>
-    Number.parseInt(even.slice(2 * index, 2 * index + 2), 16),
-  );
+  if (value >= BIGNUM_END) {
+    // The loop below takes quadratic time.
+    const digits = value.toString(16);
+    return hexToBytes(digits.length % 2 === 0 ? digits : `0${digits}`);
+  }
+  let start = BIGNUM_BYTES_MAX;
+  for (let rest = value; rest > 0n || start === BIGNUM_BYTES_MAX; rest >>= 64n) {
+    start -= 8;
+    bignumView.setBigUint64(start, rest);
+  }
+  while (start < BIGNUM_BYTES_MAX - 1 && bignum[start] === 0) start++;
+  return bignum.subarray(start);
 }
 
 function isBigEndian(index: number): boolean {

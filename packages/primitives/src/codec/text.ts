@@ -1,5 +1,5 @@
 import { malformed } from './head.ts';
-import { decodeUtf8 } from './utf8.ts';
+import { decodeUtf8, isSurrogate } from './utf8.ts';
 
 const { fromCharCode } = String;
 
@@ -12,22 +12,56 @@ const SHORT_BYTES = 24;
  * @throws {DecodeError} when they are not valid UTF-8.
  */
 export function readText(bytes: Uint8Array, at: number, length: number): string {
-  const short = length <= SHORT_BYTES ? readAscii(bytes, at, length) : undefined;
+  const short =
+    length <= SHORT_BYTES ? (readAscii(bytes, at, length) ?? readShort(bytes, at, length)) : undefined;
   const text = short ?? decodeUtf8(bytes, at, at + length);
   if (text === undefined) throw malformed('text that is not UTF-8', at);
   return text;
 }
 
-/** Decodes eight characters at a time, as each call of fromCharCode has a fixed cost. Returns undefined if not all are ASCII. */
+/** V8 stores a longer concatenation as a tree of its parts. That takes three times the memory, and is copied when it is first read. */
+const CONCATENATED_MAX = 12;
+
+/** Decodes eight characters at a time, as each call of fromCharCode has a fixed cost. Returns undefined if they are too many or not ASCII. */
 function readAscii(bytes: Uint8Array, from: number, length: number): string | undefined {
   if (length <= 8) return length === 0 ? '' : readUpToEight(bytes, from, length);
-  let text = '';
-  for (let done = 0; done < length; done += 8) {
-    const part = readUpToEight(bytes, from + done, length - done);
-    if (part === undefined) return undefined;
-    text = done === 0 ? part : text + part;
+  if (length > CONCATENATED_MAX) return undefined;
+  const first = readUpToEight(bytes, from, 8);
+  const rest = readUpToEight(bytes, from + 8, length - 8);
+  return first === undefined || rest === undefined ? undefined : first + rest;
+}
+
+/** A list of code units for each length. */
+const unitLists = Array.from({ length: SHORT_BYTES + 1 }, (_, length) => Array.from({ length }, () => 0));
+
+/** Decodes characters of up to three bytes (RFC 3629 §3). Returns undefined for longer and for invalid ones. */
+function readShort(bytes: Uint8Array, from: number, length: number): string | undefined {
+  const units = unitLists[length] as number[];
+  const end = from + length;
+  let count = 0;
+  for (let at = from; at < end; at++) {
+    let unit = bytes[at] as number;
+    if (unit >= 0x80) {
+      unit = unitAt(bytes, at, end);
+      if (unit < 0) return undefined;
+      at += unit < 0x800 ? 1 : 2;
+    }
+    units[count++] = unit;
   }
-  return text;
+  return fromCharCode.apply(null, count === length ? units : units.slice(0, count));
+}
+
+/** Returns the character of two or three bytes that begins at `at`, or -1. */
+function unitAt(bytes: Uint8Array, at: number, end: number): number {
+  const first = bytes[at] as number;
+  const isLong = first >= 0xe0;
+  if (first < 0xc2 || first > 0xef || at + (isLong ? 2 : 1) >= end) return -1;
+  const second = (bytes[at + 1] as number) ^ 0x80;
+  const third = isLong ? (bytes[at + 2] as number) ^ 0x80 : 0;
+  if ((second | third) > 0x3f) return -1;
+  if (!isLong) return ((first & 0x1f) << 6) | second;
+  const unit = ((first & 0xf) << 12) | (second << 6) | third;
+  return unit < 0x800 || isSurrogate(unit) ? -1 : unit;
 }
 
 function readUpToEight(bytes: Uint8Array, at: number, left: number): string | undefined {
@@ -52,7 +86,7 @@ function readUpToEight(bytes: Uint8Array, at: number, left: number): string | un
 const KEY_BYTES_MAX = 32;
 const KEY_SLOT_BITS = 11;
 
-/** Recent keys of objects, by a hash of their length and some of their characters. */
+/** Recent keys of objects, by their hash. */
 const recentKeys: string[] = new Array<string>(2 ** KEY_SLOT_BITS).fill('');
 
 /** Like {@link readText}, for the key of an object. The same keys are read again and again, and comparing one takes less time than decoding it. */
@@ -67,15 +101,12 @@ export function readKeyText(bytes: Uint8Array, at: number, length: number): stri
   return key;
 }
 
-/** Numbered keys such as `column12` differ only in their last characters. */
+/** Hashes all bytes, because keys such as `sensor12Min` and `sensor13Min` can differ anywhere. */
 function slotOf(bytes: Uint8Array, at: number, length: number): number {
-  const last = at + length - 1;
-  const sample =
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + (length >> 1)] as number) << 16) |
-    ((bytes[length > 1 ? last - 1 : last] as number) << 8) |
-    (bytes[last] as number);
-  return Math.imul(sample ^ (length << 13), 0x9e3779b1) >>> (32 - KEY_SLOT_BITS);
+  let hash = 0;
+  for (let index = at; index < at + length; index++)
+    hash = ((hash << 5) + hash + (bytes[index] as number)) | 0;
+  return Math.imul(hash, 0x9e3779b1) >>> (32 - KEY_SLOT_BITS);
 }
 
 /** Whether an ASCII string has this encoding. */

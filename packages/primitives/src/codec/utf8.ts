@@ -26,3 +26,8 @@ export function encodeUtf8Into(text: string, bytes: Uint8Array, offset: number, 
   if (utf8Write !== undefined) return utf8Write.call(bytes, text, offset, room);
   return encoder.encodeInto(text, bytes.subarray(offset, offset + room)).written;
 }
+
+/** Whether a UTF-16 code unit is one half of a character. */
+export function isSurrogate(unit: number): boolean {
+  return (unit & 0xf800) === 0xd800;
+}

@@ -1,20 +1,13 @@
-import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { decodeCbor, encodeCbor } from '../../src/codec/index.ts';
+import { heapBytesOf } from './heap.ts';
 
-/** Decodes 900 copies of an item in another process. Returns the memory that each of them takes, in bytes. */
+/** Decodes 900 copies of an item. Returns the memory that each of them takes, in bytes. */
 function bytesOfEach(itemHex: string, decoding: string): number {
-  const program = `
-    import * as cbor from '${new URL('../../src/codec/index.ts', import.meta.url)}';
+  const setup = `
     const bytes = Buffer.from('990384' + '${itemHex}'.repeat(900), 'hex');
-    const records = cbor.decodeRecords(cbor.encodeCbor([['1000']]));
-    const finish = (slices) => { for (;;) { const { done, value } = slices.next(); if (done) return value; } };
-    const used = () => (gc(), process.memoryUsage().heapUsed);
-    const before = used();
-    const objects = ${decoding};
-    process.stdout.write(String((used() - before) / objects.length));`;
-  const flags = ['--expose-gc', '--input-type=module', '--eval', program];
-  return Number(execFileSync(process.execPath, flags, { encoding: 'utf8' }));
+    const records = cbor.decodeRecords(cbor.encodeCbor([['1000']]));`;
+  return heapBytesOf(setup, decoding) / 900;
 }
 
 describe('an object with integers as keys', () => {

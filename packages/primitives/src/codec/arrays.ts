@@ -1,0 +1,71 @@
+// V8 stores an array of floats in 8 bytes for each. But code that has also handled other arrays converts it to an array of objects, which
+// takes three times the memory, and gives the garbage collector an object for each number. These functions avoid that.
+
+import { ARGUMENT_FOLLOWS, FLOAT64, floatAt, wordAt } from './head.ts';
+
+const { at: arrayAt } = Array.prototype;
+
+/** Returns `items[index]`. Unlike that expression, it does not convert the array. */
+export function itemAt(items: readonly unknown[], index: number): unknown {
+  return arrayAt.call(items, index);
+}
+
+/** Returns an array to which any items can be pushed. A literal would store floats as objects after one of its arrays had other items. */
+export function emptyArray(): unknown[] {
+  return integers.slice(0, 0);
+}
+
+/** Maximum number of items that the buffers keep between two calls. */
+const BUFFERED_MAX = 4_096;
+/** First byte of the first negative integer. */
+const NEGATIVE_HEAD = 0x20;
+
+const floats = [0.5];
+const integers = [0];
+
+/** Offset after the array that {@link readNumbers} has returned last. */
+export let numbersEnd = 0;
+
+/** Decodes `count` items from `from` on. Returns undefined unless all are complete 64-bit floats or integers of up to 32 bits. */
+export function readNumbers(
+  bytes: Uint8Array,
+  from: number,
+  end: number,
+  count: number,
+): number[] | undefined {
+  let at = from;
+  let index = 0;
+  let integerCount = 0;
+  for (; index < count && at < end; index++) {
+    const head = bytes[at++] as number;
+    if (head === FLOAT64 && at + 8 <= end) {
+      floats[index] = floatAt(bytes, at);
+      at += 8;
+      continue;
+    }
+    const low = head & ~NEGATIVE_HEAD;
+    if (low > ARGUMENT_FOLLOWS + 2) break;
+    const value = integerAt(bytes, at, head);
+    if (low >= ARGUMENT_FOLLOWS) at += 1 << (low - ARGUMENT_FOLLOWS);
+    floats[index] = value;
+    if ((value | 0) === value) integers[integerCount++] = value | 0;
+  }
+  numbersEnd = at;
+  const numbers = index === count && at <= end ? copyBuffer(count, integerCount === count) : undefined;
+  if (index > BUFFERED_MAX) floats.length = integers.length = 1;
+  return numbers;
+}
+
+function copyBuffer(count: number, areIntegers: boolean): number[] {
+  if (areIntegers) return integers.slice(0, count);
+  // Pairs are frequent, such as coordinates and prices with quantities. A literal takes a third of the time.
+  return count === 2 ? [floats[0] as number, floats[1] as number] : floats.slice(0, count);
+}
+
+function integerAt(bytes: Uint8Array, at: number, head: number): number {
+  let argument = head & 31;
+  if (argument === 24) argument = bytes[at] as number;
+  else if (argument === 25) argument = ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
+  else if (argument === 26) argument = wordAt(bytes, at) >>> 0;
+  return head < NEGATIVE_HEAD ? argument : -1 - argument;
+}

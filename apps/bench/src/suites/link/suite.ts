@@ -33,10 +33,17 @@ export const linkSuite: Suite = {
     try {
       const ours = await connectOurs(transport, oursChild.ready);
       const bare = connectBare(node, bareChild.ready);
+      const measure: SuiteContext['measure'] = (names, work) =>
+        context.measure(names, async () => {
+          const results = await work();
+          // Each reply reports the pauses of the responder. This process also runs the plain streams, so its pauses do not count.
+          await oursChild.cpuSeconds();
+          return results;
+        });
       for (const load of loads)
-        await context.measure([`link/${load.name}`], () => throughput(context, load, ours, bare));
-      await context.measure(roundTripNames('link'), () => roundTrips(context, ours, bare));
-      await context.measure(BESIDE_BULK, () => besideBulk(context, ours, bare));
+        await measure([`link/${load.name}`], () => throughput(context, load, ours, bare));
+      await measure(roundTripNames('link'), () => roundTrips(context, ours, bare));
+      await measure(BESIDE_BULK, () => besideBulk(context, ours, bare));
     } finally {
       await node.stop();
     }

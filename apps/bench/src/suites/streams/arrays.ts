@@ -4,7 +4,7 @@ import { takeTurns } from '../../turns.ts';
 import type { PayloadName } from './payload.ts';
 import { costOfRun, openSession } from './session.ts';
 
-const PAYLOADS: readonly PayloadName[] = ['75B', 'event', 'order'];
+const PAYLOADS: readonly PayloadName[] = ['75B', 'event', 'order', 'book', 'vector'];
 
 const nameOf = (payload: PayloadName): string => `streams/arrays-${payload}`;
 const namesOf = (payload: PayloadName): string[] => [nameOf(payload), `${nameOf(payload)}-cpu`];

@@ -12,7 +12,8 @@ export interface Payload {
   create(sequence: number): Datum;
 }
 
-export type PayloadName = '75B' | '1KiB' | '64KiB' | '1MiB' | '10MiB' | 'event' | 'order' | 'row';
+export type PayloadName =
+  '75B' | '1KiB' | '64KiB' | '1MiB' | '10MiB' | 'event' | 'order' | 'row' | 'book' | 'vector';
 
 /** First sequence number. All numbers from here to 2^32 are encoded in 5 bytes, so that all data has the same size. */
 const FIRST = 65_536;
@@ -101,6 +102,24 @@ function row(sequence: number): Datum {
   return datum;
 }
 
+/** Creates an order book with 20 pairs of a price and a quantity on each side. */
+function book(sequence: number): Datum & Record<string, unknown> {
+  const bids: number[][] = [];
+  const asks: number[][] = [];
+  for (let level = 0; level < 20; level++) {
+    bids.push([64_000.25 - level, 0.125 + (sequence & 0xff)]);
+    asks.push([64_000.75 + level, 0.375 + (sequence & 0xff)]);
+  }
+  return { sequence: FIRST + sequence, bids, asks };
+}
+
+/** Creates a datum with 200 floats, like the samples of a sensor. */
+function vector(sequence: number): Datum & Record<string, unknown> {
+  const samples: number[] = [];
+  while (samples.length < 200) samples.push(sequence + samples.length + 0.5);
+  return { sequence: FIRST + sequence, samples };
+}
+
 function filled(name: PayloadName, bytes: number): Payload {
   const framing = FILLED_BYTES + (bytes > 65_536 ? LONG_LENGTH_BYTES : 0);
   const body = new Uint8Array(bytes - framing).fill(7);
@@ -116,6 +135,8 @@ export const payloads: Readonly<Record<PayloadName, Payload>> = {
   event: { name: 'event', bytes: 254, create: event },
   order: { name: 'order', bytes: 1_029, create: order },
   row: { name: 'row', bytes: 656, create: row },
+  book: { name: 'book', bytes: 787, create: book },
+  vector: { name: 'vector', bytes: 1_825, create: vector },
 };
 
 /** Size of the data in an array, in bytes. */

@@ -76,6 +76,12 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik passes its own logger',
   },
   {
+    module: 'ms/dist/index.js',
+    names: ['parse', 'fmtLong'],
+    onlyInBrowsers: true,
+    reason: 'logs only format short durations',
+  },
+  {
     module: '@libp2p/utils/dist/src/filters/scalable-cuckoo-filter.js',
     names: ['createScalableCuckooFilter'],
     isCalled: true,
@@ -258,11 +264,11 @@ const UNUSED: readonly UnusedCode[] = [
     onlyInBrowsers: true,
     reason: 'mosaik limits inbound connections itself, and turns off the limit of libp2p',
   },
-  {
-    module: 'multiformats/dist/src/bases/base256emoji.js',
+  ...['base2', 'base8', 'base256emoji'].map((base) => ({
+    module: `multiformats/dist/src/bases/${base}.js`,
     replacement: 'export {};',
-    reason: 'no id or address is written in emoji',
-  },
+    reason: 'no id or address is written in this base',
+  })),
   {
     module: '@libp2p/yamux/dist/src/muxer.js',
     names: ['onData', 'sendFrame', 'ping', 'handlePingResponse'],

@@ -2,8 +2,8 @@ import type { Connection } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { expect, it } from 'vitest';
 import { raceAddresses } from '../../src/libp2p/dialling/race-addresses.ts';
-import { NameResolver } from '../../src/libp2p/dialling/resolve-names.ts';
 import type { Libp2pNode } from '../../src/libp2p/node.ts';
+import { NameResolver } from '../../src/libp2p/platform/node/names.ts';
 import { manualRuntime, settle } from '../kit/manual-runtime.ts';
 
 it('dials all addresses of a host name with staggered starts, until one answers', async () => {

@@ -1,7 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
-import { type AddressLookup, NameResolver } from '../../src/libp2p/dialling/resolve-names.ts';
+import { type AddressLookup, NameResolver } from '../../src/libp2p/platform/node/names.ts';
 import { manualRuntime, settle } from '../kit/manual-runtime.ts';
 
 const ADDRESS = multiaddr('/dns4/node.example.org/tcp/4001');

@@ -10,6 +10,7 @@ import {
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
+import { NameResolver } from '#platform/names';
 import { PeerUnreachableError, WrongPeerError } from '../../errors.ts';
 import type { Address, AddressSource, ConnectOptions } from '../../transport.ts';
 import { dialError, nameAddress, peerNamedIn } from '../address.ts';
@@ -23,9 +24,9 @@ import { isRelayed, relayedAddress } from '../relay/address.ts';
 import type { RelayedConnections } from '../relay/relayed-connections.ts';
 import { AddressBook } from './address-book.ts';
 import { isAllowedFromStranger } from './claimed-addresses.ts';
+import { hasHostName } from './host-names.ts';
 import { raceAddresses } from './race-addresses.ts';
 import type { OwnReachability } from './reachability.ts';
-import { hasHostName, NameResolver } from './resolve-names.ts';
 import { Stagger } from './stagger.ts';
 
 /** Number of unproven addresses of one peer that may be dialled. */

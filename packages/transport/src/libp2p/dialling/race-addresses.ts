@@ -1,6 +1,7 @@
 import type { Connection as Libp2pConnection } from '@libp2p/interface';
 import type { Runtime } from '@mosaik/primitives';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
+import type { NameResolver } from '#platform/names';
 import { staggeredRace } from '../../adapter/staggered-race.ts';
 import type { Address, AddressSource, DialStep } from '../../transport.ts';
 import { dropConnection } from '../connection.ts';
@@ -8,7 +9,6 @@ import type { Libp2pNode } from '../node.ts';
 import { isRelayed } from '../relay/address.ts';
 import { isSecure } from '../websocket/address.ts';
 import { ACCEPTED, ANSWERED } from './dial-options.ts';
-import type { NameResolver } from './resolve-names.ts';
 
 interface RaceAddressesOptions {
   readonly node: Libp2pNode;

@@ -119,11 +119,24 @@ export class RecordDefinitions {
   }
 
   #add(keys: readonly string[]): undefined {
-    if (keys.length === 0 || keys.length > KEYS_MAX || this.#candidates.length === CANDIDATES_MAX) return;
+    if (keys.length === 0 || keys.length > KEYS_MAX) return;
+    if (this.#candidates.length === CANDIDATES_MAX && !this.#makeRoom()) return;
     if (!keys.every(isDefinable)) return;
     this.#last.next = { keys, definition: undefined, next: undefined };
     this.#last = this.#last.next;
     this.#candidates.push(this.#last);
+  }
+
+  /**
+   * Forgets the keys that occurred only once in a large value, so that its further objects can still get definitions. Those of earlier values
+   * stay, because `undo` could not restore them.
+   */
+  #makeRoom(): boolean {
+    if (this.#markedCandidates > CANDIDATES_MAX / 4 || this.#defined.length === DEFINITIONS_MAX) return false;
+    for (const candidate of [this.#before, ...this.#candidates]) candidate.next = undefined;
+    const recent = this.#candidates.splice(this.#markedCandidates);
+    this.#candidates.push(...recent.filter(({ definition }) => definition !== undefined));
+    return true;
   }
 }
 

@@ -88,16 +88,23 @@ const KEY_SLOT_BITS = 11;
 
 /** Recent keys of objects, by their hash. */
 const recentKeys: string[] = new Array<string>(2 ** KEY_SLOT_BITS).fill('');
+/** The length and the bytes of each recent key. */
+const recentBytes = new Uint8Array(2 ** KEY_SLOT_BITS * (1 + KEY_BYTES_MAX));
 
 /** Like {@link readText}, for the key of an object. The same keys are read again and again, and comparing one takes less time than decoding it. */
 export function readKeyText(bytes: Uint8Array, at: number, length: number): string {
   if (length === 0 || length > KEY_BYTES_MAX) return readText(bytes, at, length);
   const slot = slotOf(bytes, at, length);
-  const recent = recentKeys[slot] as string;
-  if (isAt(recent, bytes, at, length)) return recent;
+  const lengthAt = slot * (1 + KEY_BYTES_MAX);
+  let difference = (recentBytes[lengthAt] as number) ^ length;
+  for (let index = 0; index < length; index++)
+    difference |= (recentBytes[lengthAt + 1 + index] as number) ^ (bytes[at + index] as number);
+  if (difference === 0) return recentKeys[slot] as string;
   const key = readText(bytes, at, length);
-  // Only ASCII strings take as many bytes as they have code units.
-  if (key.length === length) recentKeys[slot] = key;
+  recentKeys[slot] = key;
+  recentBytes[lengthAt] = length;
+  for (let index = 0; index < length; index++)
+    recentBytes[lengthAt + 1 + index] = bytes[at + index] as number;
   return key;
 }
 
@@ -107,11 +114,4 @@ function slotOf(bytes: Uint8Array, at: number, length: number): number {
   for (let index = at; index < at + length; index++)
     hash = ((hash << 5) + hash + (bytes[index] as number)) | 0;
   return Math.imul(hash, 0x9e3779b1) >>> (32 - KEY_SLOT_BITS);
-}
-
-/** Whether an ASCII string has this encoding. */
-function isAt(text: string, bytes: Uint8Array, at: number, length: number): boolean {
-  if (text.length !== length) return false;
-  for (let index = 0; index < length; index++) if (text.charCodeAt(index) !== bytes[at + index]) return false;
-  return true;
 }

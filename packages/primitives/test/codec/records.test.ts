@@ -46,6 +46,14 @@ const { values } = fc.letrec<{ values: unknown }>((tie) => ({
 }));
 
 describe('objects with shared definitions of their keys', () => {
+  it('are used in a value that begins with hundreds of different objects', () => {
+    const labels = Array.from({ length: 200 }, (_, index) => ({ [`label ${index}`]: 1 }));
+    const value = [...labels, { row: 1 }, { row: 2 }, ...labels, { row: 3 }];
+    const records = new RecordDefinitions();
+    expect(decodeAll(encodeAll([value], records))).toEqual([value]);
+    expect(records.defined).toContainEqual(['row']);
+  });
+
   it('are restored with the same keys in the same order', async () => {
     await fc.assert(
       fc.property(fc.array(values, { maxLength: 20 }), (data) => {

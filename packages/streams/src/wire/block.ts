@@ -3,6 +3,7 @@ import {
   copyingCodec,
   EncodeError,
   encodeRecords,
+  equalBytes,
   type InPlaceCodec,
   inPlaceOf,
   type KeyRecords,
@@ -155,7 +156,7 @@ export class BlockWriter {
   #lastLength = 0;
   readonly #records = new RecordDefinitions();
   readonly #traces = new TraceWriter();
-  /** Definitions of the block that the data was copied from. */
+  /** The longest definitions of the blocks that the data was copied from. */
   #copied: Uint8Array | undefined;
   readonly #isContiguous: boolean;
   readonly #isLending: boolean;
@@ -187,16 +188,19 @@ export class BlockWriter {
     return this.bytes >= BLOCK_BYTES;
   }
 
-  /** Whether the current block can have a datum of another block. All of its data must have the same definitions. */
+  /** Whether the current block can have a datum of another block. The definitions of one must begin with those of the other. */
   canCopy({ definitions }: Pick<BlockDatum, 'definitions'>): boolean {
     if (this.#count === 0 || this.#copied === definitions) return true;
-    return this.#copied?.length === 0 && definitions.length === 0;
+    if (this.#copied === undefined) return false;
+    // The first byte contains the number of definitions.
+    const end = Math.min(this.#copied.length, definitions.length);
+    return equalBytes(this.#copied.subarray(1, end), definitions.subarray(1, end));
   }
 
   /** Adds a datum of another block. See {@link BlockWriter.canCopy}. */
   copy(sequence: Sequence, { encoded, definitions, trace }: CopiedDatum): void {
     this.append(sequence, encoded);
-    this.#copied = definitions;
+    if (definitions.length >= (this.#copied?.length ?? 0)) this.#copied = definitions;
     if (trace !== undefined) this.trace(trace);
   }
 

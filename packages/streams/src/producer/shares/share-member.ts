@@ -12,6 +12,12 @@ export const BATCH_MAX = 64;
 const BLOCK_MS = 20;
 /** The same for a distant member, in round trips. It is idle for one round trip after each block. */
 const BLOCK_ROUND_TRIPS = 4;
+/**
+ * The same in multiples of the shortest time for a block, up to a limit in ms. That time may not depend on the number of datums, for example
+ * if an event loop is busy, or if the consumer stores each batch at once. It would otherwise get single datums for ever.
+ */
+const BLOCK_SHORTEST_TIMES = 2.5;
+const EXTENDED_BLOCK_MS_MAX = 250;
 
 /** An encoded datum in the block in which the share received it. */
 export interface ShareEntry extends CopiedDatum {
@@ -32,6 +38,8 @@ export class ShareMember {
   #unread: readonly ShareEntry[] = [];
   #unreadBytes = 0;
   #batch = 1;
+  /** Shortest time for a block since the last one with a single datum, in ms. */
+  #shortestMs = 0;
   #sentAtMs = 0;
   #sentCount = 0;
   #datums = 0;
@@ -76,7 +84,10 @@ export class ShareMember {
     this.#unreadBytes = 0;
     const { rttMs = 0 } = this.info;
     const workMs = Math.max(Number.EPSILON, this.#runtime.now() - this.#sentAtMs - rttMs);
-    const fitting = Math.floor((this.#sentCount * Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs)) / workMs);
+    this.#shortestMs = this.#sentCount === 1 ? workMs : Math.min(this.#shortestMs, workMs);
+    const extendedMs = Math.min(BLOCK_SHORTEST_TIMES * this.#shortestMs, EXTENDED_BLOCK_MS_MAX);
+    const blockMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs, extendedMs);
+    const fitting = Math.floor((this.#sentCount * blockMs) / workMs);
     this.#batch = Math.max(1, Math.min(fitting, 2 * this.#batch, BATCH_MAX));
   }
 

@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { stream } from '../../src/index.ts';
+import { inWorld, startNodes } from '../support/cluster.ts';
+import { range } from '../support/traffic.ts';
+
+/** Sends each datum in a block of its own. Returns the batches in which a consumer of a share then reads them. */
+async function batchesOf(datums: readonly unknown[], msFor: (count: number) => number): Promise<unknown[][]> {
+  const batches: unknown[][] = [];
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const Backlog = stream<unknown>('backlog');
+    const consumer = consumerNode.streams.consumer(Backlog, { share: 'workers' });
+    const producer = producerNode.streams.producer(Backlog);
+    await producer.when().subscribed();
+    for (const datum of datums) await Promise.all([producer.send(datum), world.sleep(1)]);
+    for await (const batch of consumer.batches()) {
+      batches.push(batch);
+      if (batches.flat().length === datums.length) break;
+      await world.sleep(msFor(batch.length));
+    }
+  });
+  expect(batches.flat()).toEqual(datums);
+  return batches;
+}
+
+const twice = (object: object) => [object, object];
+
+describe('a consumer of a share with a backlog', () => {
+  it('receives large batches if each batch takes 50 ms', async () => {
+    expect((await batchesOf(range(0, 300), () => 50)).length).toBeLessThan(15);
+  });
+
+  it.each([50, 200])(
+    'receives work for at most 250 ms at once if each datum takes %d ms',
+    async (datumMs) => {
+      const batches = await batchesOf(range(0, 30), (count) => count * datumMs);
+      for (const { length } of batches) expect(length * datumMs).toBeLessThanOrEqual(250);
+    },
+  );
+
+  it('receives large batches of datums that contain lists of objects', async () => {
+    const orders = range(0, 300).map((n) => [twice({ line: n }), twice({ note: n })].slice(0, n % 3));
+    expect((await batchesOf(orders, () => 0)).length).toBeLessThan(15);
+  });
+
+  it('receives datums separately if their lists have different keys', async () => {
+    const datums = range(0, 30).map((n) => twice(n % 2 === 0 ? { bid: n } : { ask: n }));
+    expect(await batchesOf(datums, () => 0)).toHaveLength(30);
+  });
+});

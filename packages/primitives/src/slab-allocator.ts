@@ -44,16 +44,28 @@ export class SlabAllocator {
   copy(span: ByteSpan): ByteSpan {
     const length = span.end - span.start;
     if (length > SMALL_BYTES) return spanOf(new Uint8Array(viewOf(span)));
+    const start = this.#reserve(length);
+    if (span.view !== undefined) this.#view ??= new DataView(this.#buffer);
+    copySpan(span, this.#slab, start, this.#view);
+    return new Copy(this.#slab, start, this.#end);
+  }
+
+  /** Returns memory that is filled with zeros. */
+  allocate(length: number): Uint8Array {
+    if (length > SMALL_BYTES) return new Uint8Array(length);
+    const start = this.#reserve(length);
+    return new Uint8Array(this.#buffer, start, length);
+  }
+
+  /** Returns the offset of the reserved bytes in the current slab. */
+  #reserve(length: number): number {
     if (this.#slab.length - this.#end < length) {
       this.#slab = new Uint8Array(this.#slabBytes);
       this.#buffer = this.#slab.buffer;
       this.#view = undefined;
       this.#end = 0;
     }
-    const start = this.#end;
     this.#end += length;
-    if (span.view !== undefined) this.#view ??= new DataView(this.#buffer);
-    copySpan(span, this.#slab, start, this.#view);
-    return new Copy(this.#slab, start, this.#end);
+    return this.#end - length;
   }
 }

@@ -31,6 +31,19 @@ class PacedLoop {
   }
 }
 
+describe('an urgent callback', () => {
+  it('runs once, in the next turn, also behind many paced ones', () => {
+    const loop = new PacedLoop();
+    let calls = 0;
+    loop.work(100);
+    loop.pacer.yieldUrgently(() => calls++);
+    loop.turn();
+    expect(calls).toBe(1);
+    while (loop.tasks.length > 0) loop.turn();
+    expect(calls).toBe(1);
+  });
+});
+
 describe('callbacks that yield together', () => {
   it('all run in the next turn if they are short, and leave no task behind', () => {
     const loop = new PacedLoop();

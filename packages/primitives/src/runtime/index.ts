@@ -1,4 +1,4 @@
-export { onAbort } from './on-abort.ts';
+export { keepListening, onAbort } from './on-abort.ts';
 export { rejectPaced } from './reject-paced.ts';
 export type { Runtime, Timer, TimerOptions, YieldOptions } from './runtime.ts';
 export { systemRuntime } from './system.ts';
@@ -12,6 +12,7 @@ export {
   sample,
   sleep,
   throwIfAborted,
+  URGENT,
   type WaitOptions,
   waitFor,
   withTimeout,

@@ -80,3 +80,8 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
   const added = subscribers.add(callback);
   return () => subscribers.remove(added);
 }
+
+/** Makes repeated waits with this signal faster until the result is disposed. Otherwise each of them adds and removes a listener. */
+export function keepListening(signal: AbortSignal): Disposable {
+  return { [Symbol.dispose]: onAbort(signal, doNothing) };
+}

@@ -41,8 +41,9 @@ export interface Runtime {
 export interface YieldOptions {
   /**
    * Whether the callback may wait for further turns of the event loop, behind other paced callbacks. Set it for work that any number of objects can do
-   * at the same time. Do not set it for sending or receiving, because timeouts would expire in the meantime. While the event loop is busy, the callback
-   * may also run in the current turn, before events that are ready.
+   * at the same time. While the event loop is busy, the callback may also run in the current turn, before events that are ready.
    */
   readonly isPaced?: boolean | undefined;
+  /** Whether a paced callback runs in the next turn at the latest. Set it for sending and receiving. Default false. */
+  readonly isUrgent?: boolean | undefined;
 }

@@ -80,7 +80,11 @@ export const systemRuntime: Runtime = {
   now,
   wallNow: () => Date.now(),
   setTimer: (delayMs, callback, options) => new SystemTimer(delayMs, callback, options),
-  yieldTo: (callback, options) => (options?.isPaced === true ? yields : platform).yieldTo(callback),
+  yieldTo(callback, options) {
+    if (options?.isPaced !== true) platform.yieldTo(callback);
+    else if (options.isUrgent === true) yields.yieldUrgently(callback);
+    else yields.yieldTo(callback);
+  },
   random: () => Math.random(),
   randomBytes,
 };

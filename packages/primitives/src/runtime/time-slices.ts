@@ -6,7 +6,7 @@ import { yieldNow } from './wait.ts';
 interface SliceLimits {
   /** Time for which all loops together may run before other events do, in ms. */
   readonly ms: number;
-  /** Maximum number of paused loops that continue in one turn. */
+  /** Maximum number of paused loops that continue in one turn, or twice as many as in the previous turn if that is more. */
   readonly resumed: number;
   /** Whether the first work of a later turn begins a new slice. Otherwise it pauses first, which delays it by a turn. Default false. */
   readonly renewsAtOnce?: boolean;
@@ -59,15 +59,17 @@ export class TimeSlices {
 
   async #resumeAll(): Promise<void> {
     this.#isResuming = true;
-    while (this.#paused.length > 0) {
+    for (let resumed = 0; this.#paused.length > 0; ) {
       // These events all run in the next turn. Each begins when the previous loop has paused again or has no more data.
-      const length = Math.min(this.#paused.length, this.#limits.resumed);
+      const length = Math.min(this.#paused.length, Math.max(this.#limits.resumed, 2 * resumed));
       const events = Array.from({ length }, () => yieldNow(this.#runtime));
+      resumed = 0;
       for (const event of events) {
         await event;
-        const isFirst = event === events[0];
-        if (isFirst) this.#renew();
-        if (isFirst || this.#hasTime) this.#paused.shift()?.();
+        if (resumed === 0) this.#renew();
+        else if (!this.#hasTime) continue;
+        resumed++;
+        this.#paused.shift()?.();
       }
     }
     this.#isResuming = false;

@@ -65,6 +65,8 @@ export function yieldNow(runtime: Runtime, options?: YieldOptions): Promise<void
 
 /** Options for a yield between the slices of long-running work. */
 export const PACED: YieldOptions = { isPaced: true };
+/** Options for a yield between the slices of work that must keep up with arriving data, also on a busy event loop. */
+export const URGENT: YieldOptions = { isPaced: true, isUrgent: true };
 
 /** Waits for `promise` until `signal` is aborted. The work behind the promise continues. */
 export function abortable<T>(promise: Promise<T>, what: string, options: WaitOptions = {}): Promise<T> {

@@ -62,6 +62,18 @@ export class YieldPacer {
     });
   }
 
+  /** Like {@link YieldPacer.yieldTo}, but the callback runs in the next turn at the latest. */
+  yieldUrgently(callback: () => void): void {
+    let hasRun = false;
+    const runOnce = (): void => {
+      if (hasRun) return;
+      hasRun = true;
+      callback();
+    };
+    this.yieldTo(runOnce);
+    this.#platform.yieldTo(runOnce);
+  }
+
   #postpone(callback: () => void): void {
     this.#postponed.push(callback);
     this.#schedulePostponed();

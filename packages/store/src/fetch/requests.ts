@@ -1,6 +1,7 @@
 import {
   DecodeError,
   invariant,
+  keepListening,
   type PeerId,
   type Runtime,
   type Semaphore,
@@ -170,6 +171,7 @@ export async function receive(
   signal: AbortSignal,
   onPiece: (piece: ReplicaMessage) => Promise<boolean | undefined> | boolean | undefined,
 ): Promise<boolean> {
+  using _listening = keepListening(signal);
   for (let message = await link.receive({ signal }); message !== undefined; ) {
     const piece = validator.take(message);
     if (piece !== undefined) {

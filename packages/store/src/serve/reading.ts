@@ -1,4 +1,4 @@
-import { equalBytes, type TurnBudget } from '@mosaik/primitives';
+import { equalBytes, keepListening, type TurnBudget } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
 import type { Link } from '@mosaik/transport';
 import { type DamagedRange, LogStorageError } from '../log/errors.ts';
@@ -51,15 +51,19 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
   const pass = new Pass(reading, from);
   reading.onStart(() => pass.position);
+  using _listening = keepListening(signal);
   while (!signal.aborted) {
     const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
     if (!mayBuffer) await link.flushed({ signal });
     await budget.admit();
     if (signal.aborted) return;
     const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
-    if ('first' in found) await pass.skip(found, reading.onDamaged, signal);
-    else if (found.length > 0) await pass.send(found, signal);
-    else await pass.wait(signal);
+    if ('first' in found) {
+      await pass.skip(found, reading.onDamaged, signal);
+      continue;
+    }
+    await pass.send(found, signal);
+    if (found.length === 0 || pass.position >= log.extent.next) await pass.wait(signal);
   }
 }
 
@@ -133,7 +137,9 @@ class Pass {
       log.failedReads.succeeded(block);
       void budget.spendItems(block.bytes.length / BYTES_PER_ITEM);
       if (begin > this.#position) await link.sendEncoded(encodeSkipped(begin), { signal });
-      if (block.timeMs !== this.#timeMs) await link.sendEncoded(encodeTime(block.timeMs), { signal });
+      const time = block.timeMs === this.#timeMs ? undefined : encodeTime(block.timeMs);
+      // After an `await`, the link would already have sent the time in a frame of its own.
+      if (time !== undefined && !link.trySendEncoded(time)) await link.sendEncoded(time, { signal });
       this.#timeMs = block.timeMs;
       await link.sendEncoded(block.bytes, { signal });
       onSent(block);

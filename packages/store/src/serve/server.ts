@@ -10,6 +10,7 @@ import {
   shortId,
   TurnBudget,
   toError,
+  URGENT,
   withTimeout,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
@@ -93,7 +94,7 @@ export class LogServer {
   constructor(options: LogServerOptions) {
     this.#options = options;
     this.admitted = new AdmittedLinks(options);
-    this.#reads = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN);
+    this.#reads = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN, URGENT);
   }
 
   readonly serve = async (link: Link<Uint8Array>): Promise<void> => {

@@ -11,8 +11,13 @@ it('lets other events run while it sends thousands of small blocks of one read',
   const ending = new AbortController();
   let sent = 0;
   const reading = {
-    log: { extent: { first: 0, next: BLOCKS }, read: async () => blocks, failedReads: { succeeded() {} } },
-    link: { sendEncoded: async () => {} },
+    log: {
+      extent: { first: 0, next: BLOCKS },
+      read: async () => blocks,
+      reaches: async () => {},
+      failedReads: { succeeded() {} },
+    },
+    link: { sendEncoded: async () => {}, trySendEncoded: () => true },
     from: 0 as Sequence,
     account: { links: 1 },
     budget: new TurnBudget(systemRuntime, ITEMS_PER_TURN),

@@ -7,6 +7,7 @@ import {
   type Timer,
   TurnBudget,
   toError,
+  URGENT,
   type WaitOptions,
 } from '@mosaik/primitives';
 import { CloseCode, type Link, type Protocol, type Transport } from '@mosaik/transport';
@@ -66,7 +67,7 @@ export class LinkPool {
     this.#sharedProtocol = sharedProtocolOf(protocol);
     this.#opens = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#budgets = {
-      receivedMessages: new TurnBudget(transport.runtime, ITEMS_PER_TURN),
+      receivedMessages: new TurnBudget(transport.runtime, ITEMS_PER_TURN, URGENT),
       sentBytes: new TurnBudget(transport.runtime, SENT_BYTES_PER_TURN),
     };
     const onOpen = (part: Link<Uint8Array>): void => this.#serve(part);

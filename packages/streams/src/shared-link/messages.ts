@@ -2,6 +2,7 @@ import {
   bytesCodec,
   DecodeError,
   readVarint,
+  SlabAllocator,
   VARINT_BYTES_MAX,
   varintBytes,
   writeVarint,
@@ -38,10 +39,12 @@ export interface SharedMessage {
   readonly body: Uint8Array;
 }
 
+const slabs = new SlabAllocator(8 * 1024);
+
 /** Encodes a message. Copies the chunks. */
 export function encodeShared(kind: number, id: number, chunks: readonly Uint8Array[] = []): Uint8Array {
   const bodyBytes = chunks.reduce((sum, { length }) => sum + length, 0);
-  const message = new Uint8Array(1 + varintBytes(id) + bodyBytes);
+  const message = slabs.allocate(1 + varintBytes(id) + bodyBytes);
   message[0] = kind;
   let at = writeVarint(message, 1, id);
   for (const chunk of chunks) {

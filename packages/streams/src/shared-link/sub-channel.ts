@@ -126,6 +126,12 @@ export class SubChannel implements Channel {
     return this.#isGrantDue || this.#isAnnouncementDue;
   }
 
+  /** Whether {@link SubChannel.next} may return a message other than data. */
+  get hasControlMessage(): boolean {
+    if (this.#isClosed) return this.#isReset;
+    return this.isCreditDue || (this.#own === 'ending' && this.#held === undefined);
+  }
+
   /**
    * Returns the next message to send. Undefined if there is none for now, or if it is a frame with more than `bytesMax`. Of a frame, the
    * message contains only the first `pieceBytes`.

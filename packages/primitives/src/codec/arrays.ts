@@ -15,8 +15,8 @@ export function emptyArray(): unknown[] {
   return integers.slice(0, 0);
 }
 
-/** Maximum number of items that the buffers keep between two calls. */
-const BUFFERED_MAX = 4_096;
+/** Maximum number of items that are decoded at once. It limits the size of the buffers. */
+const PART_ITEMS = 4_096;
 /** First byte of the first negative integer. */
 const NEGATIVE_HEAD = 0x20;
 
@@ -51,9 +51,15 @@ export function readNumbers(
     if ((value | 0) === value) integers[integerCount++] = value | 0;
   }
   numbersEnd = at;
-  const numbers = index === count && at <= end ? copyBuffer(count, integerCount === count) : undefined;
-  if (index > BUFFERED_MAX) floats.length = integers.length = 1;
-  return numbers;
+  return index === count && at <= end ? copyBuffer(count, integerCount === count) : undefined;
+}
+
+/** Decodes an array in parts that are short enough for {@link readNumbers}. */
+export function readInParts(count: number, readPart: (count: number) => unknown[]): unknown[] {
+  if (count <= PART_ITEMS) return readPart(count);
+  const parts: unknown[][] = [];
+  for (let left = count; left > 0; left -= PART_ITEMS) parts.push(readPart(Math.min(left, PART_ITEMS)));
+  return emptyArray().concat(...parts);
 }
 
 function copyBuffer(count: number, areIntegers: boolean): number[] {

@@ -14,7 +14,7 @@ import {
   UNSIGNED,
 } from './head.ts';
 import { RECORD_TAG } from './tags.ts';
-import { encodeUtf8Into, isSurrogate } from './utf8.ts';
+import { encodeUtf8Into, isSurrogate, writeMultibyte } from './utf8.ts';
 
 const FIRST_BYTES = 1024;
 /** Memory up to this size is reused for the next encoding. */
@@ -201,13 +201,11 @@ export class CborWriter {
     if (start + 2 + 3 * text.length > bytes.length) return false;
     let at = start + 1;
     for (let index = 0; index < text.length; index++) {
-      const unit = text.charCodeAt(index);
-      if (isSurrogate(unit)) return false;
-      if (unit >= 0x800) {
-        bytes[at++] = 0xe0 | (unit >> 12);
-        bytes[at++] = 0x80 | ((unit >> 6) & 0x3f);
-      } else if (unit >= 0x80) bytes[at++] = 0xc0 | (unit >> 6);
-      bytes[at++] = unit < 0x80 ? unit : 0x80 | (unit & 0x3f);
+      const point = text.codePointAt(index) as number;
+      if (isSurrogate(point)) return false;
+      if (point > 0xffff) index++;
+      if (point < 0x80) bytes[at++] = point;
+      else at = writeMultibyte(point, bytes, at);
     }
     const length = at - start - 1;
     bytes[start] = (TEXT << 5) | Math.min(length, ARGUMENT_FOLLOWS);

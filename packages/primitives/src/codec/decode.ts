@@ -1,4 +1,4 @@
-import { numbersEnd, readNumbers } from './arrays.ts';
+import { numbersEnd, readInParts, readNumbers } from './arrays.ts';
 import { requireSpread } from './colliding-keys.ts';
 import {
   ARGUMENT_FOLLOWS,
@@ -248,18 +248,18 @@ function readString(low: number): string {
 }
 
 function readArray(low: number): unknown[] {
-  const count = open(low, 1);
-  const numbers = count > 0 ? readNumbers(bytes, at, end, count) : undefined;
-  if (numbers !== undefined) {
-    at = numbersEnd;
-    items += count;
-  }
-  const array = numbers ?? readItems(count);
+  const array = readInParts(open(low, 1), readItems);
   depth--;
   return array;
 }
 
 function readItems(count: number): unknown[] {
+  const numbers = count > 0 && items + count <= limits.maxItems && readNumbers(bytes, at, end, count);
+  if (numbers) {
+    at = numbersEnd;
+    items += count;
+    return numbers;
+  }
   // The first `push` would reserve memory for 17 items.
   if (count === 1) return [readItem()];
   if (count === 2) return [readItem(), readItem()];

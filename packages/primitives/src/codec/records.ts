@@ -128,13 +128,13 @@ export class RecordDefinitions {
   }
 
   /**
-   * Forgets the keys that occurred only once in a large value, so that its further objects can still get definitions. Those of earlier values
-   * stay, because `undo` could not restore them.
+   * Forgets the keys that occurred only once in a large value, so that its further objects can still get definitions. The first half
+   * stays, because it may occur again. Keys of earlier values are never forgotten, because `undo` could not restore them.
    */
   #makeRoom(): boolean {
-    if (this.#markedCandidates > CANDIDATES_MAX / 4 || this.#defined.length === DEFINITIONS_MAX) return false;
+    if (this.#markedCandidates > CANDIDATES_MAX / 2 || this.#defined.length === DEFINITIONS_MAX) return false;
     for (const candidate of [this.#before, ...this.#candidates]) candidate.next = undefined;
-    const recent = this.#candidates.splice(this.#markedCandidates);
+    const recent = this.#candidates.splice(CANDIDATES_MAX / 2);
     this.#candidates.push(...recent.filter(({ definition }) => definition !== undefined));
     return true;
   }

@@ -12,11 +12,17 @@ const SHORT_BYTES = 24;
  * @throws {DecodeError} when they are not valid UTF-8.
  */
 export function readText(bytes: Uint8Array, at: number, length: number): string {
+  return textAt(bytes, at, length) ?? throwInvalid(at);
+}
+
+function throwInvalid(at: number): never {
+  throw malformed('text that is not UTF-8', at);
+}
+
+function textAt(bytes: Uint8Array, at: number, length: number): string | undefined {
   const short =
     length <= SHORT_BYTES ? (readAscii(bytes, at, length) ?? readShort(bytes, at, length)) : undefined;
-  const text = short ?? decodeUtf8(bytes, at, at + length);
-  if (text === undefined) throw malformed('text that is not UTF-8', at);
-  return text;
+  return short ?? decodeUtf8(bytes, at, at + length);
 }
 
 /** V8 stores a longer concatenation as a tree of its parts. That takes three times the memory, and is copied when it is first read. */
@@ -100,11 +106,13 @@ export function readKeyText(bytes: Uint8Array, at: number, length: number): stri
   for (let index = 0; index < length; index++)
     difference |= (recentBytes[lengthAt + 1 + index] as number) ^ (bytes[at + index] as number);
   if (difference === 0) return recentKeys[slot] as string;
-  const key = readText(bytes, at, length);
-  recentKeys[slot] = key;
-  recentBytes[lengthAt] = length;
+  // The copy is decoded, because another thread may change shared input. The slot stays empty if it is invalid.
+  recentBytes[lengthAt] = 0;
   for (let index = 0; index < length; index++)
     recentBytes[lengthAt + 1 + index] = bytes[at + index] as number;
+  const key = textAt(recentBytes, lengthAt + 1, length) ?? throwInvalid(at);
+  recentKeys[slot] = key;
+  recentBytes[lengthAt] = length;
   return key;
 }
 

@@ -29,5 +29,15 @@ export function encodeUtf8Into(text: string, bytes: Uint8Array, offset: number, 
 
 /** Whether a UTF-16 code unit is one half of a character. */
 export function isSurrogate(unit: number): boolean {
-  return (unit & 0xf800) === 0xd800;
+  return unit >= 0xd800 && unit <= 0xdfff;
+}
+
+/** Writes a code point beyond ASCII (RFC 3629 §3). Returns the offset after it. */
+export function writeMultibyte(point: number, bytes: Uint8Array, offset: number): number {
+  const following = 1 + Number(point >= 0x800) + Number(point > 0xffff);
+  let at = offset;
+  bytes[at++] = (0xf80 >> following) | (point >> (6 * following));
+  for (let shift = 6 * (following - 1); shift >= 0; shift -= 6)
+    bytes[at++] = 0x80 | ((point >> shift) & 0x3f);
+  return at;
 }

@@ -6,13 +6,14 @@ const [FIELDS_MIN, FIELDS_MAX] = [20, 128];
 /** One in this many wide objects is sampled. It is a prime number, so that all kinds of objects in a repeating sequence are. */
 const SAMPLE_PERIOD = 61;
 
-const sampling = { count: 0, latest: {} };
+let sinceSample = 0;
 
 /** Call this for a decoded object with `fields` fields. If its keys are frequent, later objects with them get a compact layout. */
 export function learnLayout(object: object, fields: number): void {
-  if (fields < FIELDS_MIN || fields > FIELDS_MAX || ++sampling.count < SAMPLE_PERIOD) return;
-  sampling.count = 0;
+  if (fields < FIELDS_MIN || fields > FIELDS_MAX || ++sinceSample < SAMPLE_PERIOD) return;
+  sinceSample = 0;
   // Integers are not part of a layout, and could reserve large arrays.
   const names = Object.keys(object).filter((key) => !/^\d+$/.test(key));
-  sampling.latest = Object.fromEntries(names.map((name) => [name, 0]));
+  // V8 remembers the layout until the next full garbage collection, and for as long as any object has it.
+  Object.fromEntries(names.map((name) => [name, 0]));
 }

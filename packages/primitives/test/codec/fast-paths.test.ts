@@ -39,6 +39,12 @@ describe('an array that begins with numbers', () => {
     expect(decodeCbor(Buffer.concat([Buffer.of(0), encodeCbor(value)]).subarray(1))).toEqual(value);
   });
 
+  it('keeps the nested arrays of a long one, and counts their items', () => {
+    const value = [1, [[2], 3], ...Array.from({ length: 10_000 }, (_, n) => n)];
+    expect(decodeCbor(encodeCbor(value), { maxItems: 10_006 })).toEqual(value);
+    expect(() => decodeCbor(encodeCbor(value), { maxItems: 10_005 })).toThrow('more than 10005 items');
+  });
+
   it('counts each number towards the limit of items', () => {
     const value = [[1, 2], [3.5]];
     const bytes = cborEncoder({ maxItems: 6 }).encode(value);

@@ -54,6 +54,12 @@ describe('objects with shared definitions of their keys', () => {
     expect(records.defined).toContainEqual(['row']);
   });
 
+  it('are used in a value that repeats a sequence of 65 kinds of objects', () => {
+    const records = new RecordDefinitions();
+    encodeAll([Array.from({ length: 650 }, (_, index) => ({ [`kind ${index % 65}`]: 1 }))], records);
+    expect(records.defined).toHaveLength(24);
+  });
+
   it('are restored with the same keys in the same order', async () => {
     await fc.assert(
       fc.property(fc.array(values, { maxLength: 20 }), (data) => {

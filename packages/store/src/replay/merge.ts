@@ -27,7 +27,8 @@ export interface ReplayPlace {
 }
 
 const CAUGHT_UP: CaughtUp = { type: 'caughtUp' };
-const MARK_BYTES = 64;
+/** Approximate size of an item on the heap. The block of a datum that was sent alone may have only a dozen bytes. */
+const ITEM_BYTES = 300;
 
 interface LogQueueOptions {
   readonly identity: LogIdentity;
@@ -56,7 +57,7 @@ export class LogQueue extends SourceQueue<MergeItem> implements Sink {
 
   constructor(merge: Merge, { identity, start, lastMs, bufferBytes, signal }: LogQueueOptions) {
     const sizeOf = (item: MergeItem): number =>
-      item.type === 'block' ? item.block.bytes.length : MARK_BYTES;
+      ITEM_BYTES + (item.type === 'block' ? item.block.bytes.length : 0);
     super({ maxBytes: bufferBytes, sizeOf, onReady: merge.onReady });
     this.#merge = merge;
     this.identity = identity;

@@ -34,10 +34,14 @@ export function blockTable(log: number): string {
   return `blocks_${log}`;
 }
 
+/** Reused, because allocating it takes longer than the checksum. */
+const headNumbers = new Float64Array(7);
+const headBytes = new Uint8Array(headNumbers.buffer);
+
 export function headChecksumOf(log: number, head: BlockHead): number {
   const { first, next, timeMs, position, size, dataChecksum } = head;
-  const numbers = Float64Array.of(log, first, next, timeMs, position, size, dataChecksum);
-  return crc32(new Uint8Array(numbers.buffer));
+  headNumbers.set([log, first, next, timeMs, position, size, dataChecksum]);
+  return crc32(headBytes);
 }
 
 export function isHeadSound(log: number, row: HeadRow): boolean {

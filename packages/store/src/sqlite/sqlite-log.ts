@@ -5,6 +5,7 @@ import type { LogExtent, LogIdentity, RetainedBlock, StoreLog } from '../log/log
 import { checkAppend } from '../log/rules.ts';
 import type { AppendOrigin } from './appender.ts';
 import type { OpenedStoreLog } from './messages.ts';
+import { unpackBlocks } from './reading/packed-blocks.ts';
 import type { StoredPlace } from './records.ts';
 import type { StoreWorkers } from './store-workers.ts';
 
@@ -86,7 +87,7 @@ export class SqliteStoreLog extends Closable implements StoreLog, AppendOrigin {
   async read(from: Sequence, maxBytes: number): Promise<readonly RetainedBlock[]> {
     this.#requireOpen();
     if (from >= this.#end.offset || this.#first === this.#end.offset) return [];
-    return await this.#during(this.#workers.read('read', this.log, this.#end, from, maxBytes));
+    return unpackBlocks(await this.#during(this.#workers.read('read', this.log, this.#end, from, maxBytes)));
   }
 
   async offsetAt(timeMs: number): Promise<Sequence> {

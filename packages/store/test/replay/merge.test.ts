@@ -60,6 +60,16 @@ it('a replay reads the single datums of one log between those of a large block o
   );
 });
 
+it('counts the objects of small blocks towards the buffer of a log', () => {
+  const merge = new Merge({ takeMark: () => false, onRead: () => {} });
+  const { signal } = new AbortController();
+  const log = new LogQueue(merge, { identity: MIRRORED, start: 0, bufferBytes: 100_000, signal });
+  const writer = new BlockWriter();
+  do writer.append(writer.next, encodeCbor(0));
+  while (log.deliver({ ...writer.seal(), timeMs: 1 }, 0) === undefined);
+  expect(writer.next).toBeLessThan(500);
+});
+
 describe('a reader whose data is always available', () => {
   const COUNT = 1_000;
 

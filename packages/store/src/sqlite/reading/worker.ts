@@ -2,12 +2,12 @@
 import { DatabaseSync } from 'node:sqlite';
 import { invariant } from '@mosaik/primitives';
 import { type Reply, rollBack, serve, type WorkerRequest } from '@mosaik/sqlite';
-import type { RetainedBlock } from '../../log/log-storage.ts';
 import { failureOf, type StoreFailure } from '../failure.ts';
 import type { ForStore, WorkerCall } from '../messages.ts';
 import { type LogRecord, type StoredPlace, StoreRecords } from '../records.ts';
 import { readSnapshot } from '../snapshot-table.ts';
 import { LogReader } from './log-reader.ts';
+import { type PackedBlocks, packBlocks } from './packed-blocks.ts';
 
 /** Time to wait while the writer restarts the write-ahead log. */
 const BUSY_TIMEOUT_MS = 5_000;
@@ -46,7 +46,7 @@ function answer({ id, work }: WorkerRequest<ReaderWork>): Reply<unknown, StoreFa
 /** The requests to this thread. `end` is the end of the log when the request was made. */
 export interface ReaderMethods {
   open(path: string): void;
-  read(log: number, end: StoredPlace, from: number, maxBytes: number): readonly RetainedBlock[];
+  read(log: number, end: StoredPlace, from: number, maxBytes: number): PackedBlocks;
   offsetAt(log: number, end: StoredPlace, timeMs: number): number;
   offsetWithin(log: number, end: StoredPlace, maxBytes: number): number;
   load(view: string): Uint8Array | undefined;
@@ -57,7 +57,7 @@ function methodsOf(store: number): ReaderMethods {
   return {
     open: (path) => void paths.set(store, path),
     read: (log, end, from, maxBytes) =>
-      readLog(store, log, (reader, record) => reader.read({ record, end }, from, maxBytes)),
+      readLog(store, log, (reader, record) => packBlocks(reader.read({ record, end }, from, maxBytes))),
     offsetAt: (log, end, timeMs) =>
       readLog(store, log, (reader, record) => reader.offsetAt({ record, end }, timeMs)),
     offsetWithin: (log, end, maxBytes) =>
@@ -113,6 +113,6 @@ function buffersOf(reply: Reply<unknown, StoreFailure>): ArrayBuffer[] {
   if (reply.failure !== undefined) return [];
   const { value } = reply;
   if (value instanceof Uint8Array) return [value.buffer as ArrayBuffer];
-  if (!Array.isArray(value)) return [];
-  return (value as readonly RetainedBlock[]).map(({ bytes }) => bytes.buffer as ArrayBuffer);
+  if (typeof value !== 'object') return [];
+  return [value as PackedBlocks].flat().map(({ bytes }) => bytes.buffer as ArrayBuffer);
 }

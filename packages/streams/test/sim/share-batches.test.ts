@@ -38,6 +38,11 @@ describe('a consumer of a share with a backlog', () => {
     },
   );
 
+  it('mostly receives single datums if two take twice as long', async () => {
+    const batches = await batchesOf(range(0, 300), (count) => count * 50);
+    expect(batches.filter(({ length }) => length > 1).length).toBeLessThan(5);
+  });
+
   it('receives large batches of datums that contain lists of objects', async () => {
     const orders = range(0, 300).map((n) => [twice({ line: n }), twice({ note: n })].slice(0, n % 3));
     expect((await batchesOf(orders, () => 0)).length).toBeLessThan(15);

@@ -5,19 +5,7 @@ import { describeStreamCode, type StreamCode } from '../../codes.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
 import type { Block, CopiedDatum } from '../../wire/block.ts';
 import { encodeFinished, type Sequence } from '../../wire/messages.ts';
-
-/** Maximum number of datums that a member gets at once. They all wait if one of them takes long. */
-export const BATCH_MAX = 64;
-/** Time that a nearby member should need for a block, in ms. */
-const BLOCK_MS = 20;
-/** The same for a distant member, in round trips. It is idle for one round trip after each block. */
-const BLOCK_ROUND_TRIPS = 4;
-/**
- * The same in multiples of the shortest time for a block, up to a limit in ms. That time may not depend on the number of datums, for example
- * if an event loop is busy, or if the consumer stores each batch at once. It would otherwise get single datums for ever.
- */
-const BLOCK_SHORTEST_TIMES = 2.5;
-const EXTENDED_BLOCK_MS_MAX = 250;
+import { BatchSize } from './batch-size.ts';
 
 /** An encoded datum in the block in which the share received it. */
 export interface ShareEntry extends CopiedDatum {
@@ -37,9 +25,7 @@ export class ShareMember {
   /** Data that was sent and is not processed yet. */
   #unread: readonly ShareEntry[] = [];
   #unreadBytes = 0;
-  #batch = 1;
-  /** Shortest time for a block since the last one with a single datum, in ms. */
-  #shortestMs = 0;
+  readonly #batch = new BatchSize();
   #sentAtMs = 0;
   #sentCount = 0;
   #datums = 0;
@@ -52,9 +38,9 @@ export class ShareMember {
     this.#openedAtMs = runtime.now();
   }
 
-  /** Number of datums for the next block. It follows the speed of the member, and at most doubles with each block. */
+  /** Number of datums for the next block. */
   get batch(): number {
-    return this.#batch;
+    return this.#batch.count;
   }
 
   get unread(): readonly ShareEntry[] {
@@ -82,13 +68,7 @@ export class ShareMember {
     this.#unread = this.#unread.slice(count);
     if (this.#unread.length > 0) return;
     this.#unreadBytes = 0;
-    const { rttMs = 0 } = this.info;
-    const workMs = Math.max(Number.EPSILON, this.#runtime.now() - this.#sentAtMs - rttMs);
-    this.#shortestMs = this.#sentCount === 1 ? workMs : Math.min(this.#shortestMs, workMs);
-    const extendedMs = Math.min(BLOCK_SHORTEST_TIMES * this.#shortestMs, EXTENDED_BLOCK_MS_MAX);
-    const blockMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs, extendedMs);
-    const fitting = Math.floor((this.#sentCount * blockMs) / workMs);
-    this.#batch = Math.max(1, Math.min(fitting, 2 * this.#batch, BATCH_MAX));
+    this.#batch.record(this.#sentCount, this.#runtime.now() - this.#sentAtMs, this.info.rttMs ?? 0);
   }
 
   /** Reports the end of the epoch. */

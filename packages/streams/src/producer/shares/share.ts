@@ -22,8 +22,9 @@ import {
   kindOf,
   type Sequence,
 } from '../../wire/messages.ts';
+import { BATCH_MAX } from './batch-size.ts';
 import { RejectedData } from './rejected-data.ts';
-import { BATCH_MAX, type ShareEntry, type ShareMember } from './share-member.ts';
+import type { ShareEntry, ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
 const KEEP_MS = 10_000;

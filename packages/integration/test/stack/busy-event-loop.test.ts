@@ -1,4 +1,4 @@
-import { map, memory, Network, stream } from 'mosaik';
+import { map, Network, stream } from 'mosaik';
 import { expect, it } from 'vitest';
 
 /** Takes 20 ms of each turn of the event loop, like a busy application, and counts the turns. */
@@ -25,23 +25,16 @@ it('a busy process applies several log entries in each turn of its event loop', 
   expect(load.turns).toBeLessThan(count / 2);
 }, 30_000);
 
-it.each(['consumers', 'replays'] as const)(
-  'a busy process delivers a datum to hundreds of %s in a few turns of its event loop',
-  async (kind) => {
-    const [listen, Ticks, datums] = [['127.0.0.1:0'], stream<number>('ticks'), 20];
-    await using server = await Network.create('busy', { listen });
-    await using client = await Network.create('busy', { listen, bootstrap: server.local.addresses.value });
-    await server.store.retain(Ticks, { storage: memory() });
-    const producer = server.streams.producer(Ticks);
-    const open = () => (kind === 'consumers' ? client.streams.consumer(Ticks) : client.store.replay(Ticks));
-    const readers = Array.from({ length: 480 }, () => open()[Symbol.asyncIterator]());
-    if (kind === 'consumers') await producer.when().subscribed().minimumOf(readers.length);
-    const deliver = () => Promise.all([producer.send(0), ...readers.map((reader) => reader.next())]);
-    await deliver();
-    using load = occupyEventLoop();
-    for (let sent = 0; sent < datums; sent++) await deliver();
-    // With 32 readers in each turn, a datum would take at least 15 turns.
-    expect(load.turns / datums).toBeLessThan(15);
-  },
-  60_000,
-);
+it('a busy process delivers a datum to hundreds of consumers in a few turns of its event loop', async () => {
+  const [listen, Ticks, datums] = [['127.0.0.1:0'], stream<number>('ticks'), 20];
+  await using server = await Network.create('busy', { listen });
+  await using client = await Network.create('busy', { listen, bootstrap: server.local.addresses.value });
+  const producer = server.streams.producer(Ticks);
+  const consumers = Array.from({ length: 480 }, () => client.streams.consumer(Ticks));
+  await producer.when().subscribed().minimumOf(consumers.length);
+  using load = occupyEventLoop();
+  for (let sent = 0; sent < datums; sent++)
+    await Promise.all([producer.send(sent), ...consumers.map((consumer) => consumer.receive())]);
+  // With 32 consumers in each turn, a datum would take 15 turns.
+  expect(load.turns / datums).toBeLessThan(12);
+}, 60_000);

@@ -13,6 +13,8 @@ const now = (): number => performance.now();
 const platform = { now, yieldTo: chooseYield() };
 const timers = new TimerPacer(platform);
 const yields = new YieldPacer(platform);
+/** Urgent work has its own share of each turn. Otherwise many subscriptions would make the groups of a busy process fall behind. */
+const urgentYields = new YieldPacer(platform);
 
 class SystemTimer implements Timer {
   /** Undefined after the timer was cancelled. */
@@ -82,7 +84,7 @@ export const systemRuntime: Runtime = {
   setTimer: (delayMs, callback, options) => new SystemTimer(delayMs, callback, options),
   yieldTo(callback, options) {
     if (options?.isPaced !== true) platform.yieldTo(callback);
-    else if (options.isUrgent === true) yields.yieldUrgently(callback);
+    else if (options.isUrgent === true) urgentYields.yieldUrgently(callback);
     else yields.yieldTo(callback);
   },
   random: () => Math.random(),

@@ -10,7 +10,6 @@ import {
   shortId,
   TurnBudget,
   toError,
-  URGENT,
   withTimeout,
 } from '@mosaik/primitives';
 import type { Sequence } from '@mosaik/streams';
@@ -94,7 +93,7 @@ export class LogServer {
   constructor(options: LogServerOptions) {
     this.#options = options;
     this.admitted = new AdmittedLinks(options);
-    this.#reads = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN, URGENT);
+    this.#reads = new TurnBudget(options.scope.runtime, ITEMS_PER_TURN);
   }
 
   readonly serve = async (link: Link<Uint8Array>): Promise<void> => {

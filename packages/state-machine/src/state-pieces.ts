@@ -6,7 +6,7 @@ import {
   EncodeError,
   emptyArray,
   freeMemory,
-  itemAt,
+  itemsIn,
   RestorableParts,
 } from '@mosaik/primitives';
 import type { StateChunks } from './machine.ts';
@@ -201,9 +201,10 @@ function* otherItemsOf(
   if (container instanceof Set) {
     for (const item of container) yield [undefined, item];
   } else if (Array.isArray(container)) {
-    for (let index = 0; index < container.length; index++) {
-      assertRestorable(index in container);
-      yield [undefined, itemAt(container, index)];
+    let index = 0;
+    for (const item of itemsIn(container)) {
+      assertRestorable(index++ in container);
+      yield [undefined, item];
     }
   } else {
     for (const name of counter.keysOf(container)) {

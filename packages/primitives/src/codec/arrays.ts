@@ -3,11 +3,11 @@
 
 import { ARGUMENT_FOLLOWS, FLOAT64, floatAt, wordAt } from './head.ts';
 
-const { at: arrayAt } = Array.prototype;
+const { values } = Array.prototype;
 
-/** Returns `items[index]`. Unlike that expression, it does not convert the array. */
-export function itemAt(items: readonly unknown[], index: number): unknown {
-  return arrayAt.call(items, index);
+/** Iterates over an array of any class. Unlike `items[index]`, this does not convert it. Neither does `at`, but that often takes five times as long. */
+export function itemsIn(items: readonly unknown[]): Iterable<unknown> {
+  return values.call(items);
 }
 
 /** Returns an array to which any items can be pushed. A literal would store floats as objects after one of its arrays had other items. */

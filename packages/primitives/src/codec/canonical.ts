@@ -1,5 +1,5 @@
 import { concatInSlices, runAtOnce, type Sliced } from '../slices.ts';
-import { itemAt } from './arrays.ts';
+import { itemsIn } from './arrays.ts';
 import { CborWriter } from './cbor-writer.ts';
 import { requireDistinctHashes } from './colliding-keys.ts';
 import { EncodeError } from './errors.ts';
@@ -167,9 +167,9 @@ class CanonicalEncoder {
 
   *#writeArray(items: readonly unknown[]): Sliced<void> {
     this.writer.head(ARRAY, items.length);
-    for (let index = 0; index < items.length; index++) {
-      const item = itemAt(items, index);
-      this.#path.push(index);
+    let index = 0;
+    for (const item of itemsIn(items)) {
+      this.#path.push(index++);
       if (isContainer(item)) yield* this.writeContainer(item);
       else this.writeScalar(item);
       this.#path.pop();

@@ -1,4 +1,4 @@
-import { itemAt } from './arrays.ts';
+import { itemsIn } from './arrays.ts';
 import { CborWriter, NO_ROOM } from './cbor-writer.ts';
 import { requireDistinctHashes } from './colliding-keys.ts';
 import { EncodeError, stepOfKey } from './errors.ts';
@@ -211,8 +211,10 @@ class Encoder implements FieldEncoder {
   #array(items: readonly unknown[], depth: number): void {
     const { length } = items;
     this.out.head(ARRAY, length);
-    for (let index = 0; index < length; index++) {
-      const item = itemAt(items, index);
+    let index = -1;
+    for (const item of itemsIn(items)) {
+      // A getter may have added items.
+      if (++index === length) return;
       if (typeof item === 'number' && this.#itemsLeft > 0) {
         this.out.number(item);
         this.#itemsLeft--;
@@ -224,6 +226,7 @@ class Encoder implements FieldEncoder {
       }
       this.#part(item, depth, index);
     }
+    requireUnchanged(length, index + 1);
   }
 
   /** Writes the own enumerable fields of an object. */
@@ -394,7 +397,7 @@ function protoError(): EncodeError {
 /** Detects that a getter has changed the collection that contains it. The size of the collection is then already written. */
 function requireUnchanged(before: number, after: number): void {
   if (before !== after)
-    throw new EncodeError('cannot be encoded: a Map, Set or object that changes meanwhile');
+    throw new EncodeError('cannot be encoded: an array, Map, Set or object that changes meanwhile');
 }
 
 /** Whether the class of an object extends `Map` or `Set`. */

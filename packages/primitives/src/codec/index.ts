@@ -1,4 +1,4 @@
-export { emptyArray, itemAt } from './arrays.ts';
+export { emptyArray, itemsIn } from './arrays.ts';
 export { type CanonicalOptions, encodeCanonical, encodeCanonicalInSlices } from './canonical.ts';
 export {
   bytesCodec,

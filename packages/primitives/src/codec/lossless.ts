@@ -1,4 +1,4 @@
-import { itemAt } from './arrays.ts';
+import { itemsIn } from './arrays.ts';
 import { EncodeError, stepOfKey } from './errors.ts';
 import { SeenObjects } from './seen-objects.ts';
 import { BIGNUM_END, typedArrayTag } from './tags.ts';
@@ -171,8 +171,9 @@ class LosslessCheck {
   }
 
   #flawInItems(items: readonly unknown[], depth: number): Flaw | undefined {
-    for (let index = 0; index < items.length; index++) {
-      const item = itemAt(items, index);
+    let index = -1;
+    for (const item of itemsIn(items)) {
+      index++;
       if (typeof item === 'number') {
         this.count++;
         continue;

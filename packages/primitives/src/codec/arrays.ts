@@ -17,6 +17,7 @@ export function emptyArray(): unknown[] {
 
 /** Maximum number of items that are decoded at once. It limits the size of the buffers. */
 const PART_ITEMS = 4_096;
+const VIEWED_ITEMS_MIN = 16;
 /** First byte of the first negative integer. */
 const NEGATIVE_HEAD = 0x20;
 
@@ -33,13 +34,14 @@ export function readNumbers(
   end: number,
   count: number,
 ): number[] | undefined {
+  const view = viewFor(bytes, from, count);
   let at = from;
   let index = 0;
   let integerCount = 0;
   for (; index < count && at < end; index++) {
     const head = bytes[at++] as number;
     if (head === FLOAT64 && at + 8 <= end) {
-      floats[index] = floatAt(bytes, at);
+      floats[index] = view?.getFloat64(at) ?? floatAt(bytes, at);
       at += 8;
       continue;
     }
@@ -60,6 +62,13 @@ export function readInParts(count: number, readPart: (count: number) => unknown[
   const parts: unknown[][] = [];
   for (let left = count; left > 0; left -= PART_ITEMS) parts.push(readPart(Math.min(left, PART_ITEMS)));
   return emptyArray().concat(...parts);
+}
+
+/** A view takes 90 ns to create, and saves 10 ns for each float. */
+function viewFor(bytes: Uint8Array, from: number, count: number): DataView | undefined {
+  return count >= VIEWED_ITEMS_MIN && bytes[from] === FLOAT64
+    ? new DataView(bytes.buffer, bytes.byteOffset)
+    : undefined;
 }
 
 function copyBuffer(count: number, areIntegers: boolean): number[] {

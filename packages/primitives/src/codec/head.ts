@@ -78,42 +78,23 @@ export function wordAt(bytes: Uint8Array, at: number): number {
   );
 }
 
-/** Number of values that are copied before an input gets a view. A view takes 90 ns to create, and saves 10 ns for each value. */
-const COPIES_PER_VIEW = 32;
-
+/** Reading a number through this memory is faster than through a new DataView of the input. */
 const scratch = new DataView(new ArrayBuffer(8));
-/** A recent input with its view. A microtask releases them, so that the input can be collected. */
-const recent = { input: undefined as Uint8Array | undefined, view: scratch as DataView, copies: 0 };
 
 /** Reads a big-endian 64-bit float. */
 export function floatAt(bytes: Uint8Array, at: number): number {
-  return bytes === recent.input ? recent.view.getFloat64(at) : copyEight(bytes, at).getFloat64(0);
+  return copyEight(bytes, at).getFloat64(0);
 }
 
 /** Reads a big-endian unsigned 64-bit integer. */
 export function uint64At(bytes: Uint8Array, at: number): bigint {
-  return bytes === recent.input ? recent.view.getBigUint64(at) : copyEight(bytes, at).getBigUint64(0);
+  return copyEight(bytes, at).getBigUint64(0);
 }
 
 function copyEight(bytes: Uint8Array, at: number): DataView {
-  if (++recent.copies === COPIES_PER_VIEW) createView(bytes);
   scratch.setInt32(0, wordAt(bytes, at));
   scratch.setInt32(4, wordAt(bytes, at + 4));
   return scratch;
-}
-
-function createView(bytes: Uint8Array): void {
-  recent.copies = 0;
-  // Reading the buffer of a small array would move it out of the heap.
-  if (bytes.length < 8 * COPIES_PER_VIEW) return;
-  if (recent.input === undefined) void Promise.resolve().then(releaseView);
-  recent.input = bytes;
-  recent.view = new DataView(bytes.buffer, bytes.byteOffset);
-}
-
-function releaseView(): void {
-  recent.input = undefined;
-  recent.view = scratch;
 }
 
 /** Returns the value of a 32-bit float. */

@@ -17,10 +17,11 @@ export function emptyArray(): unknown[] {
 
 /** Maximum number of items that are decoded at once. It limits the size of the buffers. */
 const PART_ITEMS = 4_096;
-const VIEWED_ITEMS_MIN = 16;
+const DATA_VIEW_ITEMS_MIN = 16;
 /** First byte of the first negative integer. */
 const NEGATIVE_HEAD = 0x20;
 
+/** Buffers for decoded numbers. Their first items make V8 store them as floats and as small integers. */
 const floats = [0.5];
 const integers = [0];
 
@@ -66,7 +67,7 @@ export function readInParts(count: number, readPart: (count: number) => unknown[
 
 /** A view takes 90 ns to create, and saves 10 ns for each float. */
 function viewFor(bytes: Uint8Array, from: number, count: number): DataView | undefined {
-  return count >= VIEWED_ITEMS_MIN && bytes[from] === FLOAT64
+  return count >= DATA_VIEW_ITEMS_MIN && bytes[from] === FLOAT64
     ? new DataView(bytes.buffer, bytes.byteOffset)
     : undefined;
 }

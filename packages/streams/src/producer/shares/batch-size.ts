@@ -5,10 +5,10 @@ const BLOCK_MS = 20;
 /** The same for a distant member, in round trips. It is idle for one round trip after each block. */
 const BLOCK_ROUND_TRIPS = 4;
 /** The extended time for a block, in multiples of the shortest one, and its limit in ms. */
-const EXTENSION = 2.5;
+const EXTENSION_FACTOR = 2.5;
 const EXTENDED_MS_MAX = 250;
 /** A larger block pays if each of its datums takes less than this part of the shortest time. */
-const PAYING_SHARE = 0.75;
+const DATUM_TIME_RATIO_MAX = 0.75;
 /** Limit for the number of blocks after which an extension that did not pay is tried again. */
 const BACKOFF_BLOCKS_MAX = 256;
 
@@ -29,13 +29,13 @@ export class BatchSize {
   /** Records that the member has processed a block with `datums` datums. `elapsedMs` includes a round trip. */
   record(datums: number, elapsedMs: number, rttMs: number): void {
     const workMs = Math.max(Number.EPSILON, elapsedMs - rttMs);
-    if (this.#isExtended && datums > 1 && workMs / datums > PAYING_SHARE * this.#shortestMs) {
+    if (this.#isExtended && datums > 1 && workMs / datums > DATUM_TIME_RATIO_MAX * this.#shortestMs) {
       this.#backoffBlocks = Math.min(4 * this.#backoffBlocks, BACKOFF_BLOCKS_MAX);
       this.#blocksUntilExtension = this.#backoffBlocks;
     }
     this.#shortestMs = datums === 1 ? workMs : Math.min(this.#shortestMs, workMs);
     const usualMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs);
-    const extendedMs = Math.min(EXTENSION * this.#shortestMs, EXTENDED_MS_MAX);
+    const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, EXTENDED_MS_MAX);
     this.#isExtended = this.#blocksUntilExtension-- <= 0 && extendedMs > usualMs;
     const fitting = Math.floor((datums * (this.#isExtended ? extendedMs : usualMs)) / workMs);
     this.count = Math.max(1, Math.min(fitting, 2 * this.count, BATCH_MAX));

@@ -135,6 +135,20 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'a browser tab cannot dial onion addresses',
   },
   {
+    module: 'p-timeout/index.js',
+    replacement: `export class TimeoutError extends Error {}
+      export default () => { throw new Error('p-timeout is not bundled'); };`,
+    onlyInBrowsers: true,
+    reason: 'libp2p limits its waits with signals',
+  },
+  {
+    module: 'weald/dist/src/browser.js',
+    names: ['useColors'],
+    onlyInBrowsers: true,
+    isCalled: true,
+    reason: 'the consoles of all supported browsers show colours',
+  },
+  {
     module: 'it-pushable/dist/src/index.js',
     isWholeModule: true,
     onlyInBrowsers: true,
@@ -180,7 +194,10 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/connection-manager/index.js',
-    names: ['openConnection', 'openStream', 'isDialable', 'getDialQueue', 'closeConnections'],
+    names: [
+      ...['openConnection', 'openStream', 'isDialable'],
+      ...['getDialQueue', 'closeConnections', 'setMaxConnections'],
+    ],
     // mosaik passes no metrics to libp2p.
     pattern: /^ {8}this\.metrics\?\.registerMetricGroup\(.*?^ {8}\}\);/gms,
     onlyInBrowsers: true,

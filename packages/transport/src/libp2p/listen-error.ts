@@ -16,5 +16,7 @@ export function listenErrorOf(thrown: unknown): ListenError {
   const [, address = 'the given addresses', detail = cause.message] =
     /^\s*(\/\S+): (?:Error: )?(.*)$/m.exec(cause.message) ?? [];
   const code = /\bE[A-Z]+(?:_[A-Z]+)?\b/.exec(detail)?.[0] ?? '';
-  return new ListenError(address, REASONS[code] ?? detail, { cause });
+  // A browser tab has no ports, so its bundle omits the texts.
+  const reason = typeof process === 'undefined' ? undefined : REASONS[code];
+  return new ListenError(address, reason ?? detail, { cause });
 }

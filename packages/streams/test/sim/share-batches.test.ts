@@ -38,6 +38,12 @@ describe('a consumer of a share with a backlog', () => {
     },
   );
 
+  it('returns to large batches soon after each of several stalls', async () => {
+    let reads = 0;
+    const batches = await batchesOf(range(0, 4_000), () => (++reads % 35 === 0 ? 3_000 : 50));
+    expect(batches.length).toBeLessThan(180);
+  });
+
   it('mostly receives single datums if two take twice as long', async () => {
     const batches = await batchesOf(range(0, 300), (count) => count * 50);
     expect(batches.filter(({ length }) => length > 1).length).toBeLessThan(5);

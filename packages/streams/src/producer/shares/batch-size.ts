@@ -9,7 +9,8 @@ const EXTENSION_FACTOR = 2.5;
 const EXTENDED_MS_MAX = 250;
 /** A larger block pays if each of its datums takes less than this part of the shortest time. */
 const DATUM_TIME_RATIO_MAX = 0.75;
-/** Limit for the number of blocks after which an extension that did not pay is tried again. */
+/** Limits for the number of blocks after which an extension that did not pay is tried again. */
+const BACKOFF_BLOCKS_MIN = 16;
 const BACKOFF_BLOCKS_MAX = 256;
 
 /**
@@ -23,21 +24,27 @@ export class BatchSize {
   /** Shortest time for a block since the last one with a single datum, in ms. */
   #shortestMs = 0;
   #isExtended = false;
-  #backoffBlocks = 4;
+  #backoffBlocks = BACKOFF_BLOCKS_MIN;
   #blocksUntilExtension = 0;
 
   /** Records that the member has processed a block with `datums` datums. `elapsedMs` includes a round trip. */
   record(datums: number, elapsedMs: number, rttMs: number): void {
     const workMs = Math.max(Number.EPSILON, elapsedMs - rttMs);
-    if (this.#isExtended && datums > 1 && workMs / datums > DATUM_TIME_RATIO_MAX * this.#shortestMs) {
-      this.#backoffBlocks = Math.min(4 * this.#backoffBlocks, BACKOFF_BLOCKS_MAX);
-      this.#blocksUntilExtension = this.#backoffBlocks;
-    }
+    if (this.#isExtended && datums > 1) this.#assessExtension(workMs / datums);
     this.#shortestMs = datums === 1 ? workMs : Math.min(this.#shortestMs, workMs);
     const usualMs = Math.max(BLOCK_MS, BLOCK_ROUND_TRIPS * rttMs);
     const extendedMs = Math.min(EXTENSION_FACTOR * this.#shortestMs, EXTENDED_MS_MAX);
     this.#isExtended = this.#blocksUntilExtension-- <= 0 && extendedMs > usualMs;
     const fitting = Math.floor((datums * (this.#isExtended ? extendedMs : usualMs)) / workMs);
     this.count = Math.max(1, Math.min(fitting, 2 * this.count, BATCH_MAX));
+  }
+
+  #assessExtension(datumMs: number): void {
+    if (datumMs > DATUM_TIME_RATIO_MAX * this.#shortestMs) {
+      this.#blocksUntilExtension = this.#backoffBlocks;
+      this.#backoffBlocks = Math.min(4 * this.#backoffBlocks, BACKOFF_BLOCKS_MAX);
+    } else {
+      this.#backoffBlocks = Math.max(this.#backoffBlocks / 2, BACKOFF_BLOCKS_MIN);
+    }
   }
 }

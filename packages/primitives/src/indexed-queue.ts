@@ -21,6 +21,11 @@ export class IndexedQueue<T> {
     return place >= 0 && place < this.#length ? this.#slots[this.#index(place)] : undefined;
   }
 
+  /** Replaces the last item, which must exist. */
+  replaceLast(item: T): void {
+    this.#slots[this.#index(this.#length - 1)] = item;
+  }
+
   /** Removes and returns the first item. Undefined if there is none. */
   shift(): T | undefined {
     if (this.#length === 0) return undefined;

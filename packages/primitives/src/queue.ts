@@ -59,6 +59,20 @@ export class Queue<T extends {}> implements AsyncIterable<T> {
     return true;
   }
 
+  /** Replaces the last item with what `extend` returns for it, if that is an item and there is room. Returns whether it did. */
+  tryExtendLast(extend: (last: T) => T | undefined): boolean {
+    const last = this.#items.at(this.length - 1);
+    const item = last === undefined || this.#isClosed ? undefined : extend(last);
+    if (item === undefined) return false;
+    const size = this.#sizeOf(item);
+    const bytes = this.#bytes + size - (this.#sizes.at(this.length - 1) as number);
+    if (bytes > this.#maxBytes) return false;
+    this.#items.replaceLast(item);
+    this.#sizes.replaceLast(size);
+    this.#bytes = bytes;
+    return true;
+  }
+
   /** Adds an item when the queue has room for it. A single caller may wait, because others could overtake it. */
   async push(item: T, options?: WaitOptions): Promise<void> {
     while (!this.tryPush(item)) await this.#change(options);

@@ -4,12 +4,15 @@ import type { Block } from '../wire/block.ts';
 import { BlockCursor } from '../wire/block-reader.ts';
 import type { Epoch, Sequence } from '../wire/messages.ts';
 import type { Gap } from './consumer.ts';
+import { packBlock, unpackBlock } from './packed-blocks.ts';
 
 /** A received block with its epoch. */
 interface Received {
   readonly block: Block;
   readonly epoch: Epoch;
   readonly report?: BlockReport | undefined;
+  /** Small blocks that follow it. */
+  readonly packed?: Uint8Array | undefined;
   /** Set if the turn of the producer has ended within the block. */
   readonly cursor?: BlockCursor;
 }
@@ -38,6 +41,17 @@ export interface DatumOrigin {
 
 const GAP_BYTES = 64;
 
+function sizeOf(item: InboxItem): number {
+  return 'gaps' in item ? GAP_BYTES * item.gaps.length : item.block.bytes.length + (item.packed?.length ?? 0);
+}
+
+function join(last: InboxItem, item: InboxItem): Received | undefined {
+  if ('gaps' in last || 'gaps' in item || last.epoch !== item.epoch || item.report !== undefined)
+    return undefined;
+  const packed = packBlock(last.packed, item.block);
+  return packed && { block: last.block, epoch: last.epoch, packed };
+}
+
 /** The unread blocks and gaps of one producer. */
 export class ProducerInbox extends SourceQueue<InboxItem> {
   readonly producer: PeerId;
@@ -45,9 +59,7 @@ export class ProducerInbox extends SourceQueue<InboxItem> {
   queuedDatums = 0;
 
   constructor(producer: PeerId, bufferBytes: number, onReady: ConsumerInbox['onReady']) {
-    const sizeOf = (item: InboxItem): number =>
-      'gaps' in item ? GAP_BYTES * item.gaps.length : item.block.bytes.length;
-    super({ maxBytes: bufferBytes, sizeOf, onReady });
+    super({ maxBytes: bufferBytes, sizeOf, join, onReady });
     this.producer = producer;
   }
 
@@ -69,6 +81,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
   #gapsTaken = 0;
   #cursor: BlockCursor | undefined;
   #block: Block | undefined;
+  #packed: Uint8Array | undefined;
   #sequence: Sequence | undefined;
   #epoch: Epoch | undefined;
   #report: BlockReport | undefined;
@@ -83,7 +96,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
       this.#cursor = this.#block = undefined;
       const gap = this.#gaps[this.#gapsTaken++];
       if (gap !== undefined) return gap;
-      const item = this.next();
+      const item = this.#unpack() ?? this.next();
       if (item === undefined) return undefined;
       this.#enter(item);
     }
@@ -131,9 +144,22 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
 
   #endTurn(): void {
     const cursor = this.#cursor;
-    if (cursor?.isDone !== false) return;
-    this.putBack({ block: this.#block as Block, epoch: this.#epoch as Epoch, report: this.#report, cursor });
-    this.#cursor = undefined;
+    const packed = this.#packed;
+    if (cursor === undefined || (cursor.isDone && packed === undefined)) return;
+    this.putBack({
+      block: this.#block as Block,
+      epoch: this.#epoch as Epoch,
+      report: this.#report,
+      packed,
+      cursor,
+    });
+    this.#cursor = this.#packed = undefined;
+  }
+
+  #unpack(): Received | undefined {
+    if (this.#packed === undefined) return undefined;
+    const [block, packed] = unpackBlock(this.#packed);
+    return { block, epoch: this.#epoch as Epoch, packed };
   }
 
   #enter(item: InboxItem): void {
@@ -141,6 +167,7 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     this.#gapsTaken = 0;
     this.#block = 'block' in item ? item.block : undefined;
     this.#cursor = 'block' in item ? (item.cursor ?? new BlockCursor(item.block)) : undefined;
+    this.#packed = 'block' in item ? item.packed : undefined;
     this.#report = 'block' in item ? item.report : undefined;
     if ('block' in item) this.#epoch = item.epoch;
   }

@@ -3,10 +3,14 @@ import { IndexedQueue, Queue, type QueueBounds, type WaitOptions } from '@mosaik
 interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
   /** Called when the source has received an item. */
   readonly onReady: (source: SourceQueue<Item>) => void;
+  /** Combines two items of a backlog to save memory. Returns undefined if they have to stay separate. */
+  readonly join?: (last: Item, item: Item) => Item | undefined;
 }
 
 /** Number of datums of one source after which the next one has its turn. A block can have thousands, or a single one. */
 const DATUMS_PER_TURN = 32;
+/** Number of unread items from which on further ones are joined. */
+const BACKLOG_ITEMS = 1024;
 
 /** The unread items of one source, such as the blocks of a producer. */
 export class SourceQueue<Item extends {}> {
@@ -16,9 +20,11 @@ export class SourceQueue<Item extends {}> {
   begun: Item | undefined;
   readonly #queue: Queue<Item>;
   readonly #onReady: (source: SourceQueue<Item>) => void;
+  readonly #join: SourceQueueOptions<Item>['join'];
 
-  constructor({ onReady, ...limits }: SourceQueueOptions<Item>) {
+  constructor({ onReady, join, ...limits }: SourceQueueOptions<Item>) {
     this.#onReady = onReady;
+    this.#join = join;
     this.#queue = new Queue<Item>(limits);
   }
 
@@ -35,6 +41,8 @@ export class SourceQueue<Item extends {}> {
    * the link until then, so that the link fills up, and after it the queue at the sender.
    */
   put(item: Item, options: WaitOptions): Promise<void> | undefined {
+    if (this.#queue.length >= BACKLOG_ITEMS && this.#queue.tryExtendLast((last) => this.#join?.(last, item)))
+      return undefined;
     if (!this.#queue.tryPush(item)) return this.#queue.push(item, options).then(() => this.#onReady(this));
     this.#onReady(this);
     return undefined;

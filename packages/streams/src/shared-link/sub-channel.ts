@@ -5,6 +5,7 @@ import {
   type ChannelEvents,
   type FlowControl,
   FRAME_BYTES,
+  joinLastChunks,
   keptChunk,
   lengthOf,
   releaseBuffer,
@@ -181,6 +182,7 @@ export class SubChannel implements Channel {
       throw new DecodeError('limit', `more than the ${recvWindowCapacity} bytes that were granted`);
     // A view would keep the data of other channels in memory until this one is read.
     this.#arrived.push(keptChunk(bytes));
+    joinLastChunks(this.#arrived);
     this.#deliver();
   }
 

@@ -240,6 +240,20 @@ describe('a shared link', () => {
     expect(sendFrames).toThrow('that were granted');
   });
 
+  it('keeps many tiny messages for a paused reader in few chunks', () => {
+    const received: Uint8Array[] = [];
+    const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;
+    const events = { data, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
+    const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
+    const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+    const sent = Uint8Array.from({ length: 20_000 }, (_, index) => index % 251);
+    channel.pause();
+    for (const byte of sent) channel.take({ kind: SharedKind.Data, id: 1, body: Uint8Array.of(byte) });
+    channel.resume();
+    expect(received.length).toBeLessThan(100);
+    expect(Buffer.concat(received).equals(sent)).toBe(true);
+  });
+
   it('does not keep the data of other channels in memory with a small message', () => {
     const received: Uint8Array[] = [];
     const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;

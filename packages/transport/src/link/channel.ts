@@ -1,3 +1,5 @@
+import { concatBytes } from '@noble/hashes/utils.js';
+
 /**
  * Events that a channel reports to its link. They are not emitted during a call of the link, with two exceptions: `data` during
  * {@link Channel.resume}, and `closed` during {@link Channel.abort}.
@@ -57,4 +59,18 @@ const COPIED_PART = 8;
 /** Prepares received bytes for a queue. A small chunk is copied, because a view would keep all of its memory. */
 export function keptChunk(chunk: Uint8Array): Uint8Array {
   return chunk.length < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
+}
+
+/** Number of queued chunks from which on small ones are joined, and the maximum size of a joined one. */
+const BACKLOG_CHUNKS = 64;
+const JOINED_BYTES_MAX = 1024;
+
+/**
+ * Joins the last two chunks of a long queue if they are small. Call it after adding a chunk. The objects of a chunk take about 200 bytes, so
+ * a backlog of tiny messages would take many times its limit.
+ */
+export function joinLastChunks(chunks: Uint8Array[]): void {
+  if (chunks.length < BACKLOG_CHUNKS) return;
+  const [previous, last] = chunks.slice(-2) as [Uint8Array, Uint8Array];
+  if (previous.length + last.length <= JOINED_BYTES_MAX) chunks.splice(-2, 2, concatBytes(previous, last));
 }

@@ -1,6 +1,7 @@
 import { freeMemory, reuseMemory } from '@mosaik/primitives';
 import { CloseCode } from '../codes.ts';
 import type { ByteBudget } from './byte-budget.ts';
+import { joinLastChunks } from './channel.ts';
 import { HEADER_BYTES, isControl, lengthOf, MAX_CONTROL_BYTES, readHeader } from './frame.ts';
 
 /** The other side sent an invalid frame. The link closes with `closeCode`, and users receive a `LinkEndedError`. */
@@ -28,13 +29,6 @@ const GROWTH = 4;
  */
 const RENEWED_BYTES = 4 * 1024 * 1024;
 
-/** Consecutive complete data records, headers included, in one piece of memory. */
-interface Segment {
-  readonly bytes: Uint8Array;
-  /** Offset of the next record. */
-  offset: number;
-}
-
 /**
  * Buffer for received bytes. Finds the frames as chunks arrive, and returns the payloads on request.
  *
@@ -45,8 +39,11 @@ export class Inbox {
   readonly #maxFrameBytes: number;
   readonly #unfinished: ByteBudget | undefined;
   readonly #onControl: (payload: Uint8Array) => void;
-  readonly #segments: Segment[] = [];
+  /** Each has consecutive complete data records, headers included. */
+  readonly #segments: Uint8Array[] = [];
   #firstSegment = 0;
+  /** Offset of the next record in the first segment. */
+  #offset = 0;
   #bytes = 0;
   #partial: Uint8Array = EMPTY;
   #partialBytes = 0;
@@ -89,17 +86,18 @@ export class Inbox {
   next(): Uint8Array | undefined {
     const segment = this.#segments[this.#firstSegment];
     if (segment === undefined) return undefined;
-    const start = segment.offset + HEADER_BYTES;
-    const end = start + lengthOf(readHeader(segment.bytes, segment.offset));
-    this.#bytes -= end - segment.offset;
-    segment.offset = end;
-    if (end === segment.bytes.length) this.#dropSegment();
-    return segment.bytes.subarray(start, end);
+    const start = this.#offset + HEADER_BYTES;
+    const end = start + lengthOf(readHeader(segment, this.#offset));
+    this.#bytes -= end - this.#offset;
+    this.#offset = end;
+    if (end === segment.length) this.#dropSegment();
+    return segment.subarray(start, end);
   }
 
   clear(): void {
     this.#segments.length = 0;
     this.#firstSegment = 0;
+    this.#offset = 0;
     this.#bytes = 0;
     this.dropPartial();
   }
@@ -200,11 +198,13 @@ export class Inbox {
 
   #addSegment(bytes: Uint8Array, isStable: boolean): void {
     if (bytes.length === 0) return;
-    this.#segments.push({ bytes: isStable ? bytes : new Uint8Array(bytes), offset: 0 });
+    this.#segments.push(isStable ? bytes : new Uint8Array(bytes));
+    joinLastChunks(this.#segments);
     this.#bytes += bytes.length;
   }
 
   #dropSegment(): void {
+    this.#offset = 0;
     this.#firstSegment++;
     // The consumed front is removed when it is at least half of the list, which is O(1) amortised.
     if (this.#firstSegment * 2 >= this.#segments.length) {

@@ -17,6 +17,7 @@ export {
   type ChannelEnd,
   type ChannelEvents,
   type ChannelFactory,
+  joinLastChunks,
   keptChunk,
 } from './channel.ts';
 export { lengthOf, splitAt } from './chunks.ts';

@@ -202,3 +202,16 @@ describe('an inbox', () => {
     );
   });
 });
+
+it('an inbox keeps a growing backlog of tiny messages in few buffers, and returns them in order', () => {
+  const inbox = new Inbox(100, () => {});
+  const sent = Array.from({ length: 9_000 }, (_, index) => Uint8Array.of(index >> 8, index));
+  const received: Uint8Array[] = [];
+  for (const [index, message] of sent.entries()) {
+    for (const frame of framesOf([message])) inbox.push(frame);
+    if (index % 3 === 0) received.push(inbox.next() as Uint8Array);
+  }
+  const backlog = takeAll(inbox);
+  expect(new Set(backlog.map(({ buffer }) => buffer)).size).toBeLessThan(200);
+  expect([...received, ...backlog]).toEqual(sent);
+});

@@ -3,6 +3,7 @@ import { type YamuxMuxerInit, yamux } from '@libp2p/yamux';
 import { DecodeError, type Runtime, systemRuntime } from '@mosaik/primitives';
 import { Uint8ArrayList } from 'uint8arraylist';
 import { ESTABLISHED } from '../../adapter/flow-control.ts';
+import { joinLastChunks } from '../../link/channel.ts';
 import { DATA, encodeFrame, type FrameData, type FrameHeader, FrameReader } from './frames.ts';
 
 /** Value of a ping whose answer contains the time of its arrival, instead of this value. Yamux counts its own pings from 0. */
@@ -31,6 +32,7 @@ interface YamuxMuxer {
 interface YamuxStream extends Stream, DirectSource, Pick<YamuxMuxer, 'sendFrame'> {
   readonly streamId: number;
   readonly state: number;
+  readonly readBuffer: { readonly bufs: Uint8Array[] };
   sendWindowCapacity: number;
   recvWindowCapacity: number;
   sendWindowUpdate(): void;
@@ -57,8 +59,9 @@ export function createMuxers(
 function withOwnFrames(created: StreamMuxer, connection: MessageStream & DirectSource): StreamMuxer {
   const muxer = created as unknown as YamuxMuxer;
   const reader = new FrameReader((header, data) => {
-    if (data === undefined || !deliver(muxer, header, data))
-      muxer.handleFrame({ header, data: data?.slice() });
+    if (data !== undefined && deliver(muxer, header, data)) return;
+    muxer.handleFrame({ header, data: data?.slice() });
+    if (data !== undefined) joinLastChunks(streamOf(muxer, header.streamID)?.readBuffer.bufs ?? []);
   });
   connection.onBytes = (bytes) => {
     try {

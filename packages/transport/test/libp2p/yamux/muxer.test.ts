@@ -85,6 +85,20 @@ describe('the muxer', () => {
     expect(received).toEqual([1, 2, 3]);
   });
 
+  it('keeps many tiny frames for a paused stream in few chunks', async () => {
+    const { ours, ourConnection } = await connect();
+    const sent = bytesOf(20_000, 1);
+    const header = { type: DATA, flag: 0, streamID: Number(ours.id), length: 1 };
+    ours.pause();
+    for (const byte of sent)
+      (ourConnection as DirectSource).onBytes?.(encodeFrame(header, [Uint8Array.of(byte)]).subarray());
+    const received = next<StreamMessageEvent>(ours, 'message');
+    ours.resume();
+    const chunks = [...((await received).data as Uint8ArrayList)];
+    expect(chunks.length).toBeLessThan(100);
+    expect(Buffer.concat(chunks).equals(sent)).toBe(true);
+  });
+
   it('aborts the connection instead of throwing when it directly receives an invalid frame', async () => {
     const { ours, ourConnection } = await connect();
     (ourConnection as DirectSource).onBytes?.(new Uint8Array(12).fill(0xee));

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { takeLongestPause, takeLongestWork } from './pauses.ts';
+import { takeLongestPause, takeLongestWork, watchPauses } from './pauses.ts';
 
 /** A child process of the benchmark. It ends when this process ends, even after a crash. */
 export interface Child extends AsyncDisposable {
@@ -45,6 +45,20 @@ const common: Requests = {
 /** The highest values that any child has reported since {@link takeLongestPauseOfAll}. */
 let longest = { pauseMs: 0, workMs: 0 };
 
+function recordPause({ pauseMs, workMs = 0 }: Reply): void {
+  longest = { pauseMs: Math.max(longest.pauseMs, pauseMs), workMs: Math.max(longest.workMs, workMs) };
+}
+
+/** Counts the pauses of this process during `work` like those of a child. */
+export async function withOwnPauses<T>(work: () => Promise<T>): Promise<T> {
+  watchPauses();
+  takeLongestPause();
+  takeLongestWork();
+  const result = await work();
+  recordPause({ pauseMs: takeLongestPause(), workMs: takeLongestWork() });
+  return result;
+}
+
 /** Returns the longest pause and the longest work that any child with a mosaik node has reported since the last call, in ms. */
 export function takeLongestPauseOfAll(): { readonly pauseMs: number; readonly workMs: number } {
   const taken = longest;
@@ -70,8 +84,7 @@ export async function startChild(program: URL | string, args: readonly string[] 
     if (typeof reply !== 'object' || reply === null)
       throw new Error(`${name} ended with code ${String(reply)} while it was to ${what}`);
     pauseMs = Math.max(pauseMs, reply.pauseMs);
-    longest.pauseMs = Math.max(longest.pauseMs, reply.pauseMs);
-    longest.workMs = Math.max(longest.workMs, reply.workMs ?? 0);
+    recordPause(reply);
     if (reply.error !== undefined) throw new Error(reply.error);
     return reply.result;
   };

@@ -1,4 +1,4 @@
-import { startChild } from '../../child.ts';
+import { startChild, withOwnPauses } from '../../child.ts';
 import { percentile, type Result, resultOf, roundTripNames, roundTripResults } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { inTurns } from '../../turns.ts';
@@ -31,12 +31,12 @@ export const linkSuite: Suite = {
     await using transport = await startOurs('bench driver');
     const node = await startBare();
     try {
-      const ours = await connectOurs(transport, oursChild.ready);
+      const ours = withSenderPauses(await connectOurs(transport, oursChild.ready));
       const bare = connectBare(node, bareChild.ready);
       const measure: SuiteContext['measure'] = (names, work) =>
         context.measure(names, async () => {
           const results = await work();
-          // Each reply reports the pauses of the responder. This process also runs the plain streams, so its pauses do not count.
+          // Each reply reports the pauses of the responder.
           await oursChild.cpuSeconds();
           return results;
         });
@@ -49,6 +49,16 @@ export const linkSuite: Suite = {
     }
   },
 };
+
+/** This process also runs the plain streams, whose pauses must not count. */
+function withSenderPauses(subject: Subject): Subject {
+  return {
+    name: subject.name,
+    transfer: (load) => withOwnPauses(() => subject.transfer(load)),
+    roundTrips: (count, bytes) => withOwnPauses(() => subject.roundTrips(count, bytes)),
+    besideBulk: (count, bytes) => withOwnPauses(() => subject.besideBulk(count, bytes)),
+  };
+}
 
 async function throughput(
   context: SuiteContext,

@@ -7,6 +7,8 @@ import type { ServedLog } from './served-log.ts';
 
 /** Interval at which data beyond the retention limits is removed from storage. */
 const TRIM_EVERY_MS = 1_000;
+/** Trims begin at multiples of this time, so that those of many logs share a transaction. */
+const GRID_MS = 50;
 /** Maximum interval at which an idle log is searched for data that expires soon. With one second, 500 logs used 6 % of a core. */
 const IDLE_MS_MAX = 60_000;
 
@@ -52,7 +54,8 @@ export class Trimmer {
 
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await sleep(this.#scope.runtime, TRIM_EVERY_MS, { signal });
+      const { runtime } = this.#scope;
+      await sleep(runtime, TRIM_EVERY_MS - (runtime.now() % GRID_MS), { signal });
       const { next } = this.#log.extent;
       try {
         await this.trim();

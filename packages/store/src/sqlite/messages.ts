@@ -66,3 +66,9 @@ export interface Trimmed {
   readonly first: number;
   readonly kept: StoredPlace;
 }
+
+/** Requests that a log no longer retains the data below an offset. */
+export interface TrimRequest {
+  readonly log: number;
+  readonly below: number;
+}

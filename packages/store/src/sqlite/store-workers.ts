@@ -17,6 +17,7 @@ import type {
   WorkerCall,
 } from './messages.ts';
 import type { ReaderMethods } from './reading/worker.ts';
+import { TrimQueue } from './trim-queue.ts';
 import type { WriterMethods } from './writing/store-writer.ts';
 
 const log = createLog('store:sqlite');
@@ -49,6 +50,7 @@ export interface SqliteStoreOptions extends StoreTestOptions {
 
 export class StoreWorkers {
   readonly where: string;
+  readonly trims: TrimQueue = new TrimQueue((requests) => this.write('trim', requests));
   readonly #path: string;
   readonly #writer: ReturnType<typeof writers.acquire>;
   readonly #appender: Appender;

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { LogStorageError, StoreLog } from '../../src/index.ts';
 import { createPlace, type Place } from './place.ts';
-import { blockAt, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
+import { blockAt, MIRRORED, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
 
 const BLOCKS = 150;
 const BLOCK_BYTES = 1_000;
@@ -87,4 +87,15 @@ describe.each([
     await expect(log.trim(last * SIZE + 1)).rejects.toMatchObject({ code: 'ERR_LOG_DAMAGED' });
     expect(await readable(log, last)).toEqual(NUMBERS.slice(last + 1));
   });
+});
+
+it('a log is trimmed although a damaged one is trimmed at the same time', { timeout: 60_000 }, async () => {
+  await using place = createPlace();
+  await misplacePage(place, 70, 20);
+  const store = place.open();
+  const [damaged, sound] = [await store.openOwn(STREAM, PRODUCER, newLog), await store.openMirror(MIRRORED)];
+  await sound.append(blockAt(0, 100));
+  const results = await Promise.allSettled([sound.trim(10), damaged.trim(70 * SIZE + 1), sound.trim(20)]);
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+  expect([damaged.extent.first, sound.extent.first]).toEqual([0, 20]);
 });

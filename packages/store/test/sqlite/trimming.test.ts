@@ -1,7 +1,12 @@
 import { statSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { uniqueId } from '@mosaik/primitives';
+import { readMarker } from '@mosaik/sqlite';
 import { isLongSimulation } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { StoreLog } from '../../src/index.ts';
+import { blockTable } from '../../src/sqlite/block-row.ts';
+import type { SqliteStoreLog } from '../../src/sqlite/sqlite-log.ts';
 import { createPlace } from './place.ts';
 import { blockAt, findDifference, MIRRORED, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
 
@@ -83,4 +88,23 @@ describe('a log that is trimmed', () => {
       expect((await log.read(0, 1))[0]?.first).toBe(700);
     });
   });
+});
+
+it('many logs are trimmed and swept in a few transactions', { timeout: 60_000 }, async () => {
+  await using place = createPlace();
+  const store = place.open();
+  const logs = await Promise.all(
+    Array.from({ length: 60 }, (_, index) =>
+      store.openMirror({ ...MIRRORED, producer: uniqueId(`${index}`) }),
+    ),
+  );
+  await Promise.all(logs.flatMap((log) => [log.append(blockAt(0, 10)), log.append(blockAt(10, 100))]));
+  const before = readMarker(place.path)?.sequence as number;
+  await Promise.all(logs.map((log, index) => log.trim(10 + index)));
+  expect(logs.map(({ extent }) => extent.first)).toEqual(logs.map((_, index) => 10 + index));
+  using database = new DatabaseSync(place.path, { readOnly: true });
+  const rowsOf = (log: StoreLog) =>
+    database.prepare(`SELECT first FROM ${blockTable((log as SqliteStoreLog).log)}`).all();
+  await expect.poll(() => logs.flatMap(rowsOf).length, { timeout: 30_000 }).toBe(logs.length);
+  expect((readMarker(place.path)?.sequence as number) - before).toBeLessThan(10);
 });

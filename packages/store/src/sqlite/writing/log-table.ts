@@ -124,8 +124,8 @@ export class LogTable {
     }
   }
 
-  /** Removes up to `count` blocks that begin below an offset. Returns whether more may exist. */
-  sweep(below: number, count: number): boolean {
-    return Number(this.#sweep.run(below, count).changes) === count;
+  /** Removes up to `count` blocks that begin below an offset. Returns their number. */
+  sweep(below: number, count: number): number {
+    return Number(this.#sweep.run(below, count).changes);
   }
 }

@@ -10,6 +10,7 @@ import {
   type OpenedStoreLog,
   type OpenStoreOptions,
   type Trimmed,
+  type TrimRequest,
 } from '../messages.ts';
 import { firstFreeLog, type LogRecord, type SavedSnapshot, type StoreHead } from '../records.ts';
 import { ChunkTable } from '../snapshot-table.ts';
@@ -92,12 +93,9 @@ export class StoreDatabase {
 
   /** Appends the blocks of several requests in one transaction. */
   append(works: readonly AppendBlocks[]): void {
-    const changed = new Map<number, LogRecord>();
-    this.#transaction(() => {
+    this.#changeLogs((changed) => {
       for (const work of works) this.#insert(work, changed);
-      for (const [log, record] of changed) this.#open.records.putLog(log, record);
     });
-    for (const [log, record] of changed) this.#logs.set(log, record);
     for (const { heads } of works) this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS);
   }
 
@@ -120,22 +118,31 @@ export class StoreDatabase {
     }
   }
 
-  trim(log: number, below: number): Trimmed {
-    const record = this.#table(log).trim(this.#record(log), below);
-    this.#put(log, record);
-    this.#sweeper.addLog(log);
-    return { first: record.first, kept: record.kept };
+  /** Trims several logs in one transaction. */
+  trim(requests: readonly TrimRequest[]): readonly Trimmed[] {
+    this.#changeLogs((changed) => {
+      for (const { log, below } of requests)
+        changed.set(log, this.#table(log).trim(changed.get(log) ?? this.#record(log), below));
+    });
+    for (const { log } of requests) this.#sweeper.addLog(log);
+    return requests.map(({ log }) => this.#record(log)).map(({ first, kept }) => ({ first, kept }));
   }
 
   remove(log: number): void {
     const record = this.#record(log);
-    this.#put(log, { ...record, isRemoved: true, first: record.end.offset, kept: record.end });
+    const removed = { ...record, isRemoved: true, first: record.end.offset, kept: record.end };
+    this.#changeLogs((changed) => changed.set(log, removed));
     this.#sweeper.addLog(log);
   }
 
-  #put(log: number, record: LogRecord): void {
-    this.#transaction(() => this.#open.records.putLog(log, record));
-    this.#logs.set(log, record);
+  /** Runs a transaction that also stores the records that `write` has changed. */
+  #changeLogs(write: (changed: Map<number, LogRecord>) => void): void {
+    const changed = new Map<number, LogRecord>();
+    this.#transaction(() => {
+      write(changed);
+      for (const [log, record] of changed) this.#open.records.putLog(log, record);
+    });
+    for (const [log, record] of changed) this.#logs.set(log, record);
   }
 
   /** Removes some data that is no longer retained. Returns whether more may exist. */

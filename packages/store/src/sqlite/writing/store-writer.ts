@@ -9,6 +9,7 @@ import {
   type OpenedStoreLog,
   type OpenStoreOptions,
   type Trimmed,
+  type TrimRequest,
   type WorkerCall,
 } from '../messages.ts';
 import type { SavedSnapshot } from '../records.ts';
@@ -33,7 +34,7 @@ export interface WriterMethods {
   open(options: OpenStoreOptions): readonly OpenedStoreLog[];
   begin(identity: LogIdentity, isOwn: boolean): OpenedStoreLog;
   verify(log: number): OpenedStoreLog;
-  trim(log: number, below: number): Trimmed;
+  trim(requests: readonly TrimRequest[]): readonly Trimmed[];
   remove(log: number): void;
   /** Removes a part of the data that is no longer retained. Returns whether more may exist. */
   sweep(): boolean;
@@ -66,7 +67,7 @@ export class StoreWriter {
       this.#failedLogs.delete(log);
       return this.#database().verify(log);
     },
-    trim: (log, below) => this.#database().trim(log, below),
+    trim: (requests) => this.#database().trim(requests),
     remove: (log) => this.#database().remove(log),
     sweep: () => this.#sweep(),
     stage: () => this.#database().stage(),

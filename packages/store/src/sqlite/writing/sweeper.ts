@@ -6,6 +6,8 @@ import type { LogTable } from './log-table.ts';
 
 /** Minimum number of blocks to remove in one step. */
 const STEP_BLOCKS_MIN = 32;
+/** Maximum number of logs in one step. Each changes at least one page. */
+const STEP_LOGS_MAX = 16;
 
 export class Sweeper {
   readonly #chunks: ChunkTable;
@@ -53,17 +55,20 @@ export class Sweeper {
 
   /** Executes one step. Returns a log if it was removed and has no more blocks. */
   step(find: (log: number) => { readonly table: LogTable; readonly record: LogRecord }): number | undefined {
-    const [log] = this.#logs;
-    if (log === undefined) {
+    if (this.#logs.size === 0) {
       const [snapshot] = this.#snapshots;
       if (snapshot !== undefined && !this.#chunks.sweep(snapshot)) this.#snapshots.delete(snapshot);
       return undefined;
     }
-    const { table, record } = find(log);
-    const count = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
+    let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
     this.#appendedSinceStep = 0;
-    if (table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, count)) return undefined;
-    this.#logs.delete(log);
-    return record.isRemoved ? log : undefined;
+    for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
+      const { table, record } = find(log);
+      left -= table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left);
+      if (left === 0) break;
+      this.#logs.delete(log);
+      if (record.isRemoved) return log;
+    }
+    return undefined;
   }
 }

@@ -9,6 +9,7 @@ import {
   InvalidArgumentError,
   inTurns,
   type Log,
+  onAbort,
   type PeerId,
   requireObject,
   type Scope,
@@ -228,15 +229,14 @@ export class StoreNode extends Closable implements Store {
       pendingCatalog: () => this.#pendingCatalog(id),
       onMisbehaviour: this.#context.onMisbehaviour,
       onClosing: () => {
-        options.signal?.removeEventListener('abort', onAbort);
+        stopListening();
         this.#replays.delete(replay as ReplayNode<unknown>);
       },
     });
     scope.onClose(observe((field) => replay.stat(field)));
-    const onAbort = (): void => void replay.close();
+    const stopListening = onAbort(options.signal, () => void replay.close());
     this.#replays.add(replay as ReplayNode<unknown>);
-    options.signal?.addEventListener('abort', onAbort, { once: true });
-    if (options.signal?.aborted === true) onAbort();
+    if (options.signal?.aborted === true) void replay.close();
     return replay;
   }
 
@@ -299,7 +299,7 @@ export class StoreNode extends Closable implements Store {
           isRetainedHere: () => this.#retained.get(definition.id) !== undefined,
           pendingCatalog: () => this.#pendingCatalog(definition.id),
           onClosing: () => {
-            options.signal?.removeEventListener('abort', onAbort);
+            stopListening();
             this.#views.delete(id);
             this.#server.admitted.withdraw(view);
           },
@@ -307,12 +307,11 @@ export class StoreNode extends Closable implements Store {
     );
     const { metrics } = this.#options.transport;
     scope.onClose(observeView(metrics, settings.name, () => view.stats));
-    const onAbort = (): void => void view.close();
+    const stopListening = onAbort(options.signal, () => void view.close());
     this.#views.set(id, view as unknown as ViewNode<unknown, never>);
     this.#runningViews.add(view);
     scope.onClose(() => void this.#runningViews.delete(view));
-    options.signal?.addEventListener('abort', onAbort, { once: true });
-    if (options.signal?.aborted === true) onAbort();
+    if (options.signal?.aborted === true) void view.close();
     return view;
   }
 

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { stream } from '@mosaik/streams';
 import { describe, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
@@ -119,4 +120,14 @@ it('a read that is aborted when the replay catches up returns the records that i
     for await (const batch of replay.recordBatches({ signal: controller.signal }))
       data.push(...dataIn(batch));
     expect(data).toHaveLength(300);
+  }));
+
+it('many replays share one listener of their signal, and all end with it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { store } = (await startNodes(world, 'node')).node;
+    const controller = new AbortController();
+    const replays = range(0, 20).map(() => store.replay(Numbers, { signal: controller.signal }));
+    expect(getEventListeners(controller.signal, 'abort')).toHaveLength(1);
+    controller.abort();
+    for (const replay of replays) expect((await replay.records().next()).done).toBe(true);
   }));

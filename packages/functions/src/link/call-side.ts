@@ -72,9 +72,10 @@ export abstract class CallSide implements LinkCall {
       Symbol.asyncIterator in messages ? messages[Symbol.asyncIterator]() : messages[Symbol.iterator]();
     if (this.#isOver) return close(source);
     this.#source = source;
+    const time = { ms: 0 };
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
       if (!(await this.push(await encode(await next.value)))) return;
-      const pause = this.multiplexer.budgets.messages.check();
+      const pause = this.multiplexer.budgets.messages.check(time);
       if (pause !== undefined) await pause;
       if (this.isFinished) return;
     }

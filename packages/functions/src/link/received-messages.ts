@@ -5,6 +5,7 @@ import { keptChunk } from '@mosaik/transport/link';
 export class ReceivedMessages {
   readonly #slices: TimeSlices;
   readonly #messages = new IndexedQueue<Uint8Array>();
+  readonly #time = { ms: 0 };
   #isEnded = false;
   #error: Error | Promise<Error> | undefined;
   #wake: (() => void) | undefined;
@@ -40,7 +41,7 @@ export class ReceivedMessages {
 
   /** Returns the next message, or undefined at the end. Throws the error of the stream after the messages before it. */
   async take(): Promise<Uint8Array | undefined> {
-    const pause = this.#messages.length > 0 ? this.#slices.check() : undefined;
+    const pause = this.#messages.length > 0 ? this.#slices.check(this.#time) : undefined;
     if (pause !== undefined) await pause;
     while (this.#messages.length === 0) {
       if (this.#isEnded) return undefined;

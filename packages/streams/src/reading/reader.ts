@@ -97,6 +97,7 @@ export abstract class Reader<
   #answering: Promise<void> | undefined;
   /** Pending while other events and readers have their turn. */
   #pause: Promise<void> | undefined;
+  readonly #time = { ms: 0 };
   #readsClockAt = CLOCK_EVERY_MIN;
   #clockEvery = CLOCK_EVERY_MIN;
 
@@ -229,7 +230,7 @@ export abstract class Reader<
     // Reads without data count like datums, because their errors take time.
     const read = datums + gaps + bytes / 1024 + this.#waiting.withoutData;
     if (read >= this.#readsClockAt) {
-      this.#pause ??= this.#options.budget.check()?.then(() => {
+      this.#pause ??= this.#options.budget.check(this.#time)?.then(() => {
         this.#pause = undefined;
       });
       this.#clockEvery =

@@ -232,7 +232,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#produced.delete(id);
     produced.advertised[Symbol.dispose]();
     this.#finishing.set(handle, id);
-    await produced.node.close();
+    await produced.node.close(this.#evaluations);
     this.#finishing.delete(handle);
     this.#evaluateConsumers(id);
   }

@@ -10,6 +10,7 @@ import {
   type MosaikError,
   type PeerId,
   type Scope,
+  type TurnBudget,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -218,10 +219,13 @@ export class ProducerNode<In> {
   }
 
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
-  async close(): Promise<void> {
+  async close(budget: TurnBudget): Promise<void> {
     this.stopAccepting();
     this.#scope.after(FINISH_MS, () => this.#shares.abandon());
-    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name)];
+    const ends = [
+      this.#shares.ended('was closed'),
+      finishOrAlert(this.#fanout, this.definition.name, budget),
+    ];
     await Promise.all([...ends, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();

@@ -156,3 +156,12 @@ it('consumers that are closed together end their subscriptions over several turn
     await Promise.all(consumers.map((consumer) => consumer.close().then(count)));
     expect(Math.max(...counts)).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
   }));
+
+it('producers that are closed together end over several turns', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { streams, host } = (await startNodes(world, 'node')).node;
+    const producers = range(0, 4 * ITEMS_PER_TURN).map((index) => streams.producer(stream(`items ${index}`)));
+    const { counts, count } = turnCounter(host.runtime);
+    await Promise.all(producers.map((producer) => producer.close().then(count)));
+    expect(Math.max(...counts)).toBeLessThanOrEqual(2 * ITEMS_PER_TURN);
+  }));

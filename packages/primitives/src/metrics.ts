@@ -86,6 +86,8 @@ export interface Metrics {
   points(name: string): readonly MetricPoint[];
   /** Returns all metrics with their descriptions and current values, exported or not. */
   list(): readonly Metric[];
+  /** Like {@link Metrics.list}, but reads each metric when it is reached, so that the caller can pause between them. */
+  values(): Iterable<Metric>;
   /** Returns the current values of all metrics, exported or not. */
   snapshot(): MetricsSnapshot;
   /**
@@ -155,13 +157,13 @@ class Registry implements Metrics {
   }
 
   list(): readonly Metric[] {
+    return [...this.values()];
+  }
+
+  *values(): Iterable<Metric> {
     this.attach();
-    return Array.from(this.#instruments, ([name, instrument]) => ({
-      ...instrument.options,
-      name,
-      kind: instrument.kind,
-      points: instrument.points(),
-    }));
+    for (const [name, instrument] of this.#instruments)
+      yield { ...instrument.options, name, kind: instrument.kind, points: instrument.points() };
   }
 
   snapshot(): MetricsSnapshot {

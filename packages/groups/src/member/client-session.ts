@@ -15,12 +15,13 @@ interface SessionParts extends Pick<SessionOptions, 'offer' | 'hasAllOutcomes'> 
 
 /** Creates the command session of a member. */
 export function createSession(member: MemberContext, { isCaughtUp, ...parts }: SessionParts): CommandSession {
-  const commits = member.options.metrics
-    .histogram('mosaik.groups.commits', {
-      unit: 's',
-      description: 'Time from the call of a command to its result. One command at a time is measured',
-    })
-    .with({ group: shortId(member.id) });
+  const histogram = member.options.metrics.histogram('mosaik.groups.commits', {
+    unit: 's',
+    description: 'Time from the call of a command to its result. One command at a time is measured',
+  });
+  const labels = { group: shortId(member.id) };
+  const commits = histogram.with(labels);
+  member.options.scope.onClose(() => histogram.remove(labels));
   return new CommandSession({
     runtime: member.runtime,
     ...parts,

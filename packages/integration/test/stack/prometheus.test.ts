@@ -72,6 +72,41 @@ it('serves metrics of all parts, and whether the node is ready', async () => {
   expect((await get(`${server.url}/other`)).status).toBe(404);
 });
 
+it('other events run while a page with slow metrics is created', async () => {
+  await using node = await Network.create('watched', { listen });
+  await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
+  let turns = 0;
+  node.metrics.observe('slow', {}, () => {
+    setImmediate(() => turns++);
+    for (const endMs = performance.now() + 6; performance.now() < endMs; );
+    return [];
+  });
+  node.metrics.observe('turns', {}, () => [{ value: turns }]);
+  expect((await get(`${server.url}/metrics`)).text).toMatch(/^turns\{.*\} 1$/m);
+});
+
+it('a metric that throws fails the page with status 500, and later pages work', async () => {
+  await using node = await Network.create('watched', { listen });
+  await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
+  const broken = node.metrics.observe('broken', {}, () => JSON.parse('{'));
+  expect((await get(`${server.url}/metrics`)).status).toBe(500);
+  broken[Symbol.dispose]();
+  expect((await get(`${server.url}/metrics`)).status).toBe(200);
+});
+
+it('a closed group leaves no series, and has them again when it is joined again', async () => {
+  await using node = await Network.create('watched', { listen });
+  await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
+  for (const add of [1, 2]) {
+    const group = await node.groups.join({ key: 'a secret', machine: Counter });
+    await group.execute({ add });
+    const label = `group="${group.id.slice(0, 10)}"`;
+    expect((await get(`${server.url}/metrics`)).text).toContain(`${label},le="+Inf"} 1\n`);
+    await group.close();
+    expect((await get(`${server.url}/metrics`)).text).not.toContain(label);
+  }
+});
+
 it('a node is not ready from the moment when it begins to close', async () => {
   const node = await Network.create('watched', { listen });
   await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });

@@ -6,7 +6,9 @@ import {
   requireKnownOptions,
   shortId,
   systemRuntime,
+  TurnBudget,
   toError,
+  yieldNow,
 } from '@mosaik/primitives';
 import { ListenError } from '@mosaik/transport';
 import type { Network } from '../network.ts';
@@ -65,20 +67,8 @@ export async function servePrometheus(
   const readyIf = checkedPredicate<void>('readyIf', options.readyIf);
   const { host, port } = parseListen(listen);
   const processMetrics = new ProcessMetrics();
-  const labels = { network: node.name, peer: shortId(node.local.peerId) };
-  let metrics: MetricsPage | undefined;
-  const pages: Readonly<Record<string, () => MetricsPage>> = {
-    '/metrics': () => {
-      // Requests of one turn of the event loop share a page, because their times would add up to a pause.
-      if (metrics === undefined) {
-        const text = prometheusText(node.metrics.list(), labels) + prometheusText(processMetrics.read(), {});
-        metrics = { status: 200, text };
-        systemRuntime.yieldTo(() => {
-          metrics = undefined;
-        });
-      }
-      return metrics;
-    },
+  const pages: Readonly<Record<string, () => MetricsPage | Promise<MetricsPage>>> = {
+    '/metrics': sharedPage(() => metricsPage(node, processMetrics)),
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
       const problems = [...problemsOf(node), ...problemsOfProgram(readyIf)];
@@ -87,14 +77,14 @@ export async function servePrometheus(
         : { status: 503, text: `${problems.join('\n')}\n` };
     },
   };
-  const server = createServer(TIMEOUTS, (request, response) => {
+  const server = createServer(TIMEOUTS, async (request, response) => {
     if (isRebound(request)) {
       response.writeHead(403).end('Use the loopback address of this server.\n');
       return;
     }
     const [path = ''] = request.url?.split('?') ?? [];
     const page = Object.hasOwn(pages, path) ? pages[path] : undefined;
-    const { status, text } = page?.() ?? { status: 404, text: `${Object.keys(pages).join('\n')}\n` };
+    const { status, text } = (await page?.()) ?? { status: 404, text: `${Object.keys(pages).join('\n')}\n` };
     response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
   });
   server.maxConnections = CONNECTIONS_MAX;
@@ -127,7 +117,39 @@ function isRebound({ headers, socket }: IncomingMessage): boolean {
 
 interface MetricsPage {
   readonly status: number;
-  readonly text: string;
+  readonly text: string | Buffer;
+}
+
+/** Creates one page at a time. Requests that arrive meanwhile share the next one, so that none gets values from before it was sent. */
+function sharedPage(create: () => Promise<MetricsPage>): () => Promise<MetricsPage> {
+  let last: Promise<unknown> = Promise.resolve();
+  let next: Promise<MetricsPage> | undefined;
+  const createNext = async (): Promise<MetricsPage> => {
+    await last;
+    await yieldNow(systemRuntime);
+    next = undefined;
+    return await create().catch((thrown) => ({ status: 500, text: `${toError(thrown).message}\n` }));
+  };
+  return () => {
+    next ??= createNext();
+    last = next;
+    return next;
+  };
+}
+
+/** Pauses between metrics, because those of a thousand groups or streams take over 100 ms. */
+async function metricsPage(node: Network, processMetrics: ProcessMetrics): Promise<MetricsPage> {
+  const labels = { network: node.name, peer: shortId(node.local.peerId) };
+  const budget = new TurnBudget(systemRuntime);
+  const parts: Buffer[] = [];
+  let startMs = systemRuntime.now();
+  for (const metric of node.metrics.values()) {
+    parts.push(Buffer.from(prometheusText(metric, labels)));
+    await budget.spendMs(systemRuntime.now() - startMs);
+    startMs = systemRuntime.now();
+  }
+  for (const metric of processMetrics.read()) parts.push(Buffer.from(prometheusText(metric, {})));
+  return { status: 200, text: Buffer.concat(parts) };
 }
 
 function parseListen(text: string): { readonly host: string; readonly port: number } {

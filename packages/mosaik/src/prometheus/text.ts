@@ -3,12 +3,8 @@ import { HISTOGRAM_BOUNDS, type Labels, type Metric, type MetricPoint } from '@m
 /** Suffixes that Prometheus expects in the names of metrics with a unit. */
 const UNITS: Readonly<Record<string, string>> = { s: '_seconds', ms: '_milliseconds', By: '_bytes' };
 
-/** Formats metrics as text for Prometheus (exposition format 0.0.4). All series get the given labels. */
-export function prometheusText(metrics: readonly Metric[], common: Labels): string {
-  return metrics.map((metric) => textOf(metric, common)).join('');
-}
-
-function textOf({ name, kind, unit, description, points }: Metric, common: Labels): string {
+/** Formats a metric as text for Prometheus (exposition format 0.0.4). All series get the given labels. */
+export function prometheusText({ name, kind, unit, description, points }: Metric, common: Labels): string {
   if (points.length === 0) return '';
   const total = kind === 'counter' ? '_total' : '';
   const base = name.replaceAll(/[^a-zA-Z0-9_]/g, '_');
@@ -25,12 +21,13 @@ function textOf({ name, kind, unit, description, points }: Metric, common: Label
 
 /** Each bucket of Prometheus also contains the values of all lower ones. */
 function histogramLines(name: string, labels: Labels, { value, sum, buckets = [] }: MetricPoint): string[] {
+  const series = seriesOf(labels);
+  const bucketStart = `${name}_bucket${series === '' ? '{' : `${series.slice(0, -1)},`}`;
   let count = 0;
   const lines = buckets.map((values, bucket) => {
     count += values;
-    return `${name}_bucket${seriesOf({ ...labels, le: HISTOGRAM_BOUNDS[bucket] ?? '+Inf' })} ${count}`;
+    return `${bucketStart}le="${HISTOGRAM_BOUNDS[bucket] ?? '+Inf'}"} ${count}`;
   });
-  const series = seriesOf(labels);
   return [...lines, `${name}_sum${series} ${sum}`, `${name}_count${series} ${value}`];
 }
 

@@ -53,6 +53,8 @@ export interface Histogram {
   record(value: number, labels?: Labels): void;
   /** Returns the histogram with these labels. */
   with(labels: Labels): BoundHistogram;
+  /** Removes the series with these labels. An OpenTelemetry SDK keeps what it has received. */
+  remove(labels: Labels): void;
 }
 
 /** Current state of one series. */
@@ -275,6 +277,10 @@ class HistogramInstrument implements Histogram, Instrument {
 
   record(value: number, labels?: Labels): void {
     this.#series.get(labels).record(value);
+  }
+
+  remove(labels: Labels): void {
+    this.#series.delete(labels);
   }
 
   with(labels: Labels): BoundHistogram {

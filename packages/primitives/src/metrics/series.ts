@@ -35,6 +35,10 @@ export class SeriesTable<Series> {
     return series;
   }
 
+  delete(labels: Labels): void {
+    this.#byKey.delete(keyOf(labels));
+  }
+
   *[Symbol.iterator](): Generator<Series, void, void> {
     if (this.#unlabelled !== undefined) yield this.#unlabelled;
     yield* this.#byKey.values();

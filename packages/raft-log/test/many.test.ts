@@ -1,12 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { groupId, systemRuntime } from '@mosaik/primitives';
 import type { LogIndex } from '@mosaik/raft';
-import { expect, it, onTestFinished } from 'vitest';
+import { WorkerPool } from '@mosaik/sqlite';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { sqlite } from '../src/sqlite/index.ts';
+import { acquirePort } from '../src/sqlite/pool.ts';
 import { entries, metaAt, readAll, readSnapshot, writeSnapshot } from './compliance/kit.ts';
 import { Gate } from './support/gate.ts';
 
@@ -154,4 +156,17 @@ it('a file that is opened while it closes waits for that, so that its new lock s
   await closing;
   await using reopened = await reopening;
   expect(reopened.incarnation).toBe(log.incarnation);
+});
+
+it('a large file may start a further thread, unless maxThreads is set', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mosaik-many-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'log.db');
+  using acquired = vi.spyOn(WorkerPool.prototype, 'acquire');
+  writeFileSync(path, '');
+  acquirePort(path).release();
+  truncateSync(path, 20_000_000);
+  acquirePort(path).release();
+  acquirePort(path, 2).release();
+  expect(acquired.mock.calls.map(([maxWorkers]) => maxWorkers)).toEqual([undefined, 8, 2]);
 });

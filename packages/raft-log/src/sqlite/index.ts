@@ -23,7 +23,8 @@ export interface SqliteOptions {
   readonly isMoved?: boolean | undefined;
   /**
    * Number of writing threads up to which this file gets a thread of its own. Further files share the threads, and wait for each other's syncs.
-   * Raise it if a process writes to many files at once on a slow disk. Each thread takes about 12 MiB. Default 4.
+   * Raise it if a process writes to many files at once on a slow disk. Each thread takes about 12 MiB. Default 4,
+   * or 8 if the file has 16 MiB or more when it is opened.
    */
   readonly maxThreads?: number | undefined;
 }

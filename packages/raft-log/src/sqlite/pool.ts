@@ -1,4 +1,5 @@
 /** The worker threads of this process, shared by its logs. Each log always uses the same worker. */
+import { statSync } from 'node:fs';
 import { ClosedError } from '@mosaik/primitives';
 import { programBeside, WorkerPool } from '@mosaik/sqlite';
 import { errorOf, type LogFailure } from './failure.ts';
@@ -20,10 +21,24 @@ const pool = new WorkerPool<WorkerWork, Value, LogFailure>(
   'mosaik-log',
 );
 
+/** Size from which on a file is large. Its worker verifies all of it when it is opened, and other logs of that worker wait meanwhile. */
+const LARGE_BYTES = 16 * 1024 * 1024;
+/** Default for the number of workers up to which a large file gets its own. */
+const LARGE_WORKERS_MAX = 8;
+
+function defaultThreadsFor(where: string): number | undefined {
+  try {
+    return statSync(where).size >= LARGE_BYTES ? LARGE_WORKERS_MAX : undefined;
+  } catch {
+    // The worker creates the file, or reports the error.
+    return undefined;
+  }
+}
+
 /** Assigns a log to a worker. */
 export function acquirePort(where: string, maxThreads?: number): WorkerPort {
   // A log that closes its file would release the lock that another thread has just taken, see `readAhead`.
-  const { client, number: log, release } = pool.acquire(maxThreads, where);
+  const { client, number: log, release } = pool.acquire(maxThreads ?? defaultThreadsFor(where), where);
   let isHeld = true;
   const toError = (failure: LogFailure): Error => errorOf(where, failure);
   return {

@@ -1,5 +1,6 @@
 import { createLog, OverloadOrder, onAbort } from '@mosaik/primitives';
 import type { CommandCondition, CommandOperation } from '../state/command.ts';
+import { RetryWindow } from './retry-window.ts';
 
 const log = createLog('collections');
 
@@ -26,6 +27,7 @@ interface Waiters {
  */
 export class Conflicts {
   readonly #waiting = new Map<string, Waiters>();
+  #window: RetryWindow | undefined;
   readonly #name: string;
 
   /** @param name of the collection or space, for alerts. */
@@ -41,6 +43,14 @@ export class Conflicts {
       this.#name,
       STARVING_CONFLICTS,
     );
+  }
+
+  /** Waits until a write may repeat an attempt that has failed because of data that it only reads. */
+  async pace(turn: ConflictTurn): Promise<void> {
+    // A single conflict is no sign of a backlog.
+    if (turn.conflicts < 2) return;
+    this.#window ??= new RetryWindow();
+    await turn.enter(this.#window);
   }
 
   /** Begins a write. Dispose the result when it has ended. */
@@ -66,6 +76,8 @@ export class ConflictTurn implements Disposable {
   readonly #waiting: Map<string, Waiters>;
   readonly #signals: Signals;
   #held: string | undefined;
+  /** The window in which its attempt counts. Invariant: it is undefined while the write has a turn or waits for one. */
+  #window: RetryWindow | undefined;
   /** Number of attempts that have failed. */
   conflicts = 0;
   /** Whether it counts as a sign of overload if this write is aborted during its turn. */
@@ -110,23 +122,45 @@ export class ConflictTurn implements Disposable {
       this.#held = id;
       return;
     }
-    await new Promise<void>((resolve) => {
+    await this.#wait(waiting.starts, () => {
+      this.#held = id;
+    });
+  }
+
+  /** Waits for room in a window, or until a signal is aborted. A write with a turn does not wait, because others wait for it. */
+  async enter(window: RetryWindow): Promise<void> {
+    if (this.#held !== undefined || this.#isAborted) return;
+    const onStart = (): void => {
+      this.#window = window;
+    };
+    if (window.tryEnter()) onStart();
+    else await this.#wait(window.starts, onStart);
+  }
+
+  /** See {@link RetryWindow.leave}. */
+  leaveWindow(commandMs?: number): void {
+    this.#window?.leave(commandMs);
+    this.#window = undefined;
+  }
+
+  #wait(starts: Set<() => void>, onStart: () => void): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        for (const cancel of cancels) cancel();
+        starts.delete(start);
+        resolve();
+      };
       const start = (): void => {
-        for (const cancel of cancels) cancel();
-        this.#held = id;
-        resolve();
+        onStart();
+        end();
       };
-      const abort = (): void => {
-        for (const cancel of cancels) cancel();
-        waiting.starts.delete(start);
-        resolve();
-      };
-      const cancels = this.#signals.map((signal) => onAbort(signal, abort));
-      waiting.starts.add(start);
+      const cancels = this.#signals.map((signal) => onAbort(signal, end));
+      starts.add(start);
     });
   }
 
   [Symbol.dispose](): void {
+    this.leaveWindow();
     const id = this.#held;
     if (id === undefined) return;
     this.#held = undefined;

@@ -79,10 +79,13 @@ export class Transactions {
     // Keeps converted values out of another log with an earlier version, see `hasNewValues`.
     const mark = replica.dataVersion > 1 ? { lineage: replica.state.lineage } : {};
     const command = { ...mark, if: request.if, do: withPutsJoined(request.do) };
+    const sentAtMs = replica.runtime.now();
     const { lineage, at, failed } = await replica.execute(command, { signal });
+    turn.leaveWindow(replica.runtime.now() - sentAtMs);
     if (failed === undefined) return versionOf({ lineage, at });
     replica.conflicts.count(turn);
-    await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
+    const isWritten = await turn.takeIfWritten(request.if.slice(failed, failed + 1), request.do);
+    if (!isWritten) await replica.conflicts.pace(turn);
     return undefined;
   }
 

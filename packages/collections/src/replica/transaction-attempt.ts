@@ -12,7 +12,7 @@ import type { Table } from '../state/table.ts';
 import { TableStore } from '../state/table-store.ts';
 import { createTree } from '../state/tree.ts';
 import { type Version, versionOf } from '../version.ts';
-import { type CollectionHandleOptions, compose } from './handle.ts';
+import type { CollectionHandleOptions } from './handle.ts';
 import { limitsUnchanged, mayDropEntries } from './hidden-entries.ts';
 import { lazyParts } from './lazy-parts.ts';
 
@@ -90,8 +90,10 @@ export class TransactionAttempt {
   #handleOf({ name, kind }: SpaceParts[string]): object {
     const part = new PartWriter(this, name);
     this.#writers.push(part);
-    const writes = Object.entries(kind.writes(part)).map(([write, run]) => {
-      const start = (...options: unknown[]): void => {
+    // Copying the reads with their accessors would take a third of the time of a small transaction.
+    const handle = kind.reads(part) as Record<string, unknown>;
+    for (const [write, run] of Object.entries(kind.writes(part))) {
+      handle[write] = (...options: unknown[]): void => {
         if (this.isOver) throw new ClosedError('the transaction is over, because its function has returned');
         this.#pending.push((run as (...options: unknown[]) => Promise<unknown>)(...options));
         // Later reads would be wrong, and a loop that depends on them might not end.
@@ -100,9 +102,8 @@ export class TransactionAttempt {
             'a migration is pending, and the transaction runs again after it. Do not catch this error',
           );
       };
-      return [write, start] as const;
-    });
-    return compose({}, kind.reads(part), Object.fromEntries(writes));
+    }
+    return handle;
   }
 }
 

@@ -9,6 +9,7 @@ import {
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { CollectionReason } from './collection.ts';
+import type { Conflicts } from './replica/conflicts.ts';
 import type { EncodedEntry, StateChange } from './state/change.ts';
 import type {
   CollectionKind,
@@ -101,6 +102,8 @@ export interface Live {
   readonly maxCommandBytes: number | undefined;
   /** The option `maxPendingCommands` of the group. Undefined if it has the default. */
   readonly maxPendingCommands: number | undefined;
+  /** Orders the waiting writes of all handles of the group on this node. */
+  readonly conflicts: Conflicts;
   /** A worker is in this set until it has ended. */
   readonly workers: Workers;
   /** The metrics of this node. */
@@ -142,6 +145,7 @@ export interface Writer extends Source {
 export interface Kind<Reads, Writes, Change> {
   /** Part of the collection's identity. */
   readonly type: CollectionKind;
+  /** Returns a new object. A transaction adds its writes to it. */
   reads(source: Source): Reads;
   writes(writer: Writer): Writes;
   /** Explains why entries wait although the group works. Undefined if none do. */

@@ -13,8 +13,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { WriteCondition, Writer } from '../definition.ts';
-import type { Conflicts } from '../replica/conflicts.ts';
+import type { Live, WriteCondition, Writer } from '../definition.ts';
 import { endLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import { lockRules } from './lock-rules.ts';
@@ -65,8 +64,6 @@ interface LockClaimOptions extends WaitOptions {
 
 /** The parts that all claims of a handle have in common. */
 export interface SharedByClaims {
-  /** Only the earliest claim that still waits examines each change of the queue. */
-  readonly turns: Conflicts;
   /** Limits the waiting claims that end in one turn of the event loop. One signal may abort thousands. */
   readonly endings: TurnBudget;
   /** The reason with which the claims of a closed handle end. Creating an error takes longer than the rest. */
@@ -168,13 +165,15 @@ export class LockClaim implements HeldLock {
 
   /** Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position. */
   async isServed({ signal }: WaitOptions): Promise<boolean> {
-    const { turns, endings } = this.#shared;
+    const { endings } = this.#shared;
+    const { conflicts, label } = this.#writer.live as Live;
     try {
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
-      using turn = turns.begin([ended]);
+      using turn = conflicts.begin([ended]);
       // The order is that of the lock's queue.
       turn.countsAbortAsOverload = false;
-      if (this.isBehind) await turn.take({ in: 'lock' });
+      // Only the earliest claim of this node that still waits examines each change of the queue.
+      if (this.isBehind) await turn.take({ in: label, key: 'claims' });
       if (ended.aborted) await endings.admit();
       throwIfAborted(ended, WAITING);
       await this.#writer.until('the lock is free', () => !this.isBehind, { signal: ended });

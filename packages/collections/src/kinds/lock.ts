@@ -18,7 +18,6 @@ import {
   type WriteCondition,
   type Writer,
 } from '../definition.ts';
-import { Conflicts } from '../replica/conflicts.ts';
 import type { StateChange } from '../state/change.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import type { Version } from '../version.ts';
@@ -118,7 +117,6 @@ export function lockReads(source: Source): LockReads {
 
 export function lockWrites(writer: Writer): LockWrites {
   const shared = {
-    turns: new Conflicts('lock'),
     endings: new TurnBudget(writer.runtime, ITEMS_PER_TURN, PACED),
   };
   const claim = async (

@@ -198,6 +198,7 @@ class LiveSource implements Writer {
         return replica.group.stats.epoch;
       },
       ...this.#commandLimits,
+      conflicts: replica.conflicts,
       workers: this.#workers,
       metrics: replica.metrics,
       requireOutsideTransaction: () => this.#replica.guard.requireOutside(),

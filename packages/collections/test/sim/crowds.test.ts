@@ -156,6 +156,21 @@ it('many waiters get a lock in order, and only the first one examines each chang
     expect(examined.mock.calls.length).toBeLessThan(10 * COUNT);
   }));
 
+it('only the first waiter of a lock examines each change, even if each has a handle of its own', () =>
+  onNode(async ({ collections }) => {
+    const doors = await Promise.all(times(COUNT, () => collections.open(lock('door'))));
+    using examined = vi.spyOn(LockClaim.prototype, 'isBehind', 'get');
+    const order: number[] = [];
+    const waits = doors.map(async (door, index) => {
+      await using _held = await door.acquire();
+      order.push(index);
+      await doors[1]?.close();
+    });
+    await Promise.allSettled(waits);
+    expect(order).toEqual(times(COUNT, (index) => index).filter((index) => index !== 1));
+    expect(examined.mock.calls.length).toBeLessThan(10 * COUNT);
+  }));
+
 it('many subscribers that read at once lose no changes of a busy writer', () =>
   onNode(async ({ collections, host }) => {
     const counters = await collections.open(Counters);

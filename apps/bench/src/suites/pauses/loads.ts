@@ -4,6 +4,7 @@ import {
   machine,
   map,
   type Network,
+  type Producer,
   priorityQueue,
   queue,
   register,
@@ -11,6 +12,7 @@ import {
   stream,
 } from 'mosaik';
 import { inTurns, systemRuntime } from 'mosaik/primitives';
+import { servePrometheus } from 'mosaik/prometheus';
 import { sqlite } from 'mosaik/sqlite';
 import { memory } from 'mosaik/store';
 import { TEXT } from '../collections/text.ts';
@@ -45,6 +47,22 @@ export const loads: Readonly<Record<string, Load>> = {
       const parts = Object.fromEntries(range(2_000).map((index) => [`part${index}`, map(`map ${index}`)]));
       const definition = space('parts', parts);
       return () => node.collections.open(definition, ALONE);
+    },
+  },
+  'metrics-1000': {
+    async prepare(node) {
+      await Promise.all(range(1_000).map((index) => node.collections.open(map(`map ${index}`), ALONE)));
+      await subscribedProducers(node, 1_000);
+      const { url } = await servePrometheus(node, { listen: '127.0.0.1:0' });
+      // The first request loads the HTTP client.
+      await fetch(`${url}/healthz`);
+      return async () => await (await fetch(`${url}/metrics`)).body?.pipeTo(new WritableStream());
+    },
+  },
+  'close-producers-1000': {
+    async prepare(node) {
+      const producers = await subscribedProducers(node, 1_000);
+      return () => Promise.all(producers.map((producer) => producer.close()));
     },
   },
   'open-groups-5000': groups(1),
@@ -171,6 +189,13 @@ function groups(nodes: number): Load {
     prepare: async (node) => () =>
       Promise.all(range(5_000).map((index) => node.groups.join({ key: `group ${index}`, ...options }))),
   };
+}
+
+async function subscribedProducers(node: Network, count: number): Promise<Producer<number>[]> {
+  const definitions = range(count).map((index) => stream<number>(`stream ${index}`));
+  const producers = definitions.map((definition) => node.streams.producer(definition));
+  await Promise.all(definitions.map((definition) => node.streams.consumer(definition).when().subscribed()));
+  return producers;
 }
 
 /** Five transactions that read and write this many entries each. */

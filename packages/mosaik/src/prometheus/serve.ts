@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
+import type { Socket } from 'node:net';
 import {
   checkedPredicate,
   InvalidArgumentError,
@@ -19,6 +20,8 @@ import { prometheusText } from './text.ts';
 const DEFAULT_LISTEN = '127.0.0.1:9464';
 /** Maximum number of connections, so that the node always has sockets left for its peers. */
 const CONNECTIONS_MAX = 256;
+/** Maximum number of requests of one connection that wait for their page. Node keeps reading requests until answers are written. */
+const WAITING_MAX = 16;
 /** Time for sending a request, in ms. Node's default of a minute would let a few slow clients use all connections. */
 const REQUEST_TIMEOUT_MS = 5_000;
 const TIMEOUTS = {
@@ -67,7 +70,7 @@ export async function servePrometheus(
   const readyIf = checkedPredicate<void>('readyIf', options.readyIf);
   const { host, port } = parseListen(listen);
   const processMetrics = new ProcessMetrics();
-  const pages: Readonly<Record<string, () => MetricsPage | Promise<MetricsPage>>> = {
+  const pages: Pages = {
     '/metrics': sharedPage(() => metricsPage(node, processMetrics)),
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
@@ -77,16 +80,7 @@ export async function servePrometheus(
         : { status: 503, text: `${problems.join('\n')}\n` };
     },
   };
-  const server = createServer(TIMEOUTS, async (request, response) => {
-    if (isRebound(request)) {
-      response.writeHead(403).end('Use the loopback address of this server.\n');
-      return;
-    }
-    const [path = ''] = request.url?.split('?') ?? [];
-    const page = Object.hasOwn(pages, path) ? pages[path] : undefined;
-    const { status, text } = (await page?.()) ?? { status: 404, text: `${Object.keys(pages).join('\n')}\n` };
-    response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
-  });
+  const server = createServer(TIMEOUTS, listenerOf(pages));
   server.maxConnections = CONNECTIONS_MAX;
   // Prometheus keeps its connection open between scrapes.
   server.on('connection', (socket) => socket.unref());
@@ -107,6 +101,31 @@ export async function servePrometheus(
     await closed;
   };
   return { url: urlOf(server), close, [Symbol.asyncDispose]: close };
+}
+
+type Pages = Readonly<Record<string, () => MetricsPage | Promise<MetricsPage>>>;
+
+function listenerOf(pages: Pages): RequestListener {
+  const waiting = new WeakMap<Socket, { count: number }>();
+  return (request, response) => {
+    const answer = ({ status, text }: MetricsPage): void =>
+      void response
+        .writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
+        .end(text);
+    const page = pageFor(request, pages);
+    if (!(page instanceof Promise)) return answer(page);
+    const own = waiting.get(request.socket) ?? { count: 0 };
+    waiting.set(request.socket, own);
+    if (++own.count > WAITING_MAX) request.socket.destroy();
+    else void page.then(answer).finally(() => own.count--);
+  };
+}
+
+function pageFor(request: IncomingMessage, pages: Pages): MetricsPage | Promise<MetricsPage> {
+  if (isRebound(request)) return { status: 403, text: 'Use the loopback address of this server.\n' };
+  const [path = ''] = request.url?.split('?') ?? [];
+  const page = Object.hasOwn(pages, path) ? pages[path] : undefined;
+  return page?.() ?? { status: 404, text: `${Object.keys(pages).join('\n')}\n` };
 }
 
 /** Whether a website has sent the request to this machine under a host name of its own (DNS rebinding), which would let it read the answer. */

@@ -22,11 +22,13 @@ export function prometheusText({ name, kind, unit, description, points }: Metric
 /** Each bucket of Prometheus also contains the values of all lower ones. */
 function histogramLines(name: string, labels: Labels, { value, sum, buckets = [] }: MetricPoint): string[] {
   const series = seriesOf(labels);
-  const bucketStart = `${name}_bucket${series === '' ? '{' : `${series.slice(0, -1)},`}`;
+  // A label of the program cannot have the name that Prometheus uses for buckets.
+  const { le: _, ...others } = labels;
+  const bucketStart = `${name}_bucket${seriesOf({ ...others, le: '' }).slice(0, -'"}'.length)}`;
   let count = 0;
   const lines = buckets.map((values, bucket) => {
     count += values;
-    return `${bucketStart}le="${HISTOGRAM_BOUNDS[bucket] ?? '+Inf'}"} ${count}`;
+    return `${bucketStart}${HISTOGRAM_BOUNDS[bucket] ?? '+Inf'}"} ${count}`;
   });
   return [...lines, `${name}_sum${series} ${sum}`, `${name}_count${series} ${value}`];
 }

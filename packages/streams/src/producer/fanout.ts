@@ -6,7 +6,6 @@ import {
   type Runtime,
   requireWaitOptions,
   type Scope,
-  type TurnBudget,
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
@@ -289,12 +288,10 @@ export class Fanout {
    * Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. Returns the
    * consumers that were too slow.
    */
-  async finish(withinMs: number, budget?: TurnBudget): Promise<readonly Subscriber[]> {
+  async finish(withinMs: number): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
-    // A program may close thousands of producers at once.
-    await budget?.admit();
     const channels = [...this.#channels];
     const hasFailed = this.#journalWriter?.hasFailed === true;
     if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);

@@ -1,4 +1,4 @@
-import { createLog, shortId, type TurnBudget } from '@mosaik/primitives';
+import { createLog, shortId } from '@mosaik/primitives';
 import type { Fanout } from './fanout.ts';
 
 /** Time for which a closing producer still delivers the data that it has accepted. */
@@ -7,8 +7,8 @@ export const FINISH_MS = 5_000;
 const log = createLog('streams');
 
 /** Ends a stream for its consumers. Alerts if one of them may lack data, because it gets a gap only if the producer returns. */
-export async function finishOrAlert(fanout: Fanout, stream: string, budget: TurnBudget): Promise<void> {
-  const slow = await fanout.finish(FINISH_MS, budget);
+export async function finishOrAlert(fanout: Fanout, stream: string): Promise<void> {
+  const slow = await fanout.finish(FINISH_MS);
   // Shares have an alert of their own.
   const peers = new Set(slow.flatMap(({ isShare, info }) => (isShare ? [] : [shortId(info.peer)])));
   if (peers.size === 0) return;

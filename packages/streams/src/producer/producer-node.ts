@@ -10,7 +10,6 @@ import {
   type MosaikError,
   type PeerId,
   type Scope,
-  type TurnBudget,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -219,13 +218,10 @@ export class ProducerNode<In> {
   }
 
   /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
-  async close(budget: TurnBudget): Promise<void> {
+  async close(): Promise<void> {
     this.stopAccepting();
     this.#scope.after(FINISH_MS, () => this.#shares.abandon());
-    const ends = [
-      this.#shares.ended('was closed'),
-      finishOrAlert(this.#fanout, this.definition.name, budget),
-    ];
+    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name)];
     await Promise.all([...ends, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();

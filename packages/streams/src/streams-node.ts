@@ -57,6 +57,8 @@ export class StreamsNode extends Closable implements Streams {
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #evaluations: TurnBudget;
+  /** A program may close thousands of producers at once. */
+  readonly #closes: TurnBudget;
   readonly #reads: TimeSlices;
 
   constructor(options: StreamsOptions) {
@@ -67,6 +69,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#sends = new SendBudget(transport.runtime);
     this.#seals = new SealScheduler(transport.runtime);
     this.#evaluations = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
+    this.#closes = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#introductions = new Introductions(discovery, (link) => this.#links.sharedLinkOf(link));
     this.#reads = new TimeSlices(transport.runtime);
     this.#scope = createScope({
@@ -232,7 +235,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#produced.delete(id);
     produced.advertised[Symbol.dispose]();
     this.#finishing.set(handle, id);
-    await produced.node.close(this.#evaluations);
+    await produced.node.close(this.#closes.admit());
     this.#finishing.delete(handle);
     this.#evaluateConsumers(id);
   }

@@ -286,12 +286,13 @@ export class Fanout {
 
   /**
    * Delivers the accepted data and then ends the stream for all consumers. Senders whose data is not persisted in time are rejected. Returns the
-   * consumers that were too slow.
+   * consumers that were too slow. The end, and its time limit, begin after `turn`.
    */
-  async finish(withinMs: number): Promise<readonly Subscriber[]> {
+  async finish(withinMs: number, turn?: Promise<void>): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
     await this.#settled(withinMs);
+    await turn;
     const channels = [...this.#channels];
     const hasFailed = this.#journalWriter?.hasFailed === true;
     if (hasFailed) for (const channel of channels) channel.close(StreamCode.Failed);

@@ -7,8 +7,8 @@ export const FINISH_MS = 5_000;
 const log = createLog('streams');
 
 /** Ends a stream for its consumers. Alerts if one of them may lack data, because it gets a gap only if the producer returns. */
-export async function finishOrAlert(fanout: Fanout, stream: string): Promise<void> {
-  const slow = await fanout.finish(FINISH_MS);
+export async function finishOrAlert(fanout: Fanout, stream: string, turn: Promise<void>): Promise<void> {
+  const slow = await fanout.finish(FINISH_MS, turn);
   // Shares have an alert of their own.
   const peers = new Set(slow.flatMap(({ isShare, info }) => (isShare ? [] : [shortId(info.peer)])));
   if (peers.size === 0) return;

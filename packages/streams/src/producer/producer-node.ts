@@ -217,11 +217,11 @@ export class ProducerNode<In> {
     return this.#fanout.flushed(options).then(() => this.#shares.flushed(options));
   }
 
-  /** Delivers the accepted data, ends the stream for its consumers, and releases all resources. Called once. */
-  async close(): Promise<void> {
+  /** Delivers the accepted data, ends the stream for its consumers after `turn`, and releases all resources. Called once. */
+  async close(turn: Promise<void>): Promise<void> {
     this.stopAccepting();
-    this.#scope.after(FINISH_MS, () => this.#shares.abandon());
-    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name)];
+    void turn.then(() => this.#scope.after(FINISH_MS, () => this.#shares.abandon()));
+    const ends = [this.#shares.ended('was closed'), finishOrAlert(this.#fanout, this.definition.name, turn)];
     await Promise.all([...ends, this.sendQueue.close(this.#sends)]);
     await this.#undelivered?.reporting;
     await this.#scope.close();

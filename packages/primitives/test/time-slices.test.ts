@@ -19,10 +19,10 @@ function createLoops() {
     }
     return steps;
   };
-  /** Does one step in each turn until `endMs`, and resolves with its longest pause after `fromMs`. */
+  /** Does one step in each turn until `endMs`, and resolves with its longest pause after `fromMs`, or -1 without a step. */
   const quiet = async (fromMs: number, endMs: number): Promise<number> => {
     const time = { ms: 0 };
-    let longestMs = 0;
+    let longestMs = -1;
     while (clock.nowMs < endMs) {
       await new Promise<void>((resolve) => runtime.yieldTo(resolve));
       const startMs = clock.nowMs;
@@ -41,17 +41,17 @@ describe('time slices', () => {
     for (let count = 0; count < 50; count++) void busy(1_500);
     const longestMs = quiet(500, 1_500);
     await runtime.advance(0);
-    expect(await longestMs).toBeGreaterThan(0);
+    expect(await longestMs).toBeGreaterThanOrEqual(0);
     expect(await longestMs).toBeLessThan(16);
   });
 
   it('give busy loops similar times beside many quiet ones', async () => {
     const { runtime, busy, quiet } = createLoops();
-    for (let count = 0; count < 100; count++) void quiet(0, 1_000);
+    for (let count = 0; count < 300; count++) void quiet(0, 1_000);
     const loops = Promise.all(Array.from({ length: 5 }, () => busy(1_000)));
     await runtime.advance(0);
     const steps = await loops;
-    expect(Math.min(...steps)).toBeGreaterThan(200);
+    expect(Math.min(...steps)).toBeGreaterThan(400);
     expect(Math.max(...steps)).toBeLessThan(2 * Math.min(...steps));
   });
 });

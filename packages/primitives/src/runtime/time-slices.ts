@@ -6,7 +6,7 @@ import { yieldNow } from './wait.ts';
 interface SliceLimits {
   /** Time for which all loops together may run before other events do, in ms. */
   readonly ms: number;
-  /** Maximum number of paused loops that continue in one turn, or twice as many as in the previous turn if that is more. */
+  /** Maximum number of paused loops that continue in one turn, or twice as many as in an earlier turn of the same backlog if that is more. */
   readonly resumed: number;
   /** Whether the first work of a later turn begins a new slice. Otherwise it pauses first, which delays it by a turn. Default false. */
   readonly renewsAtOnce?: boolean;
@@ -25,14 +25,16 @@ const BUSY_MS = 0.5;
  * be measured, so all time since the last pause counts.
  *
  * Unlike after the pause of a `TurnBudget`, the loops continue one after the other. Otherwise each of thousands would do some work before
- * the first one noticed that the time is over. Busy loops share one place in this order, so that a quiet one does not wait for a slice of each.
+ * the first one noticed that the time is over. Quiet and busy loops have a queue each, and both queues get the same time. So a quiet loop does not
+ * wait for a slice of each busy one.
  */
 export class TimeSlices {
   readonly #runtime: Runtime;
   readonly #limits: SliceLimits;
-  readonly #paused = new IndexedQueue<() => void>();
-  /** Invariant: if it is not empty, `#paused` contains `#resumeBusy` once. */
+  readonly #quiet = new IndexedQueue<() => void>();
   readonly #busy = new IndexedQueue<() => void>();
+  /** How much longer the quiet loops have run than the busy ones, while both were waiting. */
+  #quietLeadMs = 0;
   /** The loop that was checked or resumed last, and when. */
   #running: LoopTime | undefined;
   #checkedAtMs = 0;
@@ -68,19 +70,16 @@ export class TimeSlices {
   }
 
   #enqueue(resume: () => void, loop: LoopTime = { ms: 0 }): void {
-    const isBusy = loop.ms >= BUSY_MS;
-    if (isBusy && this.#busy.length === 0) this.#paused.push(this.#resumeBusy);
-    (isBusy ? this.#busy : this.#paused).push(() => {
+    (loop.ms < BUSY_MS ? this.#quiet : this.#busy).push(() => {
       this.#measure(loop);
       loop.ms = 0;
       resume();
     });
   }
 
-  readonly #resumeBusy = (): void => {
-    this.#busy.shift()?.();
-    if (this.#busy.length > 0) this.#paused.push(this.#resumeBusy);
-  };
+  get #paused(): number {
+    return this.#quiet.length + this.#busy.length;
+  }
 
   get #hasTime(): boolean {
     return this.#runtime.now() - this.#renewedAtMs < this.#limits.ms;
@@ -95,20 +94,28 @@ export class TimeSlices {
 
   async #resumeAll(): Promise<void> {
     this.#isResuming = true;
-    for (let resumed = 0; this.#paused.length > 0; ) {
-      // These events all run in the next turn. Each begins when the previous loop has paused again or has no more data.
-      const waiting = this.#paused.length + Math.max(0, this.#busy.length - 1);
-      const length = Math.min(waiting, Math.max(this.#limits.resumed, 2 * resumed));
-      const events = Array.from({ length }, () => yieldNow(this.#runtime));
-      resumed = 0;
-      for (const event of events) {
-        await event;
-        if (resumed === 0) this.#renew();
-        else if (!this.#hasTime) continue;
-        resumed++;
-        this.#paused.shift()?.();
-      }
-    }
+    for (let limit = this.#limits.resumed; this.#paused > 0; )
+      limit = Math.max(limit, 2 * (await this.#resumeSome(Math.min(this.#paused, limit))));
     this.#isResuming = false;
+  }
+
+  /** Resumes up to `length` loops in a new slice. Returns their number. */
+  async #resumeSome(length: number): Promise<number> {
+    // These events all run in the next turn. Each begins when the previous loop has paused again or has no more data.
+    const events = Array.from({ length: length + 1 }, () => yieldNow(this.#runtime));
+    await events[0];
+    this.#renew();
+    let resumed = 0;
+    do {
+      const isContended = this.#quiet.length > 0 && this.#busy.length > 0;
+      const isQuiet = isContended ? this.#quietLeadMs <= 0 : this.#quiet.length > 0;
+      const startMs = this.#runtime.now();
+      (isQuiet ? this.#quiet : this.#busy).shift()?.();
+      await events[++resumed];
+      // A stall of the process must not keep a queue waiting for as long again.
+      const elapsedMs = Math.min(this.#runtime.now() - startMs, this.#limits.ms);
+      this.#quietLeadMs = isContended ? this.#quietLeadMs + (isQuiet ? elapsedMs : -elapsedMs) : 0;
+    } while (resumed < length && this.#hasTime);
+    return resumed;
   }
 }

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import type { StoreLog } from '../../src/index.ts';
 import { blockTable } from '../../src/sqlite/block-row.ts';
 import type { SqliteStoreLog } from '../../src/sqlite/sqlite-log.ts';
-import { createPlace } from './place.ts';
+import { createPlace, type Place } from './place.ts';
 import { blockAt, findDifference, MIRRORED, newLog, PRODUCER, STREAM } from './programs/ledger.ts';
 
 /** Appends blocks of 1,000 data, many of them at once. Returns when all are durable. */
@@ -15,6 +15,12 @@ async function grow(log: StoreLog, blocks: number): Promise<void> {
   const start = log.extent.next;
   const all = Array.from({ length: blocks }, (_, index) => start + 1_000 * index);
   await Promise.all(all.map((first) => log.append(blockAt(first, first + 1_000))));
+}
+
+function openLogs(store: ReturnType<Place['open']>, length: number): Promise<StoreLog[]> {
+  return Promise.all(
+    Array.from({ length }, (_, index) => store.openMirror({ ...MIRRORED, producer: uniqueId(`${index}`) })),
+  );
 }
 
 it.runIf(isLongSimulation)(
@@ -44,6 +50,16 @@ it('the write-ahead log stays small while small data is appended in a transactio
   const log = await place.open({ checkpointBytes: 250_000 }).openOwn(STREAM, PRODUCER, newLog);
   for (let offset = 0; offset < 50; offset++) await log.append(blockAt(offset, offset + 1));
   expect(statSync(`${place.path}-wal`).size).toBeLessThan(500_000);
+});
+
+it('the write-ahead log stays small while many logs share each transaction', {
+  timeout: 60_000,
+}, async () => {
+  await using place = createPlace();
+  const logs = await openLogs(place.open({ checkpointBytes: 500_000 }), 20);
+  for (let offset = 0; offset < 30; offset++)
+    await Promise.all(logs.map((log) => log.append(blockAt(offset, offset + 1))));
+  expect(statSync(`${place.path}-wal`).size).toBeLessThan(1_500_000);
 });
 
 describe('a log that is trimmed', () => {
@@ -92,12 +108,7 @@ describe('a log that is trimmed', () => {
 
 it('many logs are trimmed and swept in a few transactions', { timeout: 60_000 }, async () => {
   await using place = createPlace();
-  const store = place.open();
-  const logs = await Promise.all(
-    Array.from({ length: 60 }, (_, index) =>
-      store.openMirror({ ...MIRRORED, producer: uniqueId(`${index}`) }),
-    ),
-  );
+  const logs = await openLogs(place.open(), 60);
   await Promise.all(logs.flatMap((log) => [log.append(blockAt(0, 10)), log.append(blockAt(10, 100))]));
   const before = readMarker(place.path)?.sequence as number;
   await Promise.all(logs.map((log, index) => log.trim(10 + index)));

@@ -29,6 +29,7 @@ export class StoreDatabase {
   /** The logs as they are in the database, never ahead of it. */
   readonly #logs: Map<number, LogRecord>;
   #head: StoreHead;
+  #changedLogs = 0;
 
   /** @throws {FailureError} when the store cannot be used, and the errors of SQLite. */
   constructor(work: OpenStoreOptions) {
@@ -143,6 +144,7 @@ export class StoreDatabase {
       for (const [log, record] of changed) this.#open.records.putLog(log, record);
     });
     for (const [log, record] of changed) this.#logs.set(log, record);
+    this.#changedLogs += changed.size;
   }
 
   /** Removes some data that is no longer retained. Returns whether more may exist. */
@@ -156,6 +158,7 @@ export class StoreDatabase {
       this.#open.records.deleteLog(log);
       removed.push(log);
     });
+    this.#changedLogs += this.#sweeper.endStep();
     this.#reach('swept');
     for (const log of removed) {
       this.#logs.delete(log);
@@ -164,9 +167,16 @@ export class StoreDatabase {
     return !this.#sweeper.isIdle;
   }
 
-  /** Stops sweeping. The remaining data stays in the database. */
-  stopSweeping(): void {
-    this.#sweeper.stop();
+  /** See {@link Sweeper.undoStep}. */
+  undoSweep(skipsCause: boolean): void {
+    this.#sweeper.undoStep(skipsCause);
+  }
+
+  /** Returns the number of logs that were changed since the last call. */
+  takeChangedLogs(): number {
+    const count = this.#changedLogs;
+    this.#changedLogs = 0;
+    return count;
   }
 
   /** Returns the number for a new snapshot. */

@@ -92,7 +92,9 @@ export class StoreWriter {
   run(requests: readonly WriterRequest[], reply: (replies: readonly WriterReply[]) => void): void {
     for (const group of groupsOf(requests)) {
       reply(this.#answer(group));
-      this.#bytesToCheckpoint += TRANSACTION_BYTES_MIN;
+      // Each log has pages of its own.
+      const pages = 1 + (this.#opened?.takeChangedLogs() ?? 0);
+      this.#bytesToCheckpoint += Math.max(TRANSACTION_BYTES_MIN, pages * PAGE_BYTES);
       this.#checkpointIfDue();
     }
   }
@@ -164,7 +166,7 @@ export class StoreWriter {
       return this.#database().sweep();
     } catch (thrown) {
       // No caller waits for this, and retained data is not affected. On a full disk, the next sweep has to free the space.
-      if (failureOf(thrown).kind !== 'full') this.#database().stopSweeping();
+      this.#database().undoSweep(failureOf(thrown).kind !== 'full');
       throw thrown;
     }
   }

@@ -16,6 +16,7 @@ export class Sweeper {
   /** Snapshots that are not current. */
   readonly #snapshots = new Set<number>();
   #appendedSinceStep = 0;
+  #lastLogs: number[] = [];
 
   constructor(chunks: ChunkTable) {
     this.#chunks = chunks;
@@ -48,13 +49,23 @@ export class Sweeper {
     this.#snapshots.add(number);
   }
 
-  stop(): void {
-    this.#logs.clear();
-    this.#snapshots.clear();
+  /** Records that the last step was committed. Returns the number of its logs. */
+  endStep(): number {
+    return this.#lastLogs.splice(0).length;
+  }
+
+  /** Records that the last step was rolled back. If `skipsCause` is set, the data at which it has failed stays in the database. */
+  undoStep(skipsCause: boolean): void {
+    for (const log of this.#lastLogs) this.#logs.add(log);
+    if (!skipsCause) return;
+    const cause = this.#lastLogs.at(-1);
+    if (cause === undefined) this.#snapshots.clear();
+    else this.#logs.delete(cause);
   }
 
   /** Executes one step. Returns a log if it was removed and has no more blocks. */
   step(find: (log: number) => { readonly table: LogTable; readonly record: LogRecord }): number | undefined {
+    this.#lastLogs = [];
     if (this.#logs.size === 0) {
       const [snapshot] = this.#snapshots;
       if (snapshot !== undefined && !this.#chunks.sweep(snapshot)) this.#snapshots.delete(snapshot);
@@ -63,6 +74,7 @@ export class Sweeper {
     let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
     this.#appendedSinceStep = 0;
     for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
+      this.#lastLogs.push(log);
       const { table, record } = find(log);
       left -= table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left);
       if (left === 0) break;

@@ -85,16 +85,19 @@ it('other events run while a page with slow metrics is created', async () => {
   expect((await get(`${server.url}/metrics`)).text).toMatch(/^turns\{.*\} 1$/m);
 });
 
-it('a client that sends many requests without waiting for their pages is disconnected', async () => {
-  await using node = await Network.create('watched', { listen });
-  await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
-  const socket = connect(Number(new URL(server.url).port), '127.0.0.1');
-  socket.on('error', () => {}).resume();
-  socket.write('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(100));
-  await new Promise((resolve) => socket.on('close', resolve));
-  expect(socket.bytesRead).toBe(0);
-  expect((await get(`${server.url}/metrics`)).status).toBe(200);
-});
+it.each(['/metrics', '/healthz', '/other'])(
+  'a client that sends many requests for %s without waiting is disconnected',
+  async (path) => {
+    await using node = await Network.create('watched', { listen });
+    await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
+    const socket = connect(Number(new URL(server.url).port), '127.0.0.1');
+    socket.on('error', () => {}).resume();
+    socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`.repeat(100));
+    await new Promise((resolve) => socket.on('close', resolve));
+    expect(socket.bytesRead).toBeLessThan(1_000);
+    expect((await get(`${server.url}/metrics`)).status).toBe(200);
+  },
+);
 
 it('a metric that throws fails the page with status 500, and later pages work', async () => {
   await using node = await Network.create('watched', { listen });

@@ -20,7 +20,7 @@ import { prometheusText } from './text.ts';
 const DEFAULT_LISTEN = '127.0.0.1:9464';
 /** Maximum number of connections, so that the node always has sockets left for its peers. */
 const CONNECTIONS_MAX = 256;
-/** Maximum number of requests of one connection that wait for their page. Node keeps reading requests until answers are written. */
+/** Maximum number of requests of one connection that wait for their page. Node has no limit, so a client could fill the memory or block the event loop. */
 const WAITING_MAX = 16;
 /** Time for sending a request, in ms. Node's default of a minute would let a few slow clients use all connections. */
 const REQUEST_TIMEOUT_MS = 5_000;
@@ -107,17 +107,15 @@ type Pages = Readonly<Record<string, () => MetricsPage | Promise<MetricsPage>>>;
 
 function listenerOf(pages: Pages): RequestListener {
   const waiting = new WeakMap<Socket, { count: number }>();
-  return (request, response) => {
-    const answer = ({ status, text }: MetricsPage): void =>
-      void response
-        .writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
-        .end(text);
-    const page = pageFor(request, pages);
-    if (!(page instanceof Promise)) return answer(page);
-    const own = waiting.get(request.socket) ?? { count: 0 };
-    waiting.set(request.socket, own);
-    if (++own.count > WAITING_MAX) request.socket.destroy();
-    else void page.then(answer).finally(() => own.count--);
+  return async (request, response) => {
+    const { socket } = request;
+    const own = waiting.get(socket) ?? { count: 0 };
+    waiting.set(socket, own);
+    if (++own.count > WAITING_MAX) socket.destroy();
+    if (socket.destroyed) return;
+    response.once('close', () => own.count--);
+    const { status, text } = await pageFor(request, pages);
+    response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
   };
 }
 

@@ -45,6 +45,14 @@ describe('time slices', () => {
     expect(await longestMs).toBeLessThan(16);
   });
 
+  it('find out within a fraction of a slice that a new loop is busy', async () => {
+    const { runtime, busy, quiet } = createLoops();
+    for (let count = 0; count < 200; count++) void busy(3_000);
+    const longestMs = quiet(0, 3_000);
+    await runtime.advance(0);
+    expect(await longestMs).toBeLessThan(400);
+  });
+
   it('give busy loops similar times beside many quiet ones', async () => {
     const { runtime, busy, quiet } = createLoops();
     for (let count = 0; count < 300; count++) void quiet(0, 1_000);

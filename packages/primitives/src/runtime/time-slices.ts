@@ -38,6 +38,8 @@ export class TimeSlices {
   /** The loop that was checked or resumed last, and when. */
   #running: LoopTime | undefined;
   #checkedAtMs = 0;
+  /** Whether a loop from the queue of quiet ones runs while others wait in it. It pauses as soon as it turns out to be busy. */
+  #isOnTrial = false;
   #renewedAtMs: number;
   #isResuming = false;
   /** Number of renewals whose turn has not ended. Only counted for `renewsAtOnce`. */
@@ -52,7 +54,8 @@ export class TimeSlices {
   /** Reads the clock. Returns undefined if time is left, and otherwise a promise that resolves when the caller may continue. */
   check(loop?: LoopTime): Promise<void> | undefined {
     this.#measure(loop);
-    if (this.#checkedAtMs - this.#renewedAtMs < this.#limits.ms) return undefined;
+    const isDemoted = this.#isOnTrial && (loop?.ms ?? 0) >= BUSY_MS;
+    if (!isDemoted && this.#checkedAtMs - this.#renewedAtMs < this.#limits.ms) return undefined;
     if (this.#limits.renewsAtOnce === true && this.#recentRenewals === 0 && !this.#isResuming) {
       this.#renew();
       return undefined;
@@ -111,7 +114,9 @@ export class TimeSlices {
       const isQuiet = isContended ? this.#quietLeadMs <= 0 : this.#quiet.length > 0;
       const startMs = this.#runtime.now();
       (isQuiet ? this.#quiet : this.#busy).shift()?.();
+      this.#isOnTrial = isQuiet && this.#quiet.length > 0;
       await events[++resumed];
+      this.#isOnTrial = false;
       // A stall of the process must not keep a queue waiting for as long again.
       const elapsedMs = Math.min(this.#runtime.now() - startMs, this.#limits.ms);
       this.#quietLeadMs = isContended ? this.#quietLeadMs + (isQuiet ? elapsedMs : -elapsedMs) : 0;

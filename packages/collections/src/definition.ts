@@ -9,7 +9,6 @@ import {
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { CollectionReason } from './collection.ts';
-import type { Conflicts } from './replica/conflicts.ts';
 import type { EncodedEntry, StateChange } from './state/change.ts';
 import type {
   CollectionKind,
@@ -102,8 +101,6 @@ export interface Live {
   readonly maxCommandBytes: number | undefined;
   /** The option `maxPendingCommands` of the group. Undefined if it has the default. */
   readonly maxPendingCommands: number | undefined;
-  /** Orders the waiting writes of all handles of the group on this node. */
-  readonly conflicts: Conflicts;
   /** A worker is in this set until it has ended. */
   readonly workers: Workers;
   /** The metrics of this node. */
@@ -112,6 +109,8 @@ export interface Live {
   requireOutsideTransaction(): void;
   /** Asks the group whether reads are current. If they are not, reads show the current state afterwards. */
   areCurrent(reads: readonly WriteCondition[], options: WaitOptions): Promise<boolean>;
+  /** Resolves when the earlier callers of all handles of the collection on this node have disposed their results, or when the signal fires. */
+  takeTurn(signal: AbortSignal): Promise<Disposable>;
   /** Calls `listener` after each change of the state. */
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */

@@ -13,7 +13,7 @@ import {
   withTimeout,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { Live, WriteCondition, Writer } from '../definition.ts';
+import type { WriteCondition, Writer } from '../definition.ts';
 import { endLater } from '../replica/end-later.ts';
 import type { QueueStore } from '../state/queue-store.ts';
 import { lockRules } from './lock-rules.ts';
@@ -166,14 +166,10 @@ export class LockClaim implements HeldLock {
   /** Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position. */
   async isServed({ signal }: WaitOptions): Promise<boolean> {
     const { endings } = this.#shared;
-    const { conflicts, label } = this.#writer.live as Live;
     try {
       const ended = signal === undefined ? this.signal : AbortSignal.any([signal, this.signal]);
-      using turn = conflicts.begin([ended]);
-      // The order is that of the lock's queue.
-      turn.countsAbortAsOverload = false;
       // Only the earliest claim of this node that still waits examines each change of the queue.
-      if (this.isBehind) await turn.take({ in: label, key: 'claims' });
+      using _turn = this.isBehind ? await this.#writer.live?.takeTurn(ended) : undefined;
       if (ended.aborted) await endings.admit();
       throwIfAborted(ended, WAITING);
       await this.#writer.until('the lock is free', () => !this.isBehind, { signal: ended });

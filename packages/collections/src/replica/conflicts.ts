@@ -58,6 +58,14 @@ export class Conflicts {
     return new ConflictTurn(this.#waiting, signals);
   }
 
+  /** Waits for the turn at a place. Unlike writes, such callers keep their order during an overload. */
+  async takeInOrder(place: Contended, signal: AbortSignal): Promise<Disposable> {
+    const turn = this.begin([signal]);
+    turn.countsAbortAsOverload = false;
+    await turn.take(place);
+    return turn;
+  }
+
   /** Repeats an attempt to write to one place until it returns a result. */
   async retry<T>(place: Contended, attempt: () => Promise<T | undefined>, signals: Signals): Promise<T> {
     using turn = this.begin(signals);

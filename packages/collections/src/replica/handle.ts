@@ -56,7 +56,7 @@ export function createHandle<Reads extends object, Writes extends object, Change
 }
 
 /** One object with the members of all parts. Accessors stay accessors. */
-export function compose<A extends object, B extends object, C extends object>(a: A, b: B, c: C): A & B & C {
+function compose<A extends object, B extends object, C extends object>(a: A, b: B, c: C): A & B & C {
   return Object.defineProperties(
     {},
     {
@@ -198,7 +198,6 @@ class LiveSource implements Writer {
         return replica.group.stats.epoch;
       },
       ...this.#commandLimits,
-      conflicts: replica.conflicts,
       workers: this.#workers,
       metrics: replica.metrics,
       requireOutsideTransaction: () => this.#replica.guard.requireOutside(),
@@ -208,6 +207,7 @@ class LiveSource implements Writer {
           reads.map((read) => ({ in: this.#name, ...read })),
           options,
         ),
+      takeTurn: (signal) => replica.conflicts.takeInOrder({ in: this.#name }, signal),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };

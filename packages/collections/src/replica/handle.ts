@@ -207,7 +207,8 @@ class LiveSource implements Writer {
           reads.map((read) => ({ in: this.#name, ...read })),
           options,
         ),
-      takeTurn: (signal) => replica.conflicts.takeInOrder({ in: this.#name }, signal),
+      // The key separates these turns from those of transactions that read the whole collection.
+      takeTurn: (signal) => replica.conflicts.takeInOrder({ in: this.#name, key: '\0turn' }, signal),
       subscribe: (listener) => replica.subscribe(listener),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };

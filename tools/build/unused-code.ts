@@ -135,6 +135,12 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'a browser tab cannot dial onion addresses',
   },
   {
+    module: '@multiformats/multiaddr/dist/src/multiaddr.js',
+    names: ['decapsulate', 'decapsulateCode'],
+    onlyInBrowsers: true,
+    reason: 'a browser tab shortens no addresses',
+  },
+  {
     module: 'p-timeout/index.js',
     replacement: `export class TimeoutError extends Error {}
       export default () => { throw new Error('p-timeout is not bundled'); };`,

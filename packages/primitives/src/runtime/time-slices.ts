@@ -105,22 +105,35 @@ export class TimeSlices {
   /** Resumes up to `length` loops in a new slice. Returns their number. */
   async #resumeSome(length: number): Promise<number> {
     // These events all run in the next turn. Each begins when the previous loop has paused again or has no more data.
-    const events = Array.from({ length: length + 1 }, () => yieldNow(this.#runtime));
+    // A further event measures the last loop. A single loop competes with no other.
+    const events = Array.from({ length: length > 1 ? length + 1 : 1 }, () => yieldNow(this.#runtime));
     await events[0];
     this.#renew();
     let resumed = 0;
     do {
-      const isContended = this.#quiet.length > 0 && this.#busy.length > 0;
-      const isQuiet = isContended ? this.#quietLeadMs <= 0 : this.#quiet.length > 0;
-      const startMs = this.#runtime.now();
-      (isQuiet ? this.#quiet : this.#busy).shift()?.();
-      this.#isOnTrial = isQuiet && this.#quiet.length > 0;
+      const end = this.#resumeNext();
       await events[++resumed];
-      this.#isOnTrial = false;
-      // A stall of the process must not keep a queue waiting for as long again.
-      const elapsedMs = Math.min(this.#runtime.now() - startMs, this.#limits.ms);
-      this.#quietLeadMs = isContended ? this.#quietLeadMs + (isQuiet ? elapsedMs : -elapsedMs) : 0;
+      end();
     } while (resumed < length && this.#hasTime);
     return resumed;
+  }
+
+  /** Resumes a quiet loop, unless those have had more time. Call the result when the loop has stopped. */
+  #resumeNext(): () => void {
+    const { ms } = this.#limits;
+    const busyBefore = this.#busy.length;
+    const isContended = this.#quiet.length > 0 && busyBefore > 0;
+    const isQuiet = isContended ? this.#quietLeadMs <= 0 : this.#quiet.length > 0;
+    const startMs = this.#runtime.now();
+    (isQuiet ? this.#quiet : this.#busy).shift()?.();
+    this.#isOnTrial = isQuiet && this.#quiet.length > 0;
+    return () => {
+      this.#isOnTrial = false;
+      // A loop that has turned out to be busy does not count. Otherwise the first of many new ones would get several slices before the last.
+      if (this.#busy.length > busyBefore) return;
+      // A stall of the process must not keep a queue waiting for as long again.
+      const elapsedMs = Math.min(this.#runtime.now() - startMs, ms);
+      this.#quietLeadMs = isContended ? this.#quietLeadMs + (isQuiet ? elapsedMs : -elapsedMs) : 0;
+    };
   }
 }

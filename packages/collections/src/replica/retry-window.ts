@@ -2,6 +2,8 @@
 const ATTEMPTS_MIN = 16;
 /** An attempt has waited behind others if it takes this many times as long as the fastest one. */
 const QUEUED_FACTOR = 1.5;
+/** Decrease of the limit for each such attempt. A whole window of them halves it. */
+const DECREASE = 0.5;
 
 /**
  * Limits the attempts in flight of transactions whose reads keep changing. If thousands of them tried again at once, each would wait behind the
@@ -36,7 +38,8 @@ export class RetryWindow {
     // So few attempts cause no delay. The round trip has become longer if they are slow.
     const isAlone = this.#limit === ATTEMPTS_MIN && this.#inFlight < ATTEMPTS_MIN;
     this.#fastestMs = isAlone ? commandMs : Math.min(this.#fastestMs, commandMs);
-    if (commandMs > QUEUED_FACTOR * this.#fastestMs) this.#limit = Math.max(ATTEMPTS_MIN, this.#limit - 0.5);
+    if (commandMs > QUEUED_FACTOR * this.#fastestMs)
+      this.#limit = Math.max(ATTEMPTS_MIN, this.#limit - DECREASE);
     else if (this.starts.size > 0) this.#limit++;
   }
 }

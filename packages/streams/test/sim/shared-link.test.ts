@@ -227,11 +227,18 @@ describe('subscriptions that share a link', () => {
   });
 });
 
+function createChannel() {
+  const received: Uint8Array[] = [];
+  const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;
+  const events = { data, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
+  const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
+  const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+  return { channel, received };
+}
+
 describe('a shared link', () => {
   it('has a bound for what a peer sends to a reader that has paused', () => {
-    const events = { data: () => false, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
-    const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
-    const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+    const { channel } = createChannel();
     channel.pause();
     const sendFrames = (): void => {
       for (let bytes = 0; bytes < 2 * WINDOW_BYTES; bytes += 60_000)
@@ -241,11 +248,7 @@ describe('a shared link', () => {
   });
 
   it('keeps many tiny messages for a paused reader in few chunks', () => {
-    const received: Uint8Array[] = [];
-    const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;
-    const events = { data, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
-    const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
-    const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+    const { channel, received } = createChannel();
     const sent = Uint8Array.from({ length: 20_000 }, (_, index) => index % 251);
     channel.pause();
     for (const byte of sent) channel.take({ kind: SharedKind.Data, id: 1, body: Uint8Array.of(byte) });
@@ -255,11 +258,7 @@ describe('a shared link', () => {
   });
 
   it('does not keep the data of other channels in memory with a small message', () => {
-    const received: Uint8Array[] = [];
-    const data = (chunk: Uint8Array): boolean => received.push(chunk) < 0;
-    const events = { data, drain: () => {}, remoteEnd: () => {}, closed: () => {} };
-    const windows = new FlowControl({ runtime: systemRuntime, rttMs: () => 1 });
-    const channel = new SubChannel({ id: 1, windows, events, onReady: () => {}, onClosed: () => {} });
+    const { channel, received } = createChannel();
     channel.take({ kind: SharedKind.Data, id: 1, body: new Uint8Array(60_000).fill(7).subarray(10, 12) });
     expect(received.map(({ buffer }) => [...new Uint8Array(buffer)])).toEqual([[7, 7]]);
   });

@@ -102,8 +102,13 @@ it.each(['/metrics', '/healthz', '/other'])(
 it('a metric that throws fails the page with status 500, and later pages work', async () => {
   await using node = await Network.create('watched', { listen });
   await using server = await servePrometheus(node, { listen: '127.0.0.1:0' });
-  const broken = node.metrics.observe('broken', {}, () => JSON.parse('{'));
-  expect((await get(`${server.url}/metrics`)).status).toBe(500);
+  const broken = node.metrics.observe('broken', {}, () => {
+    throw new Error('a password');
+  });
+  expect(await get(`${server.url}/metrics`)).toEqual({
+    status: 500,
+    text: expect.not.stringContaining('password'),
+  });
   broken[Symbol.dispose]();
   expect((await get(`${server.url}/metrics`)).status).toBe(200);
 });

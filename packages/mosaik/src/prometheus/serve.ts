@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server }
 import type { Socket } from 'node:net';
 import {
   checkedPredicate,
+  createLog,
   InvalidArgumentError,
   requireKnownOptions,
   shortId,
@@ -16,6 +17,8 @@ import type { Network } from '../network.ts';
 import { ProcessMetrics } from './process-metrics.ts';
 import { problemsOf, problemsOfProgram } from './readiness.ts';
 import { prometheusText } from './text.ts';
+
+const log = createLog('metrics');
 
 const DEFAULT_LISTEN = '127.0.0.1:9464';
 /** Maximum number of connections, so that the node always has sockets left for its peers. */
@@ -145,13 +148,19 @@ function sharedPage(create: () => Promise<MetricsPage>): () => Promise<MetricsPa
     await last;
     await yieldNow(systemRuntime);
     next = undefined;
-    return await create().catch((thrown) => ({ status: 500, text: `${toError(thrown).message}\n` }));
+    return await create().catch(failedPage);
   };
   return () => {
     next ??= createNext();
     last = next;
     return next;
   };
+}
+
+/** The error comes from the program and may contain its data, so the client does not receive it. */
+function failedPage(thrown: unknown): MetricsPage {
+  log.error('a metric cannot be read: %s', toError(thrown).message);
+  return { status: 500, text: 'A metric cannot be read. node.metrics.list() throws the cause.\n' };
 }
 
 /** Pauses between metrics, because those of a thousand groups or streams take over 100 ms. */

@@ -14,11 +14,13 @@ import {
 } from '../messages.ts';
 import { firstFreeLog, type LogRecord, type SavedSnapshot, type StoreHead } from '../records.ts';
 import { ChunkTable } from '../snapshot-table.ts';
+import { DiskRoom } from './disk-room.ts';
 import { LogTable } from './log-table.ts';
 import { type OpenDatabase, openDatabase } from './opening.ts';
 import { Sweeper } from './sweeper.ts';
 
 export class StoreDatabase {
+  readonly room: DiskRoom;
   readonly #open: OpenDatabase;
   readonly #reach: (point: StoreFailpoint) => void;
   readonly #begin: StatementSync;
@@ -40,6 +42,7 @@ export class StoreDatabase {
     try {
       this.#begin = database.prepare('BEGIN IMMEDIATE');
       this.#commit = database.prepare('COMMIT');
+      this.room = new DiskRoom(database, work.path);
       this.#head = head;
       this.#logs = records.logs();
       this.#chunks = new ChunkTable(database);
@@ -72,7 +75,7 @@ export class StoreDatabase {
       newestMs: 0,
     };
     this.#transaction(() => {
-      LogTable.create(this.#open.database, log);
+      this.room.add(() => LogTable.create(this.#open.database, log));
       this.#open.records.putLog(log, record);
     });
     this.#logs.set(log, record);
@@ -94,9 +97,11 @@ export class StoreDatabase {
 
   /** Appends the blocks of several requests in one transaction. */
   append(works: readonly AppendBlocks[]): void {
-    this.#changeLogs((changed) => {
-      for (const work of works) this.#insert(work, changed);
-    });
+    this.#changeLogs((changed) =>
+      this.room.add(() => {
+        for (const work of works) this.#insert(work, changed);
+      }),
+    );
     for (const { heads } of works) this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS);
   }
 
@@ -188,7 +193,7 @@ export class StoreDatabase {
   }
 
   putChunk(snapshot: number, position: number, bytes: Uint8Array): void {
-    this.#transaction(() => this.#chunks.put(snapshot, position, bytes));
+    this.#transaction(() => this.room.add(() => this.#chunks.put(snapshot, position, bytes)));
   }
 
   /** Discards a staged snapshot. */

@@ -172,12 +172,8 @@ export class StoreWriter {
   }
 
   #checkpointIfDue(): void {
-    if (
-      this.#bytesToCheckpoint < this.#checkpointBytes ||
-      this.#opened === undefined ||
-      this.#broken !== undefined
-    )
-      return;
+    if (this.#opened === undefined || this.#broken !== undefined) return;
+    if (this.#bytesToCheckpoint < Math.min(this.#checkpointBytes, this.#opened.room.checkpointBytes)) return;
     this.#bytesToCheckpoint = 0;
     try {
       this.#opened.checkpoint();

@@ -48,6 +48,18 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
+    module: '@libp2p/peer-id/dist/src/index.js',
+    pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
+    onlyInBrowsers: true,
+    reason: ED25519_ONLY,
+  },
+  {
+    module: '@libp2p/peer-id/dist/src/peer-id.js',
+    pattern: /(?<=^export class URLPeerId \{).*?(?=^\})/gms,
+    onlyInBrowsers: true,
+    reason: ED25519_ONLY,
+  },
+  {
     module: '@noble/curves/abstract/modular.js',
     names: ['FpSqrt', 'tonelliShanks'],
     onlyInBrowsers: true,
@@ -150,6 +162,8 @@ const UNUSED: readonly UnusedCode[] = [
   {
     module: 'weald/dist/src/browser.js',
     names: ['useColors'],
+    // Six colours remain.
+    pattern: /^ {4}'#(?!0066CC|00CC66|9933CC|CC0033|CC6600|FF0099)\w+',?$/gm,
     onlyInBrowsers: true,
     isCalled: true,
     reason: 'the consoles of all supported browsers show colours',

@@ -14,6 +14,9 @@ type Span = Pick<PerformanceEntry, 'startTime' | 'duration'>;
  * Runs `work` in a world. Returns its result and the real time of the longest event, in ms. An event is one task of one node, so this is the
  * pause of its event loop. Garbage collections do not count, because they examine the heap of all simulated nodes. Neither
  * do the checks that `work` runs through `unmeasured`.
+ *
+ * The result is an upper bound, because Node does not report all work of the collector. In a profile of 400 joining nodes, the collector took
+ * 120 ms of the longest event, and Node reported 26 ms.
  */
 export async function withLongestEvent<T extends object>(
   world: World,

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import type { LogRecord } from '../../src/sqlite/records.ts';
+import type { ChunkTable } from '../../src/sqlite/snapshot-table.ts';
+import type { LogTable } from '../../src/sqlite/writing/log-table.ts';
+import { Sweeper } from '../../src/sqlite/writing/sweeper.ts';
+
+/** Runs a step over logs with one old block each, and returns the logs that it has swept. */
+function step(sweeper: Sweeper, failing?: number): number[] {
+  const swept: number[] = [];
+  sweeper.step((log) => {
+    if (log === failing) throw new Error('the disk has failed');
+    swept.push(log);
+    return { table: { sweep: () => 1 } as unknown as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+  });
+  return swept.sort();
+}
+
+it.each([
+  ['all logs after a full disk', false, [1, 2, 3]],
+  ['all logs except a damaged one', true, [1, 3]],
+])('a sweep that was rolled back is repeated for %s', (_, skipsCause, expected) => {
+  const sweeper = new Sweeper({} as ChunkTable);
+  for (const log of [1, 2, 3]) sweeper.addLog(log);
+  expect(() => step(sweeper, 2)).toThrow('the disk has failed');
+  sweeper.undoStep(skipsCause);
+  expect(step(sweeper)).toEqual(expected);
+  expect(sweeper.isIdle).toBe(true);
+});

@@ -21,6 +21,8 @@ const SMALL_PROBE_BYTES = 256;
 /** Processes a tick on a leader. */
 export function tickLead(s: State, lead: Lead): void {
   for (const follower of lead.followers) {
+    // A follower that answers may only wait for its disk. Its clients still need the entries that the others commit.
+    follower.mayExceedWindow = follower.silentTicks <= s.options.heartbeatTicks;
     follower.silentTicks++;
     if (follower.transitTicks > 0) follower.transitTicks--;
   }

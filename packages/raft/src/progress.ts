@@ -10,6 +10,9 @@ import type { LogIndex, MemberId } from './types.ts';
  */
 export type ProgressState = 'probe' | 'replicate' | 'catchingUp';
 
+/** Factor by which the messages in a window may exceed their limit. Each is a pending write of the follower. */
+const EXCESS_FACTOR = 4;
+
 export interface Window {
   readonly messagesMax: number;
   readonly bytesMax: number;
@@ -41,6 +44,8 @@ export class Progress {
   answeredRound = 0;
   /** Ticks since the last message of this term from the follower. */
   silentTicks = 0;
+  /** Whether the next append may exceed the number of messages in the window. */
+  mayExceedWindow = false;
   readonly #window: Window;
   /** Last index and size of each unacknowledged append, oldest first. */
   #inflight: { readonly last: LogIndex; readonly bytes: number }[] = [];
@@ -58,7 +63,8 @@ export class Progress {
   }
 
   get hasRoom(): boolean {
-    return this.#inflight.length < this.#window.messagesMax && this.#inflightBytes < this.#window.bytesMax;
+    const messagesMax = this.#window.messagesMax * (this.mayExceedWindow ? EXCESS_FACTOR : 1);
+    return this.#inflight.length < messagesMax && this.#inflightBytes < this.#window.bytesMax;
   }
 
   becomeProbe(next: LogIndex): void {
@@ -83,6 +89,7 @@ export class Progress {
   sent(last: LogIndex, bytes: number): void {
     invariant(this.state === 'replicate' && last >= this.next, 'appends are sent in order');
     this.next = (last + 1) as LogIndex;
+    this.mayExceedWindow = false;
     this.#inflight.push({ last, bytes });
     this.#inflightBytes += bytes;
   }

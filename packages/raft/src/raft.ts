@@ -78,7 +78,10 @@ export interface RaftOptions {
   readonly appendBytesMax?: number;
   /** Maximum bytes of entries that are sent to one follower and not yet acknowledged. Default 8 MiB. */
   readonly inflightBytesMax?: number;
-  /** Maximum number of append messages that are sent to one follower and not yet acknowledged. Default 256. */
+  /**
+   * Maximum number of append messages that are sent to one follower and not yet acknowledged. Beyond it, a follower that answers heartbeats
+   * gets one append per tick, up to four times as many. Default 256.
+   */
   readonly inflightMessagesMax?: number;
   /**
    * Maximum bytes of entries in the log that are not yet applied on this member. Above it, a leader rejects proposals

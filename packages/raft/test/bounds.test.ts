@@ -26,6 +26,21 @@ describe('limits of the core', () => {
     expect(cluster.raft('b').status.applied).toBe(6);
   });
 
+  it('a follower with a stalled disk gets one append per tick, up to four windows', () => {
+    const cluster = founded('abc', { inflightMessagesMax: 2 });
+    cluster.elect('a');
+    cluster.hold('c');
+    const applied = Array.from({ length: 8 }, () => {
+      for (const content of 'xyz') cluster.input('a', (raft) => raft.propose([bytes(content)]));
+      cluster.pass(1);
+      return cluster.raft('c').status.applied;
+    });
+    expect(applied).toEqual([4, 7, 10, 13, 16, 19, 19, 19]);
+    cluster.sync('c');
+    cluster.deliver();
+    expect(cluster.raft('c').status.applied).toBe(25);
+  });
+
   it('the window also limits bytes', () => {
     const cluster = founded('ab', { inflightBytesMax: 2 * sizeOfX });
     cluster.elect('a');

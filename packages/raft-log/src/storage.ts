@@ -203,8 +203,8 @@ export interface SnapshotStage extends AsyncDisposable {
    * Writes the next chunk, or with a manifest the chunk at `position` (from 0). A chunk that was already written is
    * ignored. The storage may keep the chunk. If it fills its whole buffer, that may be transferred to another thread, so do not use it afterwards.
    *
-   * @throws {SnapshotMismatchError} if the chunk does not match the manifest. Nothing is written, and the correct chunk
-   *   can still be written.
+   * @throws {SnapshotMismatchError} if the chunk does not match the manifest, in the same turn of the event loop. Nothing is written,
+   *   and the correct chunk can still be written.
    * @throws {StorageFailedError} if the disk is full or fails.
    */
   write(chunk: Uint8Array, position?: number): Promise<void>;

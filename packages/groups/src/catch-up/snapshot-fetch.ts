@@ -1,10 +1,20 @@
-import { createLog, type Delivery, equalBytes, fetchInParallel } from '@mosaik/primitives';
+import {
+  abortable,
+  createLog,
+  type Delivery,
+  equalBytes,
+  fetchInParallel,
+  yieldNow,
+} from '@mosaik/primitives';
 import type { MemberId, Term } from '@mosaik/raft';
 import { SnapshotMismatchError, type SnapshotStage } from '@mosaik/raft-log';
 import type { SnapshotOffer } from '../wire/messages.ts';
 import type { FetchOptions } from './entries-fetch.ts';
 
 const log = createLog('groups:catch-up');
+
+/** Number of chunks that may wait for the disk while further ones are requested. They share its fsyncs. */
+const UNWRITTEN_MAX = 16;
 
 /** A snapshot that a member offers. */
 export interface HeldSnapshot {
@@ -18,6 +28,8 @@ export class SnapshotFetch {
   readonly #offer: SnapshotOffer;
   readonly #holders: readonly HeldSnapshot[];
   readonly #stage: SnapshotStage;
+  /** The latest writes of verified chunks, the oldest first. */
+  readonly #writes: Promise<void>[] = [];
 
   constructor(
     options: FetchOptions,
@@ -44,7 +56,7 @@ export class SnapshotFetch {
     const { leader, replica, members, runtime, signal, lastChunk, trafficOf } = this.#options;
     // The leader is busy, so the other members receive the first requests.
     const inOrder = [...this.#holders].sort((a, b) => Number(a.id === leader) - Number(b.id === leader));
-    return await fetchInParallel<MemberId, SnapshotOffer>({
+    const isComplete = await fetchInParallel<MemberId, SnapshotOffer>({
       runtime,
       signal,
       pieces: this.#offer.manifest.chunkHashes.length,
@@ -58,6 +70,13 @@ export class SnapshotFetch {
       othersReceivedAtMs: () => lastChunk.atMs,
       isNeeded: () => replica.commit < this.#offer.meta.index,
     });
+    if (!isComplete) return false;
+    // A full disk must not delay closing.
+    const written = abortable(Promise.all(this.#writes), 'writing a snapshot', { signal });
+    return await written.then(
+      () => true,
+      (thrown) => (signal.aborted ? false : Promise.reject(thrown)),
+    );
   }
 
   /**
@@ -74,14 +93,17 @@ export class SnapshotFetch {
     if (chunk === undefined) return 'unreachable';
     if (chunk.length === 0) return 'unfit';
     this.#options.lastChunk.atMs = this.#options.runtime.now();
+    const written = this.#stage.write(chunk, position);
     try {
-      await this.#stage.write(chunk, position);
-      return 'complete';
+      // A wrong chunk is rejected in this turn.
+      await Promise.race([written, yieldNow(this.#options.runtime)]);
     } catch (thrown) {
       if (!(thrown instanceof SnapshotMismatchError)) throw thrown;
       log('%s', thrown.message);
       return 'unfit';
     }
+    if (this.#writes.push(written) > UNWRITTEN_MAX) await this.#writes.shift();
+    return 'complete';
   }
 }
 

@@ -1,5 +1,5 @@
 import type { LogIndex, MemberId, Term } from '@mosaik/raft';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { GroupMessage } from '../../src/wire/messages.ts';
 import {
   chunksOf,
@@ -317,6 +317,49 @@ describe('a fetcher that is closed during a survey sends no further requests', (
 
   it('of members without anything to fetch', () =>
     closed([{ id: OTHER, base: 0, commit: 0 }, pruned(LEADER, { delayMs: 300 })], INDEX));
+});
+
+describe('a snapshot for a slow disk', () => {
+  /** Makes each chunk wait for `sync` after it was verified. */
+  function delayWrites({ log }: Pulling, sync: (position?: number) => Promise<void>): void {
+    const stageSnapshot = log.stageSnapshot.bind(log);
+    vi.spyOn(log, 'stageSnapshot').mockImplementation(async (...args) => {
+      const stage = await stageSnapshot(...args);
+      const write = stage.write.bind(stage);
+      stage.write = (chunk, position) => write(chunk, position).then(() => sync(position));
+      return stage;
+    });
+  }
+
+  it('shares each fsync between many chunks, and replaces a wrong one', () =>
+    inPulling([pruned(LEADER, { delayMs: 1 }), pruned(OTHER, { fails: () => 'wrong' })], async (pulling) => {
+      const { world } = pulling;
+      delayWrites(pulling, () => world.sleep(60 - (world.now % 30)));
+      await pullSnapshot(pulling);
+      expect(world.now / 30).toBeLessThan(CHUNKS / 6);
+    }));
+
+  it('is not requested further while the disk stalls', () =>
+    inPulling([pruned(LEADER)], async (pulling) => {
+      const stall = pulling.world.sleep(10_000);
+      delayWrites(pulling, () => stall);
+      const pulled = pullSnapshot(pulling);
+      await pulling.world.sleep(9_000);
+      expect(pulling.count('chunkAsk')).toBeLessThan(30);
+      await pulled;
+    }));
+
+  it.each([3, CHUNKS - 1])('is not installed if the write of chunk %d fails', (failing) =>
+    inPulling([pruned(LEADER)], async (pulling) => {
+      delayWrites(pulling, async (position) => {
+        await pulling.world.sleep(30);
+        if (position === failing) throw new Error('the disk has failed');
+      });
+      await pulling.puller.fetch({ from: 1 as LogIndex, to: INDEX, leader: LEADER });
+      expect(pulling.count('chunkAsk')).toBeGreaterThan(failing);
+      expect(pulling.installed).toEqual([]);
+    }),
+  );
 });
 
 describe('a survey', () => {

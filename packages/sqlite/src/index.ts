@@ -15,10 +15,11 @@ export {
 } from './commit-marker.ts';
 export { absolutePath, followLinks } from './database-path.ts';
 export { FailureError, failureOf, failureOfValidDatabase, type SqliteFailure } from './failure.ts';
+export { FileTurns, type FileTurnsOptions } from './file-turns.ts';
 export { DURABLE, type FormatOptions, isNewDatabase, numberOf, rollBack } from './format.ts';
 export { type KillFailpoint, killAtFailpoint } from './kill-failpoint.ts';
 export { type PauseFailpoint, pauseAtFailpoint } from './pause-failpoint.ts';
 export { createPrivateFile } from './private-file.ts';
 export { programBeside, WorkerClient } from './worker-client.ts';
 export { WorkerPool } from './worker-pool.ts';
-export { type Reply, serve, type WorkerRequest } from './worker-server.ts';
+export { type Reply, sendReplies, serve, type WorkerRequest } from './worker-server.ts';

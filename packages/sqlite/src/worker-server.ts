@@ -21,20 +21,13 @@ const REQUESTS_MAX = 4_096;
 
 /**
  * Handles the requests that are sent to this thread. `answer` receives all requests that arrived while the disk was
- * busy, in order. `reply` sends results back and transfers the given buffers.
+ * busy, in order.
  */
-export function serve<W, V, F extends object>(
-  answer: (
-    requests: readonly WorkerRequest<W>[],
-    reply: (replies: readonly Reply<V, F>[], transfer?: ArrayBuffer[]) => void,
-  ) => void,
-): void {
+export function serve<W>(answer: (requests: readonly WorkerRequest<W>[]) => void): void {
   invariant(parentPort !== null, 'this module must run in a worker');
   const port = parentPort;
   // In Deno, the port of a worker cannot be polled. There, each batch contains one message.
   const canPoll = port instanceof MessagePort;
-  const reply = (replies: readonly Reply<V, F>[], transfer?: ArrayBuffer[]): void =>
-    port.postMessage(replies, transfer);
   port.on('message', (first: readonly WorkerRequest<W>[]) => {
     const requests = [...first];
     while (canPoll && requests.length < REQUESTS_MAX) {
@@ -42,6 +35,11 @@ export function serve<W, V, F extends object>(
       if (next === undefined) break;
       requests.push(...next.message);
     }
-    answer(requests, reply);
+    answer(requests);
   });
+}
+
+/** Sends results to the main thread, and transfers the given buffers. */
+export function sendReplies(replies: readonly Reply<unknown, object>[], transfer?: ArrayBuffer[]): void {
+  if (replies.length > 0) parentPort?.postMessage(replies, transfer);
 }

@@ -3,6 +3,7 @@ import type { StatementSync } from 'node:sqlite';
 import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition } from '@mosaik/raft';
 import { FailureError, killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
+import { CheckpointSize } from './checkpoint-size.ts';
 import type { LogFailpoint, ReachFailpoint, WriteOperation } from './failpoints.ts';
 import { damaged, failureOf, type LogFailure } from './failure.ts';
 import { decodeEntries, encodeAddresses, encodeHead, type LogHead } from './layout.ts';
@@ -49,6 +50,7 @@ export class LogDatabase {
   readonly path: string;
   readonly #fullSince: OpenWork['fullSince'];
   readonly #open: RecoveredDatabase;
+  readonly #checkpointSize: CheckpointSize;
   readonly #killer: ReachFailpoint;
   readonly #holder: ReachFailpoint;
   readonly #killedOperation: WriteOperation | undefined;
@@ -79,6 +81,9 @@ export class LogDatabase {
     this.#open = openDatabase(work, this.#killer);
     this.#head = this.#open.head;
     this.opened = this.#open.opened;
+    this.#checkpointSize = new CheckpointSize(this.#head.incarnation, (pages) =>
+      this.#open.database.exec(`PRAGMA wal_autocheckpoint = ${pages}`),
+    );
   }
 
   /** Whether the last write has found the disk full. The main thread sees each change at once. */
@@ -151,8 +156,10 @@ export class LogDatabase {
     this.#head = { ...this.#head, sequence: this.#head.sequence + 1 };
     statements.putHead.run(encodeHead(this.#head));
     this.#reach('written');
+    const beganAtMs = systemRuntime.now();
     statements.commit.run();
     this.#isCommitted = true;
+    this.#checkpointSize.committed(systemRuntime.now() - beganAtMs);
     this.#reach('committed');
     mark.write(this.#head.sequence);
     this.#reach('marked');

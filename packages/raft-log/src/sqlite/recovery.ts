@@ -15,7 +15,6 @@ import {
 } from '@mosaik/sqlite';
 import type { TermRun } from '../log-metadata.ts';
 import { decodeSnapshot } from '../snapshot-codec.ts';
-import type { Incarnation } from '../storage.ts';
 import type { ReachFailpoint } from './failpoints.ts';
 import { damaged, failureOf, type LogFailure } from './failure.ts';
 import {
@@ -45,11 +44,6 @@ export interface RecoveredDatabase {
   close(): void;
 }
 
-/**
- * Minimum size of the write-ahead log at which SQLite copies it to the database, in pages of 4 KiB. Writes wait in the meantime: with the default
- * of 1,000 pages several times as long.
- */
-const CHECKPOINT_PAGES = 200;
 /** The value of `PRAGMA synchronous` that means FULL. */
 const SYNCHRONOUS_FULL = 2;
 
@@ -151,12 +145,12 @@ function verified(
   work: OpenWork,
   { marked, reach }: OpenContext,
 ): Omit<RecoveredDatabase, 'close'> {
-  if (countTables(database) === 0) create(database, work, { marked, reach });
+  const isNew = countTables(database) === 0;
+  if (isNew) create(database, work, { marked, reach });
   reach('created');
   requireSound(database);
   const statements = prepareAll(database);
   const head = readHead(statements);
-  database.exec(`PRAGMA wal_autocheckpoint = ${checkpointPages(head.incarnation)}`);
   if (head.group !== work.group) {
     throw new FailureError<LogFailure>({ kind: 'group', expected: work.group, found: head.group });
   }
@@ -166,7 +160,7 @@ function verified(
   const { snapshot, nextSnapshot } = verifySnapshot(statements, head, reach);
   // A process that was killed may have written data without syncing it. It is recovered and used from now on, so it
   // must become durable first.
-  database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  if (!isNew) database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   reach('checkpointed');
   // Tools open a log without a peer id, and must not rewrite what may be the last copy.
   if (work.peer !== undefined) shrink(database, work.path);
@@ -202,14 +196,6 @@ function withMarker({
   database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   mark.write(marked.sequence);
   return marked;
-}
-
-/**
- * Returns a size of the write-ahead log that differs between the members of a group. They write the same entries, and would otherwise all wait
- * for a checkpoint at the same time. The group can commit without one of them.
- */
-function checkpointPages(incarnation: Incarnation): number {
-  return CHECKPOINT_PAGES + Math.floor(Number.parseInt(incarnation.slice(0, 2), 16) / 2);
 }
 
 /** Returns the stored addresses. Damaged ones are ignored, because the log does not depend on them. */

@@ -4,7 +4,14 @@
  * Reads run in small steps between the transactions.
  */
 import { createLog, invariant, systemRuntime } from '@mosaik/primitives';
-import { killAtFailpoint, type Reply, serve, type WorkerRequest } from '@mosaik/sqlite';
+import {
+  FileTurns,
+  killAtFailpoint,
+  type Reply,
+  sendReplies,
+  serve,
+  type WorkerRequest,
+} from '@mosaik/sqlite';
 import { failureOf, type LogFailure } from './failure.ts';
 import { LogDatabase } from './log-database.ts';
 import type { LogWork, OpenWork, QuarantineWork, Value, WorkerWork } from './messages.ts';
@@ -23,27 +30,28 @@ const logs = new Map<number, LogDatabase>();
 const stalled = new Map<number, WorkerRequest<WorkerWork>[]>();
 /** The reads of each log that has some. Invariant: none of these logs is stalled. */
 const reading = new Map<number, WaitingReads>();
-let isReadScheduled = false;
 const messages = createLog('groups');
 
-type Send = (replies: readonly LogReply[]) => void;
-
-serve<WorkerWork, Value, LogFailure>((requests, reply) => {
-  const send: Send = (replies) => {
-    if (replies.length > 0) reply(replies, replies.flatMap(buffersOf));
-  };
-  // Logs are processed in the order of their first request. The requests of one log keep their order.
-  for (const [log, own] of Map.groupBy(requests, ({ work }) => work.log)) {
+const turns = new FileTurns<WorkerRequest<WorkerWork>>({
+  fileOf: ({ work }) => work.log,
+  isSlow: ({ work: { kind } }) => kind === 'open' || kind === 'close' || kind === 'quarantine',
+  run(log, requests) {
     const waiting = stalled.get(log);
-    waiting?.push(...own);
-    if (waiting === undefined) run(log, own, send);
+    waiting?.push(...requests);
+    if (waiting === undefined) run(log, requests);
     // Otherwise the member would report that its disk does not respond.
-    else if (own.some(({ work }) => work.kind === 'close')) retry(log, send);
-  }
-  readSome(send);
+    else if (requests.some(({ work }) => work.kind === 'close')) retry(log);
+  },
+  step: readSome,
 });
 
-function run(log: number, requests: readonly WorkerRequest<WorkerWork>[], send: Send): void {
+serve<WorkerWork>((requests) => turns.take(requests));
+
+function send(replies: readonly LogReply[]): void {
+  sendReplies(replies, replies.flatMap(buffersOf));
+}
+
+function run(log: number, requests: readonly WorkerRequest<WorkerWork>[]): void {
   const reads = reading.get(log) ?? new WaitingReads();
   send(answer(log, reads.admit(requests)));
   // A read may need entries that the full disk has not taken yet.
@@ -52,20 +60,20 @@ function run(log: number, requests: readonly WorkerRequest<WorkerWork>[], send: 
   else reading.set(log, reads);
   if (!stalled.has(log)) return;
   systemRuntime.setTimer(RETRY_MS, () => {
-    retry(log, send);
-    readSome(send);
+    retry(log);
+    turns.take([]);
   });
 }
 
 /** Runs the requests that wait for room on the disk. */
-function retry(log: number, send: Send): void {
+function retry(log: number): void {
   const waiting = stalled.get(log);
   stalled.delete(log);
-  if (waiting !== undefined) run(log, waiting, send);
+  if (waiting !== undefined) run(log, waiting);
 }
 
-/** Runs one step of a read of each log, and continues after the requests that have arrived meanwhile. */
-function readSome(send: Send): void {
+/** Runs one step of a read of each log. Returns whether more are left. */
+function readSome(): boolean {
   const replies: LogReply[] = [];
   for (const [log, reads] of reading) {
     reads.advance(({ id, work }) => {
@@ -77,12 +85,7 @@ function readSome(send: Send): void {
     if (reads.isEmpty) reading.delete(log);
   }
   send(replies);
-  if (reading.size === 0 || isReadScheduled) return;
-  isReadScheduled = true;
-  systemRuntime.yieldTo(() => {
-    isReadScheduled = false;
-    readSome(send);
-  });
+  return reading.size > 0;
 }
 
 function databaseOf(log: number): LogDatabase {

@@ -1,45 +1,63 @@
-import type { Trimmed, TrimRequest } from './messages.ts';
+/** Maximum number of requests in one transaction. Appended blocks wait for it. */
+const BATCH_REQUESTS_MAX = 128;
 
-/** Maximum number of logs that one transaction trims. Appended blocks wait for it. */
-const BATCH_LOGS_MAX = 128;
-
-interface PendingTrim extends PromiseWithResolvers<Trimmed> {
-  readonly request: TrimRequest;
+interface PendingRequest<Request, Result> extends PromiseWithResolvers<Result> {
+  readonly request: Request;
+  readonly share: number;
 }
 
-type WriteTrims = (requests: readonly TrimRequest[]) => Promise<readonly Trimmed[]>;
+/** Writes all requests or none of them, and returns their results in order. */
+type WriteBatch<Request, Result> = (requests: readonly Request[]) => Promise<readonly Result[]>;
 
-/** Combines the trims that arrive while another one is written. With an fsync each, a thousand logs would delay all appended blocks. */
-export class TrimQueue {
-  readonly #write: WriteTrims;
-  readonly #waiting: PendingTrim[] = [];
-  #isWriting = false;
+/** Combines the requests that arrive while another one is written. With an fsync each, a thousand logs would delay all appended blocks. */
+export class BatchQueue<Request, Result> {
+  readonly #write: WriteBatch<Request, Result>;
+  readonly #waiting: PendingRequest<Request, Result>[] = [];
+  #writing: Promise<void> | undefined;
 
-  constructor(write: WriteTrims) {
+  constructor(write: WriteBatch<Request, Result>) {
     this.#write = write;
   }
 
-  /** Resolves when the new start of the log is durable. */
-  trim(request: TrimRequest): Promise<Trimmed> {
-    const pending = { request, ...Promise.withResolvers<Trimmed>() };
+  /** Resolves when no request waits. */
+  get drained(): Promise<void> | undefined {
+    return this.#writing;
+  }
+
+  /** Resolves when the request is durable. It takes `share` of a batch, and is written alone with 1 or more. */
+  add(request: Request, share = 0): Promise<Result> {
+    const pending = {
+      request,
+      share: Math.max(share, 1 / BATCH_REQUESTS_MAX),
+      ...Promise.withResolvers<Result>(),
+    };
     this.#waiting.push(pending);
-    if (!this.#isWriting) void this.#writeAll();
+    this.#writing ??= this.#writeAll();
     return pending.promise;
   }
 
   async #writeAll(): Promise<void> {
-    this.#isWriting = true;
-    while (this.#waiting.length > 0) await this.#writeBatch(this.#waiting.splice(0, BATCH_LOGS_MAX));
-    this.#isWriting = false;
+    while (this.#waiting.length > 0) await this.#writeBatch(this.#take());
+    this.#writing = undefined;
   }
 
-  async #writeBatch(batch: readonly PendingTrim[]): Promise<void> {
+  #take(): PendingRequest<Request, Result>[] {
+    let [count, total] = [0, 0];
+    for (const { share } of this.#waiting) {
+      total += share;
+      if (count > 0 && total > 1) break;
+      count++;
+    }
+    return this.#waiting.splice(0, count);
+  }
+
+  async #writeBatch(batch: readonly PendingRequest<Request, Result>[]): Promise<void> {
     try {
       const results = await this.#write(batch.map(({ request }) => request));
-      for (const [index, { resolve }] of batch.entries()) resolve(results[index] as Trimmed);
+      for (const [index, { resolve }] of batch.entries()) resolve(results[index] as Result);
     } catch (thrown) {
       if (batch.length === 1) batch[0]?.reject(thrown);
-      // A damaged log must not prevent trimming the others.
+      // One damaged log must not make the other requests fail.
       else for (const pending of batch) await this.#writeBatch([pending]);
     }
   }

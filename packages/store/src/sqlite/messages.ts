@@ -1,7 +1,7 @@
 /** Messages between a store and its two worker threads. Bytes are transferred, not copied. */
 import type { KillFailpoint } from '@mosaik/sqlite';
 import type { StoreFailpoint } from './failpoints.ts';
-import type { LogRecord, StoredPlace } from './records.ts';
+import type { LogRecord, SavedSnapshot, StoredPlace } from './records.ts';
 
 /** Options for tests. Not part of the public API. */
 export interface StoreTestOptions {
@@ -60,6 +60,13 @@ export const HEAD_NUMBERS = 6;
 export interface OpenedStoreLog {
   readonly log: number;
   readonly record: LogRecord;
+}
+
+/** Requests that a snapshot becomes the current one of a view. */
+export interface SaveRequest {
+  readonly view: string;
+  /** A snapshot whose chunks were written before, or its only chunk. */
+  readonly snapshot: SavedSnapshot | Uint8Array;
 }
 
 export interface Trimmed {

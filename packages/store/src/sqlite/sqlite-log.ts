@@ -109,7 +109,7 @@ export class SqliteStoreLog extends Closable implements StoreLog, AppendOrigin {
   }
 
   async #trim(below: Sequence): Promise<void> {
-    const { first, kept } = await this.#workers.trims.trim({ log: this.log, below });
+    const { first, kept } = await this.#workers.trims.add({ log: this.log, below });
     this.#first = first;
     this.#kept = kept;
   }

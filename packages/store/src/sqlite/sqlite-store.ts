@@ -53,7 +53,7 @@ export class SqliteLogStore extends Closable implements LogStore {
 
   async #begin(workers: StoreWorkers, identity: LogIdentity, isOwn: boolean): Promise<SqliteStoreLog> {
     const { stream, producer, log } = identity;
-    const opened = await workers.write('begin', { stream, producer, log }, isOwn);
+    const opened = await workers.newLogs.add({ stream, producer, log, isOwn });
     this.#listings.set(opened.log, listingOf(opened));
     return this.#opened(workers, opened);
   }
@@ -81,7 +81,7 @@ export class SqliteLogStore extends Closable implements LogStore {
     const key = keyOf(known.listing);
     this.#reserve(key);
     try {
-      await workers.write('remove', known.log);
+      await workers.removals.add(known.log);
       this.#listings.delete(known.log);
     } finally {
       this.#inUse.delete(key);

@@ -5,7 +5,9 @@ import { createLog } from '@mosaik/primitives';
 import { programBeside, WorkerPool } from '@mosaik/sqlite';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { LogStorageError } from '../log/errors.ts';
+import type { LogListing } from '../log/log-storage.ts';
 import { Appender, type AppendOrigin, type PlacedBlock } from './appender.ts';
+import { BatchQueue } from './batch-queue.ts';
 import { errorOf, REPLACE_FILE, type StoreFailure } from './failure.ts';
 import type {
   AppendBlocks,
@@ -14,10 +16,11 @@ import type {
   OpenedStoreLog,
   ResultOf,
   StoreTestOptions,
+  Trimmed,
+  TrimRequest,
   WorkerCall,
 } from './messages.ts';
 import type { ReaderMethods } from './reading/worker.ts';
-import { TrimQueue } from './trim-queue.ts';
 import type { WriterMethods } from './writing/store-writer.ts';
 
 const log = createLog('store:sqlite');
@@ -50,7 +53,13 @@ export interface SqliteStoreOptions extends StoreTestOptions {
 
 export class StoreWorkers {
   readonly where: string;
-  readonly trims: TrimQueue = new TrimQueue((requests) => this.write('trim', requests));
+  readonly newLogs: BatchQueue<LogListing, OpenedStoreLog> = new BatchQueue((logs) =>
+    this.write('begin', logs),
+  );
+  readonly trims: BatchQueue<TrimRequest, Trimmed> = new BatchQueue((trims) => this.write('trim', trims));
+  readonly removals: BatchQueue<number, void> = new BatchQueue((logs) =>
+    this.write('remove', logs).then(() => []),
+  );
   readonly #path: string;
   readonly #writer: ReturnType<typeof writers.acquire>;
   readonly #appender: Appender;
@@ -147,6 +156,7 @@ export class StoreWorkers {
 
   async close(): Promise<void> {
     this.#isClosing = true;
+    await Promise.all([this.newLogs.drained, this.removals.drained]);
     const reader = this.#reader;
     // The writer is closed last, because the last connection to a database cleans it up. Earlier errors were already reported to their
     // callers.

@@ -119,3 +119,38 @@ it('many logs are trimmed and swept in a few transactions', { timeout: 60_000 },
   await expect.poll(() => logs.flatMap(rowsOf).length, { timeout: 30_000 }).toBe(logs.length);
   expect((readMarker(place.path)?.sequence as number) - before).toBeLessThan(10);
 });
+
+it('many logs are created in a few transactions, and can be removed together', {
+  timeout: 60_000,
+}, async () => {
+  await using place = createPlace();
+  const store = place.open();
+  const logs = await openLogs(store, 60);
+  expect(readMarker(place.path)?.sequence).toBeLessThan(10);
+  await Promise.all(logs.map((log) => log.close()));
+  await Promise.all(logs.slice(2).map(({ identity }) => store.remove(identity)));
+  await store.close();
+  expect(await place.open().list(STREAM)).toMatchObject(logs.slice(0, 2).map(({ identity }) => identity));
+});
+
+it('small snapshots share transactions, and the last one of each view stays', {
+  timeout: 60_000,
+}, async () => {
+  await using place = createPlace();
+  const store = place.open();
+  const views = Array.from({ length: 60 }, (_, index) => index);
+  const saveAll = (round: number) =>
+    views.map((view) => store.saveSnapshot(`${view}`, Uint8Array.of(round, view)));
+  await Promise.all([
+    ...saveAll(1),
+    store.saveSnapshot('0', new Uint8Array(1_500_000)),
+    ...saveAll(2),
+    ...saveAll(3),
+  ]);
+  using database = new DatabaseSync(place.path, { readOnly: true });
+  await expect
+    .poll(() => database.prepare('SELECT key FROM chunks').all(), { timeout: 30_000 })
+    .toHaveLength(60);
+  expect(readMarker(place.path)?.sequence).toBeLessThan(20);
+  for (const view of views) expect(await store.loadSnapshot(`${view}`)).toEqual(Uint8Array.of(3, view));
+});

@@ -1,7 +1,7 @@
 /** A thread that reads stores. It has its own connection to each, so that reading and writing do not block each other. */
 import { DatabaseSync } from 'node:sqlite';
 import { invariant } from '@mosaik/primitives';
-import { type Reply, rollBack, serve, type WorkerRequest } from '@mosaik/sqlite';
+import { type Reply, rollBack, sendReplies, serve, type WorkerRequest } from '@mosaik/sqlite';
 import { failureOf, type StoreFailure } from '../failure.ts';
 import type { ForStore, WorkerCall } from '../messages.ts';
 import { type LogRecord, type StoredPlace, StoreRecords } from '../records.ts';
@@ -27,10 +27,10 @@ type ReaderWork = ForStore<WorkerCall<ReaderMethods>>;
 const paths = new Map<number, string>();
 const stores = new Map<number, OpenStore>();
 
-serve<ReaderWork, unknown, StoreFailure>((requests, reply) => {
+serve<ReaderWork>((requests) => {
   for (const request of requests) {
     const answered = answer(request);
-    reply([answered], buffersOf(answered));
+    sendReplies([answered], buffersOf(answered));
   }
 });
 

@@ -2,13 +2,14 @@
 
 import type { StatementSync } from 'node:sqlite';
 import { killAtFailpoint, rollBack } from '@mosaik/sqlite';
-import type { LogIdentity } from '../../log/log-storage.ts';
+import type { LogListing } from '../../log/log-storage.ts';
 import type { StoreFailpoint } from '../failpoints.ts';
 import {
   type AppendBlocks,
   HEAD_NUMBERS,
   type OpenedStoreLog,
   type OpenStoreOptions,
+  type SaveRequest,
   type Trimmed,
   type TrimRequest,
 } from '../messages.ts';
@@ -62,24 +63,23 @@ export class StoreDatabase {
     return all.filter(({ record }) => !record.isRemoved);
   }
 
-  begin(identity: LogIdentity, isOwn: boolean): OpenedStoreLog {
-    const log = firstFreeLog(this.#logs.keys());
+  /** Creates several logs in one transaction. */
+  begin(listings: readonly LogListing[]): readonly OpenedStoreLog[] {
+    const firstLog = firstFreeLog(this.#logs.keys());
     const start = { offset: 0, position: 0 };
-    const record: LogRecord = {
-      ...identity,
-      isOwn,
-      isRemoved: false,
-      first: 0,
-      kept: start,
-      end: start,
-      newestMs: 0,
-    };
-    this.#transaction(() => {
-      this.room.add(() => LogTable.create(this.#open.database, log));
-      this.#open.records.putLog(log, record);
-    });
-    this.#logs.set(log, record);
-    return { log, record };
+    const created = listings.map((listing, index) => ({
+      log: firstLog + index,
+      record: { ...listing, isRemoved: false, first: 0, kept: start, end: start, newestMs: 0 },
+    }));
+    this.#changeLogs((changed) =>
+      this.room.add(() => {
+        for (const { log, record } of created) {
+          LogTable.create(this.#open.database, log);
+          changed.set(log, record);
+        }
+      }),
+    );
+    return created;
   }
 
   /**
@@ -134,11 +134,14 @@ export class StoreDatabase {
     return requests.map(({ log }) => this.#record(log)).map(({ first, kept }) => ({ first, kept }));
   }
 
-  remove(log: number): void {
-    const record = this.#record(log);
-    const removed = { ...record, isRemoved: true, first: record.end.offset, kept: record.end };
-    this.#changeLogs((changed) => changed.set(log, removed));
-    this.#sweeper.addLog(log);
+  remove(logs: readonly number[]): void {
+    this.#changeLogs((changed) => {
+      for (const log of logs) {
+        const record = this.#record(log);
+        changed.set(log, { ...record, isRemoved: true, first: record.end.offset, kept: record.end });
+      }
+    });
+    for (const log of logs) this.#sweeper.addLog(log);
   }
 
   /** Runs a transaction that also stores the records that `write` has changed. */
@@ -201,14 +204,28 @@ export class StoreDatabase {
     this.#sweeper.addSnapshot(snapshot);
   }
 
-  /** Makes a snapshot, whose chunks were written before, the current one of a view. */
-  save(view: string, snapshot: SavedSnapshot): void {
-    const { nextNumber, views } = this.#open.records.snapshots;
-    const known = new Map(views);
-    const before = known.get(view);
-    known.set(view, snapshot);
-    this.#transaction(() => this.#open.records.putSnapshots({ nextNumber, views: [...known] }));
-    if (before !== undefined) this.#sweeper.addSnapshot(before.number);
+  /** Makes snapshots the current ones of their views, in one transaction. */
+  save(requests: readonly SaveRequest[]): void {
+    const { records } = this.#open;
+    let { nextNumber, views } = records.snapshots;
+    const current = new Map(views);
+    const replaced: SavedSnapshot[] = [];
+    const write = (chunk: Uint8Array): SavedSnapshot => {
+      const chunks = Math.min(1, chunk.length);
+      if (chunks > 0) this.#chunks.put(nextNumber, 0, chunk);
+      return { number: nextNumber++, chunks, bytes: chunk.length };
+    };
+    this.#transaction(() => {
+      this.room.add(() => {
+        for (const { view, snapshot } of requests) {
+          const before = current.get(view);
+          if (before !== undefined) replaced.push(before);
+          current.set(view, snapshot instanceof Uint8Array ? write(snapshot) : snapshot);
+        }
+      });
+      records.putSnapshots({ nextNumber, views: [...current] });
+    });
+    for (const { number, bytes } of replaced) this.#sweeper.addSnapshot(number, bytes);
   }
 
   /** Copies the write-ahead log into the database, so that it can be restarted. */

@@ -1,6 +1,6 @@
 import { invariant } from '@mosaik/primitives';
 import type { Reply, WorkerRequest } from '@mosaik/sqlite';
-import type { LogIdentity } from '../../log/log-storage.ts';
+import type { LogListing } from '../../log/log-storage.ts';
 import { failureOf, REPLACE_FILE, type StoreFailure } from '../failure.ts';
 import {
   type AppendBlocks,
@@ -8,11 +8,11 @@ import {
   HEAD_NUMBERS,
   type OpenedStoreLog,
   type OpenStoreOptions,
+  type SaveRequest,
   type Trimmed,
   type TrimRequest,
   type WorkerCall,
 } from '../messages.ts';
-import type { SavedSnapshot } from '../records.ts';
 import { PAGE_BYTES } from './opening.ts';
 import { StoreDatabase } from './store-database.ts';
 
@@ -32,17 +32,17 @@ const TRANSACTION_BYTES_MIN = 2 * PAGE_BYTES;
 /** The requests to the thread that writes, except for appended blocks. */
 export interface WriterMethods {
   open(options: OpenStoreOptions): readonly OpenedStoreLog[];
-  begin(identity: LogIdentity, isOwn: boolean): OpenedStoreLog;
+  begin(logs: readonly LogListing[]): readonly OpenedStoreLog[];
   verify(log: number): OpenedStoreLog;
   trim(requests: readonly TrimRequest[]): readonly Trimmed[];
-  remove(log: number): void;
+  remove(logs: readonly number[]): void;
   /** Removes a part of the data that is no longer retained. Returns whether more may exist. */
   sweep(): boolean;
   /** Returns the number for a new snapshot. */
   stage(): number;
   chunk(snapshot: number, position: number, bytes: Uint8Array): void;
   discard(snapshot: number): void;
-  save(view: string, snapshot: SavedSnapshot): void;
+  save(requests: readonly SaveRequest[]): void;
   close(): void;
 }
 
@@ -62,13 +62,13 @@ export class StoreWriter {
       this.#checkpointBytes = options.checkpointBytes ?? CHECKPOINT_BYTES;
       return this.#opened.logs;
     },
-    begin: (identity, isOwn) => this.#database().begin(identity, isOwn),
+    begin: (logs) => this.#database().begin(logs),
     verify: (log) => {
       this.#failedLogs.delete(log);
       return this.#database().verify(log);
     },
     trim: (requests) => this.#database().trim(requests),
-    remove: (log) => this.#database().remove(log),
+    remove: (logs) => this.#database().remove(logs),
     sweep: () => this.#sweep(),
     stage: () => this.#database().stage(),
     chunk: (snapshot, position, bytes) => {
@@ -76,7 +76,11 @@ export class StoreWriter {
       this.#database().putChunk(snapshot, position, bytes);
     },
     discard: (snapshot) => this.#database().discard(snapshot),
-    save: (view, snapshot) => this.#database().save(view, snapshot),
+    save: (requests) => {
+      for (const { snapshot } of requests)
+        if (snapshot instanceof Uint8Array) this.#bytesToCheckpoint += snapshot.length;
+      this.#database().save(requests);
+    },
     close: () => {
       const opened = this.#opened;
       this.#opened = undefined;

@@ -8,15 +8,21 @@ import type { LogTable } from './log-table.ts';
 const STEP_BLOCKS_MIN = 32;
 /** Maximum number of logs in one step. Each changes at least one page. */
 const STEP_LOGS_MAX = 16;
+/** Size of the snapshots after which a step begins no further one. */
+const STEP_SNAPSHOT_BYTES = 2 * 1024 * 1024;
+/** Maximum number of snapshots in one step. */
+const STEP_SNAPSHOTS_MAX = 256;
 
 export class Sweeper {
   readonly #chunks: ChunkTable;
   /** Logs that may have blocks that are no longer retained. */
   readonly #logs = new Set<number>();
-  /** Snapshots that are not current. */
-  readonly #snapshots = new Set<number>();
+  /** Snapshots that are not current, with their sizes. */
+  readonly #snapshots = new Map<number, number>();
   #appendedSinceStep = 0;
   #lastLogs: number[] = [];
+  /** The snapshots of which the last step has left nothing. */
+  #sweptSnapshots: number[] = [];
 
   constructor(chunks: ChunkTable) {
     this.#chunks = chunks;
@@ -32,7 +38,7 @@ export class Sweeper {
       if (isRemoved) this.#logs.add(log);
     }
     for (const number of this.#chunks.numbers()) {
-      if (!currentSnapshots.has(number)) this.#snapshots.add(number);
+      if (!currentSnapshots.has(number)) this.addSnapshot(number);
     }
   }
 
@@ -45,12 +51,13 @@ export class Sweeper {
     this.#logs.add(log);
   }
 
-  addSnapshot(number: number): void {
-    this.#snapshots.add(number);
+  addSnapshot(number: number, bytes: number = Number.POSITIVE_INFINITY): void {
+    this.#snapshots.set(number, bytes);
   }
 
   /** Records that the last step was committed. Returns the number of its logs. */
   endStep(): number {
+    for (const number of this.#sweptSnapshots) this.#snapshots.delete(number);
     return this.#lastLogs.splice(0).length;
   }
 
@@ -66,9 +73,9 @@ export class Sweeper {
   /** Executes one step. Returns a log if it was removed and has no more blocks. */
   step(find: (log: number) => { readonly table: LogTable; readonly record: LogRecord }): number | undefined {
     this.#lastLogs = [];
+    this.#sweptSnapshots = [];
     if (this.#logs.size === 0) {
-      const [snapshot] = this.#snapshots;
-      if (snapshot !== undefined && !this.#chunks.sweep(snapshot)) this.#snapshots.delete(snapshot);
+      this.#sweepSnapshots();
       return undefined;
     }
     let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
@@ -82,5 +89,14 @@ export class Sweeper {
       if (record.isRemoved) return log;
     }
     return undefined;
+  }
+
+  #sweepSnapshots(): void {
+    let leftBytes = STEP_SNAPSHOT_BYTES;
+    for (const [number, bytes] of this.#snapshots.entries().take(STEP_SNAPSHOTS_MAX)) {
+      if (!this.#chunks.sweep(number)) this.#sweptSnapshots.push(number);
+      leftBytes -= bytes;
+      if (leftBytes <= 0) return;
+    }
   }
 }

@@ -300,6 +300,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       open,
       introductions,
       ownTickets: () => discovery.me.tickets,
+      readCount: () => this.counts.datums + this.counts.gaps,
       onChange: (changed) => this.#onChange(changed),
     });
     this.#subscriptions.set(info.peer, subscription);

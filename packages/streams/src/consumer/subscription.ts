@@ -25,6 +25,7 @@ import {
   decodeLost,
   type Epoch,
   encodeProcessed,
+  encodeReading,
   encodeSubscribe,
   Kind,
   kindOf,
@@ -41,6 +42,9 @@ const ANSWER_MS = 10_000;
 /** A subscription that is interrupted sooner counts as a failed attempt, so that a consumer that is disconnected repeatedly comes back more slowly. */
 const STEADY_MS = 5_000;
 
+/** Interval at which a consumer with a full inbox reports that it still reads. */
+const READING_EVERY_MS = 1_000;
+
 export interface SubscriptionOptions {
   readonly scope: Scope;
   readonly info: PeerInfo;
@@ -55,6 +59,8 @@ export interface SubscriptionOptions {
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
   readonly ownTickets: () => readonly Ticket[];
+  /** Returns the number of records that the application has read, from all producers. */
+  readonly readCount: () => number;
   /** Called when `state` has changed. */
   readonly onChange: (subscription: Subscription) => void;
 }
@@ -81,6 +87,8 @@ export class Subscription {
   #sentEntry: Uint8Array = new Uint8Array();
   /** Whether the entry of this node has changed since the last attempt began, after a refusal. */
   #isRetryDue = false;
+  #isInboxFull = false;
+  #isReporting = false;
 
   constructor(options: SubscriptionOptions) {
     this.#options = options;
@@ -233,9 +241,30 @@ export class Subscription {
       // Messages are removed, because a suspended function keeps its variables. The last one could take 16 MiB while the stream is idle.
       while (batch.length > 0) {
         const waiting = this.#take(batch.shift() as Uint8Array, signal);
-        if (waiting !== undefined) await waiting;
+        if (waiting === undefined) continue;
+        this.#isInboxFull = true;
+        this.#reportReading();
+        await waiting;
+        this.#isInboxFull = false;
       }
     }
+  }
+
+  /**
+   * Tells the producer that the application still reads, as long as the inbox is full. The link makes room only after hundreds of kilobytes, so a
+   * slow consumer would look like one that has stopped.
+   */
+  #reportReading(): void {
+    const { scope, readCount, share } = this.#options;
+    if (this.#isReporting || share !== undefined) return;
+    this.#isReporting = true;
+    const before = readCount();
+    scope.after(READING_EVERY_MS, () => {
+      this.#isReporting = false;
+      if (!this.#isInboxFull || this.#link?.end !== undefined) return;
+      if (readCount() > before) this.#link?.trySendEncoded(encodeReading());
+      this.#reportReading();
+    });
   }
 
   /** Handles a message. Returns a promise only if the inbox is full, which is rare. */

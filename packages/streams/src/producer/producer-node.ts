@@ -352,16 +352,15 @@ export class ProducerNode<In> {
     return refusalOfNumber(this.consumers, info, this.settings.maxConsumers);
   }
 
-  #open({ link, info, selector }: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {
+  #open(request: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {
+    const { link, info } = request;
     const fanout = this.#fanout;
     fanout.sealAll();
     const channel: Subscriber = new Subscriber({
+      ...request,
       runtime: this.#scope.runtime,
-      link,
       shareStalledMs,
-      info,
       isLocal: info.peer === this.#discovery.me.peer,
-      selector,
       bounds: this.settings.bounds,
       egress: this.#egress,
       deliveries: fanout.deliveries,

@@ -13,6 +13,7 @@ import {
  * Kinds of the messages on a subscription, as specified in docs/wire.md. The first byte of a message is its kind. The consumer sends
  * `Subscribe`. The producer answers with `Accepted` or closes the link with a code. Then it sends blocks, and `Finished` when it ends in
  * an orderly way. A consumer that shares the data with others answers each block with `Processed`, and may receive `Lost` and `Check`.
+ * Other consumers send `Reading` while their buffer is full and their application still reads.
  */
 export const Kind = {
   Subscribe: 1,
@@ -22,6 +23,7 @@ export const Kind = {
   Processed: 5,
   Lost: 6,
   Check: 7,
+  Reading: 8,
 } as const;
 
 /** Identifies one sequence of a producer. Each start of a producer without a journal begins another epoch. 16 hexadecimal digits. */
@@ -99,6 +101,10 @@ export function encodeLost(lost: Sequence): Uint8Array {
 /** Encodes the request that a consumer of a share reports at once that it has processed 0 datums. */
 export function encodeCheck(): Uint8Array {
   return withKind(Kind.Check, []);
+}
+
+export function encodeReading(): Uint8Array {
+  return withKind(Kind.Reading, []);
 }
 
 export function encodeFinished({ next }: Finished): Uint8Array {

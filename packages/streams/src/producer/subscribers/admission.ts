@@ -14,7 +14,7 @@ import { StreamCode } from '../../codes.ts';
 import { NOT_IN_CATALOG } from '../../consumer/refusals.ts';
 import { type Selector, selectorOf } from '../../criteria/filter.ts';
 import { CriteriaError } from '../../errors.ts';
-import { decodeSubscribe, type Subscribe } from '../../wire/messages.ts';
+import { decodeSubscribe, Kind, kindOf, type Subscribe } from '../../wire/messages.ts';
 import type { SubscriptionRefusal, SubscriptionRequest } from './capacity.ts';
 
 /** Time that a peer has for sending its request after it has opened a link. */
@@ -65,7 +65,8 @@ async function judge(
   try {
     const request = await readRequest(link, options.runtime);
     if (request === undefined) return undefined;
-    if (request.share === undefined) void skipRest(link);
+    const reading = { atMs: Number.NEGATIVE_INFINITY };
+    if (request.share === undefined) void followReports(link, reading, options.runtime);
     // Other subscriptions on a shared link rely on this entry, even if this one is refused.
     feed(link.peer, request.entry, options);
     const admission = options.find(request.stream);
@@ -82,7 +83,10 @@ async function judge(
     const info = options.lookUp(link.peer);
     if (info === undefined) return { code: StreamCode.NotAllowed, reason: NOT_IN_CATALOG };
     // Looked up again: the producer may have been closed during the wait.
-    return options.find(request.stream)?.admit({ link, info, selector, share: request.share }) ?? undefined;
+    return (
+      options.find(request.stream)?.admit({ link, info, selector, reading, share: request.share }) ??
+      undefined
+    );
   } catch (thrown) {
     return refusalFor(toError(thrown));
   }
@@ -97,17 +101,20 @@ async function readRequest(link: Link<Uint8Array>, runtime: Runtime): Promise<Su
 }
 
 /**
- * Skips what a consumer sends after its request. Otherwise it would stay in the receive buffer, and a peer could fill those of thousands of
- * subscriptions.
+ * Records when a consumer reports that it reads, and skips its other messages. Otherwise they would stay in the receive buffer, and a peer could
+ * fill those of thousands of subscriptions.
  */
-async function skipRest(link: Link<Uint8Array>): Promise<void> {
+async function followReports(
+  link: Link<Uint8Array>,
+  reading: { atMs: number },
+  runtime: Runtime,
+): Promise<void> {
+  const take = (message: Uint8Array | undefined): boolean => {
+    if (message && kindOf(message) === Kind.Reading) reading.atMs = runtime.now();
+    return message !== undefined;
+  };
   // A variable would keep the last message in memory.
-  while (
-    await link.receive().then(
-      (message) => message !== undefined,
-      () => false,
-    )
-  );
+  while (await link.receive().then(take, () => false));
 }
 
 /**

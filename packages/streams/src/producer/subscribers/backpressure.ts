@@ -3,7 +3,7 @@ import type { Subscriber } from './subscriber.ts';
 import { BURST_MS, type TimeAccount } from './time-account.ts';
 
 /**
- * A consumer that takes no data for this time while senders wait is disconnected, even if it is the only one. A link may have to wait until two
+ * A consumer that neither takes nor reads data for this time while senders wait is disconnected, even if it is the only one. A link may have to wait until two
  * frames have arrived, which takes 6.6 s at 20 kB/s.
  */
 const STALL_MS = 7_000;
@@ -42,6 +42,8 @@ export class Backpressure {
   readonly #observedSinceMs = new WeakMap<Subscriber, number>();
   #isHeld = false;
   #isWanted = false;
+  /** Whether a consumer waits for data that matches its criteria. No wait budget protects it, so reading slowly does not excuse the others. */
+  #hasUnmatched = false;
   /** The queues that were full at the last assessment, and have not reported room since. */
   #full = new Set<Subscriber>();
   #delayed: Timer | undefined;
@@ -91,6 +93,7 @@ export class Backpressure {
     const all = [...channels];
     const full = all.filter((channel) => channel.isFull);
     this.#full = new Set(full);
+    this.#hasUnmatched = all.some((channel) => channel.isIdle && !channel.isStarving);
     const nowMs = this.#runtime.now();
     const busy = busyPeers(full, nowMs);
     const delaysOthers =
@@ -133,7 +136,8 @@ export class Backpressure {
 
   /** Returns for how long a consumer has taken no data, as far as this counts towards its disconnection. */
   #stalledMs(channel: Subscriber, nowMs: number): number {
-    const stalledMs = channel.stalledMs(nowMs);
+    const unreportedMs = this.#hasUnmatched ? Number.POSITIVE_INFINITY : channel.unreportedMs(nowMs);
+    const stalledMs = Math.min(channel.stalledMs(nowMs), unreportedMs);
     if (stalledMs < STALL_MS - OBSERVED_MS) return stalledMs;
     const knownMs = this.#observedSinceMs.get(channel);
     const sinceMs = knownMs !== undefined && knownMs > nowMs - stalledMs ? knownMs : nowMs;

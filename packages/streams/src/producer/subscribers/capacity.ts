@@ -23,6 +23,8 @@ export interface SubscriptionRequest {
   readonly link: Link<Uint8Array>;
   readonly info: PeerInfo;
   readonly selector: Selector | undefined;
+  /** Monotonic time at which the consumer has last reported that it reads. */
+  readonly reading?: { readonly atMs: number };
   /** Name of the share that the consumer wants to join. */
   readonly share: string | undefined;
 }

@@ -26,6 +26,8 @@ export interface SubscriberOptions {
   readonly link: Link<Uint8Array>;
   /** Set if the link leads to a share, whose members are the actual consumers. See `Share.stalledMs`. */
   readonly shareStalledMs?: ((nowMs: number) => number) | undefined;
+  /** Monotonic time at which the consumer has last reported that it reads. */
+  readonly reading?: { readonly atMs: number };
   readonly info: PeerInfo;
   /** Whether the consumer is on the node of the producer. */
   readonly isLocal?: boolean;
@@ -139,6 +141,11 @@ export class Subscriber implements LimitedSender {
     // With hundreds of busy subscriptions on one connection, a turn can take longer than a consumer may stall.
     const ownMs = isWaitingForTurn ? 0 : nowMs - Math.max(this.#movedAtMs, sentAtMs);
     return this.#options.shareStalledMs?.(nowMs) ?? ownMs;
+  }
+
+  /** Time in ms since the consumer has reported that it reads from its full buffer. */
+  unreportedMs(nowMs: number): number {
+    return nowMs - (this.#options.reading?.atMs ?? Number.NEGATIVE_INFINITY);
   }
 
   view(): ChannelView {

@@ -1,5 +1,4 @@
-import { sleep } from '@mosaik/primitives';
-import { anySignal } from './any-signal.ts';
+import { waitFor } from '@mosaik/primitives';
 import type { LogSourceOptions } from './source-options.ts';
 
 interface ChangeWaitOptions {
@@ -15,14 +14,14 @@ export async function untilReplicasChange(
   { replicas, scope }: LogSourceOptions,
   { inMs, signal, continues }: ChangeWaitOptions,
 ): Promise<void> {
-  const count = replicas.changes.value;
-  const over = new AbortController();
-  using either = anySignal(signal, over.signal);
-  const changed = replicas.changes.until((value) => value !== count && continues?.() !== true, either);
-  const waits = inMs === undefined ? [changed] : [changed, sleep(scope.runtime, inMs, either)];
-  try {
-    await Promise.race(waits.map((wait) => wait.catch(() => {})));
-  } finally {
-    over.abort();
-  }
+  await waitFor<void>('waiting for replicas', signal, (resolve) => {
+    const timer = inMs === undefined ? undefined : scope.runtime.setTimer(inMs, resolve);
+    const unsubscribe = replicas.changes.subscribe(() => {
+      if (continues?.() !== true) resolve();
+    });
+    return () => {
+      timer?.cancel();
+      unsubscribe();
+    };
+  }).catch(() => {});
 }

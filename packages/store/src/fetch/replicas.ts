@@ -203,9 +203,11 @@ export class Replicas {
   evaluate(): void {
     if (this.#isEvaluationDue) return;
     this.#isEvaluationDue = true;
-    void this.#options.reach.budget.admit().then(() => {
+    const { budget } = this.#options.reach;
+    void budget.admit().then(() => {
       this.#isEvaluationDue = false;
-      this.#evaluate();
+      // After a change, the source of each log plans again.
+      budget.measure(() => this.#evaluate());
     });
   }
 

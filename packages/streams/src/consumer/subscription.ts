@@ -210,7 +210,7 @@ export class Subscription {
     // This may wait until the reader makes room. The position must not advance before the gaps are reported.
     const isShared = this.#options.share !== undefined;
     const gaps = isShared ? position.missedByShare(accepted) : position.missedBefore(accepted);
-    if (gaps.length > 0) await source.put({ gaps }, { signal });
+    if (gaps.length > 0) await this.#untilRoom(source.put({ gaps }, { signal }));
     position.begin(accepted);
     this.#failures = 0;
     this.#lastCode = undefined;
@@ -241,13 +241,16 @@ export class Subscription {
       // Messages are removed, because a suspended function keeps its variables. The last one could take 16 MiB while the stream is idle.
       while (batch.length > 0) {
         const waiting = this.#take(batch.shift() as Uint8Array, signal);
-        if (waiting === undefined) continue;
-        this.#isInboxFull = true;
-        this.#reportReading();
-        await waiting;
-        this.#isInboxFull = false;
+        if (waiting !== undefined) await this.#untilRoom(waiting);
       }
     }
+  }
+
+  async #untilRoom(put: Promise<void> | undefined): Promise<void> {
+    this.#isInboxFull = true;
+    this.#reportReading();
+    await put;
+    this.#isInboxFull = false;
   }
 
   /**

@@ -89,7 +89,8 @@ export class Fanout {
     this.#writer = new BlockWriter({ isLending: journal === undefined && onUndelivered === undefined });
     this.#next = journal?.next ?? 0;
     this.#dispatchedTo = this.#next;
-    this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal: journal !== undefined });
+    const hasJournal = journal !== undefined;
+    this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
     this.#criteria = new CriteriaIndex({
       runtime: scope.runtime,
       onMatch: (sequence, channels) => {
@@ -103,7 +104,7 @@ export class Fanout {
     });
     const onChange = (): void => this.#updateHeld();
     this.#backpressure = new Backpressure(
-      { scope, disconnectLagging, channels: this.#channels, drop: (channel) => this.#drop(channel) },
+      { scope, disconnectLagging, hasJournal, channels: this.#channels, drop: (slow) => this.#drop(slow) },
       onChange,
     );
     if (journal === undefined) return;

@@ -23,6 +23,7 @@ interface BackpressureOptions {
   readonly scope: Scope;
   readonly channels: ReadonlySet<Subscriber>;
   readonly disconnectLagging: boolean;
+  readonly hasJournal: boolean;
   readonly drop: (channel: Subscriber) => void;
 }
 
@@ -42,8 +43,11 @@ export class Backpressure {
   readonly #observedSinceMs = new WeakMap<Subscriber, number>();
   #isHeld = false;
   #isWanted = false;
-  /** Whether a consumer waits for data that matches its criteria. No wait budget protects it, so reading slowly does not excuse the others. */
-  #hasUnmatched = false;
+  /**
+   * Whether readers may wait that no wait budget protects: those of the journal, or a consumer whose criteria have matched nothing. It is then not
+   * enough that a consumer reports that it reads.
+   */
+  #ignoresReports = false;
   /** The queues that were full at the last assessment, and have not reported room since. */
   #full = new Set<Subscriber>();
   #delayed: Timer | undefined;
@@ -93,7 +97,8 @@ export class Backpressure {
     const all = [...channels];
     const full = all.filter((channel) => channel.isFull);
     this.#full = new Set(full);
-    this.#hasUnmatched = all.some((channel) => channel.isIdle && !channel.isStarving);
+    this.#ignoresReports =
+      this.#options.hasJournal || all.some((channel) => channel.isIdle && !channel.isStarving);
     const nowMs = this.#runtime.now();
     const busy = busyPeers(full, nowMs);
     const delaysOthers =
@@ -136,7 +141,7 @@ export class Backpressure {
 
   /** Returns for how long a consumer has taken no data, as far as this counts towards its disconnection. */
   #stalledMs(channel: Subscriber, nowMs: number): number {
-    const unreportedMs = this.#hasUnmatched ? Number.POSITIVE_INFINITY : channel.unreportedMs(nowMs);
+    const unreportedMs = this.#ignoresReports ? Number.POSITIVE_INFINITY : channel.unreportedMs(nowMs);
     const stalledMs = Math.min(channel.stalledMs(nowMs), unreportedMs);
     if (stalledMs < STALL_MS - OBSERVED_MS) return stalledMs;
     const knownMs = this.#observedSinceMs.get(channel);

@@ -54,10 +54,17 @@ describe('a thread with several files', () => {
   });
 });
 
-it('checkpoints become rarer only while all commits are slow', () => {
+it.each([
+  ['become rarer only while all commits are slow', { bytes: 0, free: 1e12 }, [200, 800, 1_600, 200]],
+  ['stay frequent if commits are slow because of their size', { bytes: 8e6, free: 1e12 }, [200]],
+  ['stay frequent on a disk with little free space', { bytes: 0, free: 1e9 }, [200]],
+])('checkpoints %s', (_, { bytes, free }, expected) => {
   const sizes: number[] = [];
-  const size = new CheckpointSize('00' as Incarnation, (pages) => sizes.push(pages));
-  for (const durationsMs of [[0.3, 500], [10, 40], [5_000], [2]])
-    for (let round = 0; round < 32; round++) for (const ms of durationsMs) size.committed(ms);
-  expect(sizes).toEqual([200, 800, 1_600, 200]);
+  const size = new CheckpointSize('00' as Incarnation, {
+    freeBytes: () => free,
+    setPages: (pages) => sizes.push(pages),
+  });
+  for (const durationsMs of [[0.3, 500], [10, 40], [60], [2]])
+    for (let round = 0; round < 32; round++) for (const ms of durationsMs) size.committed(ms, bytes);
+  expect(sizes).toEqual(expected);
 });

@@ -14,6 +14,7 @@ export {
   syncFolderOf,
 } from './commit-marker.ts';
 export { absolutePath, followLinks } from './database-path.ts';
+export { type DiskSpace, diskSpaceAt } from './disk-space.ts';
 export { FailureError, failureOf, failureOfValidDatabase, type SqliteFailure } from './failure.ts';
 export { FileTurns, type FileTurnsOptions } from './file-turns.ts';
 export { DURABLE, type FormatOptions, isNewDatabase, numberOf, rollBack } from './format.ts';

@@ -6,12 +6,12 @@ import { launcherRefused, startPlain, withSmallDisk } from '../support/plain-pro
 
 const refused = await launcherRefused(withSmallDisk(tmpdir()));
 
-it.skipIf(refused !== undefined)(
-  'a stream that has filled its disk continues when its old data has expired',
+it.skipIf(refused !== undefined).each(['by itself', 'during a backup'])(
+  'a stream that has filled its disk %s continues when its old data has expired',
   { timeout: 60_000 },
-  async () => {
+  async (company) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'mosaik-full-'));
-    await using program = startPlain('fills-disk', [folder.path], withSmallDisk(folder.path));
+    await using program = startPlain('fills-disk', [folder.path, company], withSmallDisk(folder.path));
     await expect.poll(() => program.hasEnded, { timeout: 30_000 }).toBe(true);
     expect(program.stdout, program.stderr).toBe('ERR_LOG_IO\nstored\n');
   },

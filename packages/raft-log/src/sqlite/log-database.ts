@@ -2,7 +2,7 @@
 import type { StatementSync } from 'node:sqlite';
 import { systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition } from '@mosaik/raft';
-import { FailureError, killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
+import { diskSpaceAt, FailureError, killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
 import { CheckpointSize } from './checkpoint-size.ts';
 import type { LogFailpoint, ReachFailpoint, WriteOperation } from './failpoints.ts';
 import { damaged, failureOf, type LogFailure } from './failure.ts';
@@ -81,9 +81,10 @@ export class LogDatabase {
     this.#open = openDatabase(work, this.#killer);
     this.#head = this.#open.head;
     this.opened = this.#open.opened;
-    this.#checkpointSize = new CheckpointSize(this.#head.incarnation, (pages) =>
-      this.#open.database.exec(`PRAGMA wal_autocheckpoint = ${pages}`),
-    );
+    this.#checkpointSize = new CheckpointSize(this.#head.incarnation, {
+      freeBytes: () => diskSpaceAt(work.path).freeBytes,
+      setPages: (pages) => this.#open.database.exec(`PRAGMA wal_autocheckpoint = ${pages}`),
+    });
   }
 
   /** Whether the last write has found the disk full. The main thread sees each change at once. */
@@ -159,7 +160,7 @@ export class LogDatabase {
     const beganAtMs = systemRuntime.now();
     statements.commit.run();
     this.#isCommitted = true;
-    this.#checkpointSize.committed(systemRuntime.now() - beganAtMs);
+    this.#checkpointSize.committed(systemRuntime.now() - beganAtMs, this.#addedBytes);
     this.#reach('committed');
     mark.write(this.#head.sequence);
     this.#reach('marked');

@@ -2,62 +2,75 @@
  * Keeps room on the disk for checkpoints. A write-ahead log that does not fit into the database cannot be restarted. Once it has filled the
  * disk, no transaction succeeds, not even one that removes old data.
  */
-import { statfsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import { FailureError } from '@mosaik/sqlite';
-import { PAGE_BYTES } from './opening.ts';
+import { systemRuntime } from '@mosaik/primitives';
+import { diskSpaceAt, FailureError, numberOf } from '@mosaik/sqlite';
 
-/** Free space that the database leaves for the write-ahead log: for the pages in the cache of SQLite, and for removing data. */
-const RESERVE_BYTES = 2 * 1024 * 1024;
-/** With less free space, a checkpoint follows each transaction, because the next one could take the rest. */
-const LOW_BYTES = 64 * 1024 * 1024;
-/** Share of the other free space that one write-ahead log may take. Its checkpoint needs as much again, and other stores may use the disk. */
+const MIB = 1024 * 1024;
+/** Free space that the database leaves for write-ahead logs. It never shrinks, so later transactions have to fit into this space. */
+const RESERVE = { minBytes: 2 * MIB, maxBytes: 16 * MIB, shareOfDisk: 1 / 8 } as const;
+/** With less free space, a checkpoint follows each transaction that needs new pages, because the next one could take the rest. */
+const LOW_BYTES = 64 * MIB;
+/** Share of the free space that one write-ahead log may take. Its checkpoint needs as much again, and other stores may use the disk. */
 const LOG_SHARE = 1 / 16;
+/** Size to which the file of the write-ahead log shrinks after a checkpoint. On a full disk, other stores need its space. */
+const KEPT_LOG_BYTES = { usually: 64 * MIB, ifFull: MIB / 2 } as const;
+/** Time without early checkpoints after a reader has blocked one, in ms. Each attempt waits for that reader. */
+const BLOCKED_MS = 5_000;
 
 export class DiskRoom {
+  readonly #database: DatabaseSync;
   readonly #path: string;
   readonly #pageCount: StatementSync;
+  readonly #pageBytes: number;
   #freeBytes: number;
+  /** Size by which the next checkpoint extends the database. */
+  #growthBytes = 0;
+  #blockedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(database: DatabaseSync, path: string) {
+    this.#database = database;
     this.#path = path;
     this.#pageCount = database.prepare('PRAGMA page_count');
-    this.#freeBytes = freeBytesAt(path);
+    this.#pageBytes = numberOf(database, 'PRAGMA page_size');
+    this.#freeBytes = diskSpaceAt(path).freeBytes;
   }
 
-  /** Size of the write-ahead log at which the disk needs a checkpoint. */
+  /** Size of the write-ahead log at which the disk needs an early checkpoint. */
   get checkpointBytes(): number {
-    return Math.max(0, this.#freeBytes - LOW_BYTES) * LOG_SHARE;
+    if (systemRuntime.now() < this.#blockedUntilMs) return Number.POSITIVE_INFINITY;
+    return (this.#freeBytes - (this.#growthBytes > 0 ? LOW_BYTES : 0)) * LOG_SHARE;
   }
 
   /**
-   * Runs statements that add data, inside a transaction.
+   * Call this before a transaction that adds data is committed.
    *
-   * @throws {FailureError} when the database would grow by more than the disk can take. The caller must roll back.
+   * @throws {FailureError} when the database would grow into the reserve. The caller must roll back.
    */
-  add(write: () => void): void {
-    const before = this.#pages();
-    write();
-    const growthBytes = (this.#pages() - before) * PAGE_BYTES;
-    this.#freeBytes = freeBytesAt(this.#path);
-    if (growthBytes === 0 || growthBytes + RESERVE_BYTES <= this.#freeBytes) return;
+  require(): void {
+    const { page_count: pages } = this.#pageCount.get() as { page_count: number };
+    const { totalBytes, freeBytes } = diskSpaceAt(this.#path);
+    this.#freeBytes = freeBytes;
+    // The commit marker reports a deleted file.
+    this.#growthBytes =
+      pages * this.#pageBytes - (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0);
+    const reserveBytes = Math.min(
+      RESERVE.maxBytes,
+      Math.max(RESERVE.minBytes, totalBytes * RESERVE.shareOfDisk),
+    );
+    if (this.#growthBytes <= 0 || this.#growthBytes + reserveBytes <= freeBytes) return;
     throw new FailureError({
       kind: 'full',
-      detail: 'the disk is full, except for the room that is needed to remove old data',
+      detail: `the disk is full. ${Math.round(reserveBytes / MIB)} MiB must stay free, so that old data can be removed`,
     });
   }
 
-  #pages(): number {
-    return (this.#pageCount.get() as { page_count: number }).page_count;
-  }
-}
-
-/** Returns infinity if the file system does not report its size. SQLite then reports a full disk. */
-function freeBytesAt(path: string): number {
-  try {
-    const { blocks, bavail, bsize } = statfsSync(path);
-    return blocks > 0 ? bavail * bsize : Number.POSITIVE_INFINITY;
-  } catch {
-    return Number.POSITIVE_INFINITY;
+  /** Copies the write-ahead log into the database, so that it can be restarted. */
+  checkpoint(isDiskFull: boolean): void {
+    this.#database.exec(`PRAGMA journal_size_limit = ${KEPT_LOG_BYTES[isDiskFull ? 'ifFull' : 'usually']}`);
+    const { busy } = this.#database.prepare('PRAGMA wal_checkpoint(RESTART)').get() as { busy: number };
+    this.#blockedUntilMs = systemRuntime.now() + (busy === 0 ? 0 : BLOCKED_MS);
+    if (busy === 0) this.#growthBytes = 0;
   }
 }

@@ -149,7 +149,7 @@ function connect(work: OpenStoreOptions, marked: CommitMarkerContent | undefined
     if (!isThere) database.exec(`PRAGMA page_size = ${PAGE_BYTES}`);
     database.exec(`${DURABLE}; PRAGMA wal_autocheckpoint = 0; PRAGMA cache_size = -${CACHE_KIB}`);
     database.exec('PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON');
-    database.exec(`PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    database.exec(`PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
     if (isNew) create(database, work.store);
     if (work.maxPages !== undefined) database.exec(`PRAGMA max_page_count = ${work.maxPages}`);
     return database;

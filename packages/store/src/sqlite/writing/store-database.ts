@@ -71,14 +71,13 @@ export class StoreDatabase {
       log: firstLog + index,
       record: { ...listing, isRemoved: false, first: 0, kept: start, end: start, newestMs: 0 },
     }));
-    this.#changeLogs((changed) =>
-      this.room.add(() => {
-        for (const { log, record } of created) {
-          LogTable.create(this.#open.database, log);
-          changed.set(log, record);
-        }
-      }),
-    );
+    this.#changeLogs((changed) => {
+      for (const { log, record } of created) {
+        LogTable.create(this.#open.database, log);
+        changed.set(log, record);
+      }
+      this.room.require();
+    });
     return created;
   }
 
@@ -97,11 +96,10 @@ export class StoreDatabase {
 
   /** Appends the blocks of several requests in one transaction. */
   append(works: readonly AppendBlocks[]): void {
-    this.#changeLogs((changed) =>
-      this.room.add(() => {
-        for (const work of works) this.#insert(work, changed);
-      }),
-    );
+    this.#changeLogs((changed) => {
+      for (const work of works) this.#insert(work, changed);
+      this.room.require();
+    });
     for (const { heads } of works) this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS);
   }
 
@@ -196,7 +194,10 @@ export class StoreDatabase {
   }
 
   putChunk(snapshot: number, position: number, bytes: Uint8Array): void {
-    this.#transaction(() => this.room.add(() => this.#chunks.put(snapshot, position, bytes)));
+    this.#transaction(() => {
+      this.#chunks.put(snapshot, position, bytes);
+      this.room.require();
+    });
   }
 
   /** Discards a staged snapshot. */
@@ -216,21 +217,20 @@ export class StoreDatabase {
       return { number: nextNumber++, chunks, bytes: chunk.length };
     };
     this.#transaction(() => {
-      this.room.add(() => {
-        for (const { view, snapshot } of requests) {
-          const before = current.get(view);
-          if (before !== undefined) replaced.push(before);
-          current.set(view, snapshot instanceof Uint8Array ? write(snapshot) : snapshot);
-        }
-      });
+      for (const { view, snapshot } of requests) {
+        const before = current.get(view);
+        if (before !== undefined) replaced.push(before);
+        current.set(view, snapshot instanceof Uint8Array ? write(snapshot) : snapshot);
+      }
+      this.room.require();
       records.putSnapshots({ nextNumber, views: [...current] });
     });
     for (const { number, bytes } of replaced) this.#sweeper.addSnapshot(number, bytes);
   }
 
-  /** Copies the write-ahead log into the database, so that it can be restarted. */
-  checkpoint(): void {
-    this.#open.database.exec('PRAGMA wal_checkpoint(RESTART)');
+  /** See {@link DiskRoom.checkpoint}. */
+  checkpoint(isDiskFull: boolean): void {
+    this.room.checkpoint(isDiskFull);
     this.#reach('checkpointed');
   }
 

@@ -55,6 +55,8 @@ export class StoreWriter {
   readonly #failedLogs = new Map<number, StoreFailure>();
   #checkpointBytes = CHECKPOINT_BYTES;
   #bytesToCheckpoint = 0;
+  /** Whether a write has found the disk full since the last checkpoint. */
+  #isDiskFull = false;
 
   readonly #methods: WriterMethods = {
     open: (options) => {
@@ -144,7 +146,7 @@ export class StoreWriter {
     const failure = failureOf(thrown);
     if (method === 'open') return failure;
     // A checkpoint may allow the write-ahead log to be restarted, and free pages of the database.
-    if (failure.kind === 'full') this.#bytesToCheckpoint = this.#checkpointBytes;
+    if (failure.kind === 'full') this.#isDiskFull = true;
     if (failure.kind === 'io' || (method === 'append' && failure.kind !== 'full')) this.#break(failure);
     try {
       this.#opened?.rollBack();
@@ -177,14 +179,16 @@ export class StoreWriter {
 
   #checkpointIfDue(): void {
     if (this.#opened === undefined || this.#broken !== undefined) return;
-    if (this.#bytesToCheckpoint < Math.min(this.#checkpointBytes, this.#opened.room.checkpointBytes)) return;
+    const dueBytes = Math.min(this.#checkpointBytes, this.#opened.room.checkpointBytes);
+    if (this.#bytesToCheckpoint < dueBytes && !this.#isDiskFull) return;
     this.#bytesToCheckpoint = 0;
     try {
-      this.#opened.checkpoint();
+      this.#opened.checkpoint(this.#isDiskFull);
+      this.#isDiskFull = false;
     } catch (thrown) {
       const failure = failureOf(thrown);
       // The write-ahead log contains all data. It grows until the disk has room or the readers release it.
-      if (failure.kind === 'full') this.#bytesToCheckpoint = this.#checkpointBytes;
+      if (failure.kind === 'full') this.#isDiskFull = true;
       else if (failure.kind !== 'locked') this.#break(failure);
     }
   }

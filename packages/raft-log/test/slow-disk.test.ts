@@ -45,12 +45,14 @@ describe('a thread with several files', () => {
     expect(done.slice(20)).toEqual(['open 1', 'open 2']);
   });
 
-  it('reads for a quarter of the time of its writes, and continues when it is idle', () => {
+  it('reads more after slower writes, and continues when it is idle', () => {
     const { turns, done, finish } = createThread(20);
     turns.take(['write 0']);
-    expect(done).toHaveLength(1 + 5);
+    expect(done).toHaveLength(1 + 2);
+    turns.take(['write 0', 'write 1']);
+    expect(done).toHaveLength(3 + 2 + 7);
     finish();
-    expect(done).toHaveLength(1 + 20);
+    expect(done).toHaveLength(3 + 20);
   });
 });
 

@@ -15,6 +15,8 @@ export interface FileTurnsOptions<Request> {
 
 /** Time for the steps after a turn, relative to the time of its writes. With one step per turn, their rate would fall with that of fsyncs. */
 const STEPS_SHARE = 1 / 4;
+/** Time of the writes that does not count, in ms. On a fast disk, further steps would only add to the delay of a checkpoint. */
+const FAST_WRITES_MS = 12;
 
 /**
  * Shares a worker thread between its files. Creating a file takes about 20 fsyncs, so the open files write between two such requests.
@@ -44,7 +46,7 @@ export class FileTurns<Request> {
     }
     const writesMs = this.#runtime.now() - beganAtMs;
     const hasDeferred = this.#repeat(() => this.#runDeferred(), writesMs);
-    const hasSteps = step !== undefined && this.#repeat(step, STEPS_SHARE * writesMs);
+    const hasSteps = step !== undefined && this.#repeat(step, STEPS_SHARE * (writesMs - FAST_WRITES_MS));
     if (this.#isScheduled || !(hasDeferred || hasSteps)) return;
     this.#isScheduled = true;
     this.#runtime.yieldTo(() => {

@@ -1,11 +1,4 @@
-import {
-  abortable,
-  createLog,
-  type Delivery,
-  equalBytes,
-  fetchInParallel,
-  yieldNow,
-} from '@mosaik/primitives';
+import { abortable, createLog, type Delivery, equalBytes, fetchInParallel, sleep } from '@mosaik/primitives';
 import type { MemberId, Term } from '@mosaik/raft';
 import { SnapshotMismatchError, type SnapshotStage } from '@mosaik/raft-log';
 import type { SnapshotOffer } from '../wire/messages.ts';
@@ -15,6 +8,8 @@ const log = createLog('groups:catch-up');
 
 /** Number of chunks that may wait for the disk while further ones are requested. They share its fsyncs. */
 const UNWRITTEN_MAX = 16;
+/** Time for which a request waits for its write, in ms. With a fast disk, requesting sooner only delays the commands of the holders. */
+const WRITE_WAIT_MS = 5;
 
 /** A snapshot that a member offers. */
 export interface HeldSnapshot {
@@ -96,7 +91,7 @@ export class SnapshotFetch {
     const written = this.#stage.write(chunk, position);
     try {
       // A wrong chunk is rejected in this turn.
-      await Promise.race([written, yieldNow(this.#options.runtime)]);
+      await Promise.race([written, sleep(this.#options.runtime, WRITE_WAIT_MS)]);
     } catch (thrown) {
       if (!(thrown instanceof SnapshotMismatchError)) throw thrown;
       log('%s', thrown.message);

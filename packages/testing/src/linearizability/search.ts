@@ -33,7 +33,8 @@ interface Furthest<State> {
  *
  * The search ends when all operations with a result are placed, as the others need not have taken effect. Two rules limit the work for
  * those: an operation that would not change the state is not placed, and of several with equal inputs, the one called first is placed
- * first, because it can take the position of any later one.
+ * first, because it can take the position of any later one. They are tried last, because most of them had no effect, and a list shows a
+ * wrong guess only much later.
  */
 export class LinearizationSearch<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
@@ -61,18 +62,23 @@ export class LinearizationSearch<State, Input, Output> {
   /** Searches until the result is certain, or until `maxSteps` are used. */
   run(maxSteps: number): Found<State, Input, Output> {
     let event = this.#timeline.first();
+    // Each configuration has two passes: first over the calls with a result, and then over those without one.
+    let wantsAnswered = true;
     while (!this.#configuration.isComplete) {
       invariant(event !== NONE, 'what is left of a history ends with a return');
-      if (!this.#timeline.isReturn(event)) {
-        if (this.steps >= maxSteps) return { type: 'givenUp' };
-        event = this.#tryPlace(event) ? this.#timeline.first() : this.#timeline.next(event);
-        continue;
+      const isCall = !this.#timeline.isReturn(event);
+      if (isCall && this.steps >= maxSteps) return { type: 'givenUp' };
+      if (isCall && this.#timeline.isAnswered(event) === wantsAnswered && this.#tryPlace(event))
+        [event, wantsAnswered] = [this.#timeline.first(), true];
+      else if (isCall) event = this.#timeline.next(event);
+      else if (wantsAnswered) [event, wantsAnswered] = [this.#timeline.first(), false];
+      else {
+        this.#onReturn(event);
+        const undone = this.#configuration.undo();
+        if (undone === undefined) return { type: 'none', why: this.#deadEnd() };
+        this.#timeline.putBack(undone);
+        [event, wantsAnswered] = [this.#timeline.next(undone), this.#timeline.isAnswered(undone)];
       }
-      this.#onReturn(event);
-      const undone = this.#configuration.undo();
-      if (undone === undefined) return { type: 'none', why: this.#deadEnd() };
-      this.#timeline.putBack(undone);
-      event = this.#timeline.next(undone);
     }
     return { type: 'order', order: this.#orderOf(this.#configuration.last) };
   }

@@ -66,8 +66,8 @@ class Swarm {
     this.#isOver = true;
     await Promise.all(clients);
     await this.#members.checkEqual();
-    // The priority queue of seed 3593211546 needs more steps than the default.
-    assertLinearizable(this.#subject.model, this.#history.operations as never, { maxSteps: 40_000_000 });
+    // Rare histories need more steps than the default. Many more would not fit into memory.
+    assertLinearizable(this.#subject.model, this.#history.operations as never, { maxSteps: 4_000_000 });
     const { operations } = this.#history;
     const answered = operations.filter(({ outcome }) => outcome.type === 'ok').length;
     await this.#members.close();

@@ -52,13 +52,12 @@ export class DiskRoom {
     const { page_count: pages } = this.#pageCount.get() as { page_count: number };
     const { totalBytes, freeBytes } = diskSpaceAt(this.#path);
     this.#freeBytes = freeBytes;
+    const bytes = pages * this.#pageBytes;
     // The commit marker reports a deleted file.
-    this.#growthBytes =
-      pages * this.#pageBytes - (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0);
-    const reserveBytes = Math.min(
-      RESERVE.maxBytes,
-      Math.max(RESERVE.minBytes, totalBytes * RESERVE.shareOfDisk),
-    );
+    this.#growthBytes = bytes - (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0);
+    // A transaction is not much larger than its database.
+    const wantedBytes = Math.min(RESERVE.maxBytes, totalBytes * RESERVE.shareOfDisk, bytes);
+    const reserveBytes = Math.max(RESERVE.minBytes, wantedBytes);
     if (this.#growthBytes <= 0 || this.#growthBytes + reserveBytes <= freeBytes) return;
     throw new FailureError({
       kind: 'full',

@@ -54,7 +54,7 @@ export class DiskRoom {
     this.#freeBytes = freeBytes;
     const bytes = pages * this.#pageBytes;
     // The commit marker reports a deleted file.
-    this.#growthBytes = bytes - (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0);
+    this.#growthBytes = bytes - (statSync(this.#path, { throwIfNoEntry: false })?.size ?? bytes);
     // A transaction is not much larger than its database.
     const wantedBytes = Math.min(RESERVE.maxBytes, totalBytes * RESERVE.shareOfDisk, bytes);
     const reserveBytes = Math.max(RESERVE.minBytes, wantedBytes);

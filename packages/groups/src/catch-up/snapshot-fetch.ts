@@ -46,7 +46,7 @@ export class SnapshotFetch {
     return Math.max(...this.#holders.map(({ offer }) => offer.term)) as Term;
   }
 
-  /** Returns whether the whole snapshot was staged. */
+  /** Returns whether the whole snapshot was staged. Rejects if a write fails, or if the wait for the last ones is aborted. */
   async run(): Promise<boolean> {
     const { leader, replica, members, runtime, signal, lastChunk, trafficOf } = this.#options;
     // The leader is busy, so the other members receive the first requests.
@@ -65,13 +65,9 @@ export class SnapshotFetch {
       othersReceivedAtMs: () => lastChunk.atMs,
       isNeeded: () => replica.commit < this.#offer.meta.index,
     });
-    if (!isComplete) return false;
     // A full disk must not delay closing.
-    const written = abortable(Promise.all(this.#writes), 'writing a snapshot', { signal });
-    return await written.then(
-      () => true,
-      (thrown) => (signal.aborted ? false : Promise.reject(thrown)),
-    );
+    if (isComplete) await abortable(Promise.all(this.#writes), 'writing a snapshot', { signal });
+    return isComplete;
   }
 
   /**

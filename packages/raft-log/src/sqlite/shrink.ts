@@ -1,6 +1,5 @@
-import { statfsSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
-import { numberOf } from '@mosaik/sqlite';
+import { diskSpaceAt, numberOf } from '@mosaik/sqlite';
 
 /** Less free space is not worth a copy of the log, which would soon need the space again. */
 const FREE_BYTES_MIN = 16 * 1024 ** 2;
@@ -20,9 +19,8 @@ export function shrink(database: DatabaseSync, path: string): void {
   const freeBytes = pageBytes * numberOf(database, 'PRAGMA freelist_count');
   const usedBytes = pageBytes * numberOf(database, 'PRAGMA page_count') - freeBytes;
   if (usedBytes > USED_BYTES_MAX || freeBytes < Math.max(FREE_BYTES_MIN, FREE_RATIO_MIN * usedBytes)) return;
+  if (diskSpaceAt(path).freeBytes < COPIES * usedBytes) return;
   try {
-    const { bavail, bsize } = statfsSync(path);
-    if (bavail * bsize < COPIES * usedBytes) return;
     database.exec('VACUUM');
   } catch {
     // The log also works in the large file, for example if there is no room for the temporary one.

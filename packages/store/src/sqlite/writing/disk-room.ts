@@ -48,7 +48,7 @@ export class DiskRoom {
    *
    * @throws {FailureError} when the database would grow into the reserve. The caller must roll back.
    */
-  require(): void {
+  requireReserve(): void {
     const { page_count: pages } = this.#pageCount.get() as { page_count: number };
     const { totalBytes, freeBytes } = diskSpaceAt(this.#path);
     this.#freeBytes = freeBytes;

@@ -76,7 +76,7 @@ export class StoreDatabase {
         LogTable.create(this.#open.database, log);
         changed.set(log, record);
       }
-      this.room.require();
+      this.room.requireReserve();
     });
     return created;
   }
@@ -98,7 +98,7 @@ export class StoreDatabase {
   append(works: readonly AppendBlocks[]): void {
     this.#changeLogs((changed) => {
       for (const work of works) this.#insert(work, changed);
-      this.room.require();
+      this.room.requireReserve();
     });
     for (const { heads } of works) this.#sweeper.noteAppended(heads.length / HEAD_NUMBERS);
   }
@@ -196,7 +196,7 @@ export class StoreDatabase {
   putChunk(snapshot: number, position: number, bytes: Uint8Array): void {
     this.#transaction(() => {
       this.#chunks.put(snapshot, position, bytes);
-      this.room.require();
+      this.room.requireReserve();
     });
   }
 
@@ -222,7 +222,7 @@ export class StoreDatabase {
         if (before !== undefined) replaced.push(before);
         current.set(view, snapshot instanceof Uint8Array ? write(snapshot) : snapshot);
       }
-      this.room.require();
+      this.room.requireReserve();
       records.putSnapshots({ nextNumber, views: [...current] });
     });
     for (const { number, bytes } of replaced) this.#sweeper.addSnapshot(number, bytes);

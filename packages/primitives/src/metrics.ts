@@ -17,6 +17,8 @@ import {
 } from './metrics/instruments.ts';
 import type { Labels } from './metrics/series.ts';
 import { openTelemetry } from './opentelemetry.ts';
+import { systemRuntime } from './runtime/system.ts';
+import { TurnBudget } from './runtime/turn-budget.ts';
 
 export type {
   BoundCounter,
@@ -113,6 +115,8 @@ class Registry implements Metrics {
   readonly #instruments = new Map<string, Instrument>();
   /** Functions that end the export of each metric. */
   readonly #detach = new Map<string, () => void>();
+  /** An SDK collects in real time, also from a simulated node. */
+  readonly #budget = new TurnBudget(systemRuntime);
   #meter: Meter | undefined;
   #isDisposed = false;
 
@@ -209,7 +213,7 @@ class Registry implements Metrics {
   }
 
   #contextOf(name: string, options: MetricOptions): InstrumentContext {
-    return { name, options, attributes: this.#attributes, maxSeries: this.#maxSeries };
+    return { name, options, attributes: this.#attributes, maxSeries: this.#maxSeries, budget: this.#budget };
   }
 
   #add(name: string, instrument: Instrument): void {

@@ -4,8 +4,9 @@ import {
   type ObservableCallback,
   metrics as openTelemetry,
 } from '@opentelemetry/api';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createMetrics, HISTOGRAM_BOUNDS } from '../src/metrics.ts';
+import { systemRuntime } from '../src/runtime/system.ts';
 
 /** An SDK that records its calls, and collects on request. */
 function installSdk() {
@@ -27,11 +28,13 @@ function installSdk() {
     }),
   });
   openTelemetry.setGlobalMeterProvider({ getMeter: () => meter } satisfies MeterProvider);
-  const collect = (): unknown[] => {
+  const collect = async (): Promise<unknown[]> => {
     const observed: unknown[] = [];
-    for (const [callback, name] of callbacks) {
-      void callback({ observe: (value, attributes) => observed.push([name, value, attributes]) });
-    }
+    await Promise.all(
+      Array.from(callbacks, async ([callback, name]) =>
+        callback({ observe: (value, attributes) => observed.push([name, value, attributes]) }),
+      ),
+    );
     return observed;
   };
   return { collect, recorded, described };
@@ -97,7 +100,7 @@ describe('metrics', () => {
     expect(values()).toEqual([11, 0]);
   });
 
-  it('read observed gauges only on request, until they are disposed', () => {
+  it('read observed gauges only on request, until they are disposed', async () => {
     const metrics = createMetrics({ maxSeries: 2 });
     let reads = 0;
     const gauge = metrics.observe('peers', { unit: '{peer}' }, function* () {
@@ -113,12 +116,12 @@ describe('metrics', () => {
     expect(metrics.list()).toEqual([{ name: 'peers', kind: 'gauge', unit: '{peer}', points }]);
     const { collect } = installSdk();
     metrics.attach();
-    expect(collect()).toEqual([
+    expect(await collect()).toEqual([
       ['peers', 2, { state: 'known' }],
       ['peers', 2, { state: 'connected' }],
     ]);
     gauge[Symbol.dispose]();
-    expect([metrics.snapshot(), collect()]).toEqual([{}, []]);
+    expect([metrics.snapshot(), await collect()]).toEqual([{}, []]);
   });
 
   it('of the same name are the same metric, of one kind', () => {
@@ -143,19 +146,34 @@ describe('metrics', () => {
 });
 
 describe('metrics with an OpenTelemetry SDK', () => {
-  it('are read when it collects', () => {
+  it('are read when it collects', async () => {
     const sdk = installSdk();
     const metrics = createMetrics({ attributes: { node: 'n1' } });
     const counter = metrics.counter('sent', { unit: 'By', description: 'bytes sent' });
     counter.add(10, { stream: 'a' });
     metrics.gauge('queued').set(4);
-    expect(sdk.collect()).toEqual([
+    expect(await sdk.collect()).toEqual([
       ['sent', 10, { node: 'n1', stream: 'a' }],
       ['queued', 4, { node: 'n1' }],
     ]);
     counter.add(5, { stream: 'a' });
-    expect(sdk.collect()).toContainEqual(['sent', 15, { node: 'n1', stream: 'a' }]);
+    expect(await sdk.collect()).toContainEqual(['sent', 15, { node: 'n1', stream: 'a' }]);
     expect(sdk.described).toContainEqual(['counter', 'sent', { unit: 'By', description: 'bytes sent' }]);
+  });
+
+  it('let other events run between two slow reads', async () => {
+    const sdk = installSdk();
+    const metrics = createMetrics();
+    const events: string[] = [];
+    using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);
+    for (const name of ['a', 'b', 'c'])
+      metrics.observe(name, {}, () => {
+        now.mockReturnValue(10 * events.push(name));
+        systemRuntime.yieldTo(() => events.push('other'));
+        return [{ value: 1 }];
+      });
+    expect(await sdk.collect()).toHaveLength(3);
+    expect(events).toEqual(['a', 'other', 'b', 'other', 'c']);
   });
 
   it('forward distributions at once', () => {
@@ -165,7 +183,7 @@ describe('metrics with an OpenTelemetry SDK', () => {
     expect(sdk.recorded).toEqual([['delay', 3, { node: 'n1', kind: 'x' }]]);
   });
 
-  it('find one that is installed later, and then export earlier counts', () => {
+  it('find one that is installed later, and then export earlier counts', async () => {
     const metrics = createMetrics();
     const counter = metrics.counter('sent');
     const delay = metrics.histogram('delay');
@@ -176,11 +194,11 @@ describe('metrics with an OpenTelemetry SDK', () => {
     expect(metrics.attach()).toBe(true);
     expect(metrics.attach()).toBe(true);
     delay.record(2);
-    expect(sdk.collect()).toEqual([['sent', 7, {}]]);
+    expect(await sdk.collect()).toEqual([['sent', 7, {}]]);
     expect(sdk.recorded).toEqual([['delay', 2, {}]]);
   });
 
-  it('find one at the next snapshot or metric', () => {
+  it('find one at the next snapshot or metric', async () => {
     const bySnapshot = createMetrics();
     bySnapshot.counter('a').add(1);
     const byMetric = createMetrics();
@@ -188,14 +206,14 @@ describe('metrics with an OpenTelemetry SDK', () => {
     const sdk = installSdk();
     bySnapshot.snapshot();
     byMetric.gauge('c').set(3);
-    expect(sdk.collect()).toEqual([
+    expect(await sdk.collect()).toEqual([
       ['a', 1, {}],
       ['b', 2, {}],
       ['c', 3, {}],
     ]);
   });
 
-  it('are no longer read once disposed, and keep counting', () => {
+  it('are no longer read once disposed, and keep counting', async () => {
     const sdk = installSdk();
     const metrics = createMetrics();
     metrics.counter('sent').add(1);
@@ -204,7 +222,7 @@ describe('metrics with an OpenTelemetry SDK', () => {
     metrics.counter('sent').add(1);
     metrics.histogram('delay').record(1);
     metrics.counter('new').add(1);
-    expect(sdk.collect()).toEqual([]);
+    expect(await sdk.collect()).toEqual([]);
     expect(sdk.recorded).toEqual([]);
     expect(metrics.attach()).toBe(false);
     expect(metrics.snapshot()['sent']).toEqual([{ labels: {}, value: 2 }]);

@@ -1,4 +1,5 @@
-import type { Attributes, Meter, ObservableCallback, Histogram as OtelHistogram } from '@opentelemetry/api';
+import type { Attributes, Meter, ObservableResult, Histogram as OtelHistogram } from '@opentelemetry/api';
+import type { TurnBudget } from '../runtime/turn-budget.ts';
 import { type Labels, SeriesTable } from './series.ts';
 
 /** Description of a metric for OpenTelemetry. */
@@ -93,6 +94,8 @@ export interface InstrumentContext {
   /** Attributes added to all exported series. */
   readonly attributes: Attributes;
   readonly maxSeries: number;
+  /** Spreads the reads of an export over turns of the event loop. */
+  readonly budget: TurnBudget;
 }
 
 class NumberSeries implements BoundCounter, BoundGauge {
@@ -175,13 +178,17 @@ class NumberInstrument implements Counter, Gauge, Instrument {
   }
 }
 
-/** Exports a counter or gauge, whose values `callback` returns when OpenTelemetry collects. Returns a function that ends this. */
+/** Exports a counter or gauge, whose values `read` returns when OpenTelemetry collects. Returns a function that ends this. */
 function exportObserved(
   meter: Meter,
   kind: 'counter' | 'gauge',
-  { name, options }: InstrumentContext,
-  callback: ObservableCallback,
+  { name, options, budget }: InstrumentContext,
+  read: (result: ObservableResult) => void,
 ): () => void {
+  const callback = async (result: ObservableResult): Promise<void> => {
+    while (budget.pause !== undefined) await budget.pause;
+    budget.measure(() => read(result));
+  };
   const exported =
     kind === 'counter'
       ? meter.createObservableCounter(name, options)

@@ -37,8 +37,9 @@ export class Acknowledgements {
 
   /** Sends the changes since the last call to all voters, if this member leads. */
   report(): void {
-    const { incarnation, isLeader } = this.#member;
-    if (incarnation?.works === undefined || !isLeader) return;
+    const { incarnation } = this.#member;
+    // The member learns of a new role only with the next output. Until then, the core can have a term that is not durable.
+    if (incarnation?.works === undefined || !incarnation.isLeader) return;
     const { term, durable, followers, configuration } = incarnation.works.replica.status;
     const { voters } = configuration.configuration;
     const all = [{ id: incarnation.member, match: durable }, ...followers];

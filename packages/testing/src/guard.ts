@@ -48,11 +48,12 @@ function chooseTurn(): (callback: () => void) => void {
 
 /**
  * Callers that may use the platform: Node and the test runner, but not the tested code. Croner reads the clock, but ignores it if a time is
- * given.
+ * given. The published `@mosaik/queues` contains its code.
  */
 const EXEMPT_CALLERS = [
   /\(?node:/,
-  /[/\\]node_modules[/\\](@vitest|vitest|vite|tinypool|fast-check|croner)[/\\]/,
+  /[/\\]node_modules[/\\](@vitest|vitest|vite|tinypool|fast-check)[/\\]/,
+  /\.nextRun \(.*[/\\](croner|queues[/\\]dist)[/\\]/,
 ];
 
 /** Installs the guard. Returns a function that removes it and restores the original functions. */

@@ -102,6 +102,19 @@ import { createWorld } from '@mosaik/testing';
 console.log(typeof createWorld);
 `;
 
+const SIMULATE_SCHEDULE = `
+import { createWorld } from '@mosaik/testing';
+import { Network, queue } from 'mosaik';
+const world = createWorld({ seed: 1, networkName: 'reports' });
+const job = await world.run(async () => {
+  await using node = await Network.create('reports', { transport: world.host('a').transport() });
+  const reports = await node.queues.open(queue('reports'));
+  await reports.schedule('report', '* * * * *', 'due', { timeZone: 'Europe/Berlin' });
+  return await new Promise((resolve) => reports.work(resolve));
+});
+console.log(job.data);
+`;
+
 describe('the published packages', () => {
   let folder: string;
   let registry: Registry;
@@ -204,6 +217,12 @@ describe('the published packages', () => {
     await writeFile(join(project, 'use.ts'), USE_TESTING);
     expect(await runNode(project, ['use.ts'])).toBe('function\n');
     await checkTypes(project, 'nodenext');
+  });
+
+  it('run the schedule of a queue in the simulator', { tags: 'slow', timeout: 300_000 }, async () => {
+    const project = await projectWith('mosaik', '@mosaik/testing');
+    await writeFile(join(project, 'schedule.mjs'), SIMULATE_SCHEDULE);
+    expect(await runNode(project, ['schedule.mjs'])).toBe('due\n');
   });
 
   it('`npm install @mosaik/cli` brings a command that starts a node, and the demo', {

@@ -6,6 +6,8 @@ import { Batch } from '../batch.ts';
 const ID_BYTES = 12;
 /** Approximate size of a completed job in a command, in addition to its id and its result. */
 const JOB_BYTES = 20;
+/** Time for which the node may be missing from the catalog before its workers get no more jobs. It is short, because they keep the running ones. */
+const GRACE_MS = 250;
 /** Number of renewals during one lease. */
 const RENEWALS = 3;
 /** Delay after a renewal that could not be sent. */
@@ -205,7 +207,7 @@ export class WorkerLease {
           worker: this.id,
           capacity,
           leaseMs,
-          lease: { process },
+          lease: { process, graceMs: GRACE_MS },
         },
       ],
       { signal: this.signal },

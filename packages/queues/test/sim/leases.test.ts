@@ -257,3 +257,15 @@ it('a node hardly wakes more often while a long job is active', () =>
     expect((await eventsPerSecond()) - idle).toBeLessThan(3);
     expect(tasks.counts.active).toBe(1);
   }));
+
+it('the worker of a killed process gets no more jobs after two seconds', () =>
+  inWorld({ seed: 2 }, async (world) => {
+    const { nodes, open } = await openThree(world);
+    for (const { jobs } of open) jobs.work(({ data }) => data);
+    await world.sleep(1_000);
+    nodes[2]!.host.crash({ mode: 'kill' });
+    await world.sleep(2_000);
+    const startMs = world.now;
+    for (const text of ['a', 'b', 'c']) await (await open[0]!.jobs.add(text)).result();
+    expect(world.now - startMs).toBeLessThan(1_000);
+  }));

@@ -3,6 +3,7 @@
 import { advanceCommit, reachedByQuorum } from './commit.ts';
 import type { AppendRejection, AppendResponse, HeartbeatResponse } from './messages.ts';
 import type { Progress } from './progress.ts';
+import type { OutputOptions } from './raft.ts';
 import { assignRound, confirmReads } from './reads.ts';
 import { becomeFollower } from './roles.ts';
 import { sendAppend } from './send-append.ts';
@@ -70,15 +71,34 @@ export function handleHeartbeatResponse(s: State, lead: Lead, message: Heartbeat
 }
 
 /** Adds the messages for all followers to the next output, once for all inputs since the previous one. */
-export function replicate(s: State, lead: Lead, withholdsCommit: boolean): void {
-  assignRound(lead);
+export function replicate(
+  s: State,
+  lead: Lead,
+  { withholdsCommit = false, defersLearner }: OutputOptions,
+): void {
+  assignRound(s, lead);
   for (const follower of lead.followers) {
-    if (lead.isHeartbeatDue || follower.isHeartbeatDue) sendHeartbeat(s, lead, follower);
+    const isHeartbeatDue = lead.isHeartbeatDue || follower.isHeartbeatDue;
+    if (isHeartbeatDue) sendHeartbeat(s, lead, follower);
     follower.isHeartbeatDue = false;
-    sendEntries(s, follower, withholdsCommit);
+    const isDeferred =
+      defersLearner !== undefined &&
+      !isHeartbeatDue &&
+      isCurrentLearner(s, follower) &&
+      (follower.reportedCommit >= s.commit || defersLearner(follower.id));
+    if (!isDeferred) sendEntries(s, follower, withholdsCommit);
   }
   lead.isHeartbeatDue = false;
   settleReads(s, lead);
+}
+
+/** Whether a follower has no vote, and was sent all entries that it knows to be committed. */
+function isCurrentLearner(s: State, { id, state, next, reportedCommit }: Progress): boolean {
+  return (
+    state === 'replicate' &&
+    next > reportedCommit &&
+    !s.configurations.current.configuration.voters.includes(id)
+  );
 }
 
 function acknowledge(s: State, follower: Progress, match: LogIndex): void {

@@ -14,12 +14,8 @@ export interface Reported {
   leadership: Leadership | undefined;
 }
 
-export function takeOutput(
-  s: State,
-  reported: Reported,
-  { withholdsCommit = false }: OutputOptions = {},
-): Output {
-  if (s.lead) replicate(s, s.lead, withholdsCommit);
+export function takeOutput(s: State, reported: Reported, options: OutputOptions = {}): Output {
+  if (s.lead) replicate(s, s.lead, options);
   acknowledgeToLeader(s);
   const { outbox } = s;
   const output: Output = {
@@ -32,7 +28,7 @@ export function takeOutput(
     leadership: changedLeadership(s, reported),
     configuration: outbox.hasConfigurationChanged ? configurationOf(s) : undefined,
     catchUp: outbox.catchUp,
-    isCommitWithheld: withholdsCommit && isCommitUnreported(s),
+    isCommitWithheld: options.withholdsCommit === true && isCommitUnreported(s),
   };
   clear(s);
   return output;

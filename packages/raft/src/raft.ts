@@ -241,6 +241,11 @@ export interface OutputOptions {
    * or the next output without this option. Useful if the driver is about to propose more commands. Default false.
    */
   readonly withholdsCommit?: boolean | undefined;
+  /**
+   * If set, learners receive entries only with a new commit index, and only if this function returns false for them. It does not delay a
+   * learner that lags, reads, or is due for a heartbeat.
+   */
+  readonly defersLearner?: ((learner: MemberId) => boolean) | undefined;
 }
 
 /** Why a request was rejected. `leader` is the member to ask instead, if known. */

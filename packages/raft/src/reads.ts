@@ -34,11 +34,17 @@ export function admitPostponedReads(s: State, lead: Lead): void {
   lead.postponed = [];
 }
 
-/** Assigns new reads to the next heartbeat round, which is sent with this output and whose responses confirm them. */
-export function assignRound(lead: Lead): void {
+/**
+ * Assigns new reads to the next heartbeat round, which is sent with this output and whose responses confirm them. It goes only to the voters,
+ * and to the requesters, which need the commit index.
+ */
+export function assignRound(s: State, lead: Lead): void {
   if (lead.fresh.length === 0) return;
   lead.round++;
-  lead.isHeartbeatDue = true;
+  const { voters } = s.configurations.current.configuration;
+  for (const follower of lead.followers)
+    follower.isHeartbeatDue ||=
+      voters.includes(follower.id) || lead.fresh.some(({ requester }) => requester?.id === follower.id);
   for (const read of lead.fresh) lead.waiting.push({ ...read, round: lead.round });
   lead.fresh = [];
 }

@@ -29,6 +29,8 @@ export interface PeerInfo extends PeerEntry {
   produces(stream: StreamId): boolean;
   /** Whether the peer states that it offers a stream, a group, a store or a function. */
   offers(id: StreamId | GroupId | StoreId | FunctionId): boolean;
+  /** Whether the peer states that it never votes in a group. */
+  observes(group: GroupId): boolean;
   /** Whether the ids of all streams, groups, stores and functions of the peer are listed in full. */
   readonly listsAllOffers: boolean;
   /** Whether the peer states that it has something that must exist only once in the network, such as the state of a group. */
@@ -108,6 +110,9 @@ class EntryInfo implements PeerInfo {
   get others(): PeerEntry['others'] {
     return this.#entry.others;
   }
+  get observed(): PeerEntry['observed'] {
+    return this.#entry.observed;
+  }
   get tickets(): PeerEntry['tickets'] {
     return this.#entry.tickets;
   }
@@ -148,6 +153,10 @@ class EntryInfo implements PeerInfo {
       return listedIdsOf(this.#entry).has(id) || hasPrefix(others, id) || this.holds(id);
     const isListed = (ids: readonly UniqueId[]): boolean => ids.includes(id);
     return [streams, groups, stores, functions].some(isListed) || hasPrefix(others, id) || this.holds(id);
+  }
+
+  observes(group: GroupId): boolean {
+    return hasPrefix(this.#entry.observed, group);
   }
 
   get listsAllOffers(): boolean {

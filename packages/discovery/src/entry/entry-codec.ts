@@ -55,6 +55,7 @@ export function encodeEntry(entry: PeerEntry): Uint8Array {
     ...(entry.rival === undefined ? {} : { r: entry.rival }),
     ...(entry.pass === undefined ? {} : { m: entry.pass.bytes }),
     ...(entry.others.length > 0 ? { x: entry.others } : {}),
+    ...(entry.observed.length > 0 ? { go: entry.observed } : {}),
     ...(entry.heldInMemory.length > 0 ? { hm: entry.heldInMemory } : {}),
     ...(entry.heldOnDisk.length > 0 ? { hd: entry.heldOnDisk } : {}),
   });
@@ -88,6 +89,7 @@ export function decodeEntry(payload: Uint8Array): PeerEntry {
     stores: ids('stores', fields['so']),
     functions: fields['f'] === undefined ? [] : ids('functions', fields['f']),
     others: prefixes('others', fields['x']),
+    observed: prefixes('observed', fields['go']),
     tickets: list('tickets', fields['k'], ENTRY_LIMITS.tickets, ticket),
     names: names(fields['nm']),
     heldInMemory: prefixes('heldInMemory', fields['hm']),

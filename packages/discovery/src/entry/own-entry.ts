@@ -32,13 +32,13 @@ const ADDRESSES_BYTES_MAX = 8_192;
 const NAMELESS_BYTES_MAX = PAYLOAD_BYTES_MAX - ADDRESSES_BYTES_MAX;
 
 /** Maximum number of bytes that a full id adds to an entry, and a prefix. */
-const ID_BYTES_MAX = 40;
+const ID_BYTES_MAX = 48;
 const PREFIX_BYTES_MAX = PREFIX_BYTES + 1;
 
 /** A stream, group, store or function that this node offers to other nodes. */
 export type Offer =
   | { readonly kind: 'stream'; readonly id: StreamId; readonly name?: string }
-  | { readonly kind: 'group'; readonly id: GroupId; readonly name?: string }
+  | { readonly kind: 'group'; readonly id: GroupId; readonly name?: string; readonly isObserver?: boolean }
   | { readonly kind: 'store'; readonly id: StoreId; readonly name?: string }
   | { readonly kind: 'function'; readonly id: FunctionId; readonly name?: string };
 
@@ -178,6 +178,7 @@ export class OwnEntry {
       stores: [],
       functions: [],
       others: NO_PREFIXES,
+      observed: NO_PREFIXES,
       tickets: [],
       heldInMemory: NO_PREFIXES,
       heldOnDisk: NO_PREFIXES,
@@ -202,6 +203,9 @@ export class OwnEntry {
       stores: offers.flatMap((offer) => (offer.kind === 'store' ? offer.id : [])),
       functions: offers.flatMap((offer) => (offer.kind === 'function' ? offer.id : [])),
       others: prefixesOf(others.map(({ id }) => id)),
+      observed: prefixesOf(
+        offers.flatMap((offer) => (offer.kind === 'group' && offer.isObserver ? offer.id : [])),
+      ),
       tickets: this.#tickets,
       heldInMemory: heldIds(false),
       heldOnDisk: heldIds(true),

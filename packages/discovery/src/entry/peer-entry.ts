@@ -67,6 +67,8 @@ export interface PeerEntry {
    * ones, except for groups that are in `heldInMemory` or `heldOnDisk`.
    */
   readonly others: IdPrefixes;
+  /** Prefixes of those `groups` in which the peer never votes. */
+  readonly observed: IdPrefixes;
   /** Credentials that the peer shows to other nodes. */
   readonly tickets: readonly Ticket[];
   /** Prefixes of the ids of what must exist only once in the network and this peer has in memory, such as the state of a group; see `Claim`. */
@@ -109,6 +111,7 @@ export function haveSameContent(a: PeerEntry, b: PeerEntry): boolean {
     sameItems(a.stores, b.stores) &&
     sameItems(a.functions, b.functions) &&
     equalBytes(a.others, b.others) &&
+    equalBytes(a.observed, b.observed) &&
     equalBytes(a.heldInMemory, b.heldInMemory) &&
     equalBytes(a.heldOnDisk, b.heldOnDisk) &&
     sameItems(a.tickets.map(ticketText), b.tickets.map(ticketText)) &&

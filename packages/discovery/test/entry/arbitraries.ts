@@ -39,6 +39,7 @@ export const entries: fc.Arbitrary<PeerEntry> = fc
     stores: fc.array(ids<PeerEntry['stores'][number]>(), { maxLength: 8 }),
     functions: fc.array(ids<PeerEntry['functions'][number]>(), { maxLength: 8 }),
     others: fc.array(ids(), { maxLength: 8 }).map(prefixesOf),
+    observed: fc.array(ids(), { maxLength: 8 }).map(prefixesOf),
     tickets: fc.array(tickets, { maxLength: 4 }),
     heldInMemory: fc.array(ids(), { maxLength: 4 }).map(prefixesOf),
     heldOnDisk: fc.array(ids(), { maxLength: 4 }).map(prefixesOf),

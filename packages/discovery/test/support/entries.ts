@@ -30,6 +30,7 @@ export function entryOf(
     functions: [],
     tickets: [],
     others: new Uint8Array(0),
+    observed: new Uint8Array(0),
     heldInMemory: new Uint8Array(0),
     heldOnDisk: new Uint8Array(0),
     isOrigin: false,

@@ -23,6 +23,7 @@ export function peerOf(name: string, network: string = NETWORK): PeerInfo {
     stores: [],
     functions: [],
     others: new Uint8Array(0),
+    observed: new Uint8Array(0),
     tickets: [],
     heldInMemory: new Uint8Array(0),
     heldOnDisk: new Uint8Array(0),

@@ -23,6 +23,7 @@ import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
 import { BYTES_PER_TURN, nextRun, weightOf } from './runs.ts';
+import { SendPacer } from './send-pacer.ts';
 
 export interface ReplicaOptions {
   readonly raft: Raft;
@@ -36,6 +37,8 @@ export interface ReplicaOptions {
   /** Returns the size of the entries after which a run ends because a snapshot is due, in bytes. Has no effect unless it is above 0. */
   readonly bytesUntilPause: () => number;
   readonly runtime: Runtime;
+  /** Number of connected members. */
+  readonly peerCount: () => number;
   /** Counts the runs of entries that all groups of the node apply, and their time, because a single command may change thousands of entries. */
   readonly applying: TurnBudget;
   /** Replaces {@link SLICE_MS} in tests. */
@@ -65,6 +68,7 @@ export class Replica {
   /** Number of queries that have waited for the end of an entry. The next entry waits for their answers, as they would otherwise starve. */
   waitingQueries = 0;
   readonly backlog: ApplyBacklog = new ApplyBacklog(this);
+  readonly pacer: SendPacer;
   readonly #options: ReplicaOptions;
   readonly #writer: LogWriter;
   /** Committed entries that are not applied yet, because a snapshot is being restored or other events are processed first. */
@@ -78,10 +82,6 @@ export class Replica {
   #isYielding = false;
   /** Whether other events were processed since entries were last applied. */
   #hasYielded = false;
-  /** Whether the next output announces the commit index to followers. */
-  #reportsCommit = false;
-  /** Whether the commit index will be announced after other events were processed. */
-  #willReportCommit = false;
   #isOver = false;
   #commit: LogIndex;
   #applied: LogIndex;
@@ -92,6 +92,7 @@ export class Replica {
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
+    this.pacer = new SendPacer({ ...options, poke: () => this.poke() });
     this.#budget = new TurnBudget(options.runtime, OUTPUTS_PER_YIELD);
     this.#applied = options.applier.applied.index;
     this.#commit = this.#applied;
@@ -172,6 +173,7 @@ export class Replica {
 
   /** Proposes commands. They are sent with the next output. */
   propose(commands: readonly Uint8Array[]): ProposeResult {
+    this.pacer.proposed(commands);
     return this.#ask((raft) => raft.propose(commands));
   }
 
@@ -232,11 +234,12 @@ export class Replica {
   /** Stops the replica. No further events are reported. */
   stop(): void {
     this.#isOver = true;
+    this.pacer.cancelTimer();
   }
 
   fail(error: Error): void {
     if (this.#isOver) return;
-    this.#isOver = true;
+    this.stop();
     this.#options.observer.onFailed(error);
   }
 
@@ -274,8 +277,7 @@ export class Replica {
       this.#options.observer.beforeOutput();
       // Cleared only now, so that requests made in `beforeOutput` do not schedule another output.
       this.#isTurnDue = false;
-      const output = this.#options.raft.takeOutput({ withholdsCommit: !this.#reportsCommit });
-      this.#reportsCommit = false;
+      const output = this.pacer.takeOutput();
       const wasIdle = this.#unapplied.length === 0;
       this.#take(output);
       if (this.#options.runtime.now() - beganAtMs > SLOW_OUTPUT_MS)
@@ -288,7 +290,7 @@ export class Replica {
       this.#apply();
       const contexts = this.#reads.takeUpTo(this.#applied);
       if (contexts !== undefined) this.#options.observer.onReads(contexts);
-      if (output.isCommitWithheld) this.#reportCommitSoon();
+      if (output.isCommitWithheld) this.pacer.reportCommitSoon();
     } catch (thrown) {
       this.fail(toError(thrown));
     }
@@ -347,20 +349,6 @@ export class Replica {
     const pauses = [pauseEvery, applier.pauseEvery ?? pauseEvery];
     const untilPauses = pauses.map((every) => every - (this.#applied % every));
     return nextRun(this.#unapplied, { maxEntries: Math.min(...untilPauses), bytesLeft: bytesUntilPause() });
-  }
-
-  /**
-   * A client that waits for a committed command often has the next one ready. So the commit index is sent to followers
-   * with that command, or alone if none has arrived after other events were processed.
-   */
-  #reportCommitSoon(): void {
-    if (this.#willReportCommit) return;
-    this.#willReportCommit = true;
-    this.#options.runtime.yieldTo(() => {
-      this.#willReportCommit = false;
-      this.#reportsCommit = true;
-      this.poke();
-    });
   }
 
   /** Continues to apply entries after other events were processed. */

@@ -175,6 +175,7 @@ export class Router {
     }
     const hasCommands = decoded.some((each) => each.kind === 'run' && each.commands.length > 0);
     if (hasCommands) works.placement.requested(from);
+    works.replica.pacer.forwarded(from);
     const isOpen = this.#member.isLeader && !endsLog(this.#member);
     if (isOpen && works.proposals.add(records)) works.replica.poke();
     else this.#member.send(from, { kind: 'forwardRefused' });

@@ -7,8 +7,12 @@ import { OUTPUTS_PER_YIELD, Replica, type ReplicaOptions } from '../../src/drive
 const TERM = 1 as Term;
 const stage = { meta: {} } as SnapshotStage;
 
-function timed(runtime: Partial<Runtime>): Pick<ReplicaOptions, 'runtime' | 'applying'> {
-  return { runtime: runtime as Runtime, applying: new TurnBudget(runtime as Runtime, OUTPUTS_PER_YIELD) };
+function timed(runtime: Partial<Runtime>): Pick<ReplicaOptions, 'runtime' | 'applying' | 'peerCount'> {
+  return {
+    runtime: runtime as Runtime,
+    applying: new TurnBudget(runtime as Runtime, OUTPUTS_PER_YIELD),
+    peerCount: () => 0,
+  };
 }
 
 /** A replica with a scripted core, and the error with which it failed. */

@@ -321,6 +321,7 @@ export class LogIncarnation {
       applier,
       pauseEvery: settings.snapshotEvery,
       runtime,
+      peerCount: () => host.peers.size,
       applying: host.options.applying,
       sliceMs: host.options.rules?.sliceMs,
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,

@@ -2,6 +2,7 @@ import { createLog, type PeerId, type Runtime } from '@mosaik/primitives';
 import type { Configuration, FollowerStatus, LogIndex, MemberId, Preference } from '@mosaik/raft';
 import type { Replica } from '../driver/replica.ts';
 import type { Peers } from '../member/peers.ts';
+import { incarnationOf } from '../wire/member.ts';
 import type { LeaderPlacement } from './leader-placement.ts';
 import { type MembershipRules, type MemberView, planConfiguration } from './reconfiguration.ts';
 
@@ -223,7 +224,10 @@ export class MembershipManager {
     return replica.transferLeadership(successor.id).ok;
   }
 
-  /** Returns the voters that can take over leadership, those with most entries first. One with a backlog could not answer commands yet. */
+  /**
+   * Returns the voters that can take over leadership, those with most entries first. One with a backlog could not answer commands yet.
+   * Incarnations are random, so the groups of a node break ties differently.
+   */
   #successors(): FollowerStatus[] {
     const { replica, self, rules } = this.#options;
     const { configuration, followers } = replica.status;
@@ -233,7 +237,7 @@ export class MembershipManager {
           id !== self && silentTicks <= rules.respondedWithinTicks && this.#isSuccessor(id),
       )
       .filter(({ id }) => configuration.configuration.voters.includes(id))
-      .sort((a, b) => b.match - a.match || (a.id < b.id ? -1 : 1));
+      .sort((a, b) => b.match - a.match || (incarnationOf(a.id) < incarnationOf(b.id) ? -1 : 1));
     const ready = all.filter(({ id }) => !this.#hasBacklog(id));
     return ready.length === 0 && this.#options.isLeaving() ? all : ready;
   }

@@ -20,6 +20,7 @@ import {
   requireSwitches,
   requireWaitOptions,
   type Scope,
+  Semaphore,
   shortId,
   TurnBudget,
   throwIfAborted,
@@ -33,7 +34,9 @@ import { proofKeyOf } from './bonds/proof.ts';
 import { OUTPUTS_PER_YIELD } from './driver/replica.ts';
 import type { Group } from './group.ts';
 import { GroupHandle } from './handle.ts';
+import { HANDOVERS_MAX } from './member/leaving/leave-turns.ts';
 import { Member } from './member/member.ts';
+import { neverVotes } from './member/options.ts';
 import {
   type ConsensusSettings,
   consensusSettings,
@@ -168,6 +171,7 @@ class GroupsNode implements Groups {
   readonly #ticker: Ticker;
   readonly #joins: TurnBudget;
   readonly #leaves: TurnBudget;
+  readonly #handovers = new Semaphore(HANDOVERS_MAX);
   readonly #applying: TurnBudget;
   readonly #querying: TurnBudget;
   readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
@@ -265,6 +269,7 @@ class GroupsNode implements Groups {
       bond: (group) => this.#manager.join(group, options.acceptIf !== undefined),
       ticking: () => ticking,
       leaves: this.#leaves,
+      handovers: this.#handovers,
       lastChunk: this.#lastChunk,
       applying: this.#applying,
       querying: this.#querying,
@@ -319,7 +324,8 @@ class GroupsNode implements Groups {
   ): Group<Command, Result, Query, Answer> {
     const { id, name, storage, member, ticking } = options;
     const { discovery } = this.#options;
-    const advertised = discovery.advertise({ kind: 'group', id, ...(name ? { name } : {}) });
+    const isObserver = neverVotes(member.options);
+    const advertised = discovery.advertise({ kind: 'group', id, isObserver, ...(name ? { name } : {}) });
     const withdraw = (): void => {
       ticking[Symbol.dispose]();
       advertised[Symbol.dispose]();

@@ -4,6 +4,7 @@ import { type Configuration, type LogIndex, type MemberId, membersOf } from '@mo
 import type { LogStorage } from '@mosaik/raft-log';
 import { withoutPeerId } from '@mosaik/transport';
 import type { MemberContext } from './context.ts';
+import { neverVotes } from './options.ts';
 
 /** Maximum number of addresses that are stored for each member. */
 const ADDRESSES_PER_MEMBER = 4;
@@ -50,7 +51,9 @@ export class MemberAddresses {
   /** Returns undefined until each member has been seen since the start. The stored addresses stay until then. */
   #collect(configuration: Configuration): readonly string[] | undefined {
     const { peers, options } = this.#member;
-    const others = membersOf(configuration).filter((id) => id !== peers.self?.member);
+    // An observer may never meet the other observers.
+    const members = neverVotes(options) ? configuration.voters : membersOf(configuration);
+    const others = new Set(members.filter((id) => id !== peers.self?.member));
     for (const { status, bond } of peers.all()) {
       const info = options.discovery.catalog.get(bond.peer);
       const addresses = info?.addresses.slice(0, ADDRESSES_PER_MEMBER);
@@ -60,8 +63,8 @@ export class MemberAddresses {
           addresses.map((address) => `${bond.peer} ${address}`),
         );
     }
-    for (const id of this.#known.keys()) if (!others.includes(id)) this.#known.delete(id);
-    if (others.length === 0 || this.#known.size !== others.length) return undefined;
+    for (const id of this.#known.keys()) if (!others.has(id)) this.#known.delete(id);
+    if (others.size === 0 || this.#known.size !== others.size) return undefined;
     return [...new Set([...this.#known.values()].flat())].sort();
   }
 

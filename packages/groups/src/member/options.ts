@@ -1,5 +1,5 @@
 import type { Claim, Discovery, PeerInfo } from '@mosaik/discovery';
-import type { GroupId, Metrics, PeerId, Scope, TurnBudget } from '@mosaik/primitives';
+import type { GroupId, Metrics, PeerId, Scope, Semaphore, TurnBudget } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import type { StateMachine } from '@mosaik/state-machine';
 import type { ConnectOptions } from '@mosaik/transport';
@@ -38,6 +38,8 @@ export interface MemberOptions {
   readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
   /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */
   readonly leaves: TurnBudget;
+  /** Limits the members on disk that leave at the same time. */
+  readonly handovers: Semaphore;
   /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };
   /** Limits the entries that all groups of the node apply in one turn of the event loop. */
@@ -65,3 +67,8 @@ export interface MemberOptions {
 export const WAIT_BUDGET = 2;
 
 export type MemberState = 'opening' | 'running' | 'leaving' | 'closed' | 'failed';
+
+/** Whether a member is an observer for as long as it runs. */
+export function neverVotes({ settings, writers, machine }: MemberOptions): boolean {
+  return !settings.mayVote || writers.keys?.maySign === false || machine.leadership === 'observer';
+}

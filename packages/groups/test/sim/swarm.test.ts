@@ -40,6 +40,12 @@ describe('a swarm of whole nodes', () => {
     );
   }, 3_600_000);
 
+  it('loses no command and recovers with many observers', async () => {
+    const preferences = Array.from({ length: 11 }, (_, index) => (index < 6 ? 'normal' : 'observer'));
+    const plan = { count: preferences.length, newcomers: 0, preferences };
+    await eachSeed({ count: 1, long: 200 }, async (seed) => void (await runSwarm(seed, { plan })));
+  }, 3_600_000);
+
   it('runs identically with the same seed', async () => {
     const [seed = 1] = seedsOf(HOW_MANY);
     expect(await runSwarm(seed)).toEqual(await runSwarm(seed));

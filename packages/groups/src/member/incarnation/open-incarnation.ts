@@ -1,7 +1,7 @@
 import { createLog } from '@mosaik/primitives';
 import type { Preference } from '@mosaik/raft';
 import { memory, type Storage, StorageDamagedError } from '@mosaik/raft-log';
-import type { MemberOptions } from '../options.ts';
+import { type MemberOptions, neverVotes } from '../options.ts';
 import type { IncarnationHost } from './incarnation-host.ts';
 import { type DamagedLog, LogIncarnation } from './log-incarnation.ts';
 import { openLog } from './log-recovery.ts';
@@ -34,10 +34,10 @@ interface IncarnationStart {
  * @throws {StorageError} when the log cannot be opened. The log is closed.
  */
 export async function openIncarnation(opening: IncarnationOpening): Promise<LogIncarnation> {
-  const { storage, writers, settings } = opening.options;
+  const { storage } = opening.options;
   if (opening.damaged !== undefined) return await openWithout(opening, opening.damaged);
   try {
-    const preference = settings.mayVote && writers.keys?.maySign !== false ? undefined : 'observer';
+    const preference = neverVotes(opening.options) ? 'observer' : undefined;
     return await openOnce(opening, { storage, preference });
   } catch (thrown) {
     if (!(thrown instanceof StorageDamagedError)) throw thrown;

@@ -236,7 +236,10 @@ export class Quiescence {
     this.#others = others;
     this.#restingSinceMs = runtime.now();
     this.#unansweredSinceMs = undefined;
-    const factor = Math.min(Math.max(1, (peers.size + 1) / MEMBERS_PER_REST), REST_FACTOR_MAX);
+    // An observer has fewer bonds than its leader.
+    const { voters = [], learners = [] } = this.#works?.replica.status.configuration.configuration ?? {};
+    const members = state === 'leading' ? peers.size + 1 : voters.length + learners.length;
+    const factor = Math.min(Math.max(1, members / MEMBERS_PER_REST), REST_FACTOR_MAX);
     const restMs = jitter(runtime, factor * this.#rules.restMs, 1 / 3);
     const forgetsInMs = this.#works?.manager.forgetsInMs ?? restMs;
     options.ticking()?.pause(state === 'leading' ? Math.min(restMs, forgetsInMs) : restMs * RESTS_MISSED);

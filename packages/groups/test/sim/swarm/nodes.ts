@@ -130,9 +130,11 @@ export class Nodes {
     if (live.length < this.size || leaderOf(live) === undefined) return false;
     // A voter on disk does not promote a single member in memory.
     const mayHaveOne = target === 2 && this.plan.isDurable && this.#inMemory.size > 0;
-    return live.every(({ group }) => {
-      const { voters, learners, bonds } = group.stats;
-      const isAll = voters.length + learners.length === live.length && bonds === live.length - 1;
+    return live.every((node) => {
+      const { voters, learners, bonds } = node.group.stats;
+      const isObserver = ({ discovery }: Node): boolean => discovery.me.observed.length > 0;
+      const optional = live.length > 8 && isObserver(node) ? live.filter(isObserver).length : 1;
+      const isAll = voters.length + learners.length === live.length && bonds >= live.length - optional;
       return isAll && (voters.length === target || (voters.length === 1 && mayHaveOne));
     });
   }

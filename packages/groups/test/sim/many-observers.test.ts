@@ -1,0 +1,92 @@
+import type { Message } from '@mosaik/raft';
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { inWorld } from '../support/world.ts';
+import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNode } from './cluster.ts';
+
+const OBSERVERS = 16;
+
+/** Starts three voters and many observers, and waits until they rest. */
+async function largeGroup(world: World) {
+  const sent: Message[] = [];
+  const watchCore: NodeOptions['watchCore'] = (raft) => {
+    const { takeOutput } = raft;
+    raft.takeOutput = (options) => {
+      const output = takeOutput(options);
+      sent.push(...output.messages);
+      return output;
+    };
+    return raft;
+  };
+  const voters = await startCluster(world, 3, { consensus: { founders: 3 }, watchCore });
+  const observers: Node[] = [];
+  for (let index = 0; index < OBSERVERS; index++)
+    observers.push(
+      await startNode(world, `o${index}`, { bootstrap: ['sim://n0'], consensus: { mayVote: false } }),
+    );
+  const all = [...voters, ...observers];
+  const untilResting = () =>
+    world.until(() => isFormed(all, 3) && all.every(({ group }) => group.stats.isResting), {
+      withinMs: 10_000,
+    });
+  await untilResting();
+  const leader = leaderOf(all) as Node;
+  await leader.group.execute({ put: 'first', value: 0 });
+  await untilResting();
+  sent.length = 0;
+  const countOf = (type: Message['type'], { group }: Node): number =>
+    sent.filter((message) => message.type === type && message.to === group.stats.member).length;
+  return { leader, voters, observers, last: observers.at(-1) as Node, countOf, untilResting };
+}
+
+function inLargeGroup(test: (world: World, group: Awaited<ReturnType<typeof largeGroup>>) => Promise<void>) {
+  return inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) =>
+    test(world, await largeGroup(world)),
+  );
+}
+
+function haveApplied(nodes: readonly Node[], { group: leader }: Node): boolean {
+  return nodes.every(({ group }) => group.stats.log.applied === leader.stats.log.applied);
+}
+
+it('an observer of a large group connects only to the members that may vote, and follows a new leader', () =>
+  inLargeGroup(async (_, { leader, voters, last }) => {
+    expect(last.group.stats.bonds).toBe(3);
+    expect(last.group.why().code).toBe('ok');
+    for (const { group } of voters) expect(group.stats.bonds).toBe(2 + OBSERVERS);
+    leader.host.crash({ mode: 'powerLoss' });
+    await last.group.execute({ put: 'colour', value: 1 });
+  }));
+
+it('a strong query sends no heartbeat to other observers', () =>
+  inLargeGroup(async (_, { observers, last, countOf }) => {
+    for (let count = 0; count < 50; count++) await last.group.query({ get: 'first' }, 'strong');
+    expect(countOf('heartbeat', observers[0] as Node)).toBeLessThanOrEqual(1);
+  }));
+
+it('observers of a large group receive a single command at once, in one message', () =>
+  inLargeGroup(async (world, { leader, observers, last, countOf }) => {
+    await leader.group.execute({ put: 'colour', value: 1 });
+    await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
+    expect(countOf('append', last)).toBe(1);
+  }));
+
+it('observers of a large group receive frequent commands in batches, and rest afterwards', () =>
+  inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
+    for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
+    await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
+    expect(countOf('append', last)).toBeLessThan(20);
+    await untilResting();
+  }));
+
+it('the commands and strong queries of observers do not wait for batches', () =>
+  inLargeGroup(async (world, { observers, last }) => {
+    const reader = observers[0] as Node;
+    const startMs = world.now;
+    for (let value = 0; value < 50; value++) {
+      await last.group.execute({ put: 'colour', value });
+      const { result } = await reader.group.query({ get: 'colour' }, 'strong');
+      expect(result.entries[0]?.value).toBe(value);
+    }
+    expect((world.now - startMs) / 50).toBeLessThan(2);
+  }));

@@ -38,7 +38,7 @@ export interface MemberOptions {
   readonly ticking: () => Pick<Ticking, 'pause' | 'resume'> | undefined;
   /** Limits the groups of the node that begin to leave, or release their resources, in one turn of the event loop. */
   readonly leaves: TurnBudget;
-  /** Limits the members on disk that leave at the same time. */
+  /** Limits the voters on disk that leave at the same time. */
   readonly handovers: Semaphore;
   /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };

@@ -76,3 +76,23 @@ it('the wait of a group for its turn counts towards leaveTimeoutMs', () =>
     await groups.close();
     expect(world.now - startMs).toBeLessThan(5_100);
   }));
+
+it('groups with distant voters all begin to leave at once', () =>
+  inWorld({ seed: 1, network: { latencyMs: 40 } }, async (world) => {
+    const [{ groups }] = await threeNodes(world);
+    using leaves = vi.spyOn(Member.prototype, 'leave');
+    const closed = groups.close();
+    await world.sleep(1);
+    expect(leaves).toHaveBeenCalledTimes(GROUPS);
+    await closed;
+  }));
+
+it('a group does not wait for its turn once another of its voters leaves', () =>
+  inWorld({ seed: 1, network: { latencyMs: 5, jitterMs: 0 } }, async (world) => {
+    const [first, second] = await threeNodes(world);
+    using leaves = vi.spyOn(Member.prototype, 'leave');
+    const closed = Promise.all([first.groups.close(), second.joined.at(-1)?.close()]);
+    await world.sleep(7);
+    expect(leaves).toHaveBeenCalledTimes(8 + 2);
+    await closed;
+  }));

@@ -2,7 +2,7 @@ import { advanceCommit } from './commit.ts';
 import { hastenElection, tickElection } from './election.ts';
 import { takeCommitted, takeSnapshot } from './follower.ts';
 import { invariant } from './invariant.ts';
-import { tickLead } from './leader.ts';
+import { sendDeferred, tickLead } from './leader.ts';
 import type { TestOptions } from './options.ts';
 import { type Reported, takeOutput } from './output.ts';
 import { propose, proposeConfiguration } from './propose.ts';
@@ -38,6 +38,7 @@ export function createRaft(options: RaftOptions & TestOptions): Raft {
     appliedTo: (index) => appliedTo(s, index),
     snapshotAt: (index) => snapshotAt(s, index),
     compacted(upTo) {
+      sendDeferred(s, upTo);
       s.configurations.forgetBefore(upTo);
       // New members must begin with the snapshot. Earlier entries may need code that their program no longer has.
       const term = s.log.termAt(upTo);

@@ -92,6 +92,12 @@ export function replicate(
   settleReads(s, lead);
 }
 
+/** Sends learners the deferred entries up to an index, which are about to be removed. They would otherwise need the snapshot. */
+export function sendDeferred(s: State, upTo: LogIndex): void {
+  for (const follower of s.lead?.followers ?? [])
+    if (follower.next <= upTo && isCurrentLearner(s, follower)) sendEntries(s, follower, true);
+}
+
 /** Whether a follower has no vote, and was sent all entries that it knows to be committed. */
 function isCurrentLearner(s: State, { id, state, next, reportedCommit }: Progress): boolean {
   return (

@@ -1,4 +1,4 @@
-import { PACED, type Runtime, TurnBudget, toError } from '@mosaik/primitives';
+import { PACED, TurnBudget, toError } from '@mosaik/primitives';
 import type {
   CommittedRange,
   Configuration,
@@ -23,9 +23,9 @@ import { ConfirmedReads } from './confirmed-reads.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ReplicaObserver } from './observer.ts';
 import { BYTES_PER_TURN, nextRun, weightOf } from './runs.ts';
-import { SendPacer } from './send-pacer.ts';
+import { SendPacer, type SendPacerOptions } from './send-pacer.ts';
 
-export interface ReplicaOptions {
+export interface ReplicaOptions extends SendPacerOptions {
   readonly raft: Raft;
   readonly log: LogStorage;
   readonly applier: Applier<unknown, unknown, unknown>;
@@ -36,9 +36,6 @@ export interface ReplicaOptions {
   readonly pauseEvery: number;
   /** Returns the size of the entries after which a run ends because a snapshot is due, in bytes. Has no effect unless it is above 0. */
   readonly bytesUntilPause: () => number;
-  readonly runtime: Runtime;
-  /** Number of connected members. */
-  readonly peerCount: () => number;
   /** Counts the runs of entries that all groups of the node apply, and their time, because a single command may change thousands of entries. */
   readonly applying: TurnBudget;
   /** Replaces {@link SLICE_MS} in tests. */
@@ -92,7 +89,7 @@ export class Replica {
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
-    this.pacer = new SendPacer({ ...options, poke: () => this.poke() });
+    this.pacer = new SendPacer(options, () => this.poke());
     this.#budget = new TurnBudget(options.runtime, OUTPUTS_PER_YIELD);
     this.#applied = options.applier.applied.index;
     this.#commit = this.#applied;

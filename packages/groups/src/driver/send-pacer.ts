@@ -14,14 +14,16 @@ const ACTIVE_MS = 10_000;
 const ACTIVE_MAX = 2_048;
 /** Limits of a batch. A larger one would save little, and its learners would seem to lag. */
 const BATCH_MAX = { entries: 64, bytes: 64 * 1024 } as const;
+/** Size from which an entry ends its batch, so that its transfer overlaps with its commit. */
+const LARGE_ENTRY_BYTES = 8 * 1024;
 
-interface SendPacerOptions {
+export interface SendPacerOptions {
   readonly runtime: Runtime;
   readonly raft: Pick<Raft, 'takeOutput'>;
   /** Number of connected members. */
   readonly peerCount: () => number;
-  /** Schedules the next output. */
-  readonly poke: () => void;
+  /** Size of the applied entries that the core keeps. A batch must fit into it. */
+  readonly retainBytes: number;
 }
 
 /**
@@ -33,6 +35,7 @@ interface SendPacerOptions {
  */
 export class SendPacer {
   readonly #options: SendPacerOptions;
+  readonly #poke: () => void;
   /** Monotonic time of the last command of each member. */
   readonly #activeAtMs = new Map<MemberId, number>();
   /** Whether the next output announces the commit index. */
@@ -44,7 +47,9 @@ export class SendPacer {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
-  constructor(options: SendPacerOptions) {
+  /** @param poke Schedules the next output. */
+  constructor(options: SendPacerOptions, poke: () => void) {
+    this.#poke = poke;
     this.#options = options;
   }
 
@@ -56,14 +61,15 @@ export class SendPacer {
 
   proposed(entries: readonly Uint8Array[]): void {
     this.#entries += entries.length;
-    for (const { length } of entries) this.#bytes += length;
+    for (const { length } of entries) this.#bytes += length < LARGE_ENTRY_BYTES ? length : BATCH_MAX.bytes;
   }
 
   takeOutput(): Output {
-    const { raft, peerCount } = this.#options;
+    const { raft, peerCount, retainBytes } = this.#options;
     const withholdsCommit = !this.#reportsCommit;
     this.#reportsCommit = false;
-    const isFull = this.#entries >= BATCH_MAX.entries || this.#bytes >= BATCH_MAX.bytes;
+    const isFull =
+      this.#entries >= BATCH_MAX.entries || this.#bytes >= Math.min(BATCH_MAX.bytes, retainBytes / 4);
     if (isFull) this.#beginBatch();
     return isFull || peerCount() < PEERS_MIN
       ? raft.takeOutput({ withholdsCommit })
@@ -120,6 +126,6 @@ export class SendPacer {
 
   #reportCommit(): void {
     this.#reportsCommit = true;
-    this.#options.poke();
+    this.#poke();
   }
 }

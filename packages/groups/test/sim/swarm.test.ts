@@ -42,7 +42,7 @@ describe('a swarm of whole nodes', () => {
 
   it('loses no command and recovers with many observers', async () => {
     const preferences = Array.from({ length: 11 }, (_, index) => (index < 6 ? 'normal' : 'observer'));
-    const plan = { count: preferences.length, newcomers: 0, preferences };
+    const plan = { count: preferences.length, newcomers: 0, preferences, retainBytes: 1_000_000 };
     await eachSeed({ count: 1, long: 200 }, async (seed) => void (await runSwarm(seed, { plan })));
   }, 3_600_000);
 

@@ -322,6 +322,7 @@ export class LogIncarnation {
       pauseEvery: settings.snapshotEvery,
       runtime,
       peerCount: () => host.peers.size,
+      retainBytes: settings.retainBytes,
       applying: host.options.applying,
       sliceMs: host.options.rules?.sliceMs,
       bytesUntilPause: () => this.#works?.snapshots.bytesLeft ?? 0,

@@ -1,4 +1,4 @@
-import type { Catalog, PeerInfo } from '@mosaik/discovery';
+import type { PeerInfo } from '@mosaik/discovery';
 import { abortable, type GroupId, type PeerId, type Runtime, shortId } from '@mosaik/primitives';
 import type { LogIndex, MemberId } from '@mosaik/raft';
 import type { StateMachine } from '@mosaik/state-machine';
@@ -10,12 +10,10 @@ import { Changes } from './changes.ts';
 import type { Components, LogIncarnation } from './incarnation/log-incarnation.ts';
 import { LeaderHistory } from './leader-history.ts';
 import { isBulk, isOfReader } from './message-kinds.ts';
-import { type MemberOptions, type MemberState, neverVotes } from './options.ts';
+import { ObserverMesh } from './observer-mesh.ts';
+import type { MemberOptions, MemberState } from './options.ts';
 import { Peers } from './peers.ts';
 import { Timestamped } from './timestamped.ts';
-
-/** Number of members up to which all of them connect to each other. */
-const FULL_MESH_MAX = 8;
 
 /** Messages of this size are freed when they were sent. Otherwise sending a large state causes several garbage collections a second. */
 const FREED_BYTES_MIN = 16 * 1024;
@@ -51,10 +49,11 @@ export abstract class MemberContext {
   protected current: LogIncarnation | undefined;
   protected bonds: GroupBonds | undefined;
   protected leavesForGood = false;
-  #counted: { readonly catalog: Catalog; readonly members: number } | undefined;
+  readonly #mesh: ObserverMesh;
 
   constructor(options: MemberOptions) {
     this.options = options;
+    this.#mesh = new ObserverMesh(options);
     this.id = options.id;
     this.runtime = options.scope.runtime;
     this.settings = options.settings;
@@ -121,13 +120,9 @@ export abstract class MemberContext {
     return voters.some((id) => this.peers.peerOf(id) === peer);
   }
 
-  /** Whether this member and a peer are observers of a large group. Bonds between all of them would grow with the square of their number. */
-  skips(peer: PeerInfo): boolean {
-    if (!neverVotes(this.options) || !peer.observes(this.id) || this.hasVoterOn(peer.peer)) return false;
-    const { catalog } = this.options.discovery;
-    if (this.#counted?.catalog !== catalog)
-      this.#counted = { catalog, members: 1 + catalog.offering(this.id).length };
-    return this.#counted.members > FULL_MESH_MAX;
+  /** Whether this member needs no bond with a peer. A voter that has restarted as an observer still counts for the quorum. */
+  skips(info: PeerInfo): boolean {
+    return this.#mesh.skips(info) && !this.hasVoterOn(info.peer);
   }
 
   /** Sends a message. Returns false if there is no bond with this member or its send buffer is full. */

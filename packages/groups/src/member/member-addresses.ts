@@ -4,7 +4,6 @@ import { type Configuration, type LogIndex, type MemberId, membersOf } from '@mo
 import type { LogStorage } from '@mosaik/raft-log';
 import { withoutPeerId } from '@mosaik/transport';
 import type { MemberContext } from './context.ts';
-import { neverVotes } from './options.ts';
 
 /** Maximum number of addresses that are stored for each member. */
 const ADDRESSES_PER_MEMBER = 4;
@@ -48,12 +47,10 @@ export class MemberAddresses {
     else if (leader === undefined) this.#dial(log.recovered.addresses ?? []);
   }
 
-  /** Returns undefined until each member has been seen since the start. The stored addresses stay until then. */
+  /** Returns undefined until each member that needs a bond has been seen since the start. The stored addresses stay until then. */
   #collect(configuration: Configuration): readonly string[] | undefined {
     const { peers, options } = this.#member;
-    // An observer may never meet the other observers.
-    const members = neverVotes(options) ? configuration.voters : membersOf(configuration);
-    const others = new Set(members.filter((id) => id !== peers.self?.member));
+    const others = new Set(membersOf(configuration).filter((id) => id !== peers.self?.member));
     for (const { status, bond } of peers.all()) {
       const info = options.discovery.catalog.get(bond.peer);
       const addresses = info?.addresses.slice(0, ADDRESSES_PER_MEMBER);
@@ -64,7 +61,12 @@ export class MemberAddresses {
         );
     }
     for (const id of this.#known.keys()) if (!others.has(id)) this.#known.delete(id);
-    if (others.size === 0 || this.#known.size !== others.size) return undefined;
+    const isSkipped = (id: MemberId): boolean => {
+      const info = options.discovery.catalog.get(peers.peerOf(id));
+      return info !== undefined && this.#member.skips(info);
+    };
+    const isComplete = others.values().every((id) => this.#known.has(id) || isSkipped(id));
+    if (this.#known.size === 0 || !isComplete) return undefined;
     return [...new Set([...this.#known.values()].flat())].sort();
   }
 

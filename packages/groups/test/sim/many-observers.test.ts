@@ -7,7 +7,7 @@ import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNod
 const OBSERVERS = 16;
 
 /** Starts three voters and many observers, and waits until they rest. */
-async function largeGroup(world: World) {
+async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}) {
   const sent: Message[] = [];
   const watchCore: NodeOptions['watchCore'] = (raft) => {
     const { takeOutput } = raft;
@@ -18,7 +18,7 @@ async function largeGroup(world: World) {
     };
     return raft;
   };
-  const voters = await startCluster(world, 3, { consensus: { founders: 3 }, watchCore });
+  const voters = await startCluster(world, 3, { consensus: { ...consensus, founders: 3 }, watchCore });
   const observers: Node[] = [];
   for (let index = 0; index < OBSERVERS; index++)
     observers.push(
@@ -49,9 +49,9 @@ function haveApplied(nodes: readonly Node[], { group: leader }: Node): boolean {
   return nodes.every(({ group }) => group.stats.log.applied === leader.stats.log.applied);
 }
 
-it('an observer of a large group connects only to the members that may vote, and follows a new leader', () =>
+it('an observer of a large group connects to few other observers, and follows a new leader', () =>
   inLargeGroup(async (_, { leader, voters, last }) => {
-    expect(last.group.stats.bonds).toBe(3);
+    expect(last.group.stats.bonds).toBeLessThan(3 + OBSERVERS / 2);
     expect(last.group.why().code).toBe('ok');
     for (const { group } of voters) expect(group.stats.bonds).toBe(2 + OBSERVERS);
     leader.host.crash({ mode: 'powerLoss' });
@@ -89,4 +89,23 @@ it('the commands and strong queries of observers do not wait for batches', () =>
       expect(result.entries[0]?.value).toBe(value);
     }
     expect((world.now - startMs) / 50).toBeLessThan(2);
+  }));
+
+it.for([{ snapshotEvery: 50, retainEntries: 0 }, { retainBytes: 1 }])(
+  'observers receive their batch before the leader drops it because of %o',
+  (consensus) =>
+    inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) => {
+      const { leader, last, countOf, untilResting } = await largeGroup(world, consensus);
+      for (let value = 0; value < 120; value++) await leader.group.execute({ put: 'colour', value });
+      await untilResting();
+      expect(countOf('catchUp', last)).toBe(0);
+    }),
+);
+
+it('an observer that joins after all voters have failed learns of the group from other observers', () =>
+  inLargeGroup(async (world, { voters }) => {
+    for (const { host } of voters) host.crash();
+    const late = await startNode(world, 'late', { bootstrap: ['sim://o0'], consensus: { mayVote: false } });
+    await world.until(() => late.group.why().code === 'noQuorum', { withinMs: 20_000 });
+    await world.until(() => late.group.stats.bonds === 3, { withinMs: 1_000 });
   }));

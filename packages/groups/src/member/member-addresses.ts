@@ -4,6 +4,7 @@ import { type Configuration, type LogIndex, type MemberId, membersOf } from '@mo
 import type { LogStorage } from '@mosaik/raft-log';
 import { withoutPeerId } from '@mosaik/transport';
 import type { MemberContext } from './context.ts';
+import { neverVotes } from './options.ts';
 
 /** Maximum number of addresses that are stored for each member. */
 const ADDRESSES_PER_MEMBER = 4;
@@ -63,7 +64,9 @@ export class MemberAddresses {
     for (const id of this.#known.keys()) if (!others.has(id)) this.#known.delete(id);
     const isSkipped = (id: MemberId): boolean => {
       const info = options.discovery.catalog.get(peers.peerOf(id));
-      return info !== undefined && this.#member.skips(info);
+      if (info?.offers(options.id) === true) return this.#member.skips(info);
+      // An observer may never have met a learner that has left.
+      return neverVotes(options) && !configuration.voters.includes(id);
     };
     const isComplete = others.values().every((id) => this.#known.has(id) || isSkipped(id));
     if (this.#known.size === 0 || !isComplete) return undefined;

@@ -30,14 +30,16 @@ export class ObserverMesh {
     return this.#neighbours?.includes(info.peer) === false;
   }
 
-  /** Replaces the neighbours that have left by the nearest observers. Those with a known round trip usually need no new connection. */
+  /** Replaces the neighbours that have left by the nearest observers that have the group. Those with a known round trip usually need no new connection. */
   #choose(others: readonly PeerInfo[]): readonly PeerId[] {
     const { id, scope } = this.#options;
     const observers = others.filter((info) => info.observes(id));
     const kept = observers.filter(({ peer }) => this.#neighbours?.includes(peer));
     const candidates = kept.length < NEIGHBOURS ? sample(scope.runtime, observers, observers.length) : [];
     const nearest = candidates.toSorted(
-      (a, b) => (a.rttMs ?? Number.MAX_VALUE) - (b.rttMs ?? Number.MAX_VALUE),
+      (a, b) =>
+        Number(b.holds(id)) - Number(a.holds(id)) ||
+        (a.rttMs ?? Number.MAX_VALUE) - (b.rttMs ?? Number.MAX_VALUE),
     );
     return [...new Set([...kept, ...nearest])].slice(0, NEIGHBOURS).map(({ peer }) => peer);
   }

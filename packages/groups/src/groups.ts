@@ -34,7 +34,7 @@ import { proofKeyOf } from './bonds/proof.ts';
 import { OUTPUTS_PER_YIELD } from './driver/replica.ts';
 import type { Group } from './group.ts';
 import { GroupHandle } from './handle.ts';
-import { HANDOVERS_MAX } from './member/leaving/leave-turns.ts';
+import { HANDOVERS_MAX } from './member/leaving/handover-slots.ts';
 import { Member } from './member/member.ts';
 import { neverVotes } from './member/options.ts';
 import {

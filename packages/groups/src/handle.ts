@@ -44,8 +44,8 @@ import type {
 } from './group.ts';
 import { BondViews, roleOf } from './member/bond-views.ts';
 import { diagnose } from './member/diagnosis.ts';
+import { leaveWithSlot } from './member/leaving/handover-slots.ts';
 import { untilAnswered } from './member/leaving/last-commands.ts';
-import { leaveInTurn } from './member/leaving/leave-turns.ts';
 import type { Member } from './member/member.ts';
 import { Queries } from './queries.ts';
 
@@ -299,7 +299,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     if (this.#member.session.length > 0) await untilAnswered(this.#member, this.#hurry.signal);
     const ended = this.#commands.close((outcomes) => new GroupClosedError('the group was closed', outcomes));
     try {
-      await leaveInTurn(this.#member, this.#hurry.signal, forGood);
+      await leaveWithSlot(this.#member, this.#hurry.signal, forGood);
     } finally {
       await ended;
       this.#options.onClosed();

@@ -84,7 +84,7 @@ export function replicate(
     const isDeferred =
       defersLearner !== undefined &&
       !isHeartbeatDue &&
-      isCurrentLearner(s, follower) &&
+      isUpToDateLearner(s, follower) &&
       (follower.reportedCommit >= s.commit || defersLearner(follower.id));
     if (!isDeferred) sendEntries(s, follower, withholdsCommit);
   }
@@ -95,11 +95,11 @@ export function replicate(
 /** Sends learners the deferred entries up to an index, which are about to be removed. They would otherwise need the snapshot. */
 export function sendDeferred(s: State, upTo: LogIndex): void {
   for (const follower of s.lead?.followers ?? [])
-    if (follower.next <= upTo && isCurrentLearner(s, follower)) sendEntries(s, follower, true);
+    if (follower.next <= upTo && isUpToDateLearner(s, follower)) sendEntries(s, follower, true);
 }
 
 /** Whether a follower has no vote, and was sent all entries that it knows to be committed. */
-function isCurrentLearner(s: State, { id, state, next, reportedCommit }: Progress): boolean {
+function isUpToDateLearner(s: State, { id, state, next, reportedCommit }: Progress): boolean {
   return (
     state === 'replicate' &&
     next > reportedCommit &&

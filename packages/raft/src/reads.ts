@@ -41,10 +41,9 @@ export function admitPostponedReads(s: State, lead: Lead): void {
 export function assignRound(s: State, lead: Lead): void {
   if (lead.fresh.length === 0) return;
   lead.round++;
-  const { voters } = s.configurations.current.configuration;
-  for (const follower of lead.followers)
-    follower.isHeartbeatDue ||=
-      voters.includes(follower.id) || lead.fresh.some(({ requester }) => requester?.id === follower.id);
+  const receivers = new Set(s.configurations.current.configuration.voters);
+  for (const { requester } of lead.fresh) if (requester !== undefined) receivers.add(requester.id);
+  for (const follower of lead.followers) follower.isHeartbeatDue ||= receivers.has(follower.id);
   for (const read of lead.fresh) lead.waiting.push({ ...read, round: lead.round });
   lead.fresh = [];
 }

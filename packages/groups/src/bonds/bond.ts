@@ -79,7 +79,7 @@ export interface BondedGroup {
   /** Whether a peer runs a voter of this group. `maxPeers` does not apply to it. */
   hasVoterOn?(peer: PeerId): boolean;
   /** Whether this member needs no bond with a peer. It still accepts one. */
-  skips?(peer: PeerInfo): boolean;
+  needsNoBondWith?(peer: PeerInfo): boolean;
   onBonded(bond: Bond): void;
   onEnded(bond: Bond, end: BondEnd): void;
   /** Called when discovery suspects that the peer has failed, or that this node is cut off. */

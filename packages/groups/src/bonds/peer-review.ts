@@ -276,7 +276,9 @@ export class PeerReview {
 
 /** Whether a peer advertises a group, may be a member of it, and is needed by the member of this node. */
 function mayBond({ group }: BondedMember, peer: PeerInfo): boolean {
-  return peer.offers(group.id) && group.skips?.(peer) !== true && group.refusalOf(peer) === undefined;
+  return (
+    peer.offers(group.id) && group.needsNoBondWith?.(peer) !== true && group.refusalOf(peer) === undefined
+  );
 }
 
 /** Whether further joins have to wait. All bonds that wait for the bulk link are established in the turn in which it opens. */

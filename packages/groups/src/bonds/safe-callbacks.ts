@@ -55,7 +55,7 @@ export function safeCallbacks(
     status: () => group.status(),
     refusalOf: (peer) => group.refusalOf(peer),
     hasVoterOn: (peer) => group.hasVoterOn?.(peer) === true,
-    skips: (peer) => group.skips?.(peer) === true,
+    needsNoBondWith: (peer) => group.needsNoBondWith?.(peer) === true,
     onFault: (error) => group.onFault(error),
     onStatus: (bond) => guarded(() => group.onStatus(bond)),
     onMessage: (bond, payload) => guarded(() => group.onMessage(bond, payload)),

@@ -3,7 +3,7 @@ import type { MemberId, Output, Raft } from '@mosaik/raft';
 
 /** Number of other members from which messages to learners are combined. */
 const PEERS_MIN = 6;
-/** Pause after a batch for each learner that has received it, in ms. A message and its response cost a leader about a third of this. */
+/** Pause after a batch for each learner that has received it, in ms. */
 const PAUSE_PER_LEARNER_MS = 0.5;
 const PAUSE_MAX_MS = 50;
 /** Number of pauses that are skipped after an idle time, so that a few writes in a row arrive at once. */

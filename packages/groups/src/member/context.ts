@@ -121,8 +121,8 @@ export abstract class MemberContext {
   }
 
   /** Whether this member needs no bond with a peer. A voter that has restarted as an observer still counts for the quorum. */
-  skips(info: PeerInfo): boolean {
-    return this.#mesh.skips(info) && !this.hasVoterOn(info.peer);
+  needsNoBondWith(info: PeerInfo): boolean {
+    return this.#mesh.needsNoBondWith(info) && !this.hasVoterOn(info.peer);
   }
 
   /** Sends a message. Returns false if there is no bond with this member or its send buffer is full. */

@@ -64,7 +64,7 @@ export class MemberAddresses {
     for (const id of this.#known.keys()) if (!others.has(id)) this.#known.delete(id);
     const isSkipped = (id: MemberId): boolean => {
       const info = options.discovery.catalog.get(peers.peerOf(id));
-      if (info?.offers(options.id) === true) return this.#member.skips(info);
+      if (info?.offers(options.id) === true) return this.#member.needsNoBondWith(info);
       // An observer may never have met a learner that has left.
       return neverVotes(options) && !configuration.voters.includes(id);
     };

@@ -19,7 +19,7 @@ export class ObserverMesh {
   }
 
   /** Whether this member and a peer are observers that need no bond. */
-  skips(info: PeerInfo): boolean {
+  needsNoBondWith(info: PeerInfo): boolean {
     const { id, discovery } = this.#options;
     if (!neverVotes(this.#options) || !info.observes(id)) return false;
     if (this.#catalog !== discovery.catalog) {

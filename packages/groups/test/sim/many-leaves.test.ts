@@ -52,7 +52,7 @@ it('the groups of a node choose different successors if these have the same entr
       expect(joined.filter(({ stats }) => stats.role === 'leader').length).toBeGreaterThan(GROUPS / 4);
   }));
 
-it('a signal ends the wait of groups for their turn to leave', () =>
+it('a signal ends the wait of groups for a slot to leave', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [{ host, groups }] = await threeNodes(world);
     world.faults.isolate(host);
@@ -63,7 +63,7 @@ it('a signal ends the wait of groups for their turn to leave', () =>
     expect(world.now - startMs).toBeLessThan(200);
   }));
 
-it('the wait of a group for its turn counts towards leaveTimeoutMs', () =>
+it('the wait of a group for a slot counts towards leaveTimeoutMs', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [{ groups }] = await threeNodes(world);
     // Each handover takes as long as it may.
@@ -87,7 +87,7 @@ it('groups with distant voters all begin to leave at once', () =>
     await closed;
   }));
 
-it('a group does not wait for its turn once another of its voters leaves', () =>
+it('a group does not wait for a slot once another of its voters leaves', () =>
   inWorld({ seed: 1, network: { latencyMs: 5, jitterMs: 0 } }, async (world) => {
     const [first, second] = await threeNodes(world);
     using leaves = vi.spyOn(Member.prototype, 'leave');

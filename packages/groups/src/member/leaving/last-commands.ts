@@ -1,4 +1,5 @@
 import type { Member } from '../member.ts';
+import { startTimeLimit } from './time-limit.ts';
 
 /**
  * Waits for the outcomes of the pending commands of a member that is about to leave, because it receives none after its removal. The wait
@@ -6,15 +7,13 @@ import type { Member } from '../member.ts';
  */
 export async function untilAnswered(member: Member, hurry: AbortSignal): Promise<void> {
   const { runtime, session, peers, changes, incarnation } = member;
-  const limit = new AbortController();
   const waitMs = Math.min(2 * (incarnation?.electionTimeoutMs() ?? 0), member.settings.leaveTimeoutMs);
-  const timer = runtime.setTimer(waitMs, () => limit.abort());
+  const limit = startTimeLimit(runtime, waitMs, hurry);
   const isOver = (): boolean =>
     session.length === 0 || member.state !== 'running' || member.works === undefined || peers.isCutOff;
   await changes
     .condition('all commands have an outcome', isOver)
-    .wait({ signal: AbortSignal.any([limit.signal, hurry]) })
+    .wait({ signal: limit.signal })
     .catch(() => {});
-  timer.cancel();
-  limit.abort();
+  limit.end();
 }

@@ -1,47 +1,45 @@
 import type { Member } from '../member.ts';
+import { startTimeLimit } from './time-limit.ts';
 
 /** Number of voters on disk that leave their groups at once on one node. */
 export const HANDOVERS_MAX = 8;
-/** Share of `leaveTimeoutMs` after which a member leaves without its turn. */
+/** Share of `leaveTimeoutMs` after which a member leaves without a slot. */
 const WAIT_SHARE = 0.6;
-/** Maximum duration of a turn, in ms. A longer handover waits for other members, and not for this machine. */
-const TURN_MS = 150;
+/** Maximum time for which a slot is held, in ms. A longer handover waits for other members, and not for this machine. */
+const SLOT_MS = 150;
 /** Round trip from which a handover mostly waits for the network, in ms. */
 const DISTANT_MS = 20;
 
 /**
- * Lets a member leave when it is its turn. It serves its group until then, and the wait counts towards `leaveTimeoutMs`. Commands wait during a
+ * Lets a member leave when a slot is free. It serves its group until then, and the wait counts towards `leaveTimeoutMs`. Commands wait during a
  * handover, and hundreds of handovers at once would each take as long as all of them.
  */
-export async function leaveInTurn(member: Member, hurry: AbortSignal, forGood?: boolean): Promise<void> {
+export async function leaveWithSlot(member: Member, hurry: AbortSignal, forGood?: boolean): Promise<void> {
   if (forGood || !mayWait(member)) return await member.leave(hurry, forGood);
   const { runtime, settings } = member;
-  const limit = new AbortController();
-  const timer = runtime.setTimer(settings.leaveTimeoutMs, () => limit.abort());
-  const release = await takeTurn(member, hurry);
-  const turn = Promise.withResolvers<void>();
-  void turn.promise.then(release);
-  const turnTimer = runtime.setTimer(TURN_MS, turn.resolve);
+  const limit = startTimeLimit(runtime, settings.leaveTimeoutMs, hurry);
+  const release = await acquireSlot(member, hurry);
+  const slot = Promise.withResolvers<void>();
+  void slot.promise.then(release);
+  const timer = runtime.setTimer(SLOT_MS, slot.resolve);
   try {
-    await member.leave(AbortSignal.any([limit.signal, hurry]));
+    await member.leave(limit.signal);
   } finally {
+    limit.end();
     timer.cancel();
-    turnTimer.cancel();
-    turn.resolve();
+    slot.resolve();
   }
 }
 
-/** Returns a function that ends the turn, or undefined if the member must leave without one. */
-async function takeTurn(member: Member, hurry: AbortSignal): Promise<(() => void) | undefined> {
+/** Returns a function that frees the slot, or undefined if the member must leave without one. */
+async function acquireSlot(member: Member, hurry: AbortSignal): Promise<(() => void) | undefined> {
   const { runtime, options, settings, changes } = member;
-  const limit = new AbortController();
-  const timer = runtime.setTimer(WAIT_SHARE * settings.leaveTimeoutMs, () => limit.abort());
+  const { signal, end } = startTimeLimit(runtime, WAIT_SHARE * settings.leaveTimeoutMs, hurry);
   const unsubscribe = changes.subscribe(() => {
-    if (!othersStay(member)) limit.abort();
+    if (!othersStay(member)) end();
   });
-  const signal = AbortSignal.any([limit.signal, hurry]);
   const release = await options.handovers.acquire(1, { signal }).catch(() => undefined);
-  timer.cancel();
+  end();
   unsubscribe();
   // The waits of all groups may end together.
   if (release === undefined) await options.leaves.admit();

@@ -17,7 +17,7 @@ import {
 } from './metrics/instruments.ts';
 import type { Labels } from './metrics/series.ts';
 import { openTelemetry } from './opentelemetry.ts';
-import { systemRuntime } from './runtime/system.ts';
+import type { Runtime } from './runtime/runtime.ts';
 import { TurnBudget } from './runtime/turn-budget.ts';
 
 export type {
@@ -47,6 +47,8 @@ export interface MetricsOptions {
   readonly attributes?: Labels | undefined;
   /** Maximum number of label sets per metric. Further ones are counted together, labelled `otel.metric.overflow`. An observed metric omits them. Default 2,000. */
   readonly maxSeries?: number | undefined;
+  /** Lets other events run during a long export. By default, an export reads all metrics at once. */
+  readonly runtime?: Runtime | undefined;
 }
 
 /** Options of {@link Metrics.observe}. */
@@ -115,12 +117,12 @@ class Registry implements Metrics {
   readonly #instruments = new Map<string, Instrument>();
   /** Functions that end the export of each metric. */
   readonly #detach = new Map<string, () => void>();
-  /** An SDK collects in real time, also from a simulated node. */
-  readonly #budget = new TurnBudget(systemRuntime);
+  readonly #budget: TurnBudget | undefined;
   #meter: Meter | undefined;
   #isDisposed = false;
 
-  constructor({ meterName, attributes, maxSeries }: MetricsOptions) {
+  constructor({ meterName, attributes, maxSeries, runtime }: MetricsOptions) {
+    this.#budget = runtime && new TurnBudget(runtime);
     this.#meterName = meterName ?? DEFAULT_METER_NAME;
     this.#attributes = { ...attributes };
     this.#maxSeries = maxSeries ?? DEFAULT_MAX_SERIES;

@@ -163,7 +163,7 @@ describe('metrics with an OpenTelemetry SDK', () => {
 
   it('let other events run between two slow reads', async () => {
     const sdk = installSdk();
-    const metrics = createMetrics();
+    const metrics = createMetrics({ runtime: systemRuntime });
     const events: string[] = [];
     using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);
     for (const name of ['a', 'b', 'c'])
@@ -174,6 +174,14 @@ describe('metrics with an OpenTelemetry SDK', () => {
       });
     expect(await sdk.collect()).toHaveLength(3);
     expect(events).toEqual(['a', 'other', 'b', 'other', 'c']);
+  });
+
+  it('do not read the real clock without a runtime, which a simulation would reject', async () => {
+    const sdk = installSdk();
+    createMetrics().counter('sent').add(1);
+    using now = vi.spyOn(systemRuntime, 'now');
+    expect(await sdk.collect()).toHaveLength(1);
+    expect(now).not.toHaveBeenCalled();
   });
 
   it('forward distributions at once', () => {

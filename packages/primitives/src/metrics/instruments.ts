@@ -95,7 +95,7 @@ export interface InstrumentContext {
   readonly attributes: Attributes;
   readonly maxSeries: number;
   /** Spreads the reads of an export over turns of the event loop. */
-  readonly budget: TurnBudget;
+  readonly budget: TurnBudget | undefined;
 }
 
 class NumberSeries implements BoundCounter, BoundGauge {
@@ -186,6 +186,7 @@ function exportObserved(
   read: (result: ObservableResult) => void,
 ): () => void {
   const callback = async (result: ObservableResult): Promise<void> => {
+    if (budget === undefined) return read(result);
     while (budget.pause !== undefined) await budget.pause;
     budget.measure(() => read(result));
   };

@@ -86,8 +86,8 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
   const identity = await identityOf(options.secretKey);
   // Nodes in one process share an OpenTelemetry meter. Without these attributes, they would overwrite each other's values.
   const attributes = { network: options.network, peer: shortId(identity.peerId) };
-  const metrics = options.metrics ?? createMetrics({ attributes });
   const { runtime = systemRuntime } = options;
+  const metrics = options.metrics ?? createMetrics({ attributes, runtime });
   const network = networkId(options.network);
   const opened = await openMembership({ options, runtime, network, identity });
   const { membership } = opened;

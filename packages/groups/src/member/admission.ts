@@ -45,9 +45,14 @@ export class MemberAdmission {
     setNewest(this.#refusals, peer, refusal, REFUSALS_MAX);
   }
 
-  /** Whether this member admits a peer or still checks its tickets, and the peer has not refused this member. */
+  /** Whether this member accepts a peer, or still checks its tickets. */
+  admits(info: PeerInfo): boolean {
+    return [undefined, TICKET_PENDING].includes(this.refusalOf(info));
+  }
+
+  /** Whether this member admits a peer, and the peer has not refused this member. */
   mayBond(info: PeerInfo): boolean {
-    return !this.#refusals.has(info.peer) && [undefined, TICKET_PENDING].includes(this.refusalOf(info));
+    return !this.#refusals.has(info.peer) && this.admits(info);
   }
 
   bonded(peer: PeerId): void {

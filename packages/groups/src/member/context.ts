@@ -53,7 +53,7 @@ export abstract class MemberContext {
 
   constructor(options: MemberOptions) {
     this.options = options;
-    this.#mesh = new ObserverMesh(options);
+    this.#mesh = new ObserverMesh(options, (info) => this.admission.admits(info));
     this.id = options.id;
     this.runtime = options.scope.runtime;
     this.settings = options.settings;
@@ -63,7 +63,7 @@ export abstract class MemberContext {
   }
 
   /** Decides which peers may be members. */
-  abstract readonly admission: { mayBond(peer: PeerInfo): boolean };
+  abstract readonly admission: { admits(peer: PeerInfo): boolean; mayBond(peer: PeerInfo): boolean };
   /** Notifies listeners of a change and schedules a review of the voters. */
   abstract changed(): void;
   /** Must be called when the status that this member sends to others has changed. */

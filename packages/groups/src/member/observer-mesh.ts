@@ -10,11 +10,13 @@ const NEIGHBOURS = 3;
 /** Limits the bonds between observers, which would otherwise grow with the square of their number. See decision 55. */
 export class ObserverMesh {
   readonly #options: MemberOptions;
+  readonly #admits: (info: PeerInfo) => boolean;
   #catalog: Catalog | undefined;
   /** The observers that this one dials. Undefined if it dials all. */
   #neighbours: readonly PeerId[] | undefined;
 
-  constructor(options: MemberOptions) {
+  constructor(options: MemberOptions, admits: (info: PeerInfo) => boolean) {
+    this.#admits = admits;
     this.#options = options;
   }
 
@@ -22,7 +24,8 @@ export class ObserverMesh {
   needsNoBondWith(info: PeerInfo): boolean {
     const { id, discovery } = this.#options;
     if (!neverVotes(this.#options) || !info.observes(id)) return false;
-    if (this.#catalog !== discovery.catalog) {
+    const isRefusedNeighbour = this.#neighbours?.includes(info.peer) === true && !this.#admits(info);
+    if (this.#catalog !== discovery.catalog || isRefusedNeighbour) {
       this.#catalog = discovery.catalog;
       const others = this.#catalog.offering(id);
       this.#neighbours = others.length < FULL_MESH_MAX ? undefined : this.#choose(others);
@@ -30,13 +33,13 @@ export class ObserverMesh {
     return this.#neighbours?.includes(info.peer) === false;
   }
 
-  /** Replaces the neighbours that have left by the nearest observers that have the group. Those with a known round trip usually need no new connection. */
+  /** Replaces the neighbours that have left or are refused by the nearest observers that have the group. Those with a known round trip usually need no new connection. */
   #choose(others: readonly PeerInfo[]): readonly PeerId[] {
     const { id, scope } = this.#options;
     const observers = others.filter((info) => info.observes(id));
-    const kept = observers.filter(({ peer }) => this.#neighbours?.includes(peer));
-    const candidates = kept.length < NEIGHBOURS ? sample(scope.runtime, observers, observers.length) : [];
-    const nearest = candidates.toSorted(
+    const kept = observers.filter((info) => this.#neighbours?.includes(info.peer) && this.#admits(info));
+    const admitted = kept.length < NEIGHBOURS ? observers.filter(this.#admits) : [];
+    const nearest = sample(scope.runtime, admitted, admitted.length).toSorted(
       (a, b) =>
         Number(b.holds(id)) - Number(a.holds(id)) ||
         (a.rttMs ?? Number.MAX_VALUE) - (b.rttMs ?? Number.MAX_VALUE),

@@ -1,10 +1,13 @@
 import type { Message } from '@mosaik/raft';
-import type { World } from '@mosaik/testing';
+import { simulated } from '@mosaik/raft-log/simulated';
+import { createDisk, type World } from '@mosaik/testing';
 import { expect, it } from 'vitest';
+import { openLog } from '../../src/member/incarnation/log-recovery.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNode } from './cluster.ts';
 
 const OBSERVERS = 16;
+const OBSERVER: NodeOptions = { bootstrap: ['sim://n0'], consensus: { mayVote: false } };
 
 /** Starts three voters and many observers, and waits until they rest. */
 async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}) {
@@ -21,9 +24,7 @@ async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}
   const voters = await startCluster(world, 3, { consensus: { ...consensus, founders: 3 }, watchCore });
   const observers: Node[] = [];
   for (let index = 0; index < OBSERVERS; index++)
-    observers.push(
-      await startNode(world, `o${index}`, { bootstrap: ['sim://n0'], consensus: { mayVote: false } }),
-    );
+    observers.push(await startNode(world, `o${index}`, OBSERVER));
   const all = [...voters, ...observers];
   const untilResting = () =>
     world.until(() => isFormed(all, 3) && all.every(({ group }) => group.stats.isResting), {
@@ -108,4 +109,68 @@ it('an observer that joins after all voters have failed learns of the group from
     const late = await startNode(world, 'late', { bootstrap: ['sim://o0'], consensus: { mayVote: false } });
     await world.until(() => late.group.why().code === 'noQuorum', { withinMs: 20_000 });
     await world.until(() => late.group.stats.bonds === 3, { withinMs: 1_000 });
+  }));
+
+it('an observer chooses its neighbours among the peers that it accepts', () =>
+  inLargeGroup(async (world, { observers }) => {
+    const refused = new Set(observers.slice(3).map(({ peer }) => peer));
+    const { group } = await startNode(world, 'late', {
+      ...OBSERVER,
+      join: { acceptIf: ({ peer }) => !refused.has(peer) },
+    });
+    await world.until(() => group.stats.bonds === 3 + 3, { withinMs: 2_000 });
+  }));
+
+it('an observer replaces the neighbours that it no longer accepts', () =>
+  inLargeGroup(async (world, { observers }) => {
+    const refused = new Set<string>();
+    const late = await startNode(world, 'late', {
+      ...OBSERVER,
+      join: { acceptIf: ({ peer }) => !refused.has(peer) },
+    });
+    const before = observers.map(({ group }) => group.stats.bonds);
+    const neighbours = () => observers.filter(({ group }, index) => group.stats.bonds !== before[index]);
+    await world.sleep(5_000);
+    for (const { peer } of neighbours()) refused.add(peer);
+    expect(refused.size).toBe(3);
+    await world.until(() => neighbours().filter(({ peer }) => !refused.has(peer)).length === 3, {
+      withinMs: 3_000,
+    });
+    expect(late.group.stats.bonds).toBeLessThanOrEqual(3 + 3);
+  }));
+
+it('observers that start together choose the one that has the state as a neighbour', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const [voter] = (await startCluster(world, 1)) as [Node];
+    const first = await startNode(world, 'first', OBSERVER);
+    await first.group.execute({ put: 'colour', value: 1 });
+    await world.sleep(2_000);
+    voter.host.crash();
+    for (let index = 0; index < OBSERVERS; index++)
+      await startNode(world, `o${index}`, { ...OBSERVER, bootstrap: ['sim://first'] });
+    await world.until(() => first.group.stats.bonds === OBSERVERS, { withinMs: 5_000 });
+  }));
+
+it('an observer stores the addresses of the voters although other observers have left', () =>
+  inLargeGroup(async (world, { voters, observers }) => {
+    const storageOf = (name: string) => simulated(createDisk(world.host(name), { runtime: world.runtime }));
+    const departed = await startNode(world, 'departed', { ...OBSERVER, storage: storageOf('departed') });
+    await departed.group.execute({ put: 'colour', value: 1 });
+    departed.host.crash();
+    await world.until(() => observers.every(({ discovery }) => !discovery.catalog.has(departed.peer)), {
+      withinMs: 10_000,
+    });
+    const storage = storageOf('late');
+    const late = await startNode(world, 'late', { ...OBSERVER, storage });
+    await late.group.execute({ put: 'colour', value: 2 });
+    await world.sleep(6_000);
+    await late.close();
+    const { opened } = await openLog({
+      storage,
+      group: late.group.id,
+      peer: late.peer,
+      runtime: world.runtime,
+    });
+    for (const { peer } of voters)
+      expect(opened.log.recovered.addresses).toContainEqual(expect.stringContaining(peer));
   }));

@@ -1,5 +1,5 @@
 import type { NetworkId, Runtime, Scope } from '@mosaik/primitives';
-import { absolutePath, readBytes, replaceFile } from '#platform/files';
+import { absolutePath, HAS_FILES, readBytes, replaceFile } from '#platform/files';
 import { Membership } from '../../membership/membership.ts';
 import { persistRevocations } from '../../membership/persistence.ts';
 import type { Identity } from '../identity.ts';
@@ -46,7 +46,8 @@ export async function openMembership({
         read: () => readBytes(path),
         write: (content: Uint8Array) => replaceFile(path, content),
       };
-      await persistRevocations(membership, { file, scope });
+      // In a browser, reading fails with the reason.
+      await (HAS_FILES ? persistRevocations(membership, { file, scope }) : file.read());
     },
   };
 }

@@ -1,5 +1,5 @@
 import { createLog, InvalidArgumentError, type Scope, toError } from '@mosaik/primitives';
-import { absolutePath, readText } from '#platform/files';
+import { absolutePath, HAS_FILES, readText } from '#platform/files';
 import type { Membership } from '../../membership/membership.ts';
 import { isPass } from '../../membership/pass.ts';
 
@@ -29,6 +29,7 @@ export async function usePass(membership: Membership, given: string): Promise<Pa
     // Without `cause`, which repeats the whole text. It may be a secret.
     throw new InvalidArgumentError('pass', 'must be a pass or the path of a file with one', message);
   });
+  if (!HAS_FILES) return undefined;
   if (text.trim() === '')
     throw new InvalidArgumentError(
       'pass',

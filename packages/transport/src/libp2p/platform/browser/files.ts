@@ -7,6 +7,7 @@ const refuse = async (path: string): Promise<never> => {
   );
 };
 
+export const HAS_FILES: typeof Node.HAS_FILES = false;
 export const absolutePath: typeof Node.absolutePath = String;
 export const readBytes: typeof Node.readBytes = refuse;
 export const readText: typeof Node.readText = refuse;

@@ -11,6 +11,9 @@ const LINKS_MAX = 40;
 /** Prefixes of socket names that are not files. The operating system releases such a name when its process ends. */
 const LOCK_PREFIXES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', win32: '\\\\.\\pipe\\' };
 
+/** False in browsers, so that bundlers leave out the code that follows files. */
+export const HAS_FILES: boolean = true;
+
 /** Returns a path that does not depend on later changes of the working directory. */
 export const absolutePath: (path: string) => string = resolve;
 

@@ -22,6 +22,8 @@ import { type RevocationMessage, revocationProtocol } from './messages.ts';
 /** Maximum number of neighbours that have to confirm a revocation from the user. Gossip reaches the other nodes. */
 const CONFIRMATIONS_MAX = 8;
 const COMPARISON_TIMEOUT_MS = 5_000;
+/** Number of bytes at the end of its signature that identify a revocation. */
+const KEY_BYTES = 12;
 
 interface SpreaderOptions {
   readonly scope: Scope;
@@ -46,6 +48,8 @@ export class RevocationSpreader {
   readonly #options: SpreaderOptions;
   /** The last digest, and the revocations that it is of. For thousands of them, it takes longer than 50 ms. */
   #digested: { readonly revocations: readonly Revocation[]; readonly digest: Uint8Array } | undefined;
+  /** Resolves when the last received list is applied. A comparison waits for it, so that it does not fetch the same list. */
+  #applied: Promise<unknown> | undefined;
 
   constructor(options: SpreaderOptions) {
     this.#options = options;
@@ -115,6 +119,7 @@ export class RevocationSpreader {
   async #compare(peer: PeerId, signal: AbortSignal): Promise<void> {
     const { transport } = this.#options;
     const limits = { what: 'comparing revocations', timeoutMs: COMPARISON_TIMEOUT_MS, signal };
+    await this.#applied;
     await withTimeout(transport.runtime, limits, async (within) => {
       await using link = await transport.open(peer, revocationProtocol, { signal: within });
       await link.send({ kind: 'digest', digest: this.#digest() });
@@ -139,6 +144,7 @@ export class RevocationSpreader {
     const { signal } = this.#options.scope;
     const question = await link.receive({ signal });
     if (question?.kind !== 'digest') return void link.close(CloseCode.Malformed);
+    await this.#applied;
     if (!equalBytes(question.digest, this.#digest())) {
       await link.send({ kind: 'revocations', revocations: this.#missingIn([]) });
       const answer = await link.receive({ signal });
@@ -147,21 +153,30 @@ export class RevocationSpreader {
     await link.close();
   }
 
+  #take(revocations: readonly Uint8Array[]): Promise<void> {
+    const applied = this.#apply(revocations);
+    this.#applied = Promise.allSettled([applied]);
+    return applied;
+  }
+
   /** Applies received revocations. Stops at the first invalid one, because checking signatures takes time. */
-  async #take(revocations: readonly Uint8Array[]): Promise<void> {
-    for (const revocation of revocations) {
-      const outcome = await this.#options.transport.membership.revoke(revocation);
+  async #apply(revocations: readonly Uint8Array[]): Promise<void> {
+    const { scope, transport, publish } = this.#options;
+    for await (const [revocation, outcome] of transport.membership.revokeAll(revocations, scope)) {
       if (outcome === 'invalid') return;
       // Other neighbours may not have it either.
-      if (outcome === 'new') this.#options.publish(revocation);
+      if (outcome === 'new') publish(revocation);
     }
   }
 
+  /** Those that expire last come first. A long list takes about a second to apply, and most of its passes have expired anyway. */
   #missingIn(known: readonly Uint8Array[]): readonly Uint8Array[] {
-    const own = this.#options.transport.membership.revocations.value.map(({ bytes }) => bytes);
-    if (known.length === 0) return own;
-    const texts = new Set(known.map(String));
-    return own.filter((bytes) => !texts.has(String(bytes)));
+    const keyOf = (bytes: Uint8Array): string => bytes.subarray(-KEY_BYTES).join();
+    const keys = new Set(known.map(keyOf));
+    return this.#options.transport.membership.revocations.value
+      .filter(({ bytes }) => keys.size === 0 || !keys.has(keyOf(bytes)))
+      .sort((a, b) => b.expiresAtMs - a.expiresAtMs)
+      .map(({ bytes }) => bytes);
   }
 
   #digest(): Uint8Array {

@@ -1,4 +1,4 @@
-import { createWatch, type PeerId, randomInt, sample } from '@mosaik/primitives';
+import { createWatch, type PeerId, randomInt, sample, uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { issuePass } from '@mosaik/transport';
@@ -275,3 +275,18 @@ it(
       await network.untilKnown(network.nodes);
     }),
 );
+
+it('many revocations that only one node knows spread to all others together', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const network = new PassNetwork(world, 16);
+    await network.startAll();
+    await world.sleep(5_000);
+    const [first, ...others] = network.nodes as [Node, ...Node[]];
+    const lists = others.map(({ transport }) => transport.membership.revocations);
+    for (let index = 0; index < 100; index++) {
+      const revocation = await network.revocation(first, uniqueId(`former ${index}`) as PeerId);
+      await first.transport.membership.revoke(revocation);
+    }
+    await world.until(() => lists.some(({ value }) => value.length > 0), { withinMs: 120_000 });
+    await world.until(() => lists.every(({ value }) => value.length === 100), { withinMs: 1_000 });
+  }));

@@ -72,10 +72,10 @@ export class PassNetwork {
     return formatPass(await issuePass(claims, this.#authority));
   }
 
-  async revocation({ transport: { local } }: Node): Promise<Uint8Array> {
+  /** Revokes a node, or another peer of its network. */
+  async revocation({ transport: { local } }: Node, peer: PeerId = local.peerId): Promise<Uint8Array> {
     const expiresAtMs = this.#world.runtime.wallNow() + HOUR_MS;
-    const { peerId: peer, network } = local;
-    const claims = { peer, network, serial: this.#serial, expiresAtMs };
+    const claims = { peer, network: local.network, serial: this.#serial, expiresAtMs };
     return (await issueRevocation(claims, this.#authority)).bytes;
   }
 

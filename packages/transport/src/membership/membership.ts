@@ -5,11 +5,13 @@ import {
   InvalidArgumentError,
   isUniqueId,
   type NetworkId,
+  PACED,
   type PeerId,
   type Runtime,
   type Scope,
   safeListener,
   setNewest,
+  TurnBudget,
   type Watch,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -82,6 +84,7 @@ export class Membership {
   readonly #refused = new Map<PeerId, MembershipProblem>();
   readonly #listeners = new Set<MemberEndedListener>();
   #clock: WallClock;
+  #isListOutdated = false;
 
   /** @throws {InvalidArgumentError} when an authority is not a public key, or the pass is damaged or not for this node. */
   constructor(options: MembershipOptions) {
@@ -232,6 +235,39 @@ export class Membership {
 
   /** Adds a revocation. The revoked peer is disconnected within a second. */
   async revoke(bytes: Uint8Array): Promise<RevocationOutcome> {
+    const outcome = await this.#revoke(bytes);
+    this.#updateList();
+    return outcome;
+  }
+
+  /**
+   * Adds revocations in order, and yields each with its outcome. Other events run in between. Each is in force at once, but
+   * {@link Membership.revocations} changes only when the iteration ends, which it also does when `scope` closes.
+   */
+  async *revokeAll(
+    all: readonly Uint8Array[],
+    scope: Scope,
+  ): AsyncGenerator<[Uint8Array, RevocationOutcome]> {
+    const budget = new TurnBudget(scope.runtime, Number.POSITIVE_INFINITY, PACED);
+    try {
+      for (const bytes of all) {
+        if (scope.isClosing) return;
+        const startMs = scope.runtime.now();
+        yield [bytes, await this.#revoke(bytes)];
+        await budget.spendMs(scope.runtime.now() - startMs);
+      }
+    } finally {
+      this.#updateList();
+    }
+  }
+
+  #updateList(): void {
+    if (!this.#isListOutdated) return;
+    this.#isListOutdated = false;
+    this.#revocationList.set([...this.#revocations]);
+  }
+
+  async #revoke(bytes: Uint8Array): Promise<RevocationOutcome> {
     const { network, verify } = this.#options;
     const read = readOrUndefined(() => readRevocation(ownCopy(bytes)));
     if (read === undefined) return 'invalid';
@@ -248,7 +284,7 @@ export class Membership {
     const { authority } = revocation;
     const before = this.#revocations.revokedUpTo(authority);
     this.#revocations.add({ ...revocation, bytes: ownCopy(revocation.bytes) });
-    this.#revocationList.set([...this.#revocations]);
+    this.#isListOutdated = true;
     const revokedUpTo = this.#revocations.revokedUpTo(authority);
     if (before === undefined && revokedUpTo !== undefined)
       log.alert(

@@ -27,8 +27,7 @@ export async function persistRevocations(
 ): Promise<void> {
   try {
     const content = await file.read();
-    for (const revocation of content === undefined ? [] : decode(content))
-      await membership.revoke(revocation);
+    if (content !== undefined) await Array.fromAsync(membership.revokeAll(decode(content), scope));
   } catch (thrown) {
     log.alert(
       'the saved revocations cannot be read, and new ones are not saved: %s',
@@ -36,6 +35,7 @@ export async function persistRevocations(
     );
     return;
   }
+  if (scope.isClosing) return;
   const saver = new Saver(membership, file);
   const save = (): void => {
     if (!scope.isClosing) scope.spawn('saving revocations', () => saver.save());

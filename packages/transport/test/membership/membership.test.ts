@@ -173,3 +173,24 @@ it('a listener that throws does not keep the end of a pass from other listeners'
   await runtime.advance(2_000);
   expect(calls).toEqual([expect.stringContaining('bad listener'), member.peerId]);
 });
+
+it('other events run while many revocations are added, and their list changes once', async () => {
+  const membership = membershipAt(new Clock());
+  await membership.admit(member.peerId, (await passOf()).bytes);
+  const claims = { network: NETWORK, peer: member.peerId, expiresAtMs: NOW_MS };
+  const issued = Array.from({ length: 20 }, (_, index) =>
+    issueRevocation({ ...claims, serial: index + 1 }, authority),
+  );
+  const all = (await Promise.all(issued)).map(({ bytes }) => bytes);
+  let nowMs = 0;
+  const validity: boolean[] = [];
+  const yieldTo = (callback: () => void): void => {
+    validity.push(membership.hasValidPass(member.peerId));
+    systemRuntime.yieldTo(callback);
+  };
+  const runtime = { ...systemRuntime, now: () => nowMs++, yieldTo };
+  await using scope = createScope({ runtime, name: 'test', onError: () => {} });
+  for await (const _ of membership.revokeAll(all, scope)) expect(membership.revocations.value).toEqual([]);
+  expect(validity).toEqual([false, false, false, false]);
+  expect(membership.revocations.value).toMatchObject([{ serial: 20 }]);
+});

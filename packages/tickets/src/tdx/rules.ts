@@ -8,11 +8,13 @@ import {
 import {
   createLog,
   InvalidArgumentError,
+  PACED,
   requireKnownOptions,
   requireObject,
   requirePositive,
   requireSwitches,
   shortId,
+  yieldNow,
 } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
 import {
@@ -67,6 +69,8 @@ export function tdxRules(options: TdxRulesOptions): TicketRules & { recheck(): v
     if (content === undefined) return 'the ticket is malformed';
     if (transport === undefined) throw new Error('only a running node can get the quote of a peer');
     const evidence = await EvidenceClient.of(transport).get(peer.peer, content);
+    // A check takes milliseconds, and `recheck` starts one for each peer.
+    await yieldNow(transport.runtime, PACED);
     try {
       return checkEvidence(evidence, { peer, endMs: content.endMs }, policy);
     } catch (error) {

@@ -93,9 +93,12 @@ export class Clocks {
    */
   get aheadMs(): number {
     const ownMs = this.ownMs;
+    this.#sorted ??= [...this.#offsets.values()].sort((a, b) => a - b);
+    const spreadMs = Math.max(ownMs - (this.#sorted[0] ?? ownMs), (this.#sorted.at(-1) ?? ownMs) - ownMs);
+    // Usually all clocks agree, and no median is needed.
+    if (this.#correctMs === undefined && spreadMs <= this.#toleranceMs) return 0;
     const known = this.#correctMs === undefined ? [] : [this.#correctMs - ownMs];
     const all = [0, ...known];
-    this.#sorted ??= [...this.#offsets.values()].sort((a, b) => a - b);
     for (const offsetMs of middleOf(this.#sorted)) all.push(offsetMs - ownMs);
     all.sort((a, b) => a - b);
     const lower = all[(all.length - 1) >> 1] as number;

@@ -77,7 +77,7 @@ export class ProducerNode<In> {
   readonly #seals: SealScheduler;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
-  readonly #onPeerChange = (): void => this.#reviewConsumers();
+  readonly #onPeerChange = (): void => this.#reviewConsumers('changed');
   #fanout: Fanout;
   #shares: Shares;
   readonly #egress: RateLimiter | undefined;
@@ -109,7 +109,7 @@ export class ProducerNode<In> {
     this.#seals = options.seals;
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
-    this.#tickets = discovery.checkTickets(this.ticketRules, this.#onPeerChange);
+    this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers('all'));
     scope.onClose(() => this.#tickets[Symbol.dispose]());
     this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime);
@@ -322,7 +322,7 @@ export class ProducerNode<In> {
   }
 
   /** Updates the catalog information of the consumers, and disconnects those that are no longer allowed. */
-  #reviewConsumers(): void {
+  #reviewConsumers(which: 'changed' | 'all'): void {
     if (this.#isClosed) return;
     let isChanged = false;
     for (const channel of this.consumers) {
@@ -331,6 +331,7 @@ export class ProducerNode<In> {
       const isNew = !isSame(info, channel.info);
       channel.info = info;
       isChanged ||= isNew;
+      if (!isNew && which === 'changed') continue;
       const reason = this.#tickets.refusalOf(info) ?? (isNew ? this.#rejectionOf(info) : undefined);
       if (reason === undefined) continue;
       if (channel instanceof Subscriber) this.#remove(channel);

@@ -31,6 +31,7 @@ export type { SyncResult } from './sync/session.ts';
 export { TICKET_PENDING, type TicketCheck } from './tickets/check.ts';
 export { explainTicket } from './tickets/explain.ts';
 export type { GetTicket, KeepTicketOptions } from './tickets/kept-ticket.ts';
+export { needsNewTicket } from './tickets/refusal.ts';
 export { requireTickets } from './tickets/require-tickets.ts';
 export {
   type AllTicketRules,

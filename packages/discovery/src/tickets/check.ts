@@ -1,6 +1,7 @@
-import { abortable, type PeerId, type Scope, setNewest, shortId, type TurnBudget } from '@mosaik/primitives';
+import { abortable, type PeerId, type Scope, setNewest, type TurnBudget } from '@mosaik/primitives';
 import type { PeerInfo } from '../catalog/peer-info.ts';
 import { ANSWER_MS, type TicketAnswers } from './answers.ts';
+import { noTicketOf, TICKET_EXPIRED } from './refusal.ts';
 import type { TicketRules } from './rules.ts';
 
 /** Maximum number of peers for which the end of their access is remembered. */
@@ -224,7 +225,7 @@ function statusOf({ rules, answers }: AnsweredRules, peer: PeerInfo, nowMs: numb
   if (pending !== undefined) return pending;
   const later = periods.filter(({ fromMs }) => fromMs > nowMs).map(({ fromMs }) => fromMs);
   const retries = all.flatMap((answer) => (answer.kind === 'failed' ? answer.untilMs : []));
-  const reason = begun.length > 0 ? 'ticket expired' : `no valid ticket of class ${shortId(rules.class)}`;
+  const reason = begun.length > 0 ? TICKET_EXPIRED : noTicketOf(rules.class);
   // Keeps the timer running. If the clock was ahead and is corrected, the ticket is valid again.
   const watched = begun.length > 0 ? [nowMs + EXPIRED_REVIEW_MS] : [];
   return { kind: 'refused', reason, againAtMs: Math.min(...later, ...retries, ...watched) };

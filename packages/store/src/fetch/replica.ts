@@ -234,7 +234,7 @@ export class LogReplica {
   /** Remembers whether the replica has checked the entry of this node, and refused it. */
   #noteVerdict(error: Error): void {
     if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error))
-      this.#refusals.add(this.#options.ownTickets());
+      this.#refusals.add(error, this.#options.ownTickets());
     else {
       this.#refusals.reset();
       this.#sentEntry = undefined;

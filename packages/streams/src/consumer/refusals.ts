@@ -1,4 +1,4 @@
-import type { PeerInfo, Ticket } from '@mosaik/discovery';
+import { needsNewTicket, type PeerInfo, type Ticket } from '@mosaik/discovery';
 import { equalBytes, jitter, type Runtime } from '@mosaik/primitives';
 import { LinkEndedError } from '@mosaik/transport';
 import { isSame } from '../conditions/peer-condition.ts';
@@ -13,7 +13,11 @@ const DELAY_SHARE = 1 / 4;
 
 /** Whether a peer has closed a link because it does not have the catalog entry of this node. */
 export function isUnknownThere(error: Error): boolean {
-  return error instanceof LinkEndedError && 'reason' in error.end && error.end.reason === NOT_IN_CATALOG;
+  return reasonOf(error) === NOT_IN_CATALOG;
+}
+
+function reasonOf(error: Error): string {
+  return error instanceof LinkEndedError && 'reason' in error.end ? error.end.reason : '';
 }
 
 /**
@@ -29,17 +33,20 @@ export class Refusals {
   #tickets: readonly Ticket[] = [];
   /** Whether the last delay since the last reset was longer than the backoff. */
   #isSlowed = false;
+  /** Whether the last refusal can only end with a new ticket. That causes an attempt at once, so the delay is the longest one. */
+  #needsTicket = false;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
   /** @param tickets those of this node. A new one may begin later, or its first check may fail, so the attempts become frequent again. */
-  add(tickets: readonly Ticket[]): void {
+  add(refusal: Error, tickets: readonly Ticket[]): void {
     const isKnown = ({ data }: Ticket): boolean =>
       this.#tickets.some((known) => equalBytes(known.data, data));
     if (!tickets.every(isKnown)) this.reset();
     this.#tickets = tickets;
+    this.#needsTicket = needsNewTicket(reasonOf(refusal), tickets, this.#runtime.wallNow());
     this.#sinceMs ??= this.#runtime.now();
   }
 
@@ -64,7 +71,7 @@ export class Refusals {
     this.#isSlowed = false;
     if (this.#sinceMs === undefined) return backoffMs;
     const maxMs = Math.min(DELAY_MAX_MS, DELAY_SHARE * (this.#runtime.now() - this.#sinceMs));
-    const slowedMs = jitter(this.#runtime, 0.9 * maxMs);
+    const slowedMs = jitter(this.#runtime, 0.9 * (this.#needsTicket ? DELAY_MAX_MS : maxMs));
     this.#isSlowed = slowedMs > backoffMs;
     return Math.max(slowedMs, backoffMs);
   }

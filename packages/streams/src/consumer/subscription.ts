@@ -346,7 +346,7 @@ export class Subscription {
     if (isUnknownThere(error) && this.#link !== undefined) introductions.unknown(this.#link);
     const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
     if (isVerdict) introductions.refused(this.info.peer, this.#sentEntry);
-    if (isVerdict && slowsWhenRefused) this.#refusals.add(ownTickets());
+    if (isVerdict && slowsWhenRefused) this.#refusals.add(error, ownTickets());
     else this.#refusals.reset();
   }
 

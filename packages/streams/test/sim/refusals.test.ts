@@ -1,3 +1,4 @@
+import { ticketRules } from '@mosaik/discovery';
 import { uniqueId } from '@mosaik/primitives';
 import type { World } from '@mosaik/testing';
 import { isLongSimulation } from '@mosaik/testing/seeds';
@@ -123,3 +124,22 @@ it('a change of a node without the stream does not make a consumer choose its pr
     await world.sleep(1_000);
     expect(subscribeIf).toHaveBeenCalled();
   }));
+
+it.for(['missing', 'expired'])('a consumer whose ticket is %s waits for a new one', (problem) =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const rules = ticketRules({ signature: 'pass/1', class: uniqueId('test.pass'), isValid: () => true });
+    const producer = producerNode.streams.producer(Items, { ticketRules: rules });
+    const { discovery, streams } = consumerNode;
+    const ticket = { class: rules.class, data: Uint8Array.of(1) };
+    if (problem === 'expired') discovery.addTicket({ ...ticket, expiresAtMs: discovery.wallNow() + 3_000 });
+    streams.consumer(Items);
+    await world.sleep(20_000);
+    producerNode.discovery.addTags('changed');
+    await world.sleep(20_000);
+    expect(producer.consumers).toHaveLength(0);
+    expect(producer.stats.refused).toBeLessThanOrEqual(4);
+    discovery.addTicket({ ...ticket, data: Uint8Array.of(2) });
+    await world.until(() => producer.consumers.length === 1, { withinMs: 500 });
+  }),
+);

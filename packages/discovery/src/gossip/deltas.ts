@@ -1,8 +1,8 @@
 import { applyDelta, createDelta, getDeltaTargetSize } from 'fossil-delta';
 import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
 
-/** Maximum size of an entry that is always sent whole. It fits into one packet. */
-const WHOLE_BYTES = 1_280;
+/** Maximum size of an entry that is always sent whole. One with a token is larger, and a renewal changes less than half of it. */
+const WHOLE_BYTES = 512;
 
 /**
  * Returns the difference between two signed entries in the delta format of Fossil. Undefined if it would save little. Only pass entries of this

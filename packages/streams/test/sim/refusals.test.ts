@@ -125,8 +125,8 @@ it('a change of a node without the stream does not make a consumer choose its pr
     expect(subscribeIf).toHaveBeenCalled();
   }));
 
-it.for(['missing', 'expired'])('a consumer whose ticket is %s waits for a new one', (problem) =>
-  inWorld({ seed: 1 }, async (world) => {
+it.for(['missing', 'expired'])('a consumer whose ticket is %s waits for a new one', async (problem) => {
+  await inWorld({ seed: 1 }, async (world) => {
     const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
     const rules = ticketRules({ signature: 'pass/1', class: uniqueId('test.pass'), isValid: () => true });
     const producer = producerNode.streams.producer(Items, { ticketRules: rules });
@@ -141,5 +141,5 @@ it.for(['missing', 'expired'])('a consumer whose ticket is %s waits for a new on
     expect(producer.stats.refused).toBeLessThanOrEqual(4);
     discovery.addTicket({ ...ticket, data: Uint8Array.of(2) });
     await world.until(() => producer.consumers.length === 1, { withinMs: 500 });
-  }),
-);
+  });
+});

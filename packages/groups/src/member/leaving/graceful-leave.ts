@@ -9,8 +9,11 @@ import {
   awaitsNewcomer,
   awaitsReconnect,
   canHandOver,
+  mayTakeVote,
+  quorumNeedsLearners,
   reportFailedHandover,
   voterState,
+  votersOf,
 } from './handover.ts';
 
 /** Maximum number of times that `leaveTimeoutMs` is extended while a member hands over a group that would end with it. */
@@ -198,13 +201,18 @@ export async function untilOut(
   leaving.stop();
 }
 
-/** Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members can take over a group that would end with this one. */
+/**
+ * Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members can take over a group that would end with this one. For a
+ * group that would only stop, it is extended while votes keep moving.
+ */
 function startLimit(member: MemberContext, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
   const wait = (extensions: number): void => {
+    const before = votersOf(member).join();
+    const isAdvancing = (): boolean => quorumNeedsLearners(member) && votersOf(member).join() !== before;
     timer = runtime.setTimer(settings.leaveTimeoutMs, () =>
-      extensions < EXTENSIONS_MAX && canHandOver(member) ? wait(extensions + 1) : onEnd(),
+      extensions < EXTENSIONS_MAX && (canHandOver(member) || isAdvancing()) ? wait(extensions + 1) : onEnd(),
     );
   };
   wait(0);
@@ -279,11 +287,13 @@ function isLast(member: MemberContext, incarnation: LogIncarnation, leaving: Gra
  * Otherwise a failure that it has not noticed yet would leave the group without a quorum.
  */
 function isBeingReplaced(
-  { peers, settings, leader }: MemberContext,
+  member: MemberContext,
   leaving: GracefulLeave,
   { voters, learners, seats = 0 }: Configuration,
 ): boolean {
+  const { peers, settings, leader } = member;
   if (peers.missingForQuorum(voters).length > 0) return false;
+  if (quorumNeedsLearners(member)) return true;
   // Members may have different limits, and only that of the leader has an effect.
   const maxVoters = (leader && peers.of(leader)?.status.maxVoters) || settings.maxVoters;
   // While one voter replaces another, the quorum is larger than usual.
@@ -291,11 +301,6 @@ function isBeingReplaced(
   if (hasSurplus && voters.length % 2 === 0) return true;
   if (leaving.isPromotionOverdue) return false;
   return learners.some((id) => peers.isReachable(id) && mayTakeVote(peers.of(id)?.status));
-}
-
-/** A member with a log in memory does not replace a voter that returns. */
-function mayTakeVote(status: MemberStatus | undefined): boolean {
-  return status?.isLeaving === false && !status.isEphemeral && status.preference !== 'observer';
 }
 
 /** Whether a member has received the entries up to an index from this member, if this member leads. */

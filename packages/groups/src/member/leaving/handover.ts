@@ -1,4 +1,4 @@
-// A voter with a log in memory does not return. These rules decide whether it has to wait for other members before it leaves.
+// These rules decide whether a voter has to wait for other members before it leaves. Most concern voters in memory, which do not return.
 
 import type { PeerInfo } from '@mosaik/discovery';
 import { createLog } from '@mosaik/primitives';
@@ -50,9 +50,36 @@ export function canHandOver(member: MemberContext): boolean {
   return hasQuorum && (expected.length > 0 || successors(member).some(({ isDiskStalled }) => !isDiskStalled));
 }
 
-/** Prints an alert if the group ends with this member, although another writer has wanted to stay since a monotonic time. */
+/**
+ * Whether this member votes, and the voters that stay are only a majority together with learners on disk. This happens when the oldest nodes of
+ * a fleet are stopped.
+ *
+ * @param lost members without a bond that count as well.
+ */
+export function quorumNeedsLearners(member: MemberContext, lost: readonly MemberStatus[] = []): boolean {
+  if (!hasVote(member)) return false;
+  const stay = [...successors(member), ...lost.filter(mayTakeOver)];
+  return recentVoters(member).some((voters) => {
+    const missing = majority(voters.length) - stay.filter((status) => voters.includes(status.member)).length;
+    const learners = stay.filter((status) => !voters.includes(status.member) && mayTakeVote(status));
+    return missing > 0 && missing <= learners.length;
+  });
+}
+
+/** A member with a log in memory does not replace a voter that returns. */
+export function mayTakeVote(status: MemberStatus | undefined): boolean {
+  return status !== undefined && mayTakeOver(status) && !status.isEphemeral;
+}
+
+/** Prints an alert if the group ends or stops with this member, although another writer has wanted to stay since a monotonic time. */
 export function reportFailedHandover(member: MemberContext, sinceMs: number): void {
-  if (member.state !== 'leaving' || !isIndispensable(member)) return;
+  if (member.state !== 'leaving') return;
+  if (!member.isEphemeral() && quorumNeedsLearners(member, member.peers.lostAfter(sinceMs)))
+    log.alert(
+      '%s leaves before a learner has taken over its vote. The group has no quorum until enough voters return. Remedy: keep their files, start them again, and stop them one at a time, or increase leaveTimeoutMs',
+      member.label,
+    );
+  if (!isIndispensable(member)) return;
   const hadSuccessor = successors(member).length > 0 || member.peers.lostAfter(sinceMs).some(mayTakeOver);
   if (!hadSuccessor && !awaitsNewcomer(member)) return;
   log.alert(
@@ -64,7 +91,7 @@ export function reportFailedHandover(member: MemberContext, sinceMs: number): vo
 /** Prints an alert if a member that was asked to leave for good keeps its vote, and other voters stay or return. */
 export function reportKeptVote(member: MemberContext): void {
   const { incarnation, peers } = member;
-  if (!votersOf(member).some((id) => id === incarnation?.member)) return;
+  if (!hasVote(member)) return;
   const staysOrReturns = (id: MemberId): boolean =>
     !(peers.isLeaving(id) && voterState(member, id).isEphemeral);
   if (!votersOf(member).some((id) => id !== incarnation?.member && staysOrReturns(id))) return;
@@ -90,22 +117,25 @@ function reconnecting(member: MemberContext): readonly MemberId[] {
     .filter((id) => voters.includes(id) || learners.includes(id));
 }
 
-/**
- * Whether this member leaves for good with a vote, and the voters that stay or return are no majority. During a change of the voters, the
- * other members may only know the previous ones.
- */
+/** Whether this member leaves for good with a vote, and the voters that stay or return are no majority. */
 function isIndispensable(member: MemberContext): boolean {
-  const { works, incarnation } = member;
-  const voters = votersOf(member);
-  if (!member.isEphemeral() || !voters.some((id) => id === incarnation?.member)) return false;
-  const previous = works?.replica.snapshotAt(works.replica.applied)?.configuration.voters ?? [];
+  if (!member.isEphemeral() || !hasVote(member)) return false;
   const isStaying = (id: MemberId): boolean => {
     const { isLeaving, isEphemeral } = voterState(member, id);
     return !(isLeaving || member.peers.isLeaving(id)) || !isEphemeral;
   };
-  return [voters, previous].some(
-    (ids) => ids.length > 0 && ids.filter(isStaying).length < majority(ids.length),
-  );
+  return recentVoters(member).some((ids) => ids.filter(isStaying).length < majority(ids.length));
+}
+
+/** Returns the newest and the applied voters. During a change, the other members may only know the latter. */
+function recentVoters(member: MemberContext): readonly (readonly MemberId[])[] {
+  const replica = member.works?.replica;
+  const applied = replica?.snapshotAt(replica.applied)?.configuration.voters ?? [];
+  return [votersOf(member), applied].filter(({ length }) => length > 0);
+}
+
+function hasVote(member: MemberContext): boolean {
+  return votersOf(member).some((id) => id === member.incarnation?.member);
 }
 
 function successors(member: MemberContext): readonly MemberStatus[] {
@@ -119,6 +149,6 @@ function mayTakeOver({ isLeaving, preference }: MemberStatus): boolean {
   return !isLeaving && preference !== 'observer';
 }
 
-function votersOf({ works }: MemberContext): readonly MemberId[] {
+export function votersOf({ works }: MemberContext): readonly MemberId[] {
   return works?.replica.status.configuration.configuration.voters ?? [];
 }

@@ -314,7 +314,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   }
 
   /** Transfers leadership and waits for the other members as far as necessary, until `hurry` is aborted. Then ends the member. */
-  async leave(hurry: AbortSignal, forGood = false): Promise<void> {
+  async leave(hurry: AbortSignal, forGood = false, waitedMs = 0): Promise<void> {
     this.leavesForGood = forGood;
     const hasOthers =
       this.works !== undefined && (this.peers.size > 0 || awaitsReconnect(this) || awaitsNewcomer(this));
@@ -324,7 +324,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       this.changed();
       if (this.isLeader) this.works?.manager.leaving();
       this.#leaving = new GracefulLeave(this, (record) => this.#router.offer(record));
-      await untilOut(this, this.#leaving, hurry);
+      await untilOut(this, this.#leaving, hurry, waitedMs);
       // One message of a peer may end the wait of many groups.
       const { leaves } = this.options;
       if (leaves.spendItems() !== undefined) await leaves.admit();

@@ -16,7 +16,7 @@ async function startFleet(world: World, syncMs = 1) {
     nodes.push(node);
   }
   await world.until(() => isFormed(nodes, 5), { withinMs: 20_000 });
-  await world.sleep(3_000);
+  await world.sleep(15_000);
   const learners = nodes.filter(({ group }) => group.stats.role === 'learner');
   return { learners, voters: nodes.filter((node) => !learners.includes(node)) };
 }
@@ -24,7 +24,7 @@ async function startFleet(world: World, syncMs = 1) {
 it.for([
   { stallMs: 2_500 },
   { stallMs: 1_500, spreadMs: 1_000 },
-  { latencyMs: 150 },
+  { syncMs: 400 },
   { latencyMs: 250 },
   { latencyMs: 60, syncMs: 50, spreadMs: 2_000 },
 ])(

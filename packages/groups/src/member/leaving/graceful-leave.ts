@@ -179,13 +179,14 @@ export async function untilOut(
   member: MemberContext,
   leaving: GracefulLeave,
   hurry: AbortSignal,
+  waitedMs: number,
 ): Promise<void> {
   const { changes, runtime } = member;
   const startedAtMs = runtime.now();
   const hasBegun = changes.condition('the group knows that this member leaves', () => leaving.isAnnounced);
   const isOutNow = changes.condition('the group no longer needs this member', () => isOut(member, leaving));
   const limit = new AbortController();
-  const timer = startLimit(member, () => limit.abort());
+  const timer = startLimit(member, waitedMs, () => limit.abort());
   const signal = AbortSignal.any([limit.signal, hurry]);
   // A leader transfers its leadership at once. Its next regular review would be up to 100 ms later.
   void hasBegun.wait({ signal }).then(
@@ -202,16 +203,17 @@ export async function untilOut(
 }
 
 /**
- * Calls `onEnd` after `leaveTimeoutMs`. The time is extended while other members can take over a group that would end with this one. For a
- * group that would only stop, it is extended while votes keep moving.
+ * Calls `onEnd` after `leaveTimeoutMs`, of which `waitedMs` have passed. The time is extended while other members can take over a group that
+ * would end with this one. For a group that would only stop, it is extended while votes keep moving.
  */
-function startLimit(member: MemberContext, onEnd: () => void): Pick<Timer, 'cancel'> {
+function startLimit(member: MemberContext, waitedMs: number, onEnd: () => void): Pick<Timer, 'cancel'> {
   const { runtime, settings } = member;
   let timer: Timer;
   const wait = (extensions: number): void => {
     const before = votersOf(member).join();
     const isAdvancing = (): boolean => quorumNeedsLearners(member) && votersOf(member).join() !== before;
-    timer = runtime.setTimer(settings.leaveTimeoutMs, () =>
+    const leftMs = Math.max(0, settings.leaveTimeoutMs - (extensions === 0 ? waitedMs : 0));
+    timer = runtime.setTimer(leftMs, () =>
       extensions < EXTENSIONS_MAX && (canHandOver(member) || isAdvancing()) ? wait(extensions + 1) : onEnd(),
     );
   };

@@ -14,18 +14,17 @@ const DISTANT_MS = 20;
  * Lets a member leave when a slot is free. It serves its group until then, and the wait counts towards `leaveTimeoutMs`. Commands wait during a
  * handover, and hundreds of handovers at once would each take as long as all of them.
  */
-export async function leaveWithSlot(member: Member, hurry: AbortSignal, forGood?: boolean): Promise<void> {
+export async function leaveWithSlot(member: Member, hurry: AbortSignal, forGood = false): Promise<void> {
   if (forGood || !mayWait(member)) return await member.leave(hurry, forGood);
-  const { runtime, settings } = member;
-  const limit = startTimeLimit(runtime, settings.leaveTimeoutMs, hurry);
+  const { runtime } = member;
+  const sinceMs = runtime.now();
   const release = await acquireSlot(member, hurry);
   const slot = Promise.withResolvers<void>();
   void slot.promise.then(release);
   const timer = runtime.setTimer(SLOT_MS, slot.resolve);
   try {
-    await member.leave(limit.signal);
+    await member.leave(hurry, forGood, runtime.now() - sinceMs);
   } finally {
-    limit.end();
     timer.cancel();
     slot.resolve();
   }

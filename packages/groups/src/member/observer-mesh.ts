@@ -24,13 +24,19 @@ export class ObserverMesh {
   needsNoBondWith(info: PeerInfo): boolean {
     const { id, discovery } = this.#options;
     if (!neverVotes(this.#options) || !info.observes(id)) return false;
-    const isRefusedNeighbour = this.#neighbours?.includes(info.peer) === true && !this.#admits(info);
-    if (this.#catalog !== discovery.catalog || isRefusedNeighbour) {
+    if (this.#catalog !== discovery.catalog || this.#isOutdatedFor(info)) {
       this.#catalog = discovery.catalog;
       const others = this.#catalog.offering(id);
       this.#neighbours = others.length < FULL_MESH_MAX ? undefined : this.#choose(others);
     }
     return this.#neighbours?.includes(info.peer) === false;
+  }
+
+  /** Whether a neighbour is now refused, or an accepted peer could take a free place. Verdicts can change without the catalog. */
+  #isOutdatedFor(info: PeerInfo): boolean {
+    if (this.#neighbours === undefined) return false;
+    if (this.#neighbours.includes(info.peer)) return !this.#admits(info);
+    return this.#neighbours.length < NEIGHBOURS && this.#admits(info);
   }
 
   /** Replaces the neighbours that have left or are refused by the nearest observers that have the group. Those with a known round trip usually need no new connection. */

@@ -113,11 +113,14 @@ it('an observer that joins after all voters have failed learns of the group from
 
 it('an observer chooses its neighbours among the peers that it accepts', () =>
   inLargeGroup(async (world, { observers }) => {
-    const refused = new Set(observers.slice(3).map(({ peer }) => peer));
+    const refused = new Set(observers.slice(2).map(({ peer }) => peer));
     const { group } = await startNode(world, 'late', {
       ...OBSERVER,
       join: { acceptIf: ({ peer }) => !refused.has(peer) },
     });
+    await world.sleep(5_000);
+    expect(group.stats.bonds).toBe(3 + 2);
+    refused.clear();
     await world.until(() => group.stats.bonds === 3 + 3, { withinMs: 2_000 });
   }));
 

@@ -241,7 +241,7 @@ export class Membership {
   }
 
   /**
-   * Adds revocations in order, and yields each with its outcome. Other events run in between. Each is in force at once, but
+   * Adds revocations, those of known members first, and yields each with its outcome. Other events run in between. Each is in force at once, but
    * {@link Membership.revocations} changes only when the iteration ends, which it also does when `scope` closes.
    */
   async *revokeAll(
@@ -249,16 +249,24 @@ export class Membership {
     scope: Scope,
   ): AsyncGenerator<[Uint8Array, RevocationOutcome]> {
     const budget = new TurnBudget(scope.runtime, Number.POSITIVE_INFINITY, PACED);
+    const queue = [...all];
     try {
-      for (const bytes of all) {
+      for (const [index, bytes] of queue.entries()) {
         if (scope.isClosing) return;
         const startMs = scope.runtime.now();
-        yield [bytes, await this.#revoke(bytes)];
+        if (index < all.length && this.#mayWait(bytes)) queue.push(bytes);
+        else yield [bytes, await this.#revoke(bytes)];
         await budget.spendMs(scope.runtime.now() - startMs);
       }
     } finally {
       this.#updateList();
     }
+  }
+
+  /** Whether a revocation is well-formed, and for a peer that has no access now. */
+  #mayWait(bytes: Uint8Array): boolean {
+    const peer = readOrUndefined(() => readRevocation(bytes))?.revocation.peer;
+    return peer !== undefined && !this.#passes.has(peer);
   }
 
   #updateList(): void {

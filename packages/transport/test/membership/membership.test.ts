@@ -194,3 +194,16 @@ it('other events run while many revocations are added, and their list changes on
   expect(validity).toEqual([false, false, false, false]);
   expect(membership.revocations.value).toMatchObject([{ serial: 20 }]);
 });
+
+it('the revocation of a known member is added before the others of its list', async () => {
+  const membership = membershipAt(new Clock());
+  await membership.admit(member.peerId, (await passOf()).bytes);
+  const claims = { network: NETWORK, serial: 1, expiresAtMs: NOW_MS };
+  const issued = [authority, member].map(({ peerId: peer }) =>
+    issueRevocation({ ...claims, peer }, authority),
+  );
+  const all = (await Promise.all(issued)).map(({ bytes }) => bytes);
+  await using scope = createScope({ runtime: systemRuntime, name: 'test', onError: () => {} });
+  const added = await Array.fromAsync(membership.revokeAll(all, scope));
+  expect(added).toEqual(all.toReversed().map((bytes) => [bytes, 'new']));
+});

@@ -1,4 +1,4 @@
-import type { PeerInfo, Ticket } from '@mosaik/discovery';
+import type { Discovery, PeerInfo } from '@mosaik/discovery';
 import {
   type Backoff,
   createBackoff,
@@ -53,7 +53,7 @@ export interface LogReplicaOptions {
   /** Monotonic time at which the reader was created. */
   readonly createdAtMs: number;
   readonly maxBusyMs: number;
-  readonly ownTickets: () => readonly Ticket[];
+  readonly discovery: Discovery;
   /** `isRoutine` is true for an answer that no caller waits for, and in which only the bounds of the logs differ from the last one. */
   readonly onChange: (isRoutine: boolean) => void;
 }
@@ -234,7 +234,7 @@ export class LogReplica {
   /** Remembers whether the replica has checked the entry of this node, and refused it. */
   #noteVerdict(error: Error): void {
     if (codeOf(error) === StoreCode.NotAllowed && !isUnknownThere(error))
-      this.#refusals.add(error, this.#options.ownTickets());
+      this.#refusals.add(error, this.#options.discovery);
     else {
       this.#refusals.reset();
       this.#sentEntry = undefined;

@@ -272,7 +272,7 @@ export class Replicas {
       sinceMs,
       createdAtMs: this.#createdAtMs,
       maxBusyMs,
-      ownTickets: () => discovery.me.tickets,
+      discovery,
       onChange: (isRoutine) => (isRoutine ? this.#changedSoon() : this.#changed()),
     });
   }

@@ -299,7 +299,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
       metrics,
       open,
       introductions,
-      ownTickets: () => discovery.me.tickets,
+      discovery,
       readCount: () => this.counts.datums + this.counts.gaps,
       onChange: (changed) => this.#onChange(changed),
     });

@@ -1,4 +1,4 @@
-import { needsNewTicket, type PeerInfo, type Ticket } from '@mosaik/discovery';
+import { type Discovery, needsNewTicket, type PeerInfo, type Ticket } from '@mosaik/discovery';
 import { equalBytes, jitter, type Runtime } from '@mosaik/primitives';
 import { LinkEndedError } from '@mosaik/transport';
 import { isSame } from '../conditions/peer-condition.ts';
@@ -40,13 +40,14 @@ export class Refusals {
     this.#runtime = runtime;
   }
 
-  /** @param tickets those of this node. A new one may begin later, or its first check may fail, so the attempts become frequent again. */
-  add(refusal: Error, tickets: readonly Ticket[]): void {
+  /** Records a refusal. A new ticket of this node may begin later, or its first check may fail, so the attempts become frequent again. */
+  add(refusal: Error, discovery: Discovery): void {
+    const { tickets } = discovery.me;
     const isKnown = ({ data }: Ticket): boolean =>
       this.#tickets.some((known) => equalBytes(known.data, data));
     if (!tickets.every(isKnown)) this.reset();
     this.#tickets = tickets;
-    this.#needsTicket = needsNewTicket(reasonOf(refusal), tickets, this.#runtime.wallNow());
+    this.#needsTicket = needsNewTicket(reasonOf(refusal), tickets, discovery.wallNow());
     this.#sinceMs ??= this.#runtime.now();
   }
 

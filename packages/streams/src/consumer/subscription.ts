@@ -1,4 +1,4 @@
-import type { PeerInfo, Ticket } from '@mosaik/discovery';
+import type { Discovery, PeerInfo } from '@mosaik/discovery';
 import {
   type Backoff,
   type BackoffOptions,
@@ -58,7 +58,7 @@ export interface SubscriptionOptions {
   readonly metrics: StreamMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
-  readonly ownTickets: () => readonly Ticket[];
+  readonly discovery: Discovery;
   /** Returns the number of records that the application has read, from all producers. */
   readonly readCount: () => number;
   /** Called when `state` has changed. */
@@ -342,11 +342,11 @@ export class Subscription {
     const end = error instanceof LinkEndedError ? error.end : undefined;
     this.#lastCode = end !== undefined && 'code' in end ? end.code : undefined;
     this.#lastError = end === undefined ? error.message : describeEnd(end);
-    const { introductions, slowsWhenRefused, ownTickets } = this.#options;
+    const { introductions, slowsWhenRefused, discovery } = this.#options;
     if (isUnknownThere(error) && this.#link !== undefined) introductions.unknown(this.#link);
     const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
     if (isVerdict) introductions.refused(this.info.peer, this.#sentEntry);
-    if (isVerdict && slowsWhenRefused) this.#refusals.add(error, ownTickets());
+    if (isVerdict && slowsWhenRefused) this.#refusals.add(error, discovery);
     else this.#refusals.reset();
   }
 

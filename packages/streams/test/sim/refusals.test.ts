@@ -143,3 +143,23 @@ it.for(['missing', 'expired'])('a consumer whose ticket is %s waits for a new on
     await world.until(() => producer.consumers.length === 1, { withinMs: 500 });
   });
 });
+
+it('a consumer whose own clock is ahead keeps trying with a ticket that has not expired', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const fromMs = world.runtime.wallNow() + 3_000;
+    const untilMs = fromMs + 60_000;
+    const rules = ticketRules({
+      signature: 'pass/1',
+      class: uniqueId('test.pass'),
+      isValid: () => ({ fromMs, untilMs }),
+    });
+    const producer = producerNode.streams.producer(Items, { ticketRules: rules });
+    const { discovery, streams, host } = consumerNode;
+    using _corrected = vi.spyOn(discovery, 'wallNow').mockImplementation(() => world.runtime.wallNow());
+    discovery.addTicket({ class: rules.class, data: Uint8Array.of(1), expiresAtMs: untilMs });
+    await world.sleep(500);
+    using _wrong = vi.spyOn(host.runtime, 'wallNow').mockReturnValue(untilMs + 1);
+    streams.consumer(Items);
+    await world.until(() => producer.consumers.length === 1, { withinMs: 10_000 });
+  }));

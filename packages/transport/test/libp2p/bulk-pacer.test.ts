@@ -42,6 +42,13 @@ describe('the pace of bulk data', () => {
     expect(pacer.restMs).toBe(0);
   });
 
+  it('does not make up for data that was sent before the small messages began', () => {
+    const { pacer, at } = pacerAt();
+    for (let ms = 0; ms < 1_000; ms++) at(ms).spend(512 * KIB);
+    talk(pacer);
+    expect(pacer.restMs).toBe(0);
+  });
+
   it('counts a large frame as many small ones', () => {
     const { pacer } = pacerAt();
     talk(pacer);

@@ -38,6 +38,8 @@ export class BulkPacer {
   /** Records sent bytes of bulk data. */
   spend(bytes: number): void {
     const nowMs = this.#runtime.now();
+    // Data that was sent without a limit does not count. Otherwise the next small messages would stop all bulk data for seconds.
+    if (nowMs >= this.#activeUntilMs) return;
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + PERIOD_MS;
       this.#bytes = 0;

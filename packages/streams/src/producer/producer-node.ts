@@ -187,7 +187,9 @@ export class ProducerNode<In> {
 
   /** Accepts a subscription, or returns why it is refused. */
   admit(request: SubscriptionRequest): SubscriptionRefusal | undefined {
-    const refusal = this.#refusalOf(request.info) ?? refusalOfCriteria(this.#fanout.channels, request);
+    const refusal =
+      this.#refusalOf(request.info) ??
+      refusalOfCriteria(this.#fanout.channels, request, this.settings.maxConsumers);
     if (refusal !== undefined) {
       this.#refusedCount++;
       this.refused.add(request.info.peer, refusal.code);

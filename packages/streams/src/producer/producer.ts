@@ -13,7 +13,10 @@ export interface ProducerOptions<In> {
   readonly ticketRules?: AllTicketRules | undefined;
   /** Condition for the producer to be online. `send` waits until it holds. Default: at least one consumer. */
   readonly onlineWhen?: OnlineWhen | undefined;
-  /** Maximum number of consumers. Further ones are refused with `NoCapacity`. Default 1024. */
+  /**
+   * Maximum number of consumers. Further ones are refused with `NoCapacity`. Default 1024. A larger value also allows each node
+   * more criteria: half as many fields, operators and values in total.
+   */
   readonly maxConsumers?: number | undefined;
   /** Maximum rate at which data is sent, in bytes per second, to all consumers together. They take turns. Default: no limit. */
   readonly maxEgressBytesPerSecond?: number | undefined;

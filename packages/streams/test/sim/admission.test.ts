@@ -240,6 +240,9 @@ describe('criteria', () => {
         Array(6).fill(expect.stringContaining('criteria of one peer have 512 fields')),
       );
       expect(refused[0]?.why().text).toContain('had no capacity: criteria of one peer have 512 fields');
+      await producer.close();
+      const larger = producerNode.streams.producer(Items, { maxConsumers: 4_096 });
+      await world.until(() => larger.consumers.length === 9, { withinMs: 30_000 });
     });
   });
 });

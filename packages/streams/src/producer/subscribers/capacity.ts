@@ -7,10 +7,10 @@ import type { Selector } from '../../criteria/filter.ts';
 /** Minimum number of subscriptions that one peer may have to a stream. One peer gets at most half of `maxConsumers` if that is more. */
 const CHANNELS_PER_PEER_MIN = 32;
 /**
- * Maximum number of fields, operators and values in all criteria of one peer. Equal criteria count once. Larger than the limit for
- * single criteria.
+ * Number of fields, operators and values that all criteria of one peer may have, or half of `maxConsumers` if that is more. Equal criteria
+ * count once. Larger than the limit for single criteria.
  */
-const CRITERIA_COST_PER_PEER_MAX = 512;
+const CRITERIA_COST_PER_PEER_MIN = 512;
 
 /** Reason for refusing a subscription. */
 export interface SubscriptionRefusal {
@@ -52,6 +52,7 @@ export function refusalOfNumber(
 export function refusalOfCriteria(
   channels: Iterable<Subscribed & Pick<SubscriptionRequest, 'selector'>>,
   { info, selector }: SubscriptionRequest,
+  maxConsumers: number,
 ): SubscriptionRefusal | undefined {
   if (selector === undefined) return undefined;
   const costs = new Map([[selector.id, selector.cost]]);
@@ -60,7 +61,8 @@ export function refusalOfCriteria(
       costs.set(channel.selector.id, channel.selector.cost);
   }
   const cost = costs.values().reduce((sum, one) => sum + one, 0);
-  if (cost <= CRITERIA_COST_PER_PEER_MAX) return undefined;
-  const reason = `criteria of one peer have ${CRITERIA_COST_PER_PEER_MAX} fields, operators and values at most, not ${cost}`;
+  const costMax = Math.max(CRITERIA_COST_PER_PEER_MIN, Math.floor(maxConsumers / 2));
+  if (cost <= costMax) return undefined;
+  const reason = `criteria of one peer have ${costMax} fields, operators and values at most, not ${cost}: increase maxConsumers`;
   return { code: StreamCode.NoCapacity, reason };
 }

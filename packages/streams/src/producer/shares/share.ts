@@ -3,6 +3,7 @@ import {
   onAbort,
   randomInt,
   type Scope,
+  type Sliced,
   type Timer,
   type WaitOptions,
   waitFor,
@@ -176,7 +177,8 @@ export class Share {
     try {
       for await (const batch of source.batches()) {
         for (const message of batch) {
-          this.#take(message);
+          for (const _ of this.#take(message)) await this.#untilRoom();
+          this.#takenMessages++;
           if (this.#isFull) await this.#untilRoom();
         }
         this.#distribute();
@@ -193,8 +195,8 @@ export class Share {
     stopListening();
   }
 
-  #take(message: Uint8Array): void {
-    this.#takenMessages++;
+  /** Yields whenever enough data waits for all members. Hundreds of shares would otherwise unpack the same large block in one turn. */
+  *#take(message: Uint8Array): Sliced<void> {
     if (!this.#hasBegun) for (const member of this.members) this.#accept(member);
     this.#hasBegun = true;
     if (kindOf(message) === Kind.Finished) this.#next = decodeFinished(message).next;
@@ -205,6 +207,8 @@ export class Share {
       cursor.advance();
       const { sequence, encoded, definitions, trace } = cursor;
       this.#waiting.push({ sequence, encoded, definitions, trace, isSuspect: false });
+      this.#next = sequence + 1;
+      if (this.#waiting.length > BATCH_MAX * (this.members.size + 1) && !this.#isOver) yield;
     }
     this.#next = block.next;
   }

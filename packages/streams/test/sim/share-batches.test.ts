@@ -59,3 +59,26 @@ describe('a consumer of a share with a backlog', () => {
     expect(await batchesOf(datums, () => 0)).toHaveLength(30);
   });
 });
+
+it('a flush after a large block does not wait for later data', async () => {
+  // With some of these counts, the block ends while the share has room for the next one.
+  for (let count = 340; count < 352; count++)
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producerNode, workerNode } = await startNodes(world, 'producerNode', 'workerNode');
+      const Numbers = stream<number>('numbers');
+      const producer = producerNode.streams.producer(Numbers);
+      const work = async (): Promise<void> => {
+        for await (const workMs of workerNode.streams.consumer(Numbers, { share: 'workers' }))
+          await world.sleep(workMs);
+      };
+      void work();
+      await world.sleep(1_000);
+      await producer.sendMany(Array(count).fill(1));
+      const sinceMs = world.now;
+      const flushed = producer.flushed();
+      await world.sleep(20);
+      await producer.sendMany(Array(500).fill(1_000));
+      await flushed;
+      expect(world.now - sinceMs).toBeLessThan(1_000);
+    });
+});

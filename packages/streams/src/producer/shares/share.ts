@@ -177,8 +177,10 @@ export class Share {
     try {
       for await (const batch of source.batches()) {
         for (const message of batch) {
-          for (const _ of this.#take(message)) await this.#untilRoom();
+          for (const _ of this.#take(message)) await this.#untilDistributed();
           this.#takenMessages++;
+          // A flush ends with this message, and must not wait for the next one.
+          this.#reportProgress();
           if (this.#isFull) await this.#untilRoom();
         }
         this.#distribute();
@@ -219,6 +221,11 @@ export class Share {
     return this.#waiting.reduce((bytes, { encoded }) => bytes + encoded.length, 0) >= WAITING_BYTES;
   }
 
+  async #untilDistributed(): Promise<void> {
+    this.#distribute();
+    await this.#until(() => this.#waiting.length < BATCH_MAX);
+  }
+
   /** Further data waits in the queue of the producer, where it is counted. */
   async #untilRoom(): Promise<void> {
     this.#distribute();
@@ -255,6 +262,10 @@ export class Share {
           Math.min(member.batch, Math.ceil(this.#waiting.length / this.#idle.size)),
         );
     }
+    this.#reportProgress();
+  }
+
+  #reportProgress(): void {
     for (const check of this.#onProgress) check();
     this.#wake?.();
   }
@@ -361,8 +372,7 @@ export class Share {
     onEnd({ lostFrom: unread ?? this.#next, isComplete: code === 0 && unread === undefined });
     void source.close();
     for (const member of this.members) member.close(code);
-    for (const check of this.#onProgress) check();
-    this.#wake?.();
+    this.#reportProgress();
   }
 
   /** Resolves when a condition holds or the share is over. */

@@ -1,9 +1,9 @@
-import { sleep } from '@mosaik/primitives';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type World } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { createGroups } from '../../src/groups.ts';
+import { GracefulLeave } from '../../src/member/leaving/graceful-leave.ts';
 import { Member } from '../../src/member/member.ts';
 import { inWorld, startBase } from '../support/world.ts';
 
@@ -67,13 +67,10 @@ it('the wait of a group for a slot counts towards leaveTimeoutMs', () =>
   inWorld({ seed: 1 }, async (world) => {
     const [{ groups }] = await threeNodes(world);
     // Each handover takes as long as it may.
-    const { leave } = Member.prototype;
-    using _ = vi.spyOn(Member.prototype, 'leave').mockImplementation(async function (this: Member, hurry) {
-      await sleep(this.runtime, this.settings.leaveTimeoutMs, { signal: hurry }).catch(() => {});
-      await leave.call(this, AbortSignal.abort());
-    });
+    using _ = vi.spyOn(GracefulLeave.prototype, 'awaitsDemotions').mockReturnValue(true);
     const startMs = world.now;
     await groups.close();
+    expect(world.now - startMs).toBeGreaterThan(4_900);
     expect(world.now - startMs).toBeLessThan(5_100);
   }));
 

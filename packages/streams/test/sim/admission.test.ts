@@ -241,8 +241,11 @@ describe('criteria', () => {
       );
       expect(refused[0]?.why().text).toContain('had no capacity: criteria of one peer have 512 fields');
       await producer.close();
-      const larger = producerNode.streams.producer(Items, { maxConsumers: 4_096 });
+      const larger = producerNode.streams.producer(Items, { maxConsumers: Number.POSITIVE_INFINITY });
       await world.until(() => larger.consumers.length === 9, { withinMs: 30_000 });
+      for (let n = 8; n < 40; n++) firstConsumerNode.streams.consumer(Items, { criteria: costly(1_000 * n) });
+      await world.sleep(10_000);
+      expect(larger.consumers).toHaveLength(32 + 1);
     });
   });
 });

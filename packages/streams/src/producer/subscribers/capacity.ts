@@ -11,6 +11,8 @@ const CHANNELS_PER_PEER_MIN = 32;
  * count once. Larger than the limit for single criteria.
  */
 const CRITERIA_COST_PER_PEER_MIN = 512;
+/** Upper limit of that number, because `maxConsumers` may be infinite. */
+const CRITERIA_COST_PER_PEER_MAX = 8_192;
 
 /** Reason for refusing a subscription. */
 export interface SubscriptionRefusal {
@@ -61,8 +63,9 @@ export function refusalOfCriteria(
       costs.set(channel.selector.id, channel.selector.cost);
   }
   const cost = costs.values().reduce((sum, one) => sum + one, 0);
-  const costMax = Math.max(CRITERIA_COST_PER_PEER_MIN, Math.floor(maxConsumers / 2));
+  const wanted = Math.max(CRITERIA_COST_PER_PEER_MIN, Math.floor(maxConsumers / 2));
+  const costMax = Math.min(wanted, CRITERIA_COST_PER_PEER_MAX);
   if (cost <= costMax) return undefined;
-  const reason = `criteria of one peer have ${costMax} fields, operators and values at most, not ${cost}: increase maxConsumers`;
+  const reason = `criteria of one peer have ${costMax} fields, operators and values at most, not ${cost}: see maxConsumers`;
   return { code: StreamCode.NoCapacity, reason };
 }

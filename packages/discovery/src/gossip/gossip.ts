@@ -1,10 +1,10 @@
 import { DecodeError, type PeerId, type Scope, setNewest, TokenBuckets } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { type EntryOutcome, isChange, quotaOf, verificationsOf } from '../catalog/entry-validation.ts';
 import type { PeerRecord } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
 import { compareVersions, type SignedEntry } from '../entry/peer-entry.ts';
+import { signatureKeyOf } from '../entry/signature-key.ts';
 import { Broadcast, type Sender } from './broadcast.ts';
 import { deltaOf, restore, restoredBytes } from './deltas.ts';
 import { type DeltaMessage, decodeGossip, encodeGossip, type GossipMessage } from './messages.ts';
@@ -67,7 +67,7 @@ export class Gossip {
 
   /** Records an entry that has arrived by other means. Its announcement is no longer new to this node, but may be to its neighbours. */
   receivedElsewhere(bytes: Uint8Array): void {
-    setNewest(this.#unforwarded, keyOf(bytes), true, UNFORWARDED_MAX);
+    setNewest(this.#unforwarded, signatureKeyOf(bytes), true, UNFORWARDED_MAX);
   }
 
   #isNeeded({ kind, peer, version }: Rumour): boolean {
@@ -99,7 +99,7 @@ export class Gossip {
 
   async #receiveEntry(bytes: Uint8Array, from: Sender): Promise<boolean> {
     const outcome = await this.#options.onEntry(bytes, from.peer);
-    const wasUnforwarded = this.#unforwarded.size > 0 && this.#unforwarded.delete(keyOf(bytes));
+    const wasUnforwarded = this.#unforwarded.size > 0 && this.#unforwarded.delete(signatureKeyOf(bytes));
     return isChange(outcome) || (outcome === 'equal' && wasUnforwarded);
   }
 
@@ -107,7 +107,7 @@ export class Gossip {
     const held = this.#options.recordOf(peer);
     if (held !== undefined) {
       const order = compareVersions(held.entry.version, version);
-      if (order >= 0) return order === 0 && this.#unforwarded.delete(keyOf(held.signed));
+      if (order >= 0) return order === 0 && this.#unforwarded.delete(signatureKeyOf(held.signed));
       if (!this.#quota.take(from.peer, verificationsOf({ length: restoredBytes(delta) }))) return false;
       const bytes = restore(held.signed, delta);
       if (bytes !== undefined) return this.#receiveEntry(bytes, from);
@@ -124,9 +124,4 @@ export class Gossip {
       return undefined;
     }
   }
-}
-
-/** Identifies a signed entry by the end of its signature. */
-function keyOf(signed: Uint8Array): string {
-  return bytesToHex(signed.subarray(-8));
 }

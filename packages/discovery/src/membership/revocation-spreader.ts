@@ -17,13 +17,12 @@ import {
   type Revocation,
   type Transport,
 } from '@mosaik/transport';
+import { signatureKeyOf } from '../entry/signature-key.ts';
 import { type RevocationMessage, revocationProtocol } from './messages.ts';
 
 /** Maximum number of neighbours that have to confirm a revocation from the user. Gossip reaches the other nodes. */
 const CONFIRMATIONS_MAX = 8;
 const COMPARISON_TIMEOUT_MS = 5_000;
-/** Number of bytes at the end of its signature that identify a revocation. */
-const KEY_BYTES = 12;
 
 interface SpreaderOptions {
   readonly scope: Scope;
@@ -153,6 +152,7 @@ export class RevocationSpreader {
     await link.close();
   }
 
+  /** Applies a list, and makes further comparisons wait for it. */
   #take(revocations: readonly Uint8Array[]): Promise<void> {
     const applied = this.#apply(revocations);
     this.#applied = Promise.allSettled([applied]);
@@ -171,10 +171,9 @@ export class RevocationSpreader {
 
   /** Those that expire last come first. A long list takes about a second to apply, and most of its passes have expired anyway. */
   #missingIn(known: readonly Uint8Array[]): readonly Uint8Array[] {
-    const keyOf = (bytes: Uint8Array): string => bytes.subarray(-KEY_BYTES).join();
-    const keys = new Set(known.map(keyOf));
+    const keys = new Set(known.map(signatureKeyOf));
     return this.#options.transport.membership.revocations.value
-      .filter(({ bytes }) => keys.size === 0 || !keys.has(keyOf(bytes)))
+      .filter(({ bytes }) => keys.size === 0 || !keys.has(signatureKeyOf(bytes)))
       .sort((a, b) => b.expiresAtMs - a.expiresAtMs)
       .map(({ bytes }) => bytes);
   }

@@ -39,7 +39,7 @@ export class ObserverMesh {
     return this.#neighbours.length < NEIGHBOURS && this.#admits(info);
   }
 
-  /** Replaces the neighbours that have left or are refused by the nearest observers that have the group. Those with a known round trip usually need no new connection. */
+  /** Replaces departed and refused neighbours with the nearest observers that have the group. Those with a known round trip usually need no new connection. */
   #choose(others: readonly PeerInfo[]): readonly PeerId[] {
     const { id, scope } = this.#options;
     const observers = others.filter((info) => info.observes(id));

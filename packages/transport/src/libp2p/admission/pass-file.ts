@@ -29,6 +29,7 @@ export async function usePass(membership: Membership, given: string): Promise<Pa
     // Without `cause`, which repeats the whole text. It may be a secret.
     throw new InvalidArgumentError('pass', 'must be a pass or the path of a file with one', message);
   });
+  // A browser has failed above. This lets bundlers leave out the rest.
   if (!HAS_FILES) return undefined;
   if (text.trim() === '')
     throw new InvalidArgumentError(

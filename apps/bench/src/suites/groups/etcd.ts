@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { Semaphore } from '@mosaik/primitives';
 import { Etcd3, type IRangeResponse } from 'etcd3';
 import { startChild } from '../../child.ts';
 import { atRate, oneByOne, pipelined } from '../../in-flight.ts';
@@ -10,6 +11,8 @@ const value = Buffer.from(VALUE);
 /** Interval between attempts to write after the leader was killed. It is the resolution of the failover time. */
 const PROBE_EVERY_MS = 10;
 const FAILOVER_PATIENCE_MS = 30_000;
+/** Limit for the requests of the JavaScript client at a fixed rate. With all requests of an overloaded run in flight, it did not finish. */
+const IN_FLIGHT_MAX = 1_024;
 
 export interface EtcdContenderOptions extends EtcdOptions {
   /** Path of a program with the Go client. Default: the JavaScript client in this process. */
@@ -70,12 +73,14 @@ async function startGoClient(program: string, endpoint: string): Promise<Client>
 async function openClient(endpoint: string): Promise<Client> {
   const connection = new Etcd3({ hosts: [endpoint] });
   const put = (index: number): Promise<unknown> => connection.kv.put(putOf(index));
+  const slots = new Semaphore(IN_FLIGHT_MAX);
+  const putInTurn = (index: number) => slots.acquire(1).then((release) => put(index).finally(release));
   const get = (index: number, serializable: boolean): Promise<IRangeResponse> =>
     connection.kv.range({ key: Buffer.from(keyOf(index)), serializable });
   return {
     pipelined: async (count, inFlight) => count / (await pipelined(count, inFlight, put)),
     oneAtATime: (count) => oneByOne(count, put),
-    atRate: (perSecond, seconds) => atRate(perSecond, seconds, put),
+    atRate: (perSecond, seconds) => atRate(perSecond, seconds, putInTurn),
     queries: (consistency, count) => oneByOne(count, (index) => get(index, consistency === 'weak')),
     [Symbol.asyncDispose]: async () => connection.close(),
   };

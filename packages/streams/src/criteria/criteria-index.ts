@@ -102,10 +102,11 @@ export class CriteriaIndex<Subscriber> {
     if (group.filter.isWanted(this.#datum)) this.#options.onMatch(this.#sequence, group.subscribers);
   };
 
-  #addGroup({ id, isWanted, cost, requirements }: Selector): CriteriaGroup<Subscriber> {
+  #addGroup({ id, isWanted, size, requirements }: Selector): CriteriaGroup<Subscriber> {
     const { keys } = this.#rarest(requirements);
     const subscribers = new Set<Subscriber>();
-    const group = { filter: this.#measured(isWanted, cost, subscribers), keys, subscribers, evaluatedAt: -1 };
+    const filter = this.#measured(isWanted, size.nodes + size.values, subscribers);
+    const group = { filter, keys, subscribers, evaluatedAt: -1 };
     this.#groups.set(id, group);
     if (keys === undefined) this.#unindexed = [...this.#unindexed, group];
     for (const key of keys ?? []) this.#fieldOf(key).lookup.add(key, group);

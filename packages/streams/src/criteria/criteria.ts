@@ -64,67 +64,68 @@ const OPERATORS: readonly string[] = [...COMPARING, ...LISTING, ...COMBINING, '$
  * @throws {CriteriaError} that names the invalid part.
  */
 export function checkCriteria(criteria: unknown): asserts criteria is Criteria {
-  costOf(criteria);
+  sizeOf(criteria);
 }
 
 /**
- * Cost of evaluating criteria for one datum: the number of their fields, operators and values in lists.
+ * Counts the parts of criteria.
  *
  * @throws {CriteriaError} when the criteria are invalid.
  */
-export function costOf(criteria: unknown): number {
-  const effort = { nodes: 0, values: 0 };
-  checkQuery(criteria, effort, 0);
-  return effort.nodes + effort.values;
+export function sizeOf(criteria: unknown): CriteriaSize {
+  const size = { nodes: 0, values: 0 };
+  checkQuery(criteria, size, 0);
+  return size;
 }
 
-/** What has been counted so far. */
-interface Effort {
+export interface CriteriaSize {
+  /** Number of fields and operators. */
   nodes: number;
+  /** Number of values in lists. */
   values: number;
 }
 
-function checkQuery(query: unknown, effort: Effort, depth: number): void {
+function checkQuery(query: unknown, size: CriteriaSize, depth: number): void {
   if (depth > CRITERIA_LIMITS.depth) throw new CriteriaError(`nested deeper than ${CRITERIA_LIMITS.depth}`);
   for (const [name, operand] of entriesOf(query)) {
-    count(effort);
-    if (COMBINING.has(name)) checkCombined(name, operand, effort, depth);
+    count(size);
+    if (COMBINING.has(name)) checkCombined(name, operand, size, depth);
     else if (name.startsWith('$')) throw unknownOperator(name);
-    else checkField(name, operand, effort, depth + 1);
+    else checkField(name, operand, size, depth + 1);
   }
 }
 
-function checkCombined(name: string, operand: unknown, effort: Effort, depth: number): void {
+function checkCombined(name: string, operand: unknown, size: CriteriaSize, depth: number): void {
   if (!Array.isArray(operand) || operand.length === 0) {
     throw new CriteriaError(`${name} must be a list that is not empty`);
   }
-  for (const part of operand) checkQuery(part, effort, depth + 1);
+  for (const part of operand) checkQuery(part, size, depth + 1);
 }
 
-function checkField(path: string, operand: unknown, effort: Effort, depth: number): void {
+function checkField(path: string, operand: unknown, size: CriteriaSize, depth: number): void {
   if (path.length > CRITERIA_LIMITS.characters) throw new CriteriaError('the name of a field is too long');
   if (path.split('.').length > CRITERIA_LIMITS.depth)
     throw new CriteriaError(`the path of a field has more than ${CRITERIA_LIMITS.depth} parts`);
-  if (isOperators(operand)) checkOperators(path, operand, effort, depth);
+  if (isOperators(operand)) checkOperators(path, operand, size, depth);
   else checkValue(path, operand);
 }
 
-function checkOperators(path: string, operators: object, effort: Effort, depth: number): void {
+function checkOperators(path: string, operators: object, size: CriteriaSize, depth: number): void {
   if (depth > CRITERIA_LIMITS.depth) throw new CriteriaError(`nested deeper than ${CRITERIA_LIMITS.depth}`);
   for (const [name, operand] of Object.entries(operators)) {
-    count(effort);
+    count(size);
     if (COMPARING.has(name)) checkValue(`${path}.${name}`, operand);
-    else if (LISTING.has(name)) checkList(`${path}.${name}`, operand, effort);
+    else if (LISTING.has(name)) checkList(`${path}.${name}`, operand, size);
     else if (name === '$exists') checkBoolean(`${path}.${name}`, operand);
-    else if (name === '$not') checkOperators(path, recordOf(operand), effort, depth + 1);
+    else if (name === '$not') checkOperators(path, recordOf(operand), size, depth + 1);
     else throw unknownOperator(name);
   }
 }
 
-function checkList(path: string, operand: unknown, effort: Effort): void {
+function checkList(path: string, operand: unknown, size: CriteriaSize): void {
   if (!Array.isArray(operand)) throw new CriteriaError(`${path} takes a list`);
-  effort.values += operand.length;
-  if (effort.values > CRITERIA_LIMITS.values) {
+  size.values += operand.length;
+  if (size.values > CRITERIA_LIMITS.values) {
     throw new CriteriaError(`more than ${CRITERIA_LIMITS.values} values in lists`);
   }
   for (const value of operand) checkValue(path, value);
@@ -147,9 +148,9 @@ function checkValue(path: string, value: unknown): void {
   );
 }
 
-function count(effort: Effort): void {
-  effort.nodes++;
-  if (effort.nodes > CRITERIA_LIMITS.nodes) {
+function count(size: CriteriaSize): void {
+  size.nodes++;
+  if (size.nodes > CRITERIA_LIMITS.nodes) {
     throw new CriteriaError(`more than ${CRITERIA_LIMITS.nodes} fields and operators`);
   }
 }

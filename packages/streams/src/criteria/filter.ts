@@ -1,5 +1,5 @@
 import { deriveId, encodeCbor, type StreamId, type UniqueId } from '@mosaik/primitives';
-import { checkCriteria, costOf, type FieldCriteria, isOperators } from './criteria.ts';
+import { type CriteriaSize, checkCriteria, type FieldCriteria, isOperators, sizeOf } from './criteria.ts';
 import type { Interval, Ordered } from './intervals.ts';
 
 /** Returns whether a datum matches. Never throws: a datum for which the criteria cannot be evaluated does not match. */
@@ -9,7 +9,7 @@ export type Filter = (datum: unknown) => boolean;
 export interface Selector {
   /** Equal for equal criteria. */
   readonly id: UniqueId;
-  readonly cost: number;
+  readonly size: Readonly<CriteriaSize>;
   readonly isWanted: Filter;
   /** Conditions that all matching data fulfil. */
   readonly requirements: readonly Requirement[];
@@ -44,7 +44,7 @@ export function selectorOf(stream: StreamId, criteria: unknown): Selector {
   const isWanted = compileCriteria(criteria);
   return {
     id: deriveId(stream, encodeCbor(withSortedKeys(criteria))),
-    cost: costOf(criteria),
+    size: sizeOf(criteria),
     isWanted,
     requirements: requirementsOf(criteria as object),
   };

@@ -15,7 +15,7 @@ export interface ProducerOptions<In> {
   readonly onlineWhen?: OnlineWhen | undefined;
   /**
    * Maximum number of consumers. Further ones are refused with `NoCapacity`. Default 1024. A larger value also allows each node
-   * more criteria: half as many fields, operators and values in total, up to 8,192.
+   * more criteria: half as many fields and operators in total, up to 8,192.
    */
   readonly maxConsumers?: number | undefined;
   /** Maximum rate at which data is sent, in bytes per second, to all consumers together. They take turns. Default: no limit. */

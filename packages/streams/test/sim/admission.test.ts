@@ -227,25 +227,41 @@ describe('criteria', () => {
         'secondConsumerNode',
       );
       const producer = producerNode.streams.producer(Items);
-      const costly = (first: number) => ({ n: { $in: Array.from({ length: 250 }, (_, n) => first + n) } });
+      const costly = (first: number) => ({ $or: Array.from({ length: 127 }, (_, n) => ({ n: first + n })) });
       const greedy = Array.from({ length: 8 }, (_, n) =>
         firstConsumerNode.streams.consumer(Items, { criteria: costly(1_000 * n) }),
       );
       secondConsumerNode.streams.consumer(Items, { criteria: costly(0) });
-      await producer.when().subscribed().minimumOf(3);
+      await producer.when().subscribed().minimumOf(5);
       await world.sleep(1_000);
-      expect(producer.consumers).toHaveLength(3);
+      expect(producer.consumers).toHaveLength(4 + 1);
       const refused = greedy.filter(({ producers }) => producers[0]?.state !== 'live');
       expect(refused.map(({ producers }) => producers[0]?.stats.lastError)).toEqual(
-        Array(6).fill(expect.stringContaining('criteria of one peer have 512 fields')),
+        Array(4).fill(expect.stringContaining('criteria of one peer have 512 fields')),
       );
       expect(refused[0]?.why().text).toContain('had no capacity: criteria of one peer have 512 fields');
       await producer.close();
       const larger = producerNode.streams.producer(Items, { maxConsumers: Number.POSITIVE_INFINITY });
       await world.until(() => larger.consumers.length === 9, { withinMs: 30_000 });
-      for (let n = 8; n < 40; n++) firstConsumerNode.streams.consumer(Items, { criteria: costly(1_000 * n) });
+      for (let n = 8; n < 70; n++) firstConsumerNode.streams.consumer(Items, { criteria: costly(1_000 * n) });
       await world.sleep(10_000);
-      expect(larger.consumers).toHaveLength(32 + 1);
+      expect(larger.consumers).toHaveLength(64 + 1);
+    });
+  });
+
+  it('of one peer may have 8,192 values in lists with default options', async () => {
+    await inWorld({ seed: 11 }, async (world) => {
+      const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+      const producer = producerNode.streams.producer(Items);
+      const watch = (first: number) =>
+        consumerNode.streams.consumer(Items, {
+          criteria: { n: { $in: Array.from({ length: 64 }, (_, n) => first + n) } },
+        });
+      for (let first = 0; first < 128; first++) watch(first);
+      await world.until(() => producer.consumers.length === 128, { withinMs: 5_000 });
+      const [equal, further] = [watch(0), watch(128)];
+      await equal.when().subscribed();
+      await world.until(() => further.why().text.includes('8192 values in lists'), { withinMs: 5_000 });
     });
   });
 });

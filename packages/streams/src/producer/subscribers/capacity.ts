@@ -7,12 +7,14 @@ import type { Selector } from '../../criteria/filter.ts';
 /** Minimum number of subscriptions that one peer may have to a stream. One peer gets at most half of `maxConsumers` if that is more. */
 const CHANNELS_PER_PEER_MIN = 32;
 /**
- * Number of fields, operators and values that all criteria of one peer may have, or half of `maxConsumers` if that is more. Equal criteria
+ * Number of fields and operators that all criteria of one peer may have, or half of `maxConsumers` if that is more. Equal criteria
  * count once. Larger than the limit for single criteria.
  */
-const CRITERIA_COST_PER_PEER_MIN = 512;
+const NODES_PER_PEER_MIN = 512;
 /** Upper limit of that number, because `maxConsumers` may be infinite. */
-const CRITERIA_COST_PER_PEER_MAX = 8_192;
+const NODES_PER_PEER_MAX = 8_192;
+/** Number of values that the lists of these criteria may have. They take memory, but a long list is evaluated as fast as a short one. */
+const VALUES_PER_PEER_MAX = 8_192;
 
 /** Reason for refusing a subscription. */
 export interface SubscriptionRefusal {
@@ -57,15 +59,19 @@ export function refusalOfCriteria(
   maxConsumers: number,
 ): SubscriptionRefusal | undefined {
   if (selector === undefined) return undefined;
-  const costs = new Map([[selector.id, selector.cost]]);
-  for (const channel of channels) {
-    if (channel.info.peer === info.peer && channel.selector !== undefined)
-      costs.set(channel.selector.id, channel.selector.cost);
+  const counted = new Set([selector.id]);
+  let { nodes, values } = selector.size;
+  for (const { info: other, selector: known } of channels) {
+    if (other.peer !== info.peer || known === undefined || counted.has(known.id)) continue;
+    counted.add(known.id);
+    nodes += known.size.nodes;
+    values += known.size.values;
   }
-  const cost = costs.values().reduce((sum, one) => sum + one, 0);
-  const wanted = Math.max(CRITERIA_COST_PER_PEER_MIN, Math.floor(maxConsumers / 2));
-  const costMax = Math.min(wanted, CRITERIA_COST_PER_PEER_MAX);
-  if (cost <= costMax) return undefined;
-  const reason = `criteria of one peer have ${costMax} fields, operators and values at most, not ${cost}: see maxConsumers`;
+  const nodesMax = Math.min(Math.max(NODES_PER_PEER_MIN, Math.floor(maxConsumers / 2)), NODES_PER_PEER_MAX);
+  if (nodes <= nodesMax && values <= VALUES_PER_PEER_MAX) return undefined;
+  const reason =
+    nodes > nodesMax
+      ? `criteria of one peer have ${nodesMax} fields and operators at most: see maxConsumers`
+      : `criteria of one peer have ${VALUES_PER_PEER_MAX} values in lists at most`;
   return { code: StreamCode.NoCapacity, reason };
 }

@@ -26,3 +26,19 @@ it.each([
   expect(step(sweeper)).toEqual(expected);
   expect(sweeper.isIdle).toBe(true);
 });
+
+it('a step grows only with the blocks that were appended while old ones waited', () => {
+  const counts: number[] = [];
+  const sweep = (_: number, count: number): number => {
+    counts.push(count);
+    return count;
+  };
+  const found = { table: { sweep } as LogTable, record: { kept: { offset: 1 } } as LogRecord };
+  const sweeper = new Sweeper({} as ChunkTable);
+  sweeper.noteAppended(700_000);
+  sweeper.addLog(1);
+  sweeper.step(() => found);
+  sweeper.noteAppended(500);
+  sweeper.step(() => found);
+  expect(counts).toEqual([32, 1_000]);
+});

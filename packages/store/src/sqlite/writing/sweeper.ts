@@ -44,7 +44,8 @@ export class Sweeper {
 
   /** Counts appended blocks. The next step removes twice as many, so that removal keeps up with writing. */
   noteAppended(blocks: number): void {
-    this.#appendedSinceStep += blocks;
+    // The blocks of a time without retention would otherwise allow a single step of any size.
+    if (this.#logs.size > 0) this.#appendedSinceStep += blocks;
   }
 
   addLog(log: number): void {

@@ -13,6 +13,8 @@ const REPAIR_MIN_MS = 5_000;
 const START_OUTAGE_MS = 60_000;
 /** Delays of the attempts after an outage, in ms. The nodes need a moment until they know each other again. */
 const ATTEMPTS_AFTER_MS = [0, 1_000, 2_000] as const;
+/** Time after a gap within which a further one shows that the view is too slow, in ms. */
+const TOO_SLOW_MS = 60_000;
 
 interface GapRepairOptions {
   readonly runtime: Runtime;
@@ -26,7 +28,7 @@ interface GapRepairOptions {
 /**
  * Avoids gaps in a view with the snapshots of other nodes. A view never fills a gap once it has continued after it.
  *
- * A running view only does this after an outage. If it is slower than its stream, each download would end in another gap.
+ * A running view only does this after an outage, or if it has had no gap for a while. If it is slower than its stream, each download would end in another gap.
  */
 export class GapRepair {
   readonly #options: GapRepairOptions;
@@ -37,6 +39,8 @@ export class GapRepair {
   #receivedAtMs: number | undefined;
   /** Monotonic time of the last records of this node's own producer. */
   #ownAtMs = Number.NEGATIVE_INFINITY;
+  /** Monotonic time of the last gap that the running view could not avoid. */
+  #skippedAtMs = Number.NEGATIVE_INFINITY;
   #outage: { readonly durationMs: number; readonly endMs: number } | undefined;
 
   constructor(options: GapRepairOptions) {
@@ -69,7 +73,8 @@ export class GapRepair {
     const missing = before.missing + to - from;
     if (this.#receivedAtMs !== undefined) {
       this.received([gap]);
-      if (gap.producer !== this.#options.self) await this.#repairOutage(skipped, signal);
+      if (gap.producer !== this.#options.self) await this.#repair(skipped, signal);
+      if (positions() === before) this.#skippedAtMs = this.#options.runtime.now();
     } else if (asksForEnd || missing > 2 * this.#askedAtMissing) {
       this.#askedAtMissing = missing;
       await restore(skipped(), signal);
@@ -77,11 +82,13 @@ export class GapRepair {
     return positions() !== before;
   }
 
-  async #repairOutage(skip: () => ViewPositions, signal: AbortSignal): Promise<void> {
+  async #repair(skip: () => ViewPositions, signal: AbortSignal): Promise<void> {
     const { runtime, positions, restore } = this.#options;
-    const outage = this.#outage;
+    const nowMs = runtime.now();
+    const outageMs =
+      this.#outage && nowMs - this.#outage.endMs <= AFTER_OUTAGE_MS ? this.#outage.durationMs : 0;
     this.#outage = undefined;
-    if (outage === undefined || runtime.now() - outage.endMs > AFTER_OUTAGE_MS) return;
+    if (outageMs === 0 && nowMs - this.#skippedAtMs < TOO_SLOW_MS) return;
     const [before, skipped] = [positions(), skip()];
     const applied = before.forCursor();
     // The application has seen the current state, so it must not lose any of its data.
@@ -92,10 +99,10 @@ export class GapRepair {
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();
-    const timer = runtime.setTimer(Math.max(REPAIR_MIN_MS, outage.durationMs / 2), () => limit.abort());
+    const timer = runtime.setTimer(Math.max(REPAIR_MIN_MS, outageMs / 2), () => limit.abort());
     const ended = AbortSignal.any([signal, limit.signal]);
     // While the view waited, the data of its own node would leave the retention.
-    const delays = runtime.now() - this.#ownAtMs < OUTAGE_MIN_MS ? [0] : ATTEMPTS_AFTER_MS;
+    const delays = outageMs === 0 || nowMs - this.#ownAtMs < OUTAGE_MIN_MS ? [0] : ATTEMPTS_AFTER_MS;
     try {
       for (const delayMs of delays) {
         if (positions() !== before) break;

@@ -90,3 +90,27 @@ it(
       expect([view.offset, view.stats.restored]).toEqual([900, 0]);
     }),
 );
+
+it('a view that has fallen behind the retention without an outage takes the state of another one', () =>
+  eachSeed({ count: 2, long: 50 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const { producer, slow } = await startNodes(world, 'producer', 'slow');
+      const Pages = stream<Uint8Array>('pages');
+      await producer.store.retain(Pages, { storage: memory(), retention: { maxItems: 20 } });
+      const pages = producer.streams.producer(Pages);
+      const view = slow.store.view(Pages, count);
+      await Promise.all([view, producer.store.view(Pages, count)].map((one) => one.when().caughtUp()));
+      const send = async (datums: number, bytes: number): Promise<void> => {
+        for (const _ of range(0, datums)) {
+          await pages.send(new Uint8Array(bytes));
+          await world.sleep(25);
+        }
+      };
+      await send(600, 1);
+      world.faults.slow(producer.host, slow.host, { bytesPerSecond: 1_000_000 });
+      await send(100, 100_000);
+      await world.until(() => view.offset === 700, { withinMs: 60_000, everyMs: 100 });
+      expect([view.state, view.stats.missing]).toEqual([700, 0]);
+      expect(view.stats.restored).toBeGreaterThan(600);
+    }),
+  ));

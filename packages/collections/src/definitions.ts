@@ -12,3 +12,4 @@ export { once } from './kinds/once.ts';
 export { priorityQueue } from './kinds/priority-queue.ts';
 export { set } from './kinds/set.ts';
 export { space } from './space.ts';
+export { spaceRuntimes } from './space-runtime.ts';

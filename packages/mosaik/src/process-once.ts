@@ -1,10 +1,14 @@
 import type { CellDefinition, Space, SpaceParts, Transaction } from '@mosaik/collections';
+import { spaceRuntimes } from '@mosaik/collections/definitions';
 import {
   ClosedError,
   InvalidArgumentError,
+  jitter,
   type MosaikError,
   requireFinished,
   requireInteger,
+  sleep,
+  systemRuntime,
   type WaitOptions,
 } from '@mosaik/primitives';
 import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, ReplayGap } from '@mosaik/store';
@@ -12,6 +16,8 @@ import type { Cursor, LogReplacedError, Replay, ReplayedDatum, ReplayFrom, Repla
 const DEFAULT_MAX_RECORDS = 64;
 /** Number of successful transactions after which batches that had to shrink are doubled again. */
 const TRANSACTIONS_BEFORE_GROWTH = 64;
+/** Average wait after another process has applied the same records, in ms. Each further attempt opens a replay, which may fetch megabytes. */
+const STANDBY_MS = 1_000;
 
 /** Options of {@link processOnce}. */
 export interface ProcessOnceOptions extends WaitOptions {
@@ -31,7 +37,8 @@ type Apply<Out> = (record: ReplayedDatum<Out> | ReplayGap, transaction: unknown)
 
 /**
  * Applies each datum of a retained stream exactly once to a space, even if processes crash. The position in the stream is stored in the same
- * transactions as the changes. Several nodes may run this at the same time for the same space: each datum still counts once.
+ * transactions as the changes. Several nodes may run this at the same time for the same space: each datum still counts once. One of them
+ * does the work, and another one takes over within about a second if it stops.
  *
  * If a log has been replaced and no node retains it, `apply` receives a gap without an end, and the other logs continue.
  *
@@ -47,59 +54,71 @@ export async function processOnce<Out, Parts extends ProgressParts>(
   apply: (record: ReplayedDatum<Out> | ReplayGap, transaction: Transaction<Parts>) => void,
   options: ProcessOnceOptions = {},
 ): Promise<void> {
+  const { signal } = options;
+  const limit = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
+  const progress = space as unknown as ProgressSpace;
+  const processing = { replay, progress, apply: apply as Apply<Out>, signal, limit, maxRecords: limit };
+  const runtime = spaceRuntimes.get(space) ?? systemRuntime;
   try {
-    await applyRecords(replay, space as unknown as ProgressSpace, apply as Apply<Out>, options);
+    while (signal?.aborted !== true) {
+      const end = await applyReplay(processing);
+      if (end === 'overtaken') await sleep(runtime, jitter(runtime, STANDBY_MS), { signal });
+    }
   } catch (thrown) {
     // An aborted transaction may still take effect. Its position is then stored, too.
     const code = (thrown as MosaikError | undefined)?.code;
-    if (!options.signal?.aborted || (code !== 'ERR_ABORTED' && code !== 'ERR_COMMAND_ABORTED')) throw thrown;
+    if (!signal?.aborted || (code !== 'ERR_ABORTED' && code !== 'ERR_COMMAND_ABORTED')) throw thrown;
   }
 }
 
-async function applyRecords<Out>(
-  replay: (from: ReplayFrom) => Replay<Out>,
-  progress: ProgressSpace,
-  apply: Apply<Out>,
-  options: ProcessOnceOptions,
-): Promise<void> {
-  const { signal } = options;
-  const limit = requireInteger('maxRecords', 1, options.maxRecords ?? DEFAULT_MAX_RECORDS);
-  let maxRecords = limit;
-  while (signal?.aborted !== true) {
-    const saved = await savedCursorOf(progress, signal);
-    await using records = replay(saved?.value ?? 'start');
-    if (saved?.value !== undefined) requireSameStart(records.cursor, saved.value);
-    using _watch = closeWithSpace(records, progress);
-    let position = saved?.version;
-    let transactions = 0;
-    for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
-      const applied = await progress
-        .transact(
-          (transaction) => {
-            if (transaction.cursor.entry()?.version !== position) return false;
-            for (const record of news) requireFinished('apply', apply(record, transaction));
-            transaction.cursor.set(cursor);
-            return true;
-          },
-          { signal },
-        )
-        .catch((thrown: MosaikError | undefined) => {
-          // The stored cursor shows whether the transaction was applied.
-          if (thrown?.code === 'ERR_SESSION_EXPIRED' || thrown?.code === 'ERR_RESULT_FORGOTTEN')
-            return undefined;
-          if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
-          maxRecords = Math.ceil(news.length / 2);
+/** The state of one call of {@link processOnce}. */
+interface Processing<Out> {
+  readonly replay: (from: ReplayFrom) => Replay<Out>;
+  readonly progress: ProgressSpace;
+  readonly apply: Apply<Out>;
+  readonly signal: AbortSignal | undefined;
+  /** Upper limit of `maxRecords`. */
+  readonly limit: number;
+  maxRecords: number;
+}
+
+/** Applies records from the stored cursor on, until another process has applied them first, or a new replay is needed. */
+async function applyReplay<Out>(processing: Processing<Out>): Promise<'overtaken' | 'ended'> {
+  const { replay, progress, apply, signal, limit, maxRecords } = processing;
+  const saved = await savedCursorOf(progress, signal);
+  await using records = replay(saved?.value ?? 'start');
+  if (saved?.value !== undefined) requireSameStart(records.cursor, saved.value);
+  using _watch = closeWithSpace(records, progress);
+  let position = saved?.version;
+  let transactions = 0;
+  for await (const { news, cursor } of batchesOf(records, { signal, maxRecords })) {
+    const applied = await progress
+      .transact(
+        (transaction) => {
+          if (transaction.cursor.entry()?.version !== position) return false;
+          for (const record of news) requireFinished('apply', apply(record, transaction));
+          transaction.cursor.set(cursor);
+          return true;
+        },
+        { signal },
+      )
+      .catch((thrown: MosaikError | undefined) => {
+        // The stored cursor shows whether the transaction was applied.
+        if (thrown?.code === 'ERR_SESSION_EXPIRED' || thrown?.code === 'ERR_RESULT_FORGOTTEN')
           return undefined;
-        });
-      // Continue with smaller transactions, or after the data that another process has applied.
-      if (applied?.value !== true) break;
-      position = applied.version;
-      // A few large records must not limit the rate for ever.
-      if (maxRecords === limit || ++transactions < TRANSACTIONS_BEFORE_GROWTH) continue;
-      maxRecords = Math.min(limit, 2 * maxRecords);
-      break;
-    }
+        if (thrown?.code !== 'ERR_COMMAND_TOO_LARGE' || news.length === 1) throw thrown;
+        processing.maxRecords = Math.ceil(news.length / 2);
+        return undefined;
+      });
+    if (applied === undefined) break;
+    if (!applied.value) return 'overtaken';
+    position = applied.version;
+    // A few large records must not limit the rate for ever.
+    if (maxRecords === limit || ++transactions < TRANSACTIONS_BEFORE_GROWTH) continue;
+    processing.maxRecords = Math.min(limit, 2 * maxRecords);
+    break;
   }
+  return 'ended';
 }
 
 async function savedCursorOf(progress: ProgressSpace, signal: AbortSignal | undefined) {

@@ -84,6 +84,45 @@ describe('processOnce', () => {
     await eachSeed({ count: 1, long: 300 }, (seed) => run(seed));
   }, 3_600_000);
 
+  it('opens few replays while another call does the work, and takes over when that stops', async () => {
+    const world = createWorld({ seed: 3, networkName: 'demo' });
+    await world.run(async () => {
+      const transport = world.host('node').transport();
+      const { streams, store, collections } = await Network.create('demo', { transport });
+      await store.retain(Payments, { storage: memory() });
+      const producer = streams.producer(Payments);
+      const accounts = await collections.open(Accounts);
+      let replays = 0;
+      const replay = (from: ReplayFrom) => {
+        replays++;
+        return store.replay(Payments, { from });
+      };
+      const stops = [new AbortController(), new AbortController()];
+      const calls = stops.map(({ signal }, index) =>
+        processOnce(
+          replay,
+          accounts,
+          (_, { balances }) => {
+            balances.set('count', (balances.get('count') ?? 0) + 1);
+            balances.set('worker', index);
+          },
+          { signal },
+        ),
+      );
+      for (let count = 0; count < 200; count++) {
+        await producer.send({ account: 'a', amount: 1 });
+        await world.sleep(20);
+      }
+      expect(accounts.balances.get('count')).toBe(200);
+      expect(replays).toBeLessThan(10);
+      stops[accounts.balances.get('worker') as number]?.abort();
+      await producer.send({ account: 'a', amount: 1 });
+      await world.until(() => accounts.balances.get('count') === 201, { withinMs: 1_200 });
+      for (const stop of stops) stop.abort();
+      await Promise.all(calls);
+    });
+  });
+
   it('uses smaller transactions if the changes of many records are too large for one', async () => {
     const Texts = stream<number>('texts');
     const Copies = space('copies', { texts: map<string>('texts'), cursor: cell<Cursor>('cursor') });

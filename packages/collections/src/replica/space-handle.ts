@@ -1,5 +1,6 @@
 import { requireWaitOptions } from '@mosaik/primitives';
 import type { SpaceMembers, SpaceParts } from '../space.ts';
+import { spaceRuntimes } from '../space-runtime.ts';
 import { rejectLater, withPacedErrors } from './end-later.ts';
 import { type CollectionHandleOptions, createHandle } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
@@ -35,5 +36,6 @@ export function createSpace(given: SpaceParts, options: Omit<CollectionHandleOpt
     // Its work in the background begins with the handle.
     if (kind.start !== undefined) void handles[name];
   }
+  spaceRuntimes.set(members, replica.runtime);
   return options.isWriter ? Object.assign(members, writes) : members;
 }

@@ -1,3 +1,5 @@
+import { MarkingMonitor } from './marking-monitor.ts';
+
 const MIB = 1024 * 1024;
 /** Minimum traffic between two checks, in bytes. The leader of a group allocates five times as much as it sends. */
 const CHECK_BYTES_MIN = MIB / 4;
@@ -13,6 +15,7 @@ const HUGE_BYTES = 8 * MIB;
 export interface Heap {
   /** Returns the sizes of all objects and of all buffers, including unused ones that were not collected yet. */
   sizes(): { readonly objectBytes: number; readonly bufferBytes: number };
+  /** Does nothing while a full collection may be running, which frees the buffers, too. */
   scavenge(): void;
 }
 
@@ -52,6 +55,7 @@ export class ScavengeTrigger {
   }
 }
 
+const marking = new MarkingMonitor();
 let collect: NodeJS.GCFunction | undefined;
 
 /** The heap of this thread. It loads `node:v8` on demand, because that would add 2 ms to each start. */
@@ -62,7 +66,7 @@ export const v8Heap: Heap = {
   },
   scavenge() {
     collect ??= collectorOfNewContext() ?? exposeCollector();
-    collect?.({ type: 'minor' });
+    if (!marking.mayBeMarking()) collect?.({ type: 'minor' });
   },
 };
 

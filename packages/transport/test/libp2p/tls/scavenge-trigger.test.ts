@@ -8,6 +8,29 @@ const MIB = 1024 * 1024;
 const READ_BYTES = 16 * 1024;
 const TOTAL_BYTES = 200 * MIB;
 
+/** Code of a function that allocates buffers until a garbage collection of a type is the latest one. */
+const UNTIL = `
+  const during = async (work) => {
+    const profiler = new v8.GCProfiler();
+    profiler.start();
+    await work();
+    return profiler.stop().statistics.map(({ gcType }) => gcType);
+  };
+  const allocate = async () => (await timers.promises.setImmediate(), new Uint8Array(100_000));
+  const until = async (type) => { while ((await during(allocate)).at(-1) !== type); };`;
+
+/** Runs a program with a heap of about 30 MB, and returns the collections of a scavenge after it. */
+async function collectionsAfter(steps: string): Promise<unknown> {
+  const program = `
+    const { v8Heap } = await import(${JSON.stringify(MODULE)});
+    ${UNTIL}
+    globalThis.objects = Array.from({ length: 300_000 }, (_, index) => ({ list: [index] }));
+    ${steps}
+    process.stdout.write(JSON.stringify(await during(v8Heap.scavenge)));`;
+  const flags = ['--expose-gc', '--no-concurrent-marking', '--input-type=module'];
+  return JSON.parse((await promisify(execFile)(process.execPath, [...flags, '-e', program])).stdout);
+}
+
 /** Receives messages in a model of a heap. `freedBy` names what frees their buffers. */
 function receive({ messageBytes = MIB, objectBytes = 0, freedBy = 'scavenge' }) {
   const counts = { checks: 0, scavenges: 0, peakBytes: 0 };
@@ -62,6 +85,14 @@ describe('the trigger for scavenges', () => {
     expect(stdout).toBe('undefined');
   });
 
+  it.each([
+    ['before its first scavenge', ''],
+    ['between two scavenges', 'v8Heap.scavenge(); gc(); v8Heap.scavenge();'],
+    ['after a long time without traffic', `v8Heap.scavenge(); gc(); v8Heap.scavenge(); for (let n = 0; n < 99; n++) gc({ type: 'minor' });`],
+  ])('does not force V8 to finish a full collection that has begun %s', async (_, before) => {
+    expect(await collectionsAfter(`${before} await until('IncrementalMarking');`)).toEqual([]);
+  });
+
   it('checks a large heap less often', () => {
     expect(receive({ objectBytes: 2048 * MIB }).checks).toBeLessThan(receive({}).checks / 20);
   });
@@ -74,6 +105,8 @@ describe('the trigger for scavenges', () => {
       const { v8Heap } = await import(${JSON.stringify(MODULE)});
       const [profiler, flags] = [new v8.GCProfiler(), v8.cachedDataVersionTag()];
       v8Heap.scavenge();
+      ${UNTIL}
+      await until('MarkSweepCompact');
       profiler.start();
       v8Heap.scavenge();
       const collections = profiler.stop().statistics.map(({ gcType }) => gcType);

@@ -45,6 +45,7 @@ export const worldFiles: readonly string[] = [
 export const nodePlaces: readonly string[] = [
   'packages/transport/src/libp2p/platform/node/',
   'packages/transport/src/libp2p/tls/',
+  'packages/transport/src/libp2p/heap/',
   'packages/discovery/src/finders/platform/node/',
   'packages/groups/src/platform/node/',
   'packages/sqlite/src/',

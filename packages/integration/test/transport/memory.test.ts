@@ -84,13 +84,10 @@ describe('memory that is lent to a link', () => {
   const ASKED_BYTES = 8_192;
   const sizes = Array.from({ length: MESSAGES }, (_, index) => sizeOf(index));
 
-  it('returns over TLS after it was written, and the received data is intact', async () => {
-    await exchange('tls', sizes.filter((size) => size > ASKED_BYTES).length);
-  });
-
-  it('does not return over Noise, which does not report writes, and the received data is intact', {
-    tags: 'slow',
-  }, async () => {
-    await exchange('noise', 0);
-  });
+  it.each(['tls', 'noise'] as const)(
+    'returns over %s after it was written, and the received data is intact',
+    async (encryption) => {
+      await exchange(encryption, sizes.filter((size) => size > ASKED_BYTES).length);
+    },
+  );
 });

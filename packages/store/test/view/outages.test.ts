@@ -92,8 +92,8 @@ it(
 );
 
 it('a view that has fallen behind the retention without an outage takes the state of another one', () =>
-  eachSeed({ count: 2, long: 50 }, (seed) =>
-    inWorld({ seed }, async (world) => {
+  eachSeed({ count: 2, long: 50 }, async (seed) => {
+    await inWorld({ seed }, async (world) => {
       const { producer, slow } = await startNodes(world, 'producer', 'slow');
       const Pages = stream<Uint8Array>('pages');
       await producer.store.retain(Pages, { storage: memory(), retention: { maxItems: 20 } });
@@ -112,5 +112,5 @@ it('a view that has fallen behind the retention without an outage takes the stat
       await world.until(() => view.offset === 700, { withinMs: 60_000, everyMs: 100 });
       expect([view.state, view.stats.missing]).toEqual([700, 0]);
       expect(view.stats.restored).toBeGreaterThan(600);
-    }),
-  ));
+    });
+  }));

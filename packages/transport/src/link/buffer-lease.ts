@@ -8,7 +8,7 @@ const leases = new WeakMap<ArrayBufferLike, BufferLease>();
  *
  * A link keeps a message until it has been written to a socket, and the sender is not notified. Without leases, memory for bulk data
  * would be allocated for each message, and the garbage collector would have to scan the heap to free it. A transport that has
- * copied bytes out calls {@link releaseBuffer} instead. Some transports never call it, such as Noise or one that passes the bytes to the
+ * copied bytes out calls {@link releaseBuffer} instead. Some transports never call it, such as that of a browser or one that passes the bytes to the
  * other side by reference. The lease then does not end, and the garbage collector frees the memory.
  */
 export interface BufferLease {

@@ -7,7 +7,7 @@ import type {
 } from '@libp2p/interface';
 import { noise, pureJsCrypto } from '@libp2p/noise';
 import type { Runtime } from '@mosaik/primitives';
-import { hasNoiseCipher } from '#platform/encryption';
+import { freeNoiseBuffers, hasNoiseCipher } from '#platform/encryption';
 import type { Credentials } from './credentials.ts';
 
 const SEED_BYTES = 32;
@@ -42,7 +42,9 @@ export async function noiseWithCredentials(
       const handshakeKey = secured.remotePeer.publicKey?.raw;
       const credential = secured.remoteExtensions?.webtransportCerthashes[0];
       const shown = handshakeKey && { handshakeKey, credential };
-      return { ...secured, remotePeer: await credentials.check(shown, expected) };
+      const remotePeer = await credentials.check(shown, expected);
+      freeNoiseBuffers(secured.connection);
+      return { ...secured, remotePeer };
     };
   return {
     protocol: inner.protocol,

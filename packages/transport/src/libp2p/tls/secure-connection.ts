@@ -6,9 +6,9 @@ import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
 import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { destroyAtEnd } from '../destroy-at-end.ts';
+import { scavenges } from '../heap/scavenge-trigger.ts';
 import type { DirectSource } from '../yamux/muxer.ts';
 import { readSocket } from './read-socket.ts';
-import { scavenges } from './scavenge-trigger.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;

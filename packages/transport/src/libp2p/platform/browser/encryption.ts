@@ -6,6 +6,9 @@ export const DEFAULT_ENCRYPTION: typeof Node.DEFAULT_ENCRYPTION = ['noise'];
 /** The Noise package contains the cipher for browsers. */
 export const hasNoiseCipher: typeof Node.hasNoiseCipher = () => true;
 
+/** A page cannot start a garbage collection. */
+export const freeNoiseBuffers: typeof Node.freeNoiseBuffers = () => {};
+
 export const tlsWithCredentials: typeof Node.tlsWithCredentials = () => {
   throw new InvalidArgumentError('encryption', "must be ['noise'] in a browser", 'tls');
 };

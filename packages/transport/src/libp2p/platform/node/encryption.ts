@@ -1,6 +1,7 @@
 import { getCiphers } from 'node:crypto';
 import type { Encryption } from '../../options.ts';
 
+export { freeNoiseBuffers } from '../../heap/noise-buffers.ts';
 export { tlsWithCredentials } from '../../tls/encrypter.ts';
 
 /** Supported encryptions, the preferred one first. */

@@ -86,10 +86,7 @@ export class FrameReader {
 
   /** Returns whether the payload is data. */
   #readPayload(payload: Uint8Array): boolean {
-    const mask = this.#mask;
-    const position = this.#position;
-    for (let index = 0; index < payload.length; index++)
-      payload[index] = (payload[index] as number) ^ (mask[(position + index) & 3] as number);
+    unmask(payload, this.#mask, this.#position);
     this.#position += payload.length;
     this.#missingBytes -= payload.length;
     const isData = this.#opcode < Opcode.Close;
@@ -109,6 +106,23 @@ export class FrameReader {
     if (this.#opcode === Opcode.Ping) this.#ping = content;
     else if (this.#opcode === Opcode.Close) this.#isClosed = true;
   }
+}
+
+/** Minimum size of a payload that is unmasked in words of four bytes. */
+const WORDS_FROM_BYTES = 64;
+
+/** Removes the mask from a part of a payload that begins at `position`. */
+function unmask(part: Uint8Array, mask: readonly number[], position: number): void {
+  const { length } = part;
+  let index = 0;
+  if (length >= WORDS_FROM_BYTES) {
+    const view = new DataView(part.buffer, part.byteOffset, length);
+    const word = mask.reduce((bits, byte, place) => bits | (byte << (8 * ((place - position) & 3))), 0);
+    for (; index <= length - MASK_BYTES; index += MASK_BYTES)
+      view.setInt32(index, view.getInt32(index, true) ^ word, true);
+  }
+  for (; index < length; index++)
+    part[index] = (part[index] as number) ^ (mask[(position + index) & 3] as number);
 }
 
 /** Checks the first two bytes of a frame. Returns its opcode. */

@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { ScavengeTrigger } from '../../../src/libp2p/tls/scavenge-trigger.ts';
+import { ScavengeTrigger } from '../../../src/libp2p/heap/scavenge-trigger.ts';
 
-const MODULE = new URL('../../../src/libp2p/tls/scavenge-trigger.ts', import.meta.url);
+const MODULE = new URL('../../../src/libp2p/heap/scavenge-trigger.ts', import.meta.url);
 const MIB = 1024 * 1024;
 const READ_BYTES = 16 * 1024;
 const TOTAL_BYTES = 200 * MIB;
@@ -88,7 +88,10 @@ describe('the trigger for scavenges', () => {
   it.each([
     ['before its first scavenge', ''],
     ['between two scavenges', 'v8Heap.scavenge(); gc(); v8Heap.scavenge();'],
-    ['after a long time without traffic', `v8Heap.scavenge(); gc(); v8Heap.scavenge(); for (let n = 0; n < 99; n++) gc({ type: 'minor' });`],
+    [
+      'after a long time without traffic',
+      `v8Heap.scavenge(); gc(); v8Heap.scavenge(); for (let n = 0; n < 99; n++) gc({ type: 'minor' });`,
+    ],
   ])('does not force V8 to finish a full collection that has begun %s', async (_, before) => {
     expect(await collectionsAfter(`${before} await until('IncrementalMarking');`)).toEqual([]);
   });

@@ -6,8 +6,8 @@ import { compareVersions } from '../entry/peer-entry.ts';
 import type { Gossip } from '../gossip/gossip.ts';
 import type { SyncSource } from '../sync/source.ts';
 
-/** Number of entries that are verified at once, which takes about 10 ms. */
-const ENTRIES_AT_ONCE = 64;
+/** Number of entries that are verified at once, which takes about 10 ms. A page without Web Crypto needs 2 ms for each. */
+const ENTRIES_AT_ONCE = (globalThis as { isSecureContext?: boolean }).isSecureContext === false ? 12 : 64;
 /** Mean delay of the rumour about a tombstone. After a partition, many nodes receive the same tombstones, and one rumour is enough. */
 const RUMOUR_DELAY_MS = 1_000;
 

@@ -355,7 +355,9 @@ export function removeUnused(source: string, id: string, platform: 'node' | 'bro
   const remove = (whole: string, head: string, name: string): string => {
     if (!(names?.includes(name) ?? head.startsWith('export'))) return whole;
     removed.set(name, `${head}${name}() {${body}}`);
-    return `${head}${name}() {${body}}`;
+    // No module imports a method, so a page does not even need its name.
+    const isOmitted = unused.onlyInBrowsers && !isCalled && head.startsWith(' ');
+    return isOmitted ? '' : `${head}${name}() {${body}}`;
   };
   const withoutFunctions = code.replace(FUNCTIONS, remove);
   const shorter = names === undefined ? withoutFunctions : withoutFunctions.replace(METHODS, remove);

@@ -51,8 +51,8 @@ export const ALL_LINKS_MAX: number = 2 * LINKS_MAX + REQUESTS_MAX;
 export interface ServedView extends Guarded {
   /** Returns the snapshot with this hash if it is still available, and otherwise the newest one. */
   servedSnapshot(hash?: Uint8Array): ViewSnapshot | undefined;
-  /** Makes a snapshot of the current state, unless there is a recent one. */
-  refreshSnapshot(): Promise<void>;
+  /** Makes a snapshot of the current state, unless a recent one may be enough for the peer. */
+  refreshSnapshot(peer: PeerId): Promise<void>;
 }
 
 export interface LogServerOptions {
@@ -231,7 +231,9 @@ export class LogServer {
     if (request.wantsFresh === true) {
       const limits = { what: 'making a snapshot', timeoutMs: FRESH_SNAPSHOT_MS, signal };
       // The previous snapshot is better than none.
-      await withTimeout(this.#options.scope.runtime, limits, () => served.refreshSnapshot()).catch(() => {});
+      await withTimeout(this.#options.scope.runtime, limits, () => served.refreshSnapshot(link.peer)).catch(
+        () => {},
+      );
     }
     await serveSnapshot({ link, request, offer: served.servedSnapshot(request.hash) }, signal);
   }

@@ -64,7 +64,7 @@ export async function askHeads(
   const heads = await Promise.all(
     peers.map(async (peer, index): Promise<HeldViewSnapshot | undefined> => {
       try {
-        const head = await withLink(reach, { peer, signal, timeoutMs: openingMs(reach, peer) }, (link) =>
+        const head = await withSnapshotLink(reach, { peer, signal }, (link) =>
           askHead(
             { reach, link, signal },
             { view, hash: undefined, from: 0, to: 0, wantsFresh: index < fresh },
@@ -129,7 +129,7 @@ export async function fetchSnapshot(
   for (const { peer, resumes } of attempts) {
     const from = download.next;
     try {
-      await withLink(reach, { peer, signal, timeoutMs: openingMs(reach, peer) }, async (link) => {
+      await withSnapshotLink(reach, { peer, signal }, async (link) => {
         const asked = { reach, link, signal };
         const answer = await askHead(asked, { view, hash: head.hash, from, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
@@ -152,10 +152,12 @@ export async function fetchSnapshot(
   return undefined;
 }
 
-/** Time limit for opening a link. A connected peer may be slow, but is not offline, because its connection would then end. */
-function openingMs({ isConnected }: Reach, peer: PeerId): number | undefined {
-  return isConnected(peer) ? SLOW_ANSWER_MS : undefined;
-}
+const withSnapshotLink: typeof withLink = (reach, { peer, signal }, use) => {
+  // A connected peer may be slow, but is not offline, because its connection would then end.
+  const open = () =>
+    withLink(reach, { peer, signal, timeoutMs: reach.isConnected(peer) ? SLOW_ANSWER_MS : undefined }, use);
+  return reach.snapshotRequests.run(peer, open, { signal });
+};
 
 function isInterruption(thrown: unknown): boolean {
   return thrown instanceof LinkEndedError || thrown instanceof PeerUnreachableError;

@@ -25,6 +25,10 @@ interface Divergence {
 export class SnapshotHistory {
   readonly #runtime: Pick<Runtime, 'now'>;
   #recentUntilMs = Number.NEGATIVE_INFINITY;
+  /** End of the time in which the last snapshot that was replaced early may still be downloaded. */
+  #replacedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The peers that were offered the newest snapshot instead of the current state. */
+  readonly #offeredTo = new Set<PeerId>();
   /** Newest first. */
   #heads: readonly SnapshotHead[] = [];
   #served: readonly ViewSnapshot[] = [];
@@ -36,8 +40,20 @@ export class SnapshotHistory {
     this.#runtime = runtime;
   }
 
-  get hasRecent(): boolean {
-    return this.#runtime.now() < this.#recentUntilMs;
+  /**
+   * Records a request for the current state. Returns whether it needs a new snapshot. A peer that asks again has met a gap after the
+   * recent one, because the retention is short.
+   */
+  requestFresh(peer: PeerId): boolean {
+    const nowMs = this.#runtime.now();
+    if (nowMs >= this.#recentUntilMs) return true;
+    if (!this.#offeredTo.has(peer) || nowMs < this.#replacedUntilMs) {
+      this.#offeredTo.add(peer);
+      return false;
+    }
+    this.#replacedUntilMs = this.#recentUntilMs;
+    this.#recentUntilMs = nowMs;
+    return true;
   }
 
   /** Returns the pairs of nodes whose snapshots differ at the same positions. */
@@ -59,6 +75,7 @@ export class SnapshotHistory {
     this.#recentUntilMs = this.#runtime.now() + recentMs;
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, SERVED);
+    this.#offeredTo.clear();
     this.#intervals = 0;
   }
 

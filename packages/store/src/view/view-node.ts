@@ -174,9 +174,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     return this.#history.served(hash);
   }
 
-  async refreshSnapshot(): Promise<void> {
+  async refreshSnapshot(peer: PeerId): Promise<void> {
     await this.#loaded;
-    if (!this.#history.hasRecent && this.#maySnapshot) await this.#makeSnapshot();
+    if (this.#history.requestFresh(peer) && this.#maySnapshot) await this.#makeSnapshot();
   }
 
   /** Closing makes the last snapshot. After a failure, the state may contain a part of a datum. */

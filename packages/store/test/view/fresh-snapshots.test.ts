@@ -1,0 +1,40 @@
+import { stream } from '@mosaik/streams';
+import { expect, it, vi } from 'vitest';
+import { memory } from '../../src/index.ts';
+import { REQUESTS_MAX } from '../../src/serve/reader-account.ts';
+import { ViewNode } from '../../src/view/view-node.ts';
+import { inWorld, range, startNodes } from '../support/cluster.ts';
+
+const Numbers = stream<number>('numbers');
+const count = { name: 'count', version: 1, initial: () => 0, apply: (state: number) => state + 1 };
+
+it('a new view is complete although the other one has made a snapshot just before the data', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second } = await startNodes(world, 'first', 'second');
+    await first.store.retain(Numbers, { storage: memory(), retention: { maxItems: 1 } });
+    await first.store.view(Numbers, count).when().caughtUp();
+    const numbers = first.streams.producer(Numbers);
+    for (const n of range(0, 3)) await Promise.all([numbers.send(n), world.sleep(1_000)]);
+    const view = second.store.view(Numbers, count);
+    await view.when().caughtUp();
+    expect(view.state).toBe(3);
+  }));
+
+it('all views restore a snapshot if more open together than a replica answers at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second } = await startNodes(world, 'first', 'second');
+    await first.store.retain(Numbers, { storage: memory() });
+    await first.streams.producer(Numbers).send(1);
+    const open = async ({ store }: typeof first) => {
+      const views = range(0, REQUESTS_MAX + 50).map((n) => store.view(Numbers, { ...count, name: `${n}` }));
+      await Promise.all(views.map((view) => view.when().caughtUp()));
+      return views;
+    };
+    await open(first);
+    await world.sleep(2_000);
+    using _slow = vi
+      .spyOn(ViewNode.prototype, 'refreshSnapshot')
+      .mockImplementation(() => world.sleep(1_000));
+    const views = await open(second);
+    expect(views.filter(({ stats }) => stats.restored === 0).length).toBe(0);
+  }));

@@ -10,6 +10,10 @@ const SMALL_BYTES = 4_096;
  * one after the other would otherwise send as many large entries.
  */
 const LARGE_BYTES_PER_MS = 64;
+/** Size of the large entries that may exceed that rate. A program that awaits the consumers of each new producer needs an announcement for each. */
+const BURST_BYTES = 4 * 1024 * 1024;
+/** Rate within such a burst. Changes that follow each other faster are still combined. */
+const BURST_BYTES_PER_MS = 1_024;
 /** Minimum average time between announcements, in ms. A program that changes a tag or opens a group for each request would announce more. */
 const INTERVAL_MS = 25;
 /** Limit of that time in a busy network, in ms. A node that changes less often is never delayed, and a refutation still arrives in time. */
@@ -46,7 +50,10 @@ export class Announcer {
   #signing: Promise<void> | undefined;
   #isDeparting = false;
   #running: Promise<void> | undefined;
-  #announcedAtMs = Number.NEGATIVE_INFINITY;
+  /** Time from which the sizes of the entries so far allow another one. */
+  #allowedBySizeAtMs = Number.NEGATIVE_INFINITY;
+  /** Time at which the large entries so far would have ended at their average rate. */
+  #bytesPacedToMs = Number.NEGATIVE_INFINITY;
   /** Time at which the announcements so far would have ended at the average rate. */
   #pacedToMs = Number.NEGATIVE_INFINITY;
   /** Number of verifications that the changes of other nodes have needed since the last announcement. */
@@ -151,11 +158,9 @@ export class Announcer {
     if (this.#changes !== undefined) this.announce();
   }
 
-  /** Time until another entry may be announced, which depends on the recent rate and on the size of the last one. */
+  /** Time until another entry may be announced, which depends on the number and the size of the recent ones. */
   #restMs(): number {
-    const bytes = this.#current?.bytes.length ?? 0;
-    const bySizeMs = bytes <= SMALL_BYTES ? 0 : bytes / LARGE_BYTES_PER_MS;
-    const atMs = Math.max(this.#announcedAtMs + bySizeMs, this.#pacedToMs - BURST * INTERVAL_MS);
+    const atMs = Math.max(this.#allowedBySizeAtMs, this.#pacedToMs - BURST * INTERVAL_MS);
     return atMs - this.#options.scope.runtime.now();
   }
 
@@ -171,8 +176,14 @@ export class Announcer {
     const { sign, build, publish } = this.#options;
     const version = { start: this.#start, update: this.nextMs() };
     this.#current = await signEntry(build(version, isDeparted), sign);
-    this.#announcedAtMs = this.#options.scope.runtime.now();
-    this.#pacedToMs = Math.max(this.#pacedToMs, this.#announcedAtMs) + this.#takeIntervalMs();
+    const nowMs = this.#options.scope.runtime.now();
+    this.#pacedToMs = Math.max(this.#pacedToMs, nowMs) + this.#takeIntervalMs();
+    const { length } = this.#current.bytes;
+    if (length > SMALL_BYTES) {
+      this.#bytesPacedToMs = Math.max(this.#bytesPacedToMs, nowMs) + length / LARGE_BYTES_PER_MS;
+      const byAverageMs = this.#bytesPacedToMs - BURST_BYTES / LARGE_BYTES_PER_MS;
+      this.#allowedBySizeAtMs = Math.max(byAverageMs, nowMs + length / BURST_BYTES_PER_MS);
+    }
     await publish(this.#current);
   }
 }

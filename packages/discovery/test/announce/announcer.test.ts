@@ -84,6 +84,23 @@ describe('an announcement', () => {
     expect(stage.published).toHaveLength(2);
   });
 
+  it('of a large entry follows each change until they have taken 4 MiB, and then at 64 kB/s', async () => {
+    stage.tags = Array.from({ length: 200 }, () => 'x'.repeat(128));
+    await stage.announcer.begin();
+    const bytesOf100Changes = async (): Promise<number> => {
+      stage.published.length = 0;
+      for (let change = 0; change < 100; change++) {
+        stage.nowMs += 50;
+        stage.announcer.announce();
+        await yieldNow(systemRuntime);
+      }
+      return stage.published.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    };
+    expect(await bytesOf100Changes()).toBeGreaterThan(2_500_000);
+    await bytesOf100Changes();
+    expect(await bytesOf100Changes()).toBeLessThan(5.5 * 64_000);
+  });
+
   it('is made less often than neighbours verify entries, and the last change is not lost', async () => {
     await stage.announcer.begin();
     for (let change = 1; change <= 1_000; change++) {

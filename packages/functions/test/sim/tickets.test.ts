@@ -151,8 +151,11 @@ it('a call is judged by a tag that was added just before it, also while announce
     const read = client.functions.caller(Read);
     client.discovery.addTags(...Array.from({ length: 300 }, (_, index) => `tag ${index}`));
     await expect(read(0)).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
-    client.discovery.addTags('other');
-    await client.discovery.pendingAnnouncement;
+    // These changes use up the burst for large entries.
+    for (let index = 0; index < 250; index++) {
+      client.discovery.addTags(`other ${index}`);
+      await client.discovery.pendingAnnouncement;
+    }
     client.discovery.addTags('reader');
     await expect(read(0, { timeoutMs: 50 })).rejects.toMatchObject({ code: 'ERR_CALL_REFUSED' });
     expect(await read(0)).toBe(1);

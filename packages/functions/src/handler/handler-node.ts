@@ -74,6 +74,8 @@ export class HandlerNode extends Closable implements Handler {
     this.#relief = new QueueRelief({
       scope: options.scope,
       queue: this.#queue,
+      handler: this,
+      log: options.log,
       hasOtherHandlers: options.hasOtherHandlers,
       refuse: (call) => this.#drop(call, FunctionCode.Returned, 'the queue of the handler is slow'),
     });

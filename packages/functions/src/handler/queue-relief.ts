@@ -1,7 +1,8 @@
-import type { Scope } from '@mosaik/primitives';
+import type { Log, Scope } from '@mosaik/primitives';
 import { Attempt } from '../link/frame.ts';
 import type { CallQueue } from './call-queue.ts';
 import type { HandledCall } from './handled-call.ts';
+import type { Handler } from './handler.ts';
 
 /** Interval at which a queue is examined, and the shorter one after it has returned calls. In ms. */
 const INTERVAL_MS = 5_000;
@@ -10,11 +11,15 @@ const RETURNING_INTERVAL_MS = 1_000;
 const REMAINING_MS_MIN = 60_000;
 /** Calls with larger requests stay, because their callers would have to send them again. */
 const REQUEST_BYTES_MAX = 64 * 1024;
+/** Number of running calls from which a stalled queue causes an alert. A handler with a lower limit than the default is meant to have a queue. */
+const ALERT_RUNNING_MIN = 900;
 
 interface QueueReliefOptions {
   readonly scope: Scope;
   readonly queue: CallQueue;
   readonly hasOtherHandlers: () => boolean;
+  readonly handler: Pick<Handler, 'name' | 'stats'>;
+  readonly log: Log;
   /** Refuses a call that has left the queue. */
   readonly refuse: (call: HandledCall) => void;
 }
@@ -26,6 +31,7 @@ interface QueueReliefOptions {
 export class QueueRelief {
   readonly #options: QueueReliefOptions;
   #isScheduled = false;
+  #hasAlerted = false;
   /** Numbers of calls since the interval began. */
   #cameBack = 0;
   #started = 0;
@@ -56,12 +62,26 @@ export class QueueRelief {
   /** Returns the number of calls that have left the queue. */
   #relieve(): number {
     const { queue, hasOtherHandlers, refuse } = this.#options;
+    const mayLeave = 4 * this.#cameBack <= this.#returned && hasOtherHandlers();
+    if (queue.size > 0 && this.#started === 0 && !mayLeave) this.#reportStall();
     // The other calls will probably start in the next interval.
     const late = queue.size - this.#started;
-    if (late <= 0 || 4 * this.#cameBack > this.#returned || !hasOtherHandlers()) return 0;
+    if (late <= 0 || !mayLeave) return 0;
     const calls = queue.inOrder.filter(mayMove).slice(-Math.min(late, 2 * this.#returned || 1));
     for (const call of calls) if (queue.delete(call)) refuse(call);
     return calls.length;
+  }
+
+  /** Streams have no timeout, so they could otherwise wait unnoticed for ever. */
+  #reportStall(): void {
+    const { name, stats } = this.#options.handler;
+    if (this.#hasAlerted || stats.running < ALERT_RUNNING_MIN) return;
+    this.#hasAlerted = true;
+    this.#options.log.alert(
+      'calls of %s wait because %d others do not end. Raise maxConcurrent, or add a handler',
+      name,
+      stats.running,
+    );
   }
 }
 

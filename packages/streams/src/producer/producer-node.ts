@@ -65,7 +65,7 @@ export class ProducerNode<In> {
   readonly definition: StreamDefinition<In, unknown>;
   readonly settings: ProducerSettings<In>;
   readonly sendQueue: SendQueue<In>;
-  readonly refused: Rejections = new Rejections();
+  readonly refused: Rejections = new Rejections(this);
   /** Rules for the tickets of consumers. */
   readonly ticketRules: readonly TicketRules[];
   readonly when: When;
@@ -95,7 +95,6 @@ export class ProducerNode<In> {
   #taken = 0;
   #takenBytes = 0;
   #droppedTooSlow = 0;
-  #refusedCount = 0;
 
   constructor(options: ProducerNodeOptions<In>) {
     const { definition, settings, scope, discovery, lookUp, metrics, sends, loopback } = options;
@@ -156,7 +155,7 @@ export class ProducerNode<In> {
       datums: this.#taken,
       bytes: this.#takenBytes,
       droppedTooSlow: this.#droppedTooSlow,
-      refused: this.#refusedCount,
+      refused: this.refused.total,
       undelivered: this.#undelivered?.count ?? 0,
     };
   }
@@ -191,8 +190,7 @@ export class ProducerNode<In> {
       this.#refusalOf(request.info) ??
       refusalOfCriteria(this.#fanout.channels, request, this.settings.maxConsumers);
     if (refusal !== undefined) {
-      this.#refusedCount++;
-      this.refused.add(request.info.peer, refusal.code);
+      this.refused.add(request.info.peer, refusal);
       return refusal;
     }
     this.refused.delete(request.info.peer);

@@ -4,6 +4,8 @@ import type { OnlineWhen } from '../conditions/when.ts';
 import type { ProducerOptions } from './producer.ts';
 import type { SubscriberLimits } from './subscribers/subscriber.ts';
 
+export const DEFAULT_MAX_CONSUMERS = 1_024;
+
 /** The options of a producer with defaults applied. */
 export interface ProducerSettings<In> {
   readonly acceptIf: (peer: PeerInfo) => boolean;
@@ -30,7 +32,7 @@ export function producerSettings<In>(options: ProducerOptions<In>): ProducerSett
     acceptIf: checkedPredicate('acceptIf', options.acceptIf) ?? (() => true),
     ticketRules: listTicketRules('ticketRules', options.ticketRules),
     onlineWhen: options.onlineWhen,
-    maxConsumers: requirePositive('maxConsumers', options.maxConsumers ?? 1024),
+    maxConsumers: requirePositive('maxConsumers', options.maxConsumers ?? DEFAULT_MAX_CONSUMERS),
     maxEgressBytesPerSecond: requirePositive(
       'maxEgressBytesPerSecond',
       options.maxEgressBytesPerSecond ?? Number.POSITIVE_INFINITY,

@@ -157,7 +157,9 @@ describe('capacity', () => {
       const first = firstConsumerNode.streams.consumer(Items);
       await first.when().subscribed();
       const second = secondConsumerNode.streams.consumer(Items);
-      await world.until(() => second.producers[0]?.stats.lastError === 'no capacity: 1 consumer at most');
+      await world.until(
+        () => second.producers[0]?.stats.lastError === 'no capacity: 1 consumer at most, see maxConsumers',
+      );
       expect(second.why().text).toContain('1 had no capacity: raise maxConsumers there');
       expect(second.why().facts).toMatchObject({ noCapacity: 1 });
       await first.close();
@@ -249,7 +251,9 @@ describe('criteria', () => {
     });
   });
 
-  it('of one peer may have 8,192 values in lists with default options', async () => {
+  it('of one peer may have 8,192 values in lists with default options, and the producer alerts once beyond that', async () => {
+    const lines: string[] = [];
+    using _ = { [Symbol.dispose]: setLogSink(({ message }) => lines.push(message)) };
     await inWorld({ seed: 11 }, async (world) => {
       const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
       const producer = producerNode.streams.producer(Items);
@@ -262,6 +266,8 @@ describe('criteria', () => {
       const [equal, further] = [watch(0), watch(128)];
       await equal.when().subscribed();
       await world.until(() => further.why().text.includes('8192 values in lists'), { withinMs: 5_000 });
+      await world.until(() => producer.stats.refused > 1, { withinMs: 30_000 });
+      expect(lines.filter((line) => line.includes('refuses consumers'))).toHaveLength(1);
     });
   });
 });

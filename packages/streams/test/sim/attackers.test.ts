@@ -171,19 +171,16 @@ describe('a subscriber with expensive criteria', () => {
     withAttacker(9, async ({ target, attacker, producer }) => {
       const entry = attacker.discovery.signedMe;
       const subscribeTo = async (index: number): Promise<RawLink> => {
-        const values = Array.from({ length: 256 }, (_, value) => `${index} ${value}`);
+        const $or = Array.from({ length: 127 }, (_, value) => ({ n: `${index} ${value}` }));
         const link = await openTo(target, attacker);
-        await link.sendEncoded(
-          encodeSubscribe({ stream: Items.id, criteria: { n: { $in: values } }, entry }),
-        );
+        await link.sendEncoded(encodeSubscribe({ stream: Items.id, criteria: { $or }, entry }));
         return link;
       };
-      await subscribeTo(1);
-      await subscribeTo(1);
-      await producer.when().subscribed().minimumOf(3);
-      const refused = await subscribeTo(2);
+      for (const index of [1, 2, 3, 4, 1]) await subscribeTo(index);
+      await producer.when().subscribed().minimumOf(6);
+      const refused = await subscribeTo(5);
       expect(await refused.ended).toMatchObject(closed(StreamCode.NoCapacity));
-      expect(producer.consumers).toHaveLength(3);
+      expect(producer.consumers).toHaveLength(6);
     }));
 
   it('takes a tenth of the time of a producer, however often it comes back', () =>

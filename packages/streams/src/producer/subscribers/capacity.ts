@@ -44,7 +44,7 @@ export function refusalOfNumber(
   if (consumers.length >= maxConsumers)
     return {
       code: StreamCode.NoCapacity,
-      reason: `no capacity: ${plural(maxConsumers, 'consumer')} at most`,
+      reason: `no capacity: ${plural(maxConsumers, 'consumer')} at most, see maxConsumers`,
     };
   const perPeerMax = Math.max(CHANNELS_PER_PEER_MIN, Math.floor(maxConsumers / 2));
   if (consumers.filter(({ info }) => info.peer === peer).length < perPeerMax) return undefined;

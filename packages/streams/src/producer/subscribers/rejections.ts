@@ -1,18 +1,42 @@
-import { type PeerId, setNewest } from '@mosaik/primitives';
+import { createLog, type PeerId, setNewest } from '@mosaik/primitives';
+import { StreamCode } from '../../codes.ts';
+import { DEFAULT_MAX_CONSUMERS } from '../settings.ts';
+import type { SubscriptionRefusal } from './capacity.ts';
 
 /** Maximum number of refused peers to remember for `why()`. */
 const REMEMBERED_MAX = 256;
+const log = createLog('streams');
+
+interface RefusingProducer {
+  readonly definition: { readonly name: string };
+  readonly settings: { readonly maxConsumers: number };
+}
 
 /** Peers whose last subscription was refused, with the code. */
 export class Rejections {
+  /** Number of all refused subscriptions. */
+  total = 0;
+  readonly #producer: RefusingProducer;
   readonly #codes = new Map<PeerId, number>();
+  #hasAlerted = false;
+
+  constructor(producer: RefusingProducer) {
+    this.#producer = producer;
+  }
 
   get size(): number {
     return this.#codes.size;
   }
 
-  add(peer: PeerId, code: number): void {
+  add(peer: PeerId, { code, reason }: SubscriptionRefusal): void {
+    this.total++;
     setNewest(this.#codes, peer, code, REMEMBERED_MAX);
+    const { definition, settings } = this.#producer;
+    // A program that has lowered the limit expects refusals.
+    if (this.#hasAlerted || code !== StreamCode.NoCapacity || settings.maxConsumers < DEFAULT_MAX_CONSUMERS)
+      return;
+    this.#hasAlerted = true;
+    log.alert('the producer of "%s" refuses consumers: %s', definition.name, reason);
   }
 
   delete(peer: PeerId): void {

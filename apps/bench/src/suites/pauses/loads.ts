@@ -1,9 +1,10 @@
 import {
+  type ConsumerOptions,
   fn,
   type JobQueue,
   machine,
   map,
-  type Network,
+  Network,
   type Producer,
   priorityQueue,
   queue,
@@ -143,6 +144,10 @@ export const loads: Readonly<Record<string, Load>> = {
       return () => Promise.all([send(), ...consumers.map(read)]);
     },
   },
+  'shares-400': burst(400, (index) => ({ share: `share ${index}` })),
+  'criteria-250': burst(250, (index) => ({ criteria: { n: { $ne: -1 - index } } })),
+  'bulk-large-heap-tls': bulkWithLargeHeap('tls'),
+  'bulk-large-heap-noise': bulkWithLargeHeap('noise'),
   'replays-4000': readers(4_000, async (node) => {
     const records = node.store.replay(Numbers, { from: 'start' })[Symbol.asyncIterator]();
     for (const _ of range(100)) await records.next();
@@ -196,6 +201,51 @@ async function subscribedProducers(node: Network, count: number): Promise<Produc
   const producers = definitions.map((definition) => node.streams.producer(definition));
   await Promise.all(definitions.map((definition) => node.streams.consumer(definition).when().subscribed()));
   return producers;
+}
+
+/** Sends 2,000 datums to consumers that each receive all of them. */
+function burst(count: number, optionsOf: (index: number) => ConsumerOptions<{ n: number }>): Load {
+  return {
+    async prepare(node) {
+      const Items = stream<{ n: number }>('items');
+      const consumers = range(count).map((index) => node.streams.consumer(Items, optionsOf(index)));
+      const producer = node.streams.producer(Items);
+      await producer.when().subscribed().minimumOf(count);
+      const items = range(2_000).map((n) => ({ n }));
+      const read = async (consumer: (typeof consumers)[number]): Promise<void> => {
+        for (const _ of items) await consumer.receive();
+      };
+      return () => Promise.all([producer.sendMany(items), ...consumers.map(read)]);
+    },
+  };
+}
+
+/** Sends 500 MB to a second node in a process that holds a million records. The consumer keeps the last 50 MB, which causes full collections. */
+function bulkWithLargeHeap(encryption: 'tls' | 'noise'): Load {
+  return {
+    async prepare(node) {
+      const Pages = stream<Uint8Array>('pages');
+      const records = range(1_000_000).map((index) => ({ index, list: [index] }));
+      const bootstrap = node.local.addresses.value;
+      const other = await Network.create('bench', {
+        listen: [],
+        bootstrap,
+        transport: { encryption: [encryption] },
+      });
+      const [producer, consumer] = [node.streams.producer(Pages), other.streams.consumer(Pages)];
+      const page = new Uint8Array(50_000);
+      const kept: unknown[] = [];
+      const transfer = async (pages: number): Promise<unknown> => {
+        const sent = producer.sendMany(range(pages).map(() => page));
+        for (const index of range(pages)) kept[index % 1_000] = await consumer.receive();
+        await sent;
+        return records;
+      };
+      // The first collections move the records to the old generation.
+      await transfer(4_000);
+      return () => transfer(10_000);
+    },
+  };
 }
 
 /** Five transactions that read and write this many entries each. */

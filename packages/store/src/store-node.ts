@@ -26,7 +26,6 @@ import type { StoreContext } from './context.ts';
 import { busyAlerts } from './fetch/busy-alerts.ts';
 import { CatalogWait } from './fetch/catalog-wait.ts';
 import { Introductions } from './fetch/introductions.ts';
-import { RequestSlots } from './fetch/request-slots.ts';
 import { introduce, type Reach } from './fetch/requests.ts';
 import type { LogIdentity, LogStore } from './log/log-storage.ts';
 import { machineOf } from './machine.ts';
@@ -356,7 +355,6 @@ export class StoreNode extends Closable implements Store {
       }),
       budget: new TurnBudget(runtime, REQUESTS_PER_TURN),
       downloads: new Semaphore(DOWNLOAD_BYTES_MAX),
-      snapshotRequests: new RequestSlots((peer) => reach.isConnected(peer)),
       onStillBusy: busyAlerts(this.#scope, log),
     };
     return reach;

@@ -22,7 +22,6 @@ import {
 } from '../wire/messages.ts';
 import { BlockValidator, type ReplicaMessage } from './block-validator.ts';
 import type { Introductions } from './introductions.ts';
-import type { RequestSlots } from './request-slots.ts';
 
 /** Time that a replica has for answering, including the time to connect. */
 export const ANSWER_MS = 5_000;
@@ -44,7 +43,6 @@ export interface Reach {
   readonly budget: TurnBudget;
   /** Limits the snapshots of views that the node downloads at once, by their bytes. */
   readonly downloads: Semaphore;
-  readonly snapshotRequests: RequestSlots;
   /** Called for each failed request to a replica that has been busy for a long time. */
   readonly onStillBusy: (peer: PeerId, error: Error) => void;
 }

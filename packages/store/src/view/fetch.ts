@@ -1,17 +1,27 @@
 import {
   DecodeError,
   equalBytes,
+  jitter,
   type PeerId,
   runInSlices,
   type Sliced,
   type StoreId,
   shortId,
+  sleep,
   type Timer,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
-import { ANSWER_MS, type Reach, request, SLOW_ANSWER_MS, unanswered, withLink } from '../fetch/requests.ts';
+import {
+  ANSWER_MS,
+  isTooMany,
+  type Reach,
+  request,
+  SLOW_ANSWER_MS,
+  unanswered,
+  withLink,
+} from '../fetch/requests.ts';
 import {
   type AskSnapshot,
   CHUNK_BYTES,
@@ -28,6 +38,8 @@ const CHUNK_MS = 30_000;
 const CONNECT_MS = 1_000;
 /** Maximum number of further attempts without a new chunk, after the connection to a node was interrupted. */
 const RESUMES_MAX = 2;
+/** Average delay before a request that a busy node has refused is repeated, in ms. */
+const BUSY_RETRY_MS = 1_000;
 
 /** The newest snapshot of a node. */
 export interface HeldViewSnapshot {
@@ -131,7 +143,7 @@ export async function fetchSnapshot(
     try {
       await withSnapshotLink(reach, { peer, signal }, async (link) => {
         const asked = { reach, link, signal };
-        const answer = await askHead(asked, { view, hash: head.hash, from, to });
+        const answer = await askHead(asked, { view, hash: head.hash, from: download.next, to });
         if (answer === undefined || !equalBytes(answer.hash, head.hash))
           throw new Error('the node has replaced its snapshot');
         for (; download.next < to; download.next++) {
@@ -152,11 +164,20 @@ export async function fetchSnapshot(
   return undefined;
 }
 
-const withSnapshotLink: typeof withLink = (reach, { peer, signal }, use) => {
-  // A connected peer may be slow, but is not offline, because its connection would then end.
-  const open = () =>
-    withLink(reach, { peer, signal, timeoutMs: reach.isConnected(peer) ? SLOW_ANSWER_MS : undefined }, use);
-  return reach.snapshotRequests.run(peer, open, { signal });
+/** Like {@link withLink}, but tries again while the peer answers too many other requests. Without a snapshot, the view may stay incomplete. */
+const withSnapshotLink: typeof withLink = async (reach, { peer, signal }, use) => {
+  const { runtime, isConnected } = reach;
+  const untilMs = runtime.now() + SLOW_ANSWER_MS;
+  while (true) {
+    // A connected peer may be slow, but is not offline, because its connection would then end.
+    const timeoutMs = isConnected(peer) ? SLOW_ANSWER_MS : undefined;
+    try {
+      return await withLink(reach, { peer, signal, timeoutMs }, use);
+    } catch (thrown) {
+      if (!isTooMany(toError(thrown)) || runtime.now() >= untilMs) throw thrown;
+    }
+    await sleep(runtime, jitter(runtime, BUSY_RETRY_MS, 0.5), { signal });
+  }
 };
 
 function isInterruption(thrown: unknown): boolean {

@@ -15,6 +15,8 @@ const START_OUTAGE_MS = 60_000;
 const ATTEMPTS_AFTER_MS = [0, 1_000, 2_000] as const;
 /** Time after a gap within which a further one shows that the view is too slow, in ms. */
 const TOO_SLOW_MS = 60_000;
+/** A repair without an outage is short, because the view loses further data meanwhile. The first answer may be an older snapshot. */
+const LAG_REPAIR = { limitMs: 1_500, delays: [0, 0] } as const;
 
 interface GapRepairOptions {
   readonly runtime: Runtime;
@@ -82,6 +84,13 @@ export class GapRepair {
     return positions() !== before;
   }
 
+  #attemptsAfter(outageMs: number): { readonly limitMs: number; readonly delays: readonly number[] } {
+    if (outageMs === 0) return LAG_REPAIR;
+    // While the view waited, the data of its own node would leave the retention.
+    const delays = this.#options.runtime.now() - this.#ownAtMs < OUTAGE_MIN_MS ? [0] : ATTEMPTS_AFTER_MS;
+    return { limitMs: Math.max(REPAIR_MIN_MS, outageMs / 2), delays };
+  }
+
   async #repair(skip: () => ViewPositions, signal: AbortSignal): Promise<void> {
     const { runtime, positions, restore } = this.#options;
     const nowMs = runtime.now();
@@ -99,10 +108,9 @@ export class GapRepair {
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();
-    const timer = runtime.setTimer(Math.max(REPAIR_MIN_MS, outageMs / 2), () => limit.abort());
+    const { limitMs, delays } = this.#attemptsAfter(outageMs);
+    const timer = runtime.setTimer(limitMs, () => limit.abort());
     const ended = AbortSignal.any([signal, limit.signal]);
-    // While the view waited, the data of its own node would leave the retention.
-    const delays = outageMs === 0 || nowMs - this.#ownAtMs < OUTAGE_MIN_MS ? [0] : ATTEMPTS_AFTER_MS;
     try {
       for (const delayMs of delays) {
         if (positions() !== before) break;

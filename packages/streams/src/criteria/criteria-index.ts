@@ -27,6 +27,9 @@ interface KeyChoice {
   readonly count: number;
 }
 
+/** Number of values for each field or operator that add to the allowed time. A peer could otherwise gain milliseconds per datum with long lists. */
+const TIMED_VALUES_PER_NODE = 3;
+
 const UNINDEXED: KeyChoice = { keys: undefined, count: Number.POSITIVE_INFINITY };
 
 /** The groups whose criteria require certain values or ranges of one field. */
@@ -105,7 +108,8 @@ export class CriteriaIndex<Subscriber> {
   #addGroup({ id, isWanted, size, requirements }: Selector): CriteriaGroup<Subscriber> {
     const { keys } = this.#rarest(requirements);
     const subscribers = new Set<Subscriber>();
-    const filter = this.#measured(isWanted, size.nodes + size.values, subscribers);
+    const cost = size.nodes + Math.min(size.values, TIMED_VALUES_PER_NODE * size.nodes);
+    const filter = this.#measured(isWanted, cost, subscribers);
     const group = { filter, keys, subscribers, evaluatedAt: -1 };
     this.#groups.set(id, group);
     if (keys === undefined) this.#unindexed = [...this.#unindexed, group];

@@ -118,6 +118,14 @@ describe('an index of criteria', () => {
     expect(excessMs.get(3)).toBeGreaterThan(80);
   });
 
+  it('charges slow criteria although they list many values', () => {
+    const { index, clock, excessMs, select } = createIndex();
+    const datum = Object.defineProperty({}, 'long', { get: () => (clock.nowMs += 0.01) });
+    index.add(1, selectorOf(STREAM, { long: { $nin: Array.from({ length: 256 }, (_, n) => -n) } }));
+    for (let count = 0; count < 10_000; count++) select(datum);
+    expect(excessMs.get(1)).toBeGreaterThan(60);
+  });
+
   it.each([{ readings: { $gt: 0 } }, { readings: 1 }])(
     'does not charge %j for the rest of a long list whose first item matches',
     (criteria) => {

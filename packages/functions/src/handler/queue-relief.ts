@@ -13,6 +13,8 @@ const REMAINING_MS_MIN = 60_000;
 const REQUEST_BYTES_MAX = 64 * 1024;
 /** Number of running calls from which a stalled queue causes an alert. A handler with a lower limit than the default is meant to have a queue. */
 const ALERT_RUNNING_MIN = 900;
+/** Time without a start after which a queue counts as stalled, in ms. */
+const STALLED_MS = 15_000;
 
 interface QueueReliefOptions {
   readonly scope: Scope;
@@ -32,6 +34,8 @@ export class QueueRelief {
   readonly #options: QueueReliefOptions;
   #isScheduled = false;
   #hasAlerted = false;
+  /** Monotonic time at which the queue has formed, or was last seen to advance. */
+  #advancedAtMs = 0;
   /** Numbers of calls since the interval began. */
   #cameBack = 0;
   #started = 0;
@@ -44,7 +48,9 @@ export class QueueRelief {
   /** Reports a call that could not run at once. */
   onArrived({ received }: HandledCall): void {
     if (received.attempt === Attempt.Back) this.#cameBack++;
-    if (!this.#isScheduled) this.#beginInterval(0);
+    if (this.#isScheduled) return;
+    this.#advancedAtMs = this.#options.scope.runtime.now();
+    this.#beginInterval(0);
   }
 
   /** Reports that a call has left the queue to run. */
@@ -62,11 +68,10 @@ export class QueueRelief {
   /** Returns the number of calls that have left the queue. */
   #relieve(): number {
     const { queue, hasOtherHandlers, refuse } = this.#options;
-    const mayLeave = 4 * this.#cameBack <= this.#returned && hasOtherHandlers();
-    if (queue.size > 0 && this.#started === 0 && !mayLeave) this.#reportStall();
+    if (queue.size > 0) this.#reportStall();
     // The other calls will probably start in the next interval.
     const late = queue.size - this.#started;
-    if (late <= 0 || !mayLeave) return 0;
+    if (late <= 0 || 4 * this.#cameBack > this.#returned || !hasOtherHandlers()) return 0;
     const calls = queue.inOrder.filter(mayMove).slice(-Math.min(late, 2 * this.#returned || 1));
     for (const call of calls) if (queue.delete(call)) refuse(call);
     return calls.length;
@@ -75,7 +80,10 @@ export class QueueRelief {
   /** Streams have no timeout, so they could otherwise wait unnoticed for ever. */
   #reportStall(): void {
     const { name, stats } = this.#options.handler;
-    if (this.#hasAlerted || stats.running < ALERT_RUNNING_MIN) return;
+    const nowMs = this.#options.scope.runtime.now();
+    if (this.#started > 0) this.#advancedAtMs = nowMs;
+    if (this.#hasAlerted || nowMs - this.#advancedAtMs < STALLED_MS || stats.running < ALERT_RUNNING_MIN)
+      return;
     this.#hasAlerted = true;
     this.#options.log.alert(
       'calls of %s wait because %d others do not end. Raise maxConcurrent, or add a handler',

@@ -1,45 +1,33 @@
-import type { GCProfiler } from 'node:v8';
-
-/** Number of garbage collections without a query after which the monitor stops. It adds two visits of all pages to each one. */
-const UNQUERIED_MAX = 64;
+import type { PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 
 /**
  * Detects whether V8 is marking objects for a full garbage collection. V8 does that in small steps, but a scavenge forces it to finish in
  * one pause, which takes about a millisecond for each MB of the heap.
+ *
+ * Node reports collections just before the callbacks of `setImmediate`, so the answer is most accurate there. A `v8.GCProfiler` would be
+ * synchronous, but keeps recording after `stop`, which leaks memory.
  */
 export class MarkingMonitor {
-  /** Only a profiler reports collections synchronously. Undefined while the monitor is stopped. */
-  #profiler: GCProfiler | undefined;
+  #observer: PerformanceObserver | undefined;
   #mayBeMarking = true;
-  #unqueried = 0;
 
-  /** Also returns true until the first collection after the monitor has started, because marking may have begun before that. */
+  /** Also returns true until a collection follows the first call, because marking may have begun before that call. */
   mayBeMarking(): boolean {
-    if (this.#profiler === undefined) this.#observe();
-    this.#unqueried = 0;
-    this.#read();
+    if (this.#observer === undefined) {
+      const hooks = process.getBuiltinModule('node:perf_hooks');
+      this.#observer = new hooks.PerformanceObserver((list) => this.#record(list.getEntries()));
+      this.#observer.observe({ type: 'gc' });
+    }
+    this.#record(this.#observer.takeRecords());
     return this.#mayBeMarking;
   }
 
-  #read(): void {
-    const previous = this.#profiler;
-    // The two overlap, because the objects of the report may start the marking.
-    this.#profiler = new (process.getBuiltinModule('node:v8').GCProfiler)();
-    this.#profiler.start();
-    const last = previous?.stop().statistics.findLast(({ gcType }) => gcType !== 'ProcessWeakCallbacks');
-    if (last !== undefined) this.#mayBeMarking = last.gcType === 'IncrementalMarking';
-  }
-
-  /** Stops the profiler when it is no longer read. Its report would otherwise grow without a limit. */
-  #observe(): void {
-    const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-    new PerformanceObserver((collections, observer) => {
-      this.#unqueried += collections.getEntries().length;
-      if (this.#unqueried < UNQUERIED_MAX) return;
-      observer.disconnect();
-      this.#profiler?.stop();
-      this.#profiler = undefined;
-      this.#mayBeMarking = true;
-    }).observe({ type: 'gc' });
+  #record(collections: readonly PerformanceEntry[]): void {
+    const { constants } = process.getBuiltinModule('node:perf_hooks');
+    for (const collection of collections) {
+      const { kind } = (collection as unknown as { readonly detail: { readonly kind: number } }).detail;
+      if (kind !== constants.NODE_PERFORMANCE_GC_WEAKCB)
+        this.#mayBeMarking = kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
+    }
   }
 }

@@ -1,3 +1,4 @@
+import { systemRuntime } from '@mosaik/primitives';
 import { MarkingMonitor } from './marking-monitor.ts';
 
 const MIB = 1024 * 1024;
@@ -10,6 +11,8 @@ const GROWTH_BYTES_MIN = 4 * MIB;
 const GROWTH_HEAP_SHARE = 1 / 20;
 /** A single buffer of this size starts a full collection anyway. */
 const HUGE_BYTES = 8 * MIB;
+/** Size of a heap from which a forced full collection is worse than a late scavenge. */
+const LARGE_HEAP_BYTES = 32 * MIB;
 
 /** The parts of a JavaScript heap that {@link ScavengeTrigger} needs. */
 export interface Heap {
@@ -57,6 +60,7 @@ export class ScavengeTrigger {
 
 const marking = new MarkingMonitor();
 let collect: NodeJS.GCFunction | undefined;
+let isScheduled = false;
 
 /** The heap of this thread. It loads `node:v8` on demand, because that would add 2 ms to each start. */
 export const v8Heap: Heap = {
@@ -65,10 +69,19 @@ export const v8Heap: Heap = {
     return { objectBytes: statistics.used_heap_size, bufferBytes: statistics.external_memory };
   },
   scavenge() {
-    collect ??= collectorOfNewContext() ?? exposeCollector();
-    if (!marking.mayBeMarking()) collect?.({ type: 'minor' });
+    if (isScheduled) return;
+    // Marking that has begun in this turn of the event loop is only reported at its end.
+    isScheduled = v8Heap.sizes().objectBytes >= LARGE_HEAP_BYTES;
+    if (isScheduled) systemRuntime.yieldTo(scavengeUnlessMarking);
+    else scavengeUnlessMarking();
   },
 };
+
+function scavengeUnlessMarking(): void {
+  isScheduled = false;
+  collect ??= collectorOfNewContext() ?? exposeCollector();
+  if (!marking.mayBeMarking()) collect?.({ type: 'minor' });
+}
 
 function collectorOfNewContext(): NodeJS.GCFunction | undefined {
   return process.getBuiltinModule('node:vm').runInNewContext('globalThis.gc');

@@ -8,25 +8,23 @@ const MIB = 1024 * 1024;
 const READ_BYTES = 16 * 1024;
 const TOTAL_BYTES = 200 * MIB;
 
-/** Code of a function that allocates buffers until a garbage collection of a type is the latest one. */
-const UNTIL = `
-  const during = async (work) => {
-    const profiler = new v8.GCProfiler();
-    profiler.start();
-    await work();
-    return profiler.stop().statistics.map(({ gcType }) => gcType);
-  };
-  const allocate = async () => (await timers.promises.setImmediate(), new Uint8Array(100_000));
-  const until = async (type) => { while ((await during(allocate)).at(-1) !== type); };`;
-
-/** Runs a program with a heap of about 30 MB, and returns the collections of a scavenge after it. */
-async function collectionsAfter(steps: string): Promise<unknown> {
+/** Runs steps in a process with a heap of about 50 MB, and returns the collections of a scavenge after them. */
+async function collectionsAfter(steps: string): Promise<string[]> {
   const program = `
     const { v8Heap } = await import(${JSON.stringify(MODULE)});
-    ${UNTIL}
-    globalThis.objects = Array.from({ length: 300_000 }, (_, index) => ({ list: [index] }));
+    const turn = () => timers.promises.setImmediate();
+    const scavenge = () => (v8Heap.scavenge(), turn());
+    const during = async (work) => {
+      const profiler = new v8.GCProfiler();
+      profiler.start();
+      await work();
+      return profiler.stop().statistics.map(({ gcType }) => gcType);
+    };
+    const allocate = async () => (await turn(), new Uint8Array(500_000));
+    const startMarking = async () => { while ((await during(allocate)).at(-1) !== 'IncrementalMarking'); };
+    globalThis.objects = Array.from({ length: 500_000 }, (_, index) => ({ list: [index] }));
     ${steps}
-    process.stdout.write(JSON.stringify(await during(v8Heap.scavenge)));`;
+    process.stdout.write(JSON.stringify(await during(scavenge)));`;
   const flags = ['--expose-gc', '--no-concurrent-marking', '--input-type=module'];
   return JSON.parse((await promisify(execFile)(process.execPath, [...flags, '-e', program])).stdout);
 }
@@ -87,13 +85,13 @@ describe('the trigger for scavenges', () => {
 
   it.each([
     ['before its first scavenge', ''],
-    ['between two scavenges', 'v8Heap.scavenge(); gc(); v8Heap.scavenge();'],
-    [
-      'after a long time without traffic',
-      `v8Heap.scavenge(); gc(); v8Heap.scavenge(); for (let n = 0; n < 99; n++) gc({ type: 'minor' });`,
-    ],
+    ['between two scavenges', 'await scavenge(); gc(); await scavenge();'],
   ])('does not force V8 to finish a full collection that has begun %s', async (_, before) => {
-    expect(await collectionsAfter(`${before} await until('IncrementalMarking');`)).toEqual([]);
+    expect(await collectionsAfter(`${before} await startMarking();`)).toEqual([]);
+  });
+
+  it('runs scavenges in a large heap again when the full collection has ended', async () => {
+    expect(await collectionsAfter('await scavenge(); await startMarking(); gc();')).toContain('Scavenge');
   });
 
   it('checks a large heap less often', () => {
@@ -108,10 +106,13 @@ describe('the trigger for scavenges', () => {
       const { v8Heap } = await import(${JSON.stringify(MODULE)});
       const [profiler, flags] = [new v8.GCProfiler(), v8.cachedDataVersionTag()];
       v8Heap.scavenge();
-      ${UNTIL}
-      await until('MarkSweepCompact');
+      const { PerformanceObserver, constants } = perf_hooks;
+      let kind;
+      new PerformanceObserver((list) => (kind = list.getEntries().at(-1).detail.kind)).observe({ type: 'gc' });
+      while (kind !== constants.NODE_PERFORMANCE_GC_MAJOR) await timers.promises.setImmediate(new Uint8Array(100_000));
       profiler.start();
       v8Heap.scavenge();
+      await timers.promises.setImmediate();
       const collections = profiler.stop().statistics.map(({ gcType }) => gcType);
       process.stdout.write(JSON.stringify([collections, typeof gc, vm.runInNewContext('typeof gc'), flags === v8.cachedDataVersionTag()]));`;
     const { stdout } = await promisify(execFile)(process.execPath, [

@@ -12,7 +12,7 @@ const SMALL_BYTES = 4_096;
 const LARGE_BYTES_PER_MS = 64;
 /** Size of the large entries that may exceed that rate. A program that awaits the consumers of each new producer needs an announcement for each. */
 const BURST_BYTES = 4 * 1024 * 1024;
-/** Rate within such a burst. Changes that follow each other faster are still combined. */
+/** Rate within such a burst. It falls with the changes of other nodes, because many may start together. */
 const BURST_BYTES_PER_MS = 1_024;
 /** Minimum average time between announcements, in ms. A program that changes a tag or opens a group for each request would announce more. */
 const INTERVAL_MS = 25;
@@ -177,12 +177,13 @@ export class Announcer {
     const version = { start: this.#start, update: this.nextMs() };
     this.#current = await signEntry(build(version, isDeparted), sign);
     const nowMs = this.#options.scope.runtime.now();
+    const burstRate = Math.max(LARGE_BYTES_PER_MS, BURST_BYTES_PER_MS / (1 + this.#othersVerifications));
     this.#pacedToMs = Math.max(this.#pacedToMs, nowMs) + this.#takeIntervalMs();
     const { length } = this.#current.bytes;
     if (length > SMALL_BYTES) {
       this.#bytesPacedToMs = Math.max(this.#bytesPacedToMs, nowMs) + length / LARGE_BYTES_PER_MS;
       const byAverageMs = this.#bytesPacedToMs - BURST_BYTES / LARGE_BYTES_PER_MS;
-      this.#allowedBySizeAtMs = Math.max(byAverageMs, nowMs + length / BURST_BYTES_PER_MS);
+      this.#allowedBySizeAtMs = Math.max(byAverageMs, nowMs + length / burstRate);
     }
     await publish(this.#current);
   }

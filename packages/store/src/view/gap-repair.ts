@@ -100,11 +100,12 @@ export class GapRepair {
     if (outageMs === 0 && nowMs - this.#skippedAtMs < TOO_SLOW_MS) return;
     const [before, skipped] = [positions(), skip()];
     const applied = before.forCursor();
-    // The application has seen the current state, so it must not lose any of its data.
+    // The application has seen the current state, so it must not lose any of its data. Positions only count missing datums, so a
+    // snapshot that lacks less than this gap could still lack earlier ones.
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !skipped.hasDataMissingIn(snapshot) &&
+        !before.hasDataMissingIn(snapshot) &&
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();

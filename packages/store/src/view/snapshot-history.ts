@@ -13,7 +13,7 @@ const INTERVALS_MAX = 64;
 const RECENT_MS = 10_000;
 /** A large snapshot stays recent for as long as its download takes at 20 kB/s, up to a limit. An interrupted download can then continue. */
 const SLOW_BYTES_PER_MS = 20;
-const RECENT_MAX_MS = 600_000;
+const DOWNLOAD_MAX_MS = 590_000;
 
 interface Divergence {
   readonly peer: PeerId;
@@ -25,7 +25,7 @@ interface Divergence {
 export class SnapshotHistory {
   readonly #runtime: Pick<Runtime, 'now'>;
   #recentUntilMs = Number.NEGATIVE_INFINITY;
-  /** End of the time in which the last snapshot that was replaced early may still be downloaded. */
+  /** End of the time in which the older one of the served snapshots may still be downloaded. An early snapshot would drop it. */
   #replacedUntilMs = Number.NEGATIVE_INFINITY;
   /** The peers that were offered the newest snapshot instead of the current state. */
   readonly #offeredTo = new Set<PeerId>();
@@ -71,8 +71,10 @@ export class SnapshotHistory {
 
   add(snapshot: ViewSnapshot): void {
     if (snapshot === this.#served[0]) return;
-    const recentMs = Math.min(RECENT_MS + snapshot.data.length / SLOW_BYTES_PER_MS, RECENT_MAX_MS);
-    this.#recentUntilMs = this.#runtime.now() + recentMs;
+    const nowMs = this.#runtime.now();
+    if (this.#offeredTo.size > 0)
+      this.#replacedUntilMs = Math.max(this.#replacedUntilMs, nowMs + downloadMs(this.#served[0]));
+    this.#recentUntilMs = nowMs + RECENT_MS + downloadMs(snapshot);
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, SERVED);
     this.#offeredTo.clear();
@@ -98,4 +100,8 @@ export class SnapshotHistory {
       this.#served.find(({ head }) => hash !== undefined && equalBytes(head.hash, hash)) ?? this.#served[0]
     );
   }
+}
+
+function downloadMs(snapshot: ViewSnapshot | undefined): number {
+  return Math.min((snapshot?.data.length ?? 0) / SLOW_BYTES_PER_MS, DOWNLOAD_MAX_MS);
 }

@@ -101,6 +101,26 @@ describe('an announcement', () => {
     expect(await bytesOf100Changes()).toBeLessThan(5.5 * 64_000);
   });
 
+  it('of a large entry waits longer within a burst if other nodes have changed since the last one', async () => {
+    stage.tags = Array.from({ length: 200 }, () => 'x'.repeat(128));
+    await stage.announcer.begin();
+    const waitAfter = async (otherChanges: number): Promise<number> => {
+      stage.nowMs += 10_000;
+      for (const timer of stage.timers.splice(0)) timer.fire();
+      await yieldNow(systemRuntime);
+      stage.nowMs += 10_000;
+      for (let change = 0; change < otherChanges; change++)
+        stage.announcer.otherChanged(stage.announcer.current);
+      stage.announcer.announce();
+      await yieldNow(systemRuntime);
+      stage.announcer.announce();
+      return stage.timers[0]?.delayMs ?? 0;
+    };
+    const { length } = stage.announcer.current.bytes;
+    expect(await waitAfter(0)).toBeCloseTo(length / 1_024);
+    expect(await waitAfter(20)).toBeCloseTo(length / 64);
+  });
+
   it('is made less often than neighbours verify entries, and the last change is not lost', async () => {
     await stage.announcer.begin();
     for (let change = 1; change <= 1_000; change++) {

@@ -1,7 +1,7 @@
 import { stream } from '@mosaik/streams';
 import { expect, it, vi } from 'vitest';
 import { memory } from '../../src/index.ts';
-import { REQUESTS_MAX } from '../../src/serve/reader-account.ts';
+import { REQUESTS_MAX, ReaderAccounts } from '../../src/serve/reader-account.ts';
 import { ViewNode } from '../../src/view/view-node.ts';
 import { inWorld, range, startNodes } from '../support/cluster.ts';
 
@@ -37,4 +37,23 @@ it('all views restore a snapshot if more open together than a replica answers at
       .mockImplementation(() => world.sleep(1_000));
     const views = await open(second);
     expect(views.filter(({ stats }) => stats.restored === 0).length).toBe(0);
+  }));
+
+it('a new view replays the log if another node refuses its requests for half a minute', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { replica, busy, late } = await startNodes(world, 'replica', 'busy', 'late');
+    await replica.store.retain(Numbers, { storage: memory() });
+    await replica.streams.producer(Numbers).send(1);
+    const { add } = ReaderAccounts.prototype;
+    using accounts = vi.spyOn(ReaderAccounts.prototype, 'add');
+    await busy.store.view(Numbers, count).when().caughtUp();
+    await world.sleep(2_000);
+    const [ofReplica] = accounts.mock.contexts;
+    accounts.mockImplementation(function (this: ReaderAccounts, peer) {
+      return Object.assign(add.call(this, peer), this === ofReplica ? {} : { requests: REQUESTS_MAX });
+    });
+    const view = late.store.view(Numbers, count);
+    await world.sleep(25_000);
+    expect(view.state).toBe(0);
+    await world.until(() => view.state === 1, { withinMs: 10_000 });
   }));

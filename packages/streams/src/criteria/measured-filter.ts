@@ -18,7 +18,7 @@ const UNUSED_MS_MAX = 100;
 
 interface MeasuredFilterOptions {
   readonly runtime: Pick<Runtime, 'now'>;
-  /** Number of fields, operators and values. */
+  /** Size of the criteria, in multiples of {@link ALLOWED_MS}. */
   readonly cost: number;
   /** Receives the estimated time since its last call, and the part of it that exceeds the allowance, in ms. */
   readonly onSpent: (ms: number, excessMs: number) => void;

@@ -18,7 +18,8 @@ export class Rejections {
   total = 0;
   readonly #producer: RefusingProducer;
   readonly #codes = new Map<PeerId, number>();
-  #hasAlerted = false;
+  /** The reasons that have caused an alert. There is one for each limit. */
+  readonly #alerted = new Set<string>();
 
   constructor(producer: RefusingProducer) {
     this.#producer = producer;
@@ -33,9 +34,9 @@ export class Rejections {
     setNewest(this.#codes, peer, code, REMEMBERED_MAX);
     const { definition, settings } = this.#producer;
     // A program that has lowered the limit expects refusals.
-    if (this.#hasAlerted || code !== StreamCode.NoCapacity || settings.maxConsumers < DEFAULT_MAX_CONSUMERS)
-      return;
-    this.#hasAlerted = true;
+    const isExpected = code !== StreamCode.NoCapacity || settings.maxConsumers < DEFAULT_MAX_CONSUMERS;
+    if (isExpected || this.#alerted.has(reason)) return;
+    this.#alerted.add(reason);
     log.alert('the producer of "%s" refuses consumers: %s', definition.name, reason);
   }
 

@@ -34,6 +34,9 @@ import { LinkPool } from './shared-link/link-pool.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
 
+/** Limits the time in which the shares of a node unpack and distribute data in a turn. */
+const SHARE_SLICE = { ms: 10, resumed: 256, renewsAtOnce: true };
+
 /** A producer and its handles. */
 interface Produced {
   readonly node: ProducerNode<never>;
@@ -60,6 +63,7 @@ export class StreamsNode extends Closable implements Streams {
   /** A program may close thousands of producers at once. */
   readonly #closes: TurnBudget;
   readonly #reads: TimeSlices;
+  readonly #shareSlices: TimeSlices;
 
   constructor(options: StreamsOptions) {
     super();
@@ -72,6 +76,7 @@ export class StreamsNode extends Closable implements Streams {
     this.#closes = new TurnBudget(transport.runtime, ITEMS_PER_TURN);
     this.#introductions = new Introductions(discovery, (link) => this.#links.sharedLinkOf(link));
     this.#reads = new TimeSlices(transport.runtime);
+    this.#shareSlices = new TimeSlices(transport.runtime, SHARE_SLICE);
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'streams',
@@ -212,6 +217,7 @@ export class StreamsNode extends Closable implements Streams {
           metrics: streamMetrics(transport.metrics, definition.name),
           sends: this.#sends,
           seals: this.#seals,
+          shareSlices: this.#shareSlices,
           loopback: () => this.#links.loopback(),
         }),
     );

@@ -10,6 +10,7 @@ import {
   type MosaikError,
   type PeerId,
   type Scope,
+  type TimeSlices,
   type WaitOptions,
   type WatchSource,
 } from '@mosaik/primitives';
@@ -56,6 +57,7 @@ interface ProducerNodeOptions<In> {
   /** Shared by all producers of the node. */
   readonly sends: SendBudget;
   readonly seals: SealScheduler;
+  readonly shareSlices: TimeSlices;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
 }
@@ -75,6 +77,7 @@ export class ProducerNode<In> {
   readonly #metrics: StreamMetrics;
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
+  readonly #shareSlices: TimeSlices;
   readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
   readonly #onPeerChange = (): void => this.#reviewConsumers('changed');
@@ -106,6 +109,7 @@ export class ProducerNode<In> {
     this.#metrics = metrics;
     this.#sends = sends;
     this.#seals = options.seals;
+    this.#shareSlices = options.shareSlices;
     this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers('all'));
@@ -247,6 +251,7 @@ export class ProducerNode<In> {
       name: this.definition.name,
       scope: this.#scope,
       epoch: this.#epoch,
+      slices: this.#shareSlices,
       subscribe: (candidate, stalledMs) => {
         const { outbound, inbound } = this.#loopback();
         this.#open({ ...candidate, link: inbound }, stalledMs);

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createScope } from '@mosaik/primitives';
+import { createScope, TimeSlices } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { expect, it } from 'vitest';
 import { Shares } from '../../src/producer/shares/shares.ts';
@@ -23,6 +23,7 @@ it('a consumer that returns as soon as its share has ended begins another share'
       name: 'items',
       scope,
       epoch: '0'.repeat(16) as Epoch,
+      slices: new TimeSlices(runtime),
       subscribe: () => {
         const { inbound, outbound } = loopback();
         sources.push(inbound);

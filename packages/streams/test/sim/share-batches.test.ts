@@ -1,3 +1,4 @@
+import { workPerTurn } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -82,3 +83,25 @@ it('a flush after a large block does not wait for later data', async () => {
       expect(world.now - sinceMs).toBeLessThan(1_000);
     });
 });
+
+it('a burst for many shares lets other events of the producer run, and reaches each share in order', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode } = await startNodes(world, 'producerNode');
+    const work = workPerTurn(producerNode.host.runtime, 0.1);
+    const Items = stream<number>('items');
+    const consumers = range(0, 200).map((n) => producerNode.streams.consumer(Items, { share: `share ${n}` }));
+    const producer = producerNode.streams.producer(Items);
+    await producer.when().subscribed().minimumOf(consumers.length);
+    const items = range(0, 100);
+    const received = consumers.map(async (consumer) => {
+      const datums: number[] = [];
+      while (datums.length < items.length) {
+        datums.push(await consumer.receive());
+        work.count();
+      }
+      return datums;
+    });
+    await producer.sendMany(items);
+    expect(await Promise.all(received)).toEqual(consumers.map(() => items));
+    expect(work.max).toBeLessThan(500);
+  }));

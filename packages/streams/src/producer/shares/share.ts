@@ -5,6 +5,7 @@ import {
   type Scope,
   type Sliced,
   type Timer,
+  type TimeSlices,
   type WaitOptions,
   waitFor,
 } from '@mosaik/primitives';
@@ -49,6 +50,8 @@ export interface ShareEnd {
 interface ShareOptions {
   readonly scope: Scope;
   readonly epoch: Epoch;
+  /** Shared by all shares of the node. */
+  readonly slices: TimeSlices;
   /** Sequence number at which the share begins. */
   readonly first: Sequence;
   /** First sequence number of the data that an earlier share of the same name has lost. */
@@ -176,13 +179,7 @@ export class Share {
     const stopListening = onAbort(closing, () => this.#end(0));
     try {
       for await (const batch of source.batches()) {
-        for (const message of batch) {
-          for (const _ of this.#take(message)) await this.#untilDistributed();
-          this.#takenMessages++;
-          // A flush ends with this message, and must not wait for the next one.
-          this.#reportProgress();
-          if (this.#isFull) await this.#untilRoom();
-        }
+        await this.#takeAll(batch);
         this.#distribute();
       }
       await this.#until(() => this.#waiting.length === 0);
@@ -195,6 +192,18 @@ export class Share {
     if (!this.#isOver) for (const member of this.members) member.finish(this.#next);
     this.#end(0);
     stopListening();
+  }
+
+  async #takeAll(messages: readonly Uint8Array[]): Promise<void> {
+    for (const message of messages) {
+      const pause = this.#options.slices.check();
+      if (pause !== undefined) await pause;
+      for (const _ of this.#take(message)) await this.#untilDistributed();
+      this.#takenMessages++;
+      // A flush ends with this message, and must not wait for the next one.
+      this.#reportProgress();
+      if (this.#isFull) await this.#untilRoom();
+    }
   }
 
   /** Yields whenever enough data waits for all members. Hundreds of shares would otherwise unpack the same large block in one turn. */
@@ -299,8 +308,12 @@ export class Share {
   /** Receives the reports of a member until its link ends. */
   async #follow(member: ShareMember): Promise<void> {
     try {
-      for await (const batch of member.link.batches())
+      for await (const batch of member.link.batches()) {
         for (const message of batch) this.#onProcessed(member, message);
+        const pause = this.#options.slices.check();
+        if (pause !== undefined) await pause;
+        this.#distribute();
+      }
     } catch (thrown) {
       if (thrown instanceof DecodeError) member.close(StreamCode.Malformed, thrown.message);
       else if (!(thrown instanceof LinkEndedError)) throw thrown;
@@ -316,9 +329,7 @@ export class Share {
       this.#rejected.add(rejected, member, [...this.members]);
     }
     member.processed(count);
-    if (member.unread.length > 0 || !this.members.has(member)) return;
-    this.#idle.add(member);
-    this.#distribute();
+    if (member.unread.length === 0 && this.members.has(member)) this.#idle.add(member);
   }
 
   #remove(member: ShareMember): void {

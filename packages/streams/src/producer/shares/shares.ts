@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { createLog, type Scope, type WaitOptions } from '@mosaik/primitives';
+import { createLog, type Scope, type TimeSlices, type WaitOptions } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import type { Selector } from '../../criteria/filter.ts';
 import { forgetOldest } from '../../forget-oldest.ts';
@@ -27,6 +27,8 @@ interface SharesOptions {
   readonly name: string;
   readonly scope: Scope;
   readonly epoch: Epoch;
+  /** Shared by all shares of the node. */
+  readonly slices: TimeSlices;
   /** Subscribes a share like a single consumer. */
   readonly subscribe: (
     first: ShareCandidate,
@@ -105,13 +107,14 @@ export class Shares {
   }
 
   #create(key: string, candidate: ShareCandidate): Share {
-    const { scope, epoch, subscribe, onChange } = this.#options;
+    const { scope, epoch, slices, subscribe, onChange } = this.#options;
     const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
     if (empty.length >= EMPTY_MAX) empty.sort((a, b) => a.leftAtMs - b.leftAtMs)[0]?.expire();
     const share = new Share({
       ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,
       epoch,
+      slices,
       lostFrom: this.#ends.get(key)?.lostFrom,
       onChange,
       onDropped: () => this.#reportDropped(),

@@ -31,6 +31,8 @@ const log = createLog('groups:log');
 const READ_BYTES = 4 * 1024 * 1024;
 /** The same for entries. That many bytes can be 150,000 of them, which would block the event loop and exceed the limit for arguments. */
 const READ_ENTRIES = 4_096;
+/** Number of chunks that are read at once for a restore. Each read may wait for a transaction, because new entries are written meanwhile. */
+const CHUNKS_AHEAD = 4;
 
 /**
  * Maximum number of chunks that are written in one transaction. With one, a log can grow faster than the snapshot is written. With many,
@@ -205,8 +207,16 @@ export async function restoreFrom(
 
 /** Reads the chunks after the first one, which contains the lineage. Each is valid until the next one is requested. */
 async function* stateChunks(snapshot: SnapshotReader): AsyncGenerator<Uint8Array, void, void> {
-  for (let position = 1; position < snapshot.manifest.chunkHashes.length; position++) {
-    const chunk = await snapshot.read(position);
+  const { length } = snapshot.manifest.chunkHashes;
+  const reads: Promise<Uint8Array>[] = [];
+  for (let position = 1; position < length; position++) {
+    while (reads.length < Math.min(CHUNKS_AHEAD, length - position)) {
+      const read = snapshot.read(position + reads.length);
+      // Its error is thrown below, unless the restore has ended before.
+      read.catch(() => {});
+      reads.push(read);
+    }
+    const chunk = await (reads.shift() as Promise<Uint8Array>);
     yield chunk;
     snapshot.free?.(chunk);
   }

@@ -65,7 +65,7 @@ export const processFiles: readonly string[] = [
   'packages/testing/src/seeds/environment.ts',
   'packages/state-machine/src/guard/node-modules.ts',
   'packages/groups/src/development.ts',
-  'packages/raft-log/src/sha256.ts',
+  'packages/primitives/src/sha256.ts',
   'packages/mosaik/src/signals.ts',
   'packages/mosaik/src/closed-errors.ts',
   'packages/mosaik/src/prometheus/process-metrics.ts',

@@ -1,5 +1,5 @@
 import { invariant } from '@mosaik/primitives';
-import { sha256Of } from './sha256.ts';
+import { sha256Of } from '@mosaik/primitives/sha256';
 
 /** Length of a SHA-256 hash in bytes. */
 export const HASH_BYTES = 32;

@@ -46,7 +46,7 @@ const REQUESTS: Readonly<
     return await endOf(link);
   },
   'read a store': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('store/log', 6));
+    await using link = await attacker.open(victim.local.peerId, raw('store/log', 7));
     await link.send(Uint8Array.of(1, ...encodeCbor([idToBytes(Ticks.id), entry, null])));
     return await endOf(link);
   },

@@ -12,6 +12,7 @@ import {
   toError,
   withTimeout,
 } from '@mosaik/primitives';
+import { sha256Of } from '@mosaik/primitives/sha256';
 import { type Link, LinkEndedError, PeerUnreachableError } from '@mosaik/transport';
 import {
   ANSWER_MS,
@@ -30,7 +31,7 @@ import {
   encodeAskSnapshot,
   type SnapshotHead,
 } from '../wire/snapshots.ts';
-import { coveredBy, hashOf, lackedIn } from './snapshot.ts';
+import { coveredBy, lackedIn, rootOf } from './snapshot.ts';
 
 /** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
 const CHUNK_MS = 30_000;
@@ -152,8 +153,7 @@ export async function fetchSnapshot(
           data.set(chunk, download.next * CHUNK_BYTES);
         }
       });
-      const hash = await runInSlices(reach.runtime, hashOf(data), { signal });
-      return equalBytes(hash, head.hash) ? data : undefined;
+      return equalBytes(rootOf(head.chunks), head.hash) ? data : undefined;
     } catch (thrown) {
       if (signal.aborted) return undefined;
       onRefused(peer, toError(thrown));
@@ -186,7 +186,8 @@ function isInterruption(thrown: unknown): boolean {
 
 function* verify({ bytes, chunks }: SnapshotHead, index: number, chunk: Uint8Array): Sliced<void> {
   const length = Math.min(CHUNK_BYTES, bytes - index * CHUNK_BYTES);
-  if (chunk.length !== length || !equalBytes(yield* hashOf(chunk), chunks[index] as Uint8Array))
+  yield;
+  if (chunk.length !== length || !equalBytes(sha256Of(chunk), chunks[index] as Uint8Array))
     throw new DecodeError('malformed', `the hash of chunk ${index} is wrong`);
 }
 

@@ -3,7 +3,7 @@ import type { StoreContext } from '../context.ts';
 import { LogStorageError } from '../log/errors.ts';
 import type { LogStore } from '../log/log-storage.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
-import { chunkHashesOf, decodeSaved, encodeSaved, readSnapshot } from './snapshot.ts';
+import { decodeSaved, encodeSaved, readSnapshot } from './snapshot.ts';
 
 /** Rate at which snapshots that are due by time are written, at most: 6 MB a minute. The view applies no data while it makes one. */
 const BYTES_PER_MS = 100;
@@ -77,10 +77,9 @@ export class SnapshotSlot {
    */
   async #verify(saved: Uint8Array, signal: AbortSignal): Promise<ViewSnapshot | string> {
     const { runtime } = this.#options;
-    const { version, hash, data } = await runInSlices(runtime, decodeSaved(saved), { signal });
+    const { version, hash, chunks, data } = await runInSlices(runtime, decodeSaved(saved), { signal });
     if (version !== this.#options.version) return version;
     this.#hash = hash;
-    const chunks = await runInSlices(runtime, chunkHashesOf(data), { signal });
     return { head: { positions: readSnapshot(data).positions, bytes: data.length, hash, chunks }, data };
   }
 

@@ -5,14 +5,17 @@ import {
   decodeCbor,
   equalBytes,
   MosaikError,
+  runAtOnce,
   type Sliced,
 } from '@mosaik/primitives';
+import { sha256Of } from '@mosaik/primitives/sha256';
 import { blake3 } from '@noble/hashes/blake3.js';
 import { malformed, readArray, readBytes } from '../wire/fields.ts';
 import {
   CHUNK_BYTES,
   POSITIONS_MAX,
   readPositions,
+  type SnapshotHead,
   type ViewPosition,
   type ViewSnapshot,
   writePositions,
@@ -27,8 +30,8 @@ const LIMITS = {
   int64: 'number',
 } as const;
 const snapshotEncoder = cborEncoder(LIMITS);
-/** Number of bytes that are hashed in a slice. */
-const SLICE_BYTES = 64 * 1024;
+/** Format of a snapshot in a storage. Format 1 differs only in its hash, which is BLAKE3 of all data. */
+const SAVED_FORMAT = 2;
 /** Major type 2 in the first byte of a CBOR item (RFC 8949 §3.1). */
 const BYTE_STRING = 2 << 5;
 
@@ -54,8 +57,7 @@ export interface Snapshot {
 export function* offerOf({ positions, state }: Snapshot): Sliced<ViewSnapshot> {
   if (state.length > SNAPSHOT_BYTES_MAX - 1024 * 1024) throw new SnapshotTooLargeError(state.length);
   const data = yield* encodeList([writePositions(positions)], state);
-  const hash = yield* hashOf(data);
-  return { head: { positions, bytes: data.length, hash, chunks: yield* chunkHashesOf(data) }, data };
+  return { head: { positions, bytes: data.length, ...(yield* hashesOf(data)) }, data };
 }
 
 /** Encodes the CBOR list `[...fields, bytes]`. */
@@ -67,22 +69,25 @@ function encodeList(fields: readonly unknown[], bytes: Uint8Array): Sliced<Uint8
   return concatInSlices([start, bytes]);
 }
 
-/** Computes the BLAKE3 hash. */
-export function* hashOf(bytes: Uint8Array): Sliced<Uint8Array> {
-  const hash = blake3.create();
-  for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
+type SnapshotHashes = Pick<SnapshotHead, 'hash' | 'chunks'>;
+
+/** Computes the hashes of a snapshot, with a slice for each chunk. */
+export function* hashesOf(data: Uint8Array): Sliced<SnapshotHashes> {
+  const chunks: Uint8Array[] = [];
+  for (const chunk of chunksOf(data)) {
     yield;
-    hash.update(bytes.subarray(at, at + SLICE_BYTES));
+    chunks.push(sha256Of(chunk));
   }
-  return hash.digest();
+  return { hash: rootOf(chunks), chunks };
 }
 
-/** Computes the hash of each chunk of a snapshot. */
-export function* chunkHashesOf(data: Uint8Array): Sliced<Uint8Array[]> {
-  const chunks: Uint8Array[] = [];
-  for (let at = 0; at < data.length; at += CHUNK_BYTES)
-    chunks.push(yield* hashOf(data.subarray(at, at + CHUNK_BYTES)));
-  return chunks;
+/** Computes the hash of a whole snapshot from the hashes of its chunks. */
+export function rootOf(chunks: readonly Uint8Array[]): Uint8Array {
+  return sha256Of(runAtOnce(concatInSlices(chunks)));
+}
+
+function* chunksOf(data: Uint8Array): Generator<Uint8Array, void, void> {
+  for (let at = 0; at < data.length; at += CHUNK_BYTES) yield data.subarray(at, at + CHUNK_BYTES);
 }
 
 /**
@@ -106,7 +111,7 @@ interface Saved {
 
 /** Encodes a snapshot for storage. */
 export function encodeSaved({ version, hash, data }: Saved): Sliced<Uint8Array> {
-  return encodeList([1, version, hash], data);
+  return encodeList([SAVED_FORMAT, version, hash], data);
 }
 
 /**
@@ -114,13 +119,24 @@ export function encodeSaved({ version, hash, data }: Saved): Sliced<Uint8Array> 
  *
  * @throws {DecodeError} when the snapshot is damaged.
  */
-export function* decodeSaved(saved: Uint8Array): Sliced<Saved> {
+export function* decodeSaved(saved: Uint8Array): Sliced<Saved & SnapshotHashes> {
   const [format, version, expected, bytes] = readArray(decodeCbor(saved, { ...LIMITS, copyBytes: false }), 4);
-  if (format !== 1 || typeof version !== 'string') throw malformed('a snapshot of another format');
+  if ((format !== 1 && format !== SAVED_FORMAT) || typeof version !== 'string')
+    throw malformed('a snapshot of another format');
   const data = readBytes(bytes);
-  const hash = yield* hashOf(data);
-  if (!equalBytes(readBytes(expected, 32), hash)) throw malformed('a snapshot that is damaged');
-  return { version, hash, data };
+  const hashes = yield* hashesOf(data);
+  const found = format === 1 ? yield* blake3Of(data) : hashes.hash;
+  if (!equalBytes(readBytes(expected, 32), found)) throw malformed('a snapshot that is damaged');
+  return { version, ...hashes, data };
+}
+
+function* blake3Of(data: Uint8Array): Sliced<Uint8Array> {
+  const hash = blake3.create();
+  for (const chunk of chunksOf(data)) {
+    yield;
+    hash.update(chunk);
+  }
+  return hash.digest();
 }
 
 /** Sum of the next offsets. */

@@ -12,7 +12,7 @@ const REQUEST_BYTES_MAX = 128 * 1024;
 /** Protocol for reading from a store. The reader opens the link and sends requests. */
 export const logProtocol: Protocol<Uint8Array> = protocol({
   name: 'store/log',
-  version: 6,
+  version: 7,
   codec: bytesCodec,
   maxFrameBytes: MESSAGE_BYTES_MAX,
   maxRequestBytes: REQUEST_BYTES_MAX,

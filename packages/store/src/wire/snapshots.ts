@@ -21,9 +21,9 @@ export interface SnapshotHead {
   readonly positions: readonly ViewPosition[];
   /** Size of the whole snapshot. */
   readonly bytes: number;
-  /** BLAKE3 hash of the whole snapshot. */
+  /** SHA-256 hash of the hashes of all chunks. It identifies the snapshot. */
   readonly hash: Uint8Array;
-  /** BLAKE3 hashes of the chunks of {@link CHUNK_BYTES} each, so that each chunk can be verified on arrival. */
+  /** SHA-256 hashes of the chunks of {@link CHUNK_BYTES} each, so that each chunk can be verified on arrival. */
   readonly chunks: readonly Uint8Array[];
 }
 

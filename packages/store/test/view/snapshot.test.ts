@@ -1,32 +1,47 @@
 import { bytesCodec, EncodeError, encodeCbor, equalBytes, runAtOnce } from '@mosaik/primitives';
 import { blake3 } from '@noble/hashes/blake3.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { concatBytes } from '@noble/hashes/utils.js';
 import { expect, it } from 'vitest';
-import { decodeSaved, encodeSaved, hashOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
+import { decodeSaved, encodeSaved, hashesOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
 import { canonicalCodec, inOneSlice } from '../../src/view/state-codec.ts';
 import { decodeSnapshotHead, encodeSnapshotHead } from '../../src/wire/snapshots.ts';
 
 it('saves the snapshot of a view that is larger than a message', () => {
   const data = new Uint8Array(17 * 1024 * 1024);
-  const saved = runAtOnce(encodeSaved({ version: '1', hash: blake3(data), data }));
+  const saved = runAtOnce(encodeSaved({ version: '1', hash: runAtOnce(hashesOf(data)).hash, data }));
   expect(runAtOnce(decodeSaved(saved)).data.length).toBe(data.length);
-}, 120_000);
+});
 
 it('refuses the snapshot of a view whose codec returns a string', () => {
   const codec = inOneSlice({ ...bytesCodec, encode: () => 'text' as never });
   expect(() => runAtOnce(codec.encode(new Uint8Array(1)))).toThrow(EncodeError);
 });
 
-it('hashes a snapshot in slices of 64 KiB', () => {
-  const data = new Uint8Array(200 * 1024).map((_, index) => index % 251);
-  expect([...hashOf(data)]).toHaveLength(4);
-  expect(runAtOnce(hashOf(data))).toEqual(blake3(data));
+const threeChunks = new Uint8Array(600 * 1024).map((_, index) => index % 251);
+
+it('hashes each chunk of a snapshot in a slice, and identifies the snapshot by these hashes', () => {
+  const chunks = [0, 256, 512].map((kib) => sha256(threeChunks.subarray(kib * 1024, (kib + 256) * 1024)));
+  expect([...hashesOf(threeChunks)]).toHaveLength(3);
+  expect(runAtOnce(hashesOf(threeChunks))).toEqual({ chunks, hash: sha256(concatBytes(...chunks)) });
+});
+
+it.each([
+  [1, blake3(threeChunks)],
+  [2, runAtOnce(hashesOf(threeChunks)).hash],
+])('reads a saved snapshot of format %i, and detects damage in it', (format, stored) => {
+  const saved = encodeCbor([format, '1', stored, threeChunks]);
+  const { data, ...about } = runAtOnce(decodeSaved(saved));
+  expect(equalBytes(data, threeChunks)).toBe(true);
+  expect(about).toEqual({ version: '1', ...runAtOnce(hashesOf(threeChunks)) });
+  expect(() => runAtOnce(decodeSaved(saved.with(-1, 255)))).toThrow('damaged');
 });
 
 it.each([0, 23, 24, 256, 65_536, 2_500_000])(
   'saves %i bytes as a plain CBOR list, one MiB in each slice',
   (length) => {
     const saved = { version: '1', hash: new Uint8Array(32), data: new Uint8Array(length).fill(7, 1) };
-    expect(equalBytes(runAtOnce(encodeSaved(saved)), encodeCbor([1, '1', saved.hash, saved.data]))).toBe(
+    expect(equalBytes(runAtOnce(encodeSaved(saved)), encodeCbor([2, '1', saved.hash, saved.data]))).toBe(
       true,
     );
     expect([...encodeSaved(saved)]).toHaveLength(length >> 20);

@@ -11,7 +11,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BlockValidator } from '../../src/fetch/block-validator.ts';
 import { checkCursor } from '../../src/replay/cursor.ts';
-import { decodeSaved, encodeSaved, hashOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
+import { decodeSaved, encodeSaved, hashesOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
 import {
   decodeList,
   decodeLogs,
@@ -66,7 +66,7 @@ const offers = fc.array(
 );
 
 const savedOf = (data: Uint8Array): Uint8Array =>
-  runAtOnce(encodeSaved({ version: '1', hash: runAtOnce(hashOf(data)), data }));
+  runAtOnce(encodeSaved({ version: '1', hash: runAtOnce(hashesOf(data)).hash, data }));
 
 const decoders: Record<string, (message: Uint8Array) => unknown> = {
   decodeList,
@@ -133,7 +133,12 @@ describe('messages', () => {
         expect(decodeSnapshotHead(encodeSnapshotHead(head))).toEqual(head);
         expect(readSnapshot(data).state).toEqual(state);
         expect(runAtOnce(offerOf({ positions: [...places].reverse(), state })).head.bytes).toBe(head.bytes);
-        expect(runAtOnce(decodeSaved(savedOf(data)))).toEqual({ version: '1', hash: head.hash, data });
+        expect(runAtOnce(decodeSaved(savedOf(data)))).toEqual({
+          version: '1',
+          hash: head.hash,
+          chunks: head.chunks,
+          data,
+        });
         expect(decodeChunk(encodeChunk(state))).toEqual(state);
       }),
     );

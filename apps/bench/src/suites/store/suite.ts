@@ -3,6 +3,7 @@ import type { Suite, SuiteContext } from '../../suite.ts';
 import { inTurns, type Sides } from '../../turns.ts';
 import type { StoreContender } from './contender.ts';
 import { startJetStream } from './jetstream.ts';
+import { largeViewNames, measureLargeView } from './large-view.ts';
 import { startMosaikStore, startMosaikView } from './mosaik.ts';
 
 const IN_FLIGHT = 256;
@@ -23,8 +24,8 @@ const join: ResultName = {
 export const storeSuite: Suite = {
   name: 'store',
   about: 'datums of 75 bytes, retained in files and replayed, compared with JetStream',
-  results: [append.name, replay.name, appendInMemory.name, join.name],
-  extras: [appendInMemory.name],
+  results: [append.name, replay.name, appendInMemory.name, join.name, ...largeViewNames],
+  extras: [appendInMemory.name, ...largeViewNames],
   async run(context) {
     const { nats } = context.peers;
     await using peer = nats === undefined ? undefined : await startJetStream(nats);
@@ -50,6 +51,7 @@ export const storeSuite: Suite = {
       return [resultOf({ ...replay, peerName }, runs)];
     });
     await context.measure([appendInMemory.name, join.name], () => measureView(context));
+    await context.measure(largeViewNames, () => measureLargeView(context));
   },
 };
 

@@ -3,7 +3,7 @@ import type { SnapshotHead, ViewPosition, ViewSnapshot } from '../wire/snapshots
 import type { HeldViewSnapshot } from './fetch.ts';
 import { isSamePlace } from './snapshot.ts';
 
-/** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served. */
+/** Number of snapshot hashes to remember for comparisons with other nodes. The newest two snapshots are served, or three after an early one. */
 const REMEMBERED = 16;
 const SERVED = 2;
 /** Maximum number of intervals between two comparisons. A power of two. */
@@ -13,7 +13,7 @@ const INTERVALS_MAX = 64;
 const RECENT_MS = 10_000;
 /** A large snapshot stays recent for as long as its download takes at 20 kB/s, up to a limit. An interrupted download can then continue. */
 const SLOW_BYTES_PER_MS = 20;
-const DOWNLOAD_MAX_MS = 590_000;
+const RECENT_MAX_MS = 600_000;
 
 interface Divergence {
   readonly peer: PeerId;
@@ -25,8 +25,10 @@ interface Divergence {
 export class SnapshotHistory {
   readonly #runtime: Pick<Runtime, 'now'>;
   #recentUntilMs = Number.NEGATIVE_INFINITY;
-  /** End of the time in which the older one of the served snapshots may still be downloaded. An early snapshot would drop it. */
+  /** End of the time in which the last snapshot that was replaced early may still be downloaded. */
   #replacedUntilMs = Number.NEGATIVE_INFINITY;
+  /** Whether the next snapshot is an early one. It must not drop one that a slow peer still downloads. */
+  #isNextEarly = false;
   /** The peers that were offered the newest snapshot instead of the current state. */
   readonly #offeredTo = new Set<PeerId>();
   /** Newest first. */
@@ -53,6 +55,7 @@ export class SnapshotHistory {
     }
     this.#replacedUntilMs = this.#recentUntilMs;
     this.#recentUntilMs = nowMs;
+    this.#isNextEarly = true;
     return true;
   }
 
@@ -71,12 +74,11 @@ export class SnapshotHistory {
 
   add(snapshot: ViewSnapshot): void {
     if (snapshot === this.#served[0]) return;
-    const nowMs = this.#runtime.now();
-    if (this.#offeredTo.size > 0)
-      this.#replacedUntilMs = Math.max(this.#replacedUntilMs, nowMs + downloadMs(this.#served[0]));
-    this.#recentUntilMs = nowMs + RECENT_MS + downloadMs(snapshot);
+    const recentMs = Math.min(RECENT_MS + snapshot.data.length / SLOW_BYTES_PER_MS, RECENT_MAX_MS);
+    this.#recentUntilMs = this.#runtime.now() + recentMs;
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
-    this.#served = [snapshot, ...this.#served].slice(0, SERVED);
+    this.#served = [snapshot, ...this.#served].slice(0, this.#isNextEarly ? SERVED + 1 : SERVED);
+    this.#isNextEarly = false;
     this.#offeredTo.clear();
     this.#intervals = 0;
   }
@@ -100,8 +102,4 @@ export class SnapshotHistory {
       this.#served.find(({ head }) => hash !== undefined && equalBytes(head.hash, hash)) ?? this.#served[0]
     );
   }
-}
-
-function downloadMs(snapshot: ViewSnapshot | undefined): number {
-  return Math.min((snapshot?.data.length ?? 0) / SLOW_BYTES_PER_MS, DOWNLOAD_MAX_MS);
 }

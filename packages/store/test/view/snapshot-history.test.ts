@@ -35,5 +35,5 @@ it('an early snapshot of a view does not drop one that a slow peer may still dow
   clock.ms = 59_000;
   expect(ask('slow')).toBe(1);
   for (clock.ms = 61_000; clock.ms < 110_000; clock.ms += 1_000) ask('other');
-  expect(serves(1)).toBe(true);
+  expect([ask('other'), serves(1)]).toEqual([3, true]);
 });

@@ -153,7 +153,7 @@ export async function fetchSnapshot(
           data.set(chunk, download.next * CHUNK_BYTES);
         }
       });
-      return equalBytes(rootOf(head.chunks), head.hash) ? data : undefined;
+      return data;
     } catch (thrown) {
       if (signal.aborted) return undefined;
       onRefused(peer, toError(thrown));
@@ -204,7 +204,10 @@ async function askHead(
   // On a slow connection, the answer waits behind the data of other views and replays.
   const reach = { ...asked.reach, answerMs: SLOW_ANSWER_MS };
   const answer = await request(reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
-  return decodeSnapshotHead(answer);
+  const head = decodeSnapshotHead(answer);
+  if (head !== undefined && !equalBytes(rootOf(head.chunks), head.hash))
+    throw new DecodeError('malformed', 'the hash of a snapshot does not match those of its chunks');
+  return head;
 }
 
 async function nextMessage({ reach, link, signal }: AskedPeer): Promise<Uint8Array> {

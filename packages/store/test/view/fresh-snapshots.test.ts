@@ -57,3 +57,18 @@ it('a new view replays the log if another node refuses its requests for half a m
     expect(view.state).toBe(0);
     await world.until(() => view.state === 1, { withinMs: 10_000 });
   }));
+
+it('a new view refuses a snapshot whose hash does not match those of its chunks', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { first, second } = await startNodes(world, 'first', 'second');
+    await first.store.retain(Numbers, { storage: memory() });
+    await first.streams.producer(Numbers).send(1);
+    const lying = first.store.view(Numbers, count) as ViewNode<number, number>;
+    await lying.when().caughtUp();
+    await world.sleep(2_000);
+    const { head, data } = lying.servedSnapshot() ?? expect.unreachable();
+    vi.spyOn(lying, 'servedSnapshot').mockReturnValue({ head: { ...head, hash: new Uint8Array(32) }, data });
+    const view = second.store.view(Numbers, count);
+    await view.when().caughtUp();
+    expect([view.state, view.stats.restored]).toEqual([1, 0]);
+  }));

@@ -100,12 +100,13 @@ export class GapRepair {
     if (outageMs === 0 && nowMs - this.#skippedAtMs < TOO_SLOW_MS) return;
     const [before, skipped] = [positions(), skip()];
     const applied = before.forCursor();
-    // The application has seen the current state, so it must not lose any of its data. Positions only count missing datums, so a
-    // snapshot that lacks less than this gap could still lack earlier ones.
+    // The application has seen the current state, so it should not lose any of its data. Positions only count missing datums, so a
+    // snapshot that lacks less than this gap may lack earlier ones. That risk only pays after an outage, whose gap can be much larger.
+    const limitOfLack = outageMs === 0 ? before : skipped;
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !before.hasDataMissingIn(snapshot) &&
+        !limitOfLack.hasDataMissingIn(snapshot) &&
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();

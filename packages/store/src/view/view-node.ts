@@ -160,7 +160,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.failure, `the view ${name} is caught up`),
       reaches: (place) => {
         const wanted = typeof place === 'number' ? place : checkCursor(place, this.#options.definition.id);
-        return conditionOf(() => this.#covers(wanted), `the view ${name} reaches a place`);
+        const covers = (): boolean =>
+          typeof wanted === 'number' ? this.offset >= wanted : this.#positions.covers(wanted.positions);
+        return conditionOf(covers, `the view ${name} reaches a place`);
       },
     };
   }
@@ -262,7 +264,9 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     while (this.#making !== undefined) await this.#making.catch(() => {});
     const before = this.#positions;
     [this.#state, this.#positions] = [decoded, new ViewPositions(positions)];
-    if (from !== 'storage' && this.#positions.lacked > before.lacked && this.events.subscribers === 0)
+    // No `missing` event reports this data, and a running view may have applied it already.
+    const isUnnoticed = this.#isCaughtUp || this.events.subscribers === 0;
+    if (from !== 'storage' && this.#positions.lacked > before.lacked && isUnnoticed)
       this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.lacked);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
@@ -388,10 +392,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       const cursor: Cursor = { ...this.cursor, positions: new ViewPositions(positions).forCursor() };
       this.events.emit({ type: 'divergence', peer, other, cursor });
     }
-  }
-
-  #covers(place: number | Cursor): boolean {
-    return typeof place === 'number' ? this.offset >= place : this.#positions.covers(place.positions);
   }
 
   #changed(): void {

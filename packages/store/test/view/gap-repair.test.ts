@@ -29,15 +29,23 @@ function runningView(runtime: Runtime, own: ViewPosition[], offered: ViewPositio
 }
 
 describe('a running view that meets a gap', () => {
+  it('after an outage takes a snapshot that lacks less than the gap', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const view = runningView(world.host('viewer').runtime, at(100, 0), at(200, 4));
+      await world.sleep(20_000);
+      expect(await view.avoidsGap()).toBe(true);
+    }));
+
   it.each([
     { own: 0, other: 0, isTaken: true },
     { own: 4, other: 4, isTaken: true },
     { own: 0, other: 4, isTaken: false },
   ])(
-    'and lacks $own datums takes a snapshot that lacks $other: $isTaken',
+    'without an outage and lacks $own datums takes a snapshot that lacks $other: $isTaken',
     async ({ own, other, isTaken }) => {
       await inWorld({ seed: 1 }, async (world) => {
         const view = runningView(world.host('viewer').runtime, at(100, own), at(200, other));
+        for (let second = 0; second < 20; second++) await world.sleep(1_000).then(view.receive);
         expect(await view.avoidsGap()).toBe(isTaken);
       });
     },

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { stream } from '@mosaik/streams';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
@@ -113,4 +114,30 @@ it('a view that has fallen behind the retention without an outage takes the stat
       expect([view.state, view.stats.missing]).toEqual([700, 0]);
       expect(view.stats.restored).toBeGreaterThan(600);
     });
+  }));
+
+it('a running view with a subscriber prints an alert if it takes a state that lacks data', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const lines: string[] = [];
+    using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
+    const { producer, early, late } = await startNodes(world, 'producer', 'early', 'late');
+    await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 100 } });
+    const numbers = producer.streams.producer(Numbers);
+    const [other, view] = [early.store.view(Numbers, count), late.store.view(Numbers, count)];
+    for (const each of [other, view]) each.events.subscribe();
+    await Promise.all([other, view].map((each) => each.when().caughtUp()));
+    const send = async (): Promise<void> => {
+      for (const _ of range(0, 20)) await Promise.all([numbers.sendMany(range(0, 50)), world.sleep(200)]);
+      await world.sleep(15_000);
+    };
+    const [first, second] = [world.faults.isolate(early.host), world.faults.isolate(late.host)];
+    await world.sleep(15_000);
+    await send();
+    first.heal();
+    await world.until(() => other.offset === 1_000, { withinMs: 60_000, everyMs: 100 });
+    await send();
+    second.heal();
+    await world.until(() => view.offset === 2_000, { withinMs: 60_000, everyMs: 100 });
+    expect([view.state, view.stats.missing]).toEqual([other.state, other.stats.missing]);
+    expect(lines.filter((line) => line.includes('has restored a snapshot of another node'))).toHaveLength(1);
   }));

@@ -3,7 +3,7 @@ import type { Runtime } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { describeStreamCode, type StreamCode } from '../../codes.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
-import type { Block, CopiedDatum } from '../../wire/block.ts';
+import type { Block, BlockWriter, CopiedDatum } from '../../wire/block.ts';
 import { encodeFinished, type Sequence } from '../../wire/messages.ts';
 import { BatchSize } from './batch-size.ts';
 
@@ -14,6 +14,17 @@ export interface ShareEntry extends CopiedDatum {
   readonly isSuspect: boolean;
   /** The members that could not read the datum. */
   readonly rejectedBy?: Set<ShareMember>;
+}
+
+/** Writes up to `count` datums. A suspect one is sent in a separate block, so that its next consumer shows whether it is the cause. */
+export function blockOf(writer: BlockWriter, entries: readonly ShareEntry[], count: number): Block {
+  for (const entry of entries) {
+    const { isSuspect } = entry;
+    if ((isSuspect && writer.count > 0) || !writer.canCopy(entry)) break;
+    writer.copy(entry.sequence, entry);
+    if (isSuspect || writer.count === count || writer.isFull) break;
+  }
+  return writer.seal();
 }
 
 /** One of the consumers that share the data of a producer. It gets a block, and the next one when it has processed that. */

@@ -11,7 +11,7 @@ import {
 } from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
-import { type Block, BlockWriter } from '../../wire/block.ts';
+import { BlockWriter } from '../../wire/block.ts';
 import { BlockCursor, scanBlock } from '../../wire/block-reader.ts';
 import {
   decodeFinished,
@@ -26,7 +26,7 @@ import {
 } from '../../wire/messages.ts';
 import { BATCH_MAX } from './batch-size.ts';
 import { RejectedData } from './rejected-data.ts';
-import type { ShareEntry, ShareMember } from './share-member.ts';
+import { blockOf, type ShareEntry, type ShareMember } from './share-member.ts';
 
 /** Time for which the data of a share waits for a member if there is none. */
 const KEEP_MS = 10_000;
@@ -92,6 +92,7 @@ export class Share {
   readonly #abandoned: Sequence[] = [];
   /** Called after each distribution, and when the share ends. */
   readonly #onProgress = new Set<() => void>();
+  readonly #time = { ms: 0 };
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
   #sentAtMs: number;
@@ -196,7 +197,7 @@ export class Share {
 
   async #takeAll(messages: readonly Uint8Array[]): Promise<void> {
     for (const message of messages) {
-      const pause = this.#options.slices.check();
+      const pause = this.#pause();
       if (pause !== undefined) await pause;
       for (const _ of this.#take(message)) await this.#untilDistributed();
       this.#takenMessages++;
@@ -204,6 +205,12 @@ export class Share {
       this.#reportProgress();
       if (this.#isFull) await this.#untilRoom();
     }
+  }
+
+  /** Lets other events run when the shares have used up their slice. The last data does not wait, because it has a time limit. */
+  #pause(): Promise<void> | undefined {
+    const { source, slices } = this.#options;
+    return source.end === undefined ? slices.check(this.#time) : undefined;
   }
 
   /** Yields whenever enough data waits for all members. Hundreds of shares would otherwise unpack the same large block in one turn. */
@@ -262,6 +269,8 @@ export class Share {
   #distribute(): void {
     for (const member of this.#idle) {
       if ((this.#waiting.length === 0 && this.#rejected.first === undefined) || this.#isOver) break;
+      // After a pause, the member is removed. Its loss would count against the data.
+      if (member.link.end !== undefined) continue;
       const rejected = this.#rejected.for(member);
       if (rejected.length > 0) this.#rejected.remove(this.#give(member, rejected, member.batch));
       else if (this.#waiting.length > 0)
@@ -288,21 +297,10 @@ export class Share {
       member.link.sendEncoded(encodeCheck()).catch(() => {});
       return [];
     }
-    const block = this.#write(entries, count);
+    const block = blockOf(this.#writer, entries, count);
     this.#sentAtMs = this.#options.scope.runtime.now();
     member.send(entries.splice(0, block.count), block);
     return member.unread;
-  }
-
-  /** Writes up to `count` datums. A suspect one is sent in a separate block, so that its next consumer shows whether it is the cause. */
-  #write(entries: readonly ShareEntry[], count: number): Block {
-    for (const entry of entries) {
-      const { isSuspect } = entry;
-      if ((isSuspect && this.#writer.count > 0) || !this.#writer.canCopy(entry)) break;
-      this.#writer.copy(entry.sequence, entry);
-      if (isSuspect || this.#writer.count === count || this.#writer.isFull) break;
-    }
-    return this.#writer.seal();
   }
 
   /** Receives the reports of a member until its link ends. */
@@ -310,7 +308,7 @@ export class Share {
     try {
       for await (const batch of member.link.batches()) {
         for (const message of batch) this.#onProcessed(member, message);
-        const pause = this.#options.slices.check();
+        const pause = this.#pause();
         if (pause !== undefined) await pause;
         this.#distribute();
       }

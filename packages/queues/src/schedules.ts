@@ -26,15 +26,15 @@ const SKIPPED_MINUTES_MAX = 480;
 /** Also treats lists and ranges of times as fixed times, which run once on the days on which the clocks change. */
 const CRON_RULES = { fixedTimeRule: 'no-wildcard' } as const;
 
+/** The time zones that were checked. A check takes a third of the time of `schedule()`. */
+const validZones = new Set<string>();
+const VALID_ZONES_MAX = 1_024;
+
 const log = createLog('queues');
 
 /** @throws {InvalidArgumentError} when the expression or the time zone is invalid, or the expression matches no future time. */
 export function requireCron(cron: string, timeZone: string | undefined, nowMs: number): void {
-  try {
-    new Intl.DateTimeFormat('en', { timeZone });
-  } catch {
-    throw new InvalidArgumentError('timeZone', 'must be an IANA time zone such as Europe/Berlin', timeZone);
-  }
+  if (timeZone !== undefined) requireTimeZone(timeZone);
   try {
     // The library reads any text with a colon as a date.
     if (typeof cron !== 'string' || cron.includes(':'))
@@ -46,6 +46,16 @@ export function requireCron(cron: string, timeZone: string | undefined, nowMs: n
       remedy: toError(thrown).message,
     });
   }
+}
+
+function requireTimeZone(timeZone: string): void {
+  if (validZones.has(timeZone)) return;
+  try {
+    new Intl.DateTimeFormat('en', { timeZone });
+  } catch {
+    throw new InvalidArgumentError('timeZone', 'must be an IANA time zone such as Europe/Berlin', timeZone);
+  }
+  if (validZones.size < VALID_ZONES_MAX) validZones.add(timeZone);
 }
 
 /** Returns the first time of a schedule after `afterMs`, in ms since the Unix epoch, or null if there is none. */

@@ -31,7 +31,7 @@ import {
   encodeAskSnapshot,
   type SnapshotHead,
 } from '../wire/snapshots.ts';
-import { coveredBy, lackedIn, rootOf } from './snapshot.ts';
+import { coveredBy, hashOfChunks, lackedIn } from './snapshot.ts';
 
 /** Time in which a chunk must arrive. Generous, because without the snapshot a view replays the whole log over the same slow link. */
 const CHUNK_MS = 30_000;
@@ -205,7 +205,7 @@ async function askHead(
   const reach = { ...asked.reach, answerMs: SLOW_ANSWER_MS };
   const answer = await request(reach, asked, (entry) => encodeAskSnapshot({ ...question, entry }));
   const head = decodeSnapshotHead(answer);
-  if (head !== undefined && !equalBytes(rootOf(head.chunks), head.hash))
+  if (head !== undefined && !equalBytes(hashOfChunks(head.chunks), head.hash))
     throw new DecodeError('malformed', 'the hash of a snapshot does not match those of its chunks');
   return head;
 }

@@ -102,11 +102,11 @@ export class GapRepair {
     const applied = before.forCursor();
     // The application has seen the current state, so it should not lose any of its data. Positions only count missing datums, so a
     // snapshot that lacks less than this gap may lack earlier ones. That risk only pays after an outage, whose gap can be much larger.
-    const limitOfLack = outageMs === 0 ? before : skipped;
+    const tolerated = outageMs === 0 ? before : skipped;
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !limitOfLack.hasDataMissingIn(snapshot) &&
+        !tolerated.hasDataMissingIn(snapshot) &&
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();

@@ -78,11 +78,11 @@ export function* hashesOf(data: Uint8Array): Sliced<SnapshotHashes> {
     yield;
     chunks.push(sha256Of(chunk));
   }
-  return { hash: rootOf(chunks), chunks };
+  return { hash: hashOfChunks(chunks), chunks };
 }
 
 /** Computes the hash of a whole snapshot from the hashes of its chunks. */
-export function rootOf(chunks: readonly Uint8Array[]): Uint8Array {
+export function hashOfChunks(chunks: readonly Uint8Array[]): Uint8Array {
   return sha256Of(runAtOnce(concatInSlices(chunks)));
 }
 

@@ -265,8 +265,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const before = this.#positions;
     [this.#state, this.#positions] = [decoded, new ViewPositions(positions)];
     // No `missing` event reports this data, and a running view may have applied it already.
-    const isUnnoticed = this.#isCaughtUp || this.events.subscribers === 0;
-    if (from !== 'storage' && this.#positions.lacked > before.lacked && isUnnoticed)
+    const needsAlert = this.#isCaughtUp || this.events.subscribers === 0;
+    if (from !== 'storage' && this.#positions.lacked > before.lacked && needsAlert)
       this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.lacked);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };

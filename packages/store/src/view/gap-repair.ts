@@ -100,13 +100,12 @@ export class GapRepair {
     if (outageMs === 0 && nowMs - this.#skippedAtMs < TOO_SLOW_MS) return;
     const [before, skipped] = [positions(), skip()];
     const applied = before.forCursor();
-    // The application has seen the current state, so it should not lose any of its data. Positions only count missing datums, so a
-    // snapshot that lacks less than this gap may lack earlier ones. That risk only pays after an outage, whose gap can be much larger.
-    const tolerated = outageMs === 0 ? before : skipped;
+    // The application has seen the current state. Losing a part of it only pays after an outage, whose gap can be much larger.
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !tolerated.hasDataMissingIn(snapshot) &&
+        !skipped.lacksLessOfALogThan(snapshot) &&
+        (outageMs > 0 || !before.hasDataMissingIn(snapshot)) &&
         new ViewPositions(snapshot).covers(applied),
     };
     const limit = new AbortController();

@@ -1,10 +1,11 @@
 import type { PeerId } from '@mosaik/primitives';
-import type { Epoch } from '@mosaik/streams';
+import type { Epoch, Sequence } from '@mosaik/streams';
 import { keyOf } from '../log/log-key.ts';
 import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
-import { type ViewPosition, withLack } from '../wire/snapshots.ts';
+import { type Lack, type ViewPosition, withLack } from '../wire/snapshots.ts';
+import { gapsExcept, unlistedIn, withGap } from './gap-list.ts';
 import { coveredBy, invalidIn, missingIn, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
@@ -65,23 +66,18 @@ export class ViewPositions {
     const missing = this.#missing - missingIn(all);
     const invalid = this.#invalid - invalidIn(all);
     const dropped =
-      this.#dropped > 0 ? [withLack({ ...DROPPED, next: this.#dropped }, missing, invalid)] : [];
+      this.#dropped > 0 ? [withLack({ ...DROPPED, next: this.#dropped }, { missing, invalid })] : [];
     if (ended.length <= RECENT_LOGS) return [...dropped, ...sortPositions(all)];
     return [...dropped, ...ended, ...sortPositions(all.filter(({ isOver }) => !isOver))];
   }
 
-  /** `missing` and `invalid` count the datums since the previous position that were no longer retained, or could not be read. */
-  set(position: ViewPosition, missing = 0, invalid = 0): void {
+  /** Moves to a position. Without `lack`, the state lacks the same data of this log as before. */
+  set(position: ViewPosition, lack?: Lack): void {
     const key = keyOf(position);
     const before = this.#positions.get(key);
     this.#offset += position.next - (before?.next ?? 0);
-    this.#missing += missing;
-    this.#invalid += invalid;
     if (position.isOver) this.#positions.delete(key);
-    this.#positions.set(
-      key,
-      withLack(position, (before?.missing ?? 0) + missing, (before?.invalid ?? 0) + invalid),
-    );
+    this.#positions.set(key, withLack(position, lack ?? before ?? position));
   }
 
   /** Drops the ended logs that the replay of the view has dropped. Returns whether there were any. */
@@ -106,16 +102,49 @@ export class ViewPositions {
       Math.max(0, position.next - (other.#positions.get(keyOf(position))?.next ?? 0));
     const uncovered = other.covers(own) ? 0 : own.reduce((sum, position) => sum + uncoveredOf(position), 0);
     const hasMore = other.offset - other.lacked > this.offset - this.lacked;
-    // The other node may have an outdated schema. But this view would usually skip the same data, which must not prevent the repair of a gap.
-    const isAsValid = other.#invalid <= this.#invalid || other.missing + uncovered < this.missing;
+    const lacksLess = other.missing + uncovered < this.missing;
+    // If the other node could not read data that this one has applied, it has another schema. Otherwise this view would probably skip the
+    // same invalid data, which must not prevent the repair of a gap.
+    const isAsValid = this.#appliedGapsOf(other).some(({ isInvalid }) => isInvalid)
+      ? other.lacked + uncovered < this.lacked
+      : other.#invalid <= this.#invalid || lacksLess;
     return hasMore && isAsValid && other.missing + uncovered <= this.missing;
   }
 
   /** Whether a snapshot lacks more datums than this state does, in at least one log. */
+  lacksLessOfALogThan(snapshot: readonly ViewPosition[]): boolean {
+    return this.#someOf(snapshot, (other, own) => (other.missing ?? 0) > (own.missing ?? 0));
+  }
+
+  /** Whether a snapshot lacks data that this state has. Of gaps that are no longer listed, only the number of datums is known. */
   hasDataMissingIn(snapshot: readonly ViewPosition[]): boolean {
+    if (this.#appliedGapsOf(new ViewPositions(snapshot)).length > 0) return true;
+    return this.#someOf(snapshot, (other, own) => unlistedIn(other) > (own.missing ?? 0));
+  }
+
+  /** Returns the gaps that another state lists and this one does not. */
+  furtherGapsOf(other: ViewPositions): (ReplayGap & { readonly to: Sequence })[] {
+    return [...other.#positions].flatMap(([key, { producer, log, gaps }]) =>
+      gapsExcept(gaps, this.#positions.get(key)?.gaps).map(({ from, to, isInvalid }) => ({
+        type: 'gap' as const,
+        ...{ producer, log, from, to },
+        ...(isInvalid && { isInvalid }),
+      })),
+    );
+  }
+
+  /** Returns the gaps of another state that begin with data that this one has applied. */
+  #appliedGapsOf(other: ViewPositions): ReplayGap[] {
+    return this.furtherGapsOf(other).filter((gap) => gap.from < (this.#positions.get(keyOf(gap))?.next ?? 0));
+  }
+
+  #someOf(
+    snapshot: readonly ViewPosition[],
+    holds: (other: ViewPosition, own: ViewPosition) => boolean,
+  ): boolean {
     return snapshot.some((other) => {
       const own = this.#positions.get(keyOf(other));
-      return own !== undefined && (other.missing ?? 0) > (own.missing ?? 0);
+      return own !== undefined && holds(other, own);
     });
   }
 
@@ -143,8 +172,11 @@ export class ViewPositions {
   /** Continues after a gap. */
   skip({ producer, log, from, to, isInvalid }: ReplayGap): this {
     const next = to ?? from;
-    const [missing, invalid] = isInvalid ? [0, next - from] : [next - from, 0];
-    this.set({ producer, log, next, isOver: to === undefined }, missing, invalid);
+    if (isInvalid) this.#invalid += next - from;
+    else this.#missing += next - from;
+    const before = this.#positions.get(keyOf({ producer, log })) ?? {};
+    const lack = withGap(before, { from, to: next, isInvalid: isInvalid === true });
+    this.set({ producer, log, next, isOver: to === undefined }, lack);
     return this;
   }
 

@@ -13,20 +13,21 @@ import { blake3 } from '@noble/hashes/blake3.js';
 import { malformed, readArray, readBytes } from '../wire/fields.ts';
 import {
   CHUNK_BYTES,
-  POSITIONS_MAX,
+  POSITION_ITEMS_MAX,
   readPositions,
   type SnapshotHead,
   type ViewPosition,
   type ViewSnapshot,
   writePositions,
 } from '../wire/snapshots.ts';
+import { hasSameLack } from './gap-list.ts';
 
 /** Maximum size of a snapshot with its positions and state, in bytes. */
 export const SNAPSHOT_BYTES_MAX: number = 1024 * 1024 * 1024;
 const LIMITS = {
   maxBytes: SNAPSHOT_BYTES_MAX,
   maxDepth: 4,
-  maxItems: 5 * POSITIONS_MAX + 3,
+  maxItems: POSITION_ITEMS_MAX + 3,
   int64: 'number',
 } as const;
 const snapshotEncoder = cborEncoder(LIMITS);
@@ -166,10 +167,7 @@ export function isSamePlace(a: readonly ViewPosition[], b: readonly ViewPosition
     a.every((position, index) => {
       const other = b[index] as ViewPosition;
       const isSameLog = position.producer === other.producer && position.log === other.log;
-      const hasSameData =
-        position.next === other.next &&
-        position.missing === other.missing &&
-        position.invalid === other.invalid;
+      const hasSameData = position.next === other.next && hasSameLack(position, other);
       return isSameLog && hasSameData && position.isOver === other.isOver;
     })
   );

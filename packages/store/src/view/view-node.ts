@@ -31,6 +31,7 @@ import type { ServedView } from '../serve/server.ts';
 import { viewIdOf } from '../wire/protocol.ts';
 import type { ViewSnapshot } from '../wire/snapshots.ts';
 import { GapRepair } from './gap-repair.ts';
+import { GapReporter } from './gap-reporter.ts';
 import { isEnd, ViewPositions } from './positions.ts';
 import type { RestoreOptions } from './restore.ts';
 import type { ViewSettings } from './settings.ts';
@@ -40,7 +41,7 @@ import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
 import { ViewPeers, type ViewPeersOptions } from './view-peers.ts';
-import { LACKS_DATA, MAY_LACK_END, RESTORED_LACKING, STOPPED, whyView } from './why.ts';
+import { STOPPED, whyView } from './why.ts';
 
 /** Shortest interval at which snapshots are compared with those of other nodes. */
 const COMPARE_EVERY_MS = 30_000;
@@ -70,6 +71,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly #schedule: SnapshotSchedule;
   readonly #peers: ViewPeers;
   readonly #repair: GapRepair;
+  readonly #gaps: GapReporter;
   /** Resolves when the stored snapshot was restored, if there is one. Until then it must not be replaced. */
   readonly #loaded: Promise<void>;
   #state: State;
@@ -82,7 +84,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** The snapshot of the current state, if one exists. */
   #current: ViewSnapshot | undefined;
   failure: Error | undefined;
-  readonly #stats = { applied: 0, snapshots: 0, gaps: 0, invalid: 0, divergences: 0, restored: 0 };
+  readonly #stats = { applied: 0, snapshots: 0, invalid: 0, divergences: 0, restored: 0 };
 
   constructor(options: ViewNodeOptions<State, Out>) {
     super();
@@ -106,6 +108,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       self: options.context.reach.self,
       restore: (positions, signal) => this.#restoreFromPeers(positions, true, signal),
     });
+    const { log } = options.context;
+    this.#gaps = new GapReporter({ view: settings.name, stream: definition.name, events: this.events, log });
     // Thousands of views may be opened together, and may then wait for the same replica.
     this.#loaded = options.context.reach.budget.admit().then(() => this.#restoreSaved(scope.signal));
     scope.spawn('view', (signal) => this.#run(signal));
@@ -141,7 +145,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
 
   get stats(): ViewStats {
     const { invalid = 0, lag = 0 } = this.#replay?.stats ?? {};
-    return { ...this.#stats, invalid, lag, missing: this.#positions.lacked };
+    return { ...this.#stats, gaps: this.#gaps.count, invalid, lag, missing: this.#positions.lacked };
   }
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
@@ -264,10 +268,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     while (this.#making !== undefined) await this.#making.catch(() => {});
     const before = this.#positions;
     [this.#state, this.#positions] = [decoded, new ViewPositions(positions)];
-    // No `missing` event reports this data, and a running view may have applied it already.
-    const needsAlert = this.#isCaughtUp || this.events.subscribers === 0;
-    if (from !== 'storage' && this.#positions.lacked > before.lacked && needsAlert)
-      this.#options.context.log.alert(RESTORED_LACKING, this.name, this.#positions.lacked);
     this.#schedule.record(this.offset);
     this.#current = { head: { ...head, positions }, data };
     this.#history.add(this.#current);
@@ -275,6 +275,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
     this.events.emit({ type: 'restored', from, offset: this.offset });
+    if (from !== 'storage') this.#gaps.restored(before, this.#positions);
     this.#changed();
   }
 
@@ -294,17 +295,10 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
-  /** Continues after missing data, and reports it. If there is no subscriber, an operator has to know that the state is incomplete. */
   #skip(gap: ReplayGap): void {
     this.#positions.skip(gap);
     this.#current = undefined;
-    if (this.#stats.gaps++ === 0 && this.events.subscribers === 0)
-      this.#options.context.log.alert(
-        gap.to === undefined ? MAY_LACK_END : LACKS_DATA,
-        this.name,
-        this.#options.definition.name,
-      );
-    this.events.emit({ type: 'missing', gap });
+    this.#gaps.skipped(gap);
   }
 
   /** Returns false if a snapshot has replaced the state, so that the records no longer follow it. */

@@ -65,7 +65,7 @@ export type ViewEvent =
   | { readonly type: 'rebuilt'; readonly version: string | undefined }
   /** The view has ended because `apply` or the codec threw an error. */
   | { readonly type: 'failed'; readonly error: Error }
-  /** Data is missing in the view because no node retains it any more. */
+  /** Data is missing in the view because no node retains it any more, it is invalid, or the snapshot of a peer lacks it. */
   | { readonly type: 'missing'; readonly gap: ReplayGap }
   /** A snapshot of a peer could not be restored. */
   | { readonly type: 'refused'; readonly peer: PeerId; readonly error: Error }
@@ -77,7 +77,7 @@ export interface ViewStats {
   /** Number of datums applied here, not counting data that was covered by a restored snapshot. */
   readonly applied: number;
   readonly snapshots: number;
-  /** Number of gaps since this view was opened. Gaps before a restored snapshot do not count. */
+  /** Number of `missing` events since this view was opened. */
   readonly gaps: number;
   /** Number of datums that the state lacks because they were no longer retained or invalid, also before a restored snapshot. */
   readonly missing: number;

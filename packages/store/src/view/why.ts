@@ -1,13 +1,7 @@
 import type { Why } from '@mosaik/streams';
 import type { ViewStats } from './view.ts';
 
-const HANDLE_GAPS = 'Subscribe to its events to handle it; stats.gaps counts it';
-
-/** Alerts of a view whose events have no subscriber. They contain its name, and that of its stream. */
-export const LACKS_DATA: string = `the view "%s" lacks data of "%s" that is no longer retained, or is invalid. ${HANDLE_GAPS}`;
-export const MAY_LACK_END: string = `the view "%s" may lack the last data of a log of "%s" that its producer has lost. ${HANDLE_GAPS}`;
-export const RESTORED_LACKING =
-  'the view "%s" has restored a snapshot of another node that lacks %d datums. They were no longer retained, or invalid on that node. If its schema is outdated, increase the version of the view';
+/** Alert of a view whose events have no subscriber. It contains its name, and the message of the error. */
 export const STOPPED =
   'the view "%s" has stopped: %s. After removing the cause, open the view again. If its state is wrong, increase its version';
 
@@ -20,7 +14,7 @@ export function whyView(
     const text = 'waiting for a replica of the stream, or for the snapshot of another node';
     return { isOnline: false, text, facts: {} };
   }
-  const lacked = gaps > 0 ? `the data of ${gaps} gaps` : `${missing} datums since an earlier gap`;
-  const text = gaps + missing === 0 ? replay.text : `${replay.text}; the state lacks ${lacked}`;
+  const lacked = missing > 0 ? `lacks ${missing} datums` : `has had ${gaps} gaps`;
+  const text = gaps + missing === 0 ? replay.text : `${replay.text}; the state ${lacked}`;
   return { isOnline: isCaughtUp, text, facts: { ...replay.facts, gaps } };
 }

@@ -1,7 +1,15 @@
-import { idToBytes, type PeerId, readId, readInteger, type StoreId } from '@mosaik/primitives';
+import { EncodeError, idToBytes, type PeerId, readId, readInteger, type StoreId } from '@mosaik/primitives';
 import type { Epoch, Sequence } from '@mosaik/streams';
 import { decodeBody, encodeMessage, malformed, readArray, readBytes, readLog } from './fields.ts';
 import { Kind } from './messages.ts';
+
+/** Datums of a log that the state of a view lacks. `to` is the first offset after them. */
+export interface ViewGap {
+  readonly from: Sequence;
+  readonly to: Sequence;
+  /** Whether the datums exist, but could not be read. */
+  readonly isInvalid: boolean;
+}
 
 /** Position of a view in one log. */
 export interface ViewPosition {
@@ -14,7 +22,12 @@ export interface ViewPosition {
   readonly missing?: number;
   /** Number of datums before `next` that this node could not read. Omitted if it is 0. Earlier versions ignore it. */
   readonly invalid?: number;
+  /** The newest gaps that `missing` and `invalid` count, ascending. Omitted if there are none. Earlier versions ignore it. */
+  readonly gaps?: readonly ViewGap[];
 }
+
+/** What a state lacks of one log. */
+export type Lack = Pick<ViewPosition, 'missing' | 'invalid' | 'gaps'>;
 
 /** Description of a snapshot. */
 export interface SnapshotHead {
@@ -51,11 +64,17 @@ const HASH_BYTES = 32;
 const CHUNKS_MAX = 4_096;
 /** Maximum number of logs in a snapshot. A view also keeps the positions of ended logs, so it can have more than a replay follows. */
 export const POSITIONS_MAX = 20_000;
+/** Maximum number of gaps that the position in one log lists. Older ones are only counted. */
+export const GAPS_PER_LOG_MAX = 256;
+/** Maximum number of gaps that all positions of a snapshot list together. Their events fit into the backlog of a subscriber. */
+const GAPS_MAX = 512;
+/** Maximum number of CBOR items in the positions of a snapshot. */
+export const POSITION_ITEMS_MAX: number = 8 * POSITIONS_MAX + 3 * GAPS_MAX;
 const ASK_LIMITS = { maxBytes: 80 * 1024, maxDepth: 2, maxItems: 16 } as const;
 const HEAD_LIMITS = {
   maxBytes: 2 * 1024 * 1024,
   maxDepth: 4,
-  maxItems: 5 * POSITIONS_MAX + CHUNKS_MAX + 16,
+  maxItems: POSITION_ITEMS_MAX + CHUNKS_MAX + 16,
 } as const;
 
 export function encodeAskSnapshot({ view, entry, hash, from, to, wantsFresh }: AskSnapshot): Uint8Array {
@@ -82,10 +101,26 @@ export function decodeAskSnapshot(message: Uint8Array): AskSnapshot {
   };
 }
 
-/** Converts positions to plain lists, for messages and stored snapshots. */
+/**
+ * Converts positions to plain lists, for messages and stored snapshots.
+ *
+ * @throws {EncodeError} when there are too many.
+ */
 export function writePositions(positions: readonly ViewPosition[]): unknown[] {
-  return positions.map(({ producer, log, next, isOver, missing, invalid }) => {
+  if (positions.length > POSITIONS_MAX)
+    throw new EncodeError(`a snapshot covers at most ${POSITIONS_MAX} logs, got ${positions.length}`);
+  let room = GAPS_MAX;
+  return positions.map(({ producer, log, next, isOver, missing, invalid, gaps = [] }) => {
     const fields = [idToBytes(producer), log, next, isOver];
+    const listed = gaps.slice(Math.max(0, gaps.length - room));
+    room -= listed.length;
+    if (listed.length > 0)
+      return [
+        ...fields,
+        missing ?? 0,
+        invalid ?? 0,
+        listed.flatMap((gap) => [gap.from, gap.to, gap.isInvalid]),
+      ];
     if (invalid !== undefined) return [...fields, missing ?? 0, invalid];
     return missing === undefined ? fields : [...fields, missing];
   });
@@ -96,21 +131,42 @@ export function readPositions(value: unknown): ViewPosition[] {
   const list = readArray(value, 0);
   if (list.length > POSITIONS_MAX) throw malformed('too many positions');
   return list.map((item) => {
-    const [producer, log, next, isOver, missing = 0, invalid = 0] = readArray(item, 4);
+    const [producer, log, next, isOver, missing = 0, invalid = 0, gaps = []] = readArray(item, 4);
     const position = {
       producer: readId<PeerId>(producer),
       log: readLog(log),
       next: readInteger(next),
       isOver: isOver === true,
     };
-    return withLack(position, readInteger(missing), readInteger(invalid));
+    const counts = { missing: readInteger(missing), invalid: readInteger(invalid) };
+    return withLack(position, { ...counts, gaps: readGaps(gaps, position.next) });
   });
 }
 
-/** Adds the numbers of datums that a state lacks to a position, unless they are 0. */
-export function withLack(position: ViewPosition, missing: number, invalid: number): ViewPosition {
+function readGaps(value: unknown, next: Sequence): ViewGap[] {
+  const fields = readArray(value, 0);
+  if (fields.length > 3 * GAPS_PER_LOG_MAX) throw malformed('too many gaps');
+  const gaps: ViewGap[] = [];
+  for (let at = 0; at < fields.length; at += 3) {
+    const [from, to] = [readInteger(fields[at]), readInteger(fields[at + 1])];
+    if (from < (gaps.at(-1)?.to ?? 0) || to <= from || to > next) throw malformed('gaps in the wrong order');
+    gaps.push({ from, to, isInvalid: fields[at + 2] === true });
+  }
+  return gaps;
+}
+
+/** Adds what a state lacks to a position, and omits the fields that are empty. */
+export function withLack(
+  position: ViewPosition,
+  { missing = 0, invalid = 0, gaps = [] }: Lack,
+): ViewPosition {
   if (missing + invalid === 0) return position;
-  return { ...position, ...(missing > 0 && { missing }), ...(invalid > 0 && { invalid }) };
+  return {
+    ...position,
+    ...(missing > 0 && { missing }),
+    ...(invalid > 0 && { invalid }),
+    ...(gaps.length > 0 && { gaps }),
+  };
 }
 
 /** Encodes the answer to a request. Undefined means that no snapshot exists yet. */

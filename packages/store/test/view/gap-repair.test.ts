@@ -8,7 +8,16 @@ import { inWorld } from '../support/cluster.ts';
 
 const LOG = { producer: 'ab'.repeat(32) as PeerId, log: 'cd'.repeat(8) as Epoch };
 const gap = { type: 'gap', ...LOG, from: 100, to: 110 } as const;
-const at = (next: number, missing: number): ViewPosition[] => [{ ...LOG, next, isOver: false, missing }];
+/** Positions of a state that lacks the given ranges. */
+function at(next: number, ...gaps: readonly (readonly [number, number, 'invalid'?])[]): ViewPosition[] {
+  const positions = new ViewPositions();
+  for (const [from, to, kind] of gaps) positions.skip({ ...gap, from, to, ...(kind && { isInvalid: true }) });
+  positions.set({ ...LOG, next, isOver: false });
+  return positions.forSnapshot();
+}
+
+/** Positions of an earlier version, which only counts what it lacks. */
+const counted = (next: number, missing: number): ViewPosition[] => [{ ...LOG, next, isOver: false, missing }];
 
 /** A view that has caught up at offset 100. Another node offers a snapshot. */
 function runningView(runtime: Runtime, own: ViewPosition[], offered: ViewPosition[]) {
@@ -29,31 +38,42 @@ function runningView(runtime: Runtime, own: ViewPosition[], offered: ViewPositio
 }
 
 describe('a running view that meets a gap', () => {
-  it('after an outage takes a snapshot that lacks less than the gap', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const view = runningView(world.host('viewer').runtime, at(100, 0), at(200, 4));
-      await world.sleep(20_000);
-      expect(await view.avoidsGap()).toBe(true);
-    }));
-
   it.each([
-    { own: 0, other: 0, isTaken: true },
-    { own: 4, other: 4, isTaken: true },
-    { own: 0, other: 4, isTaken: false },
+    { lacks: 'nothing', other: at(200), after: true, without: true },
+    { lacks: 'a part of the gap', other: at(200, [106, 110]), after: true, without: true },
+    { lacks: 'more than the gap', other: at(200, [150, 161]), after: false, without: false },
+    { lacks: 'a few applied datums', other: at(200, [50, 54]), after: true, without: false },
+    { lacks: 'a few unknown datums', other: counted(200, 4), after: true, without: false },
+    { lacks: 'the same', own: at(100, [50, 54]), other: at(200, [50, 54]), after: true, without: true },
+    { lacks: 'other data', own: at(100, [50, 54]), other: at(200, [60, 64]), after: true, without: false },
+    { lacks: 'later invalid data', other: at(200, [150, 170, 'invalid']), after: true, without: true },
+    {
+      lacks: 'a few datums by its schema',
+      other: at(200, [50, 54, 'invalid']),
+      after: true,
+      without: false,
+    },
+    {
+      lacks: 'more than the gap by its schema',
+      other: at(200, [50, 54, 'invalid'], [150, 170, 'invalid']),
+      after: false,
+      without: false,
+    },
   ])(
-    'without an outage and lacks $own datums takes a snapshot that lacks $other: $isTaken',
-    async ({ own, other, isTaken }) => {
+    'takes a snapshot that lacks $lacks: $after after an outage, $without without one',
+    async ({ own = at(100), other, after, without }) => {
       await inWorld({ seed: 1 }, async (world) => {
-        const view = runningView(world.host('viewer').runtime, at(100, own), at(200, other));
-        for (let second = 0; second < 20; second++) await world.sleep(1_000).then(view.receive);
-        expect(await view.avoidsGap()).toBe(isTaken);
+        const { runtime } = world.host('viewer');
+        const [returned, lagging] = [runningView(runtime, own, other), runningView(runtime, own, other)];
+        for (let second = 0; second < 20; second++) await world.sleep(1_000).then(lagging.receive);
+        expect(await Promise.all([returned.avoidsGap(), lagging.avoidsGap()])).toEqual([after, without]);
       });
     },
   );
 
   it('without an outage asks for no snapshot within a minute after a gap that it has skipped', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const view = runningView(world.host('viewer').runtime, at(100, 0), at(50, 0));
+      const view = runningView(world.host('viewer').runtime, at(100), at(50));
       const asksAfter = async (seconds: number): Promise<boolean> => {
         for (let second = 0; second < seconds; second++) await world.sleep(1_000).then(view.receive);
         view.requests.count = 0;

@@ -4,6 +4,7 @@ import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld, range, startNodes } from '../support/cluster.ts';
+import { gapsOf } from '../support/view-gaps.ts';
 
 const Numbers = stream<number>('numbers');
 const count = { name: 'count', version: 1, initial: () => 0, apply: (state: number) => state + 1 };
@@ -116,28 +117,35 @@ it('a view that has fallen behind the retention without an outage takes the stat
     });
   }));
 
-it('a running view with a subscriber prints an alert if it takes a state that lacks data', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const lines: string[] = [];
-    using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
-    const { producer, early, late } = await startNodes(world, 'producer', 'early', 'late');
-    await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 100 } });
-    const numbers = producer.streams.producer(Numbers);
-    const [other, view] = [early.store.view(Numbers, count), late.store.view(Numbers, count)];
-    for (const each of [other, view]) each.events.subscribe();
-    await Promise.all([other, view].map((each) => each.when().caughtUp()));
-    const send = async (): Promise<void> => {
-      for (const _ of range(0, 20)) await Promise.all([numbers.sendMany(range(0, 50)), world.sleep(200)]);
+it.each(['an event', 'an alert'])(
+  'a running view that takes a state that lacks data reports it by %s',
+  async (means) => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const lines: string[] = [];
+      using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
+      const { producer, early, late } = await startNodes(world, 'producer', 'early', 'late');
+      await producer.store.retain(Numbers, { storage: memory(), retention: { maxItems: 100 } });
+      const numbers = producer.streams.producer(Numbers);
+      const [other, view] = [early.store.view(Numbers, count), late.store.view(Numbers, count)];
+      const otherGaps = gapsOf(other);
+      const gaps = means === 'an event' ? gapsOf(view) : undefined;
+      await Promise.all([other, view].map((each) => each.when().caughtUp()));
+      const send = async (): Promise<void> => {
+        for (const _ of range(0, 20)) await Promise.all([numbers.sendMany(range(0, 50)), world.sleep(200)]);
+        await world.sleep(15_000);
+      };
+      const [first, second] = [world.faults.isolate(early.host), world.faults.isolate(late.host)];
       await world.sleep(15_000);
-    };
-    const [first, second] = [world.faults.isolate(early.host), world.faults.isolate(late.host)];
-    await world.sleep(15_000);
-    await send();
-    first.heal();
-    await world.until(() => other.offset === 1_000, { withinMs: 60_000, everyMs: 100 });
-    await send();
-    second.heal();
-    await world.until(() => view.offset === 2_000, { withinMs: 60_000, everyMs: 100 });
-    expect([view.state, view.stats.missing]).toEqual([other.state, other.stats.missing]);
-    expect(lines.filter((line) => line.includes('has restored a snapshot of another node'))).toHaveLength(1);
-  }));
+      await send();
+      first.heal();
+      await world.until(() => other.offset === 1_000, { withinMs: 60_000, everyMs: 100 });
+      await send();
+      second.heal();
+      await world.until(() => view.offset === 2_000, { withinMs: 60_000, everyMs: 100 });
+      expect([view.state, view.stats.missing]).toEqual([other.state, other.stats.missing]);
+      const alerts = lines.filter((line) => line.includes('has restored a snapshot of another node'));
+      expect(otherGaps).toHaveLength(1);
+      expect([gaps, alerts.length]).toEqual(means === 'an event' ? [otherGaps, 0] : [undefined, 1]);
+    });
+  },
+);

@@ -65,7 +65,13 @@ it('refuses the snapshot of a view with a bigint that is too large to be restore
 });
 
 it('reads and serves the snapshot of a view with as many logs as it can make one of', () => {
-  const position = { producer: 'ab'.repeat(32), log: 'cd'.repeat(8), next: 2 ** 40, isOver: true } as never;
+  const lack = {
+    missing: 2 ** 39,
+    invalid: 2 ** 38,
+    gaps: [{ from: 2 ** 38, to: 2 ** 39, isInvalid: true }],
+  };
+  const log = { producer: 'ab'.repeat(32), log: 'cd'.repeat(8) };
+  const position = { ...log, next: 2 ** 40, isOver: true, ...lack } as never;
   const offerWith = (count: number) =>
     runAtOnce(offerOf({ positions: Array(count).fill(position), state: Uint8Array.of(0) }));
   const { head, data } = offerWith(20_000);

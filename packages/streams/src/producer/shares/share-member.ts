@@ -31,6 +31,9 @@ export function blockOf(writer: BlockWriter, entries: readonly ShareEntry[], cou
 export class ShareMember {
   info: PeerInfo;
   readonly link: Link<Uint8Array>;
+  sentBlocks = 0;
+  /** Number of blocks of which the consumer has processed at least one datum. */
+  readBlocks = 0;
   readonly #runtime: Runtime;
   readonly #openedAtMs: number;
   /** Data that was sent and is not processed yet. */
@@ -64,6 +67,7 @@ export class ShareMember {
   }
 
   send(entries: readonly ShareEntry[], { bytes, dataBytes }: Block): void {
+    this.sentBlocks++;
     this.#unread = entries;
     this.#unreadBytes = bytes.length;
     this.#sentAtMs = this.#runtime.now();
@@ -76,6 +80,7 @@ export class ShareMember {
 
   /** Call this when the consumer has processed a number of datums. */
   processed(count: number): void {
+    if (count > 0) this.readBlocks = this.sentBlocks;
     this.#unread = this.#unread.slice(count);
     if (this.#unread.length > 0) return;
     this.#unreadBytes = 0;

@@ -19,11 +19,11 @@ import {
   type Epoch,
   encodeAccepted,
   encodeCheck,
-  encodeLost,
   Kind,
   kindOf,
   type Sequence,
 } from '../../wire/messages.ts';
+import { AbandonedData } from './abandoned-data.ts';
 import { BATCH_MAX } from './batch-size.ts';
 import { RejectedData } from './rejected-data.ts';
 import { blockOf, type ShareEntry, type ShareMember } from './share-member.ts';
@@ -88,8 +88,7 @@ export class Share {
   readonly #rejected = new RejectedData();
   /** Sequence number after the last datum that the share has received. */
   #next: Sequence;
-  /** Data that no further member gets. The members have not received a gap for it yet. */
-  readonly #abandoned: Sequence[] = [];
+  readonly #abandoned = new AbandonedData();
   /** Called after each distribution, and when the share ends. */
   readonly #onProgress = new Set<() => void>();
   readonly #time = { ms: 0 };
@@ -123,7 +122,7 @@ export class Share {
     for (const one of [member, ...later]) this.#idle.add(one);
     void this.#follow(member);
     this.#options.onChange();
-    this.#reportAbandoned();
+    this.#abandoned.report(this.members);
     this.#distribute();
   }
 
@@ -335,33 +334,27 @@ export class Share {
     this.leftAtMs = this.#options.scope.runtime.now();
     this.#idle.delete(member);
     this.#checked.clear();
+    this.#abandoned.remove(member);
     this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());
     this.#options.onChange();
-    this.#reportAbandoned();
+    this.#abandoned.report(this.members);
     this.#distribute();
   }
 
   /** Returns the data that other members get. A datum that was lost with two members may make each consumer crash, and is abandoned. */
   #returnedBy({ unread, link }: ShareMember): readonly ShareEntry[] {
     if (link.end?.kind === 'closed') return unread;
-    this.#abandoned.push(...unread.filter(({ isSuspect }) => isSuspect).map(({ sequence }) => sequence));
+    for (const { sequence, isSuspect } of unread) if (isSuspect) this.#abandoned.add(sequence);
     return unread.filter(({ isSuspect }) => !isSuspect).map((entry) => ({ ...entry, isSuspect: true }));
-  }
-
-  /** Reports abandoned data to all members, because any of them may be lost before it reads the gap. */
-  #reportAbandoned(): void {
-    if (this.members.size === 0) return;
-    for (const sequence of this.#abandoned.splice(0))
-      for (const { link } of this.members) link.sendEncoded(encodeLost(sequence)).catch(() => {});
   }
 
   get #firstUnread(): Sequence | undefined {
     const sequences = [...this.members].flatMap(({ unread }) => unread[0]?.sequence ?? []);
     for (const first of [this.#waiting[0], this.#rejected.first]) if (first) sequences.push(first.sequence);
-    sequences.push(...this.#abandoned);
+    sequences.push(...this.#abandoned.unreported);
     return sequences.length === 0 ? undefined : Math.min(...sequences);
   }
 

@@ -1,7 +1,6 @@
 import type { EventSource } from '@mosaik/primitives';
 import type { StoreContext } from '../context.ts';
 import type { ReplayGap } from '../replay/replay.ts';
-import { sizeOf } from './gap-list.ts';
 import type { ViewPositions } from './positions.ts';
 import type { ViewEvent } from './view.ts';
 
@@ -9,7 +8,7 @@ const HANDLE_GAPS = 'Subscribe to its events to handle it; stats.gaps counts it'
 const LACKS_DATA = `the view "%s" lacks data of "%s" that is no longer retained, or is invalid. ${HANDLE_GAPS}`;
 const MAY_LACK_END = `the view "%s" may lack the last data of a log of "%s" that its producer has lost. ${HANDLE_GAPS}`;
 const RESTORED_LACKING =
-  'the view "%s" has restored a snapshot of another node that lacks %d datums. They were no longer retained, or invalid on that node. If its schema is outdated, increase the version of the view';
+  'the view "%s" has restored a snapshot of another node that lacks %d datums. They were no longer retained, or invalid on that node. If that node has another schema, increase the version of the view';
 
 interface GapReporterOptions {
   readonly view: string;
@@ -42,8 +41,7 @@ export class GapReporter {
   restored(before: ViewPositions, after: ViewPositions): void {
     const { view, events, log } = this.#options;
     const gaps = before.furtherGapsOf(after);
-    const hasUnlisted = after.lacked > before.lacked + sizeOf(gaps);
-    if (hasUnlisted || (gaps.length > 0 && events.subscribers === 0))
+    if (before.hasUnlistedGapsIn(after) || (gaps.length > 0 && events.subscribers === 0))
       log.alert(RESTORED_LACKING, view, after.lacked);
     for (const gap of gaps) this.#emit(gap);
   }

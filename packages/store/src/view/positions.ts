@@ -5,7 +5,15 @@ import type { CursorPosition } from '../replay/cursor.ts';
 import { ENDED_LOGS_KEPT } from '../replay/ended-logs.ts';
 import type { ReplayGap, ReplayRecord } from '../replay/replay.ts';
 import { type Lack, type ViewPosition, withLack } from '../wire/snapshots.ts';
-import { gapsExcept, unlistedIn, withGap } from './gap-list.ts';
+import {
+  gapsExcept,
+  hasDataInvalidIn,
+  hasOtherUnlisted,
+  mayHaveDataLackedIn,
+  sizeOf,
+  withFewGaps,
+  withGap,
+} from './gap-list.ts';
 import { coveredBy, invalidIn, missingIn, sortPositions } from './snapshot.ts';
 
 /** Names the position of a snapshot that has the sum of the offsets of all dropped logs. No node has this id. */
@@ -61,7 +69,7 @@ export class ViewPositions {
 
   /** Sorts the positions, so that nodes can compare their snapshots. Many ended logs keep their order, so that the oldest are dropped. */
   forSnapshot(): ViewPosition[] {
-    const all = [...this.#positions.values()];
+    const all = withFewGaps([...this.#positions.values()]);
     const ended = all.filter(({ isOver }) => isOver);
     const missing = this.#missing - missingIn(all);
     const invalid = this.#invalid - invalidIn(all);
@@ -105,7 +113,7 @@ export class ViewPositions {
     const lacksLess = other.missing + uncovered < this.missing;
     // If the other node could not read data that this one has applied, it has another schema. Otherwise this view would probably skip the
     // same invalid data, which must not prevent the repair of a gap.
-    const isAsValid = this.#appliedGapsOf(other).some(({ isInvalid }) => isInvalid)
+    const isAsValid = this.#someOf(snapshot, hasDataInvalidIn)
       ? other.lacked + uncovered < this.lacked
       : other.#invalid <= this.#invalid || lacksLess;
     return hasMore && isAsValid && other.missing + uncovered <= this.missing;
@@ -116,10 +124,20 @@ export class ViewPositions {
     return this.#someOf(snapshot, (other, own) => (other.missing ?? 0) > (own.missing ?? 0));
   }
 
-  /** Whether a snapshot lacks data that this state has. Of gaps that are no longer listed, only the number of datums is known. */
+  /** Whether a snapshot may lack data that this state has. */
   hasDataMissingIn(snapshot: readonly ViewPosition[]): boolean {
-    if (this.#appliedGapsOf(new ViewPositions(snapshot)).length > 0) return true;
-    return this.#someOf(snapshot, (other, own) => unlistedIn(other) > (own.missing ?? 0));
+    return this.#someOf(snapshot, mayHaveDataLackedIn);
+  }
+
+  /** Whether another state lacks data that this one does not, and that {@link ViewPositions.furtherGapsOf} does not return. */
+  hasUnlistedGapsIn(other: ViewPositions): boolean {
+    const differs = ([key, position]: [string, ViewPosition]): boolean =>
+      [false, true].some((isInvalid) => hasOtherUnlisted(position, this.#positions.get(key), isInvalid));
+    // The gaps of dropped logs are only part of the totals.
+    return (
+      other.#positions.entries().some(differs) ||
+      other.lacked > this.lacked + sizeOf(this.furtherGapsOf(other))
+    );
   }
 
   /** Returns the gaps that another state lists and this one does not. */
@@ -133,11 +151,6 @@ export class ViewPositions {
     );
   }
 
-  /** Returns the gaps of another state that begin with data that this one has applied. */
-  #appliedGapsOf(other: ViewPositions): ReplayGap[] {
-    return this.furtherGapsOf(other).filter((gap) => gap.from < (this.#positions.get(keyOf(gap))?.next ?? 0));
-  }
-
   #someOf(
     snapshot: readonly ViewPosition[],
     holds: (other: ViewPosition, own: ViewPosition) => boolean,
@@ -149,17 +162,17 @@ export class ViewPositions {
   }
 
   /**
-   * Adds the logs of which only an earlier state had data, at their start, so that a replay reads them again. Returns whether there were any.
+   * Opens the logs of which an earlier state had further data, so that a replay reads it again or reports a gap. Returns whether there were any.
    * After logs were dropped, an unknown log may be one of them.
    */
   addLogsOf(earlier: ViewPositions): boolean {
     const lacking = [...earlier.#positions].filter(([key, { next }]) => {
       const own = this.#positions.get(key);
       // The node that made this state may have given up the log.
-      return own === undefined ? this.#dropped === 0 : own.next === 0 && next > 0;
+      return own === undefined ? this.#dropped === 0 : own.next < next && (own.isOver || own.next === 0);
     });
-    for (const [, { producer, log, next, isOver }] of lacking)
-      this.set({ producer, log, next: 0, isOver: isOver && next === 0 });
+    for (const [key, { producer, log, next, isOver }] of lacking)
+      this.set({ producer, log, next: this.#positions.get(key)?.next ?? 0, isOver: isOver && next === 0 });
     return lacking.length > 0;
   }
 

@@ -274,8 +274,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     if (this.#positions.addLogsOf(before)) this.#current = undefined;
     else if (from !== 'storage' && !this.isClosing) this.#slot.save(this.#current);
     this.#stats.restored = this.offset;
-    this.events.emit({ type: 'restored', from, offset: this.offset });
     if (from !== 'storage') this.#gaps.restored(before, this.#positions);
+    this.events.emit({ type: 'restored', from, offset: this.offset });
     this.#changed();
   }
 

@@ -64,10 +64,10 @@ const HASH_BYTES = 32;
 const CHUNKS_MAX = 4_096;
 /** Maximum number of logs in a snapshot. A view also keeps the positions of ended logs, so it can have more than a replay follows. */
 export const POSITIONS_MAX = 20_000;
-/** Maximum number of gaps that the position in one log lists. Older ones are only counted. */
+/** Maximum number of gaps that the position in one log lists. Each kind has half of them. */
 export const GAPS_PER_LOG_MAX = 256;
-/** Maximum number of gaps that all positions of a snapshot list together. Their events fit into the backlog of a subscriber. */
-const GAPS_MAX = 512;
+/** Maximum number of gaps that all positions of a snapshot list together. */
+export const GAPS_MAX = 8_192;
 /** Maximum number of CBOR items in the positions of a snapshot. */
 export const POSITION_ITEMS_MAX: number = 8 * POSITIONS_MAX + 3 * GAPS_MAX;
 const ASK_LIMITS = { maxBytes: 80 * 1024, maxDepth: 2, maxItems: 16 } as const;
@@ -109,18 +109,10 @@ export function decodeAskSnapshot(message: Uint8Array): AskSnapshot {
 export function writePositions(positions: readonly ViewPosition[]): unknown[] {
   if (positions.length > POSITIONS_MAX)
     throw new EncodeError(`a snapshot covers at most ${POSITIONS_MAX} logs, got ${positions.length}`);
-  let room = GAPS_MAX;
   return positions.map(({ producer, log, next, isOver, missing, invalid, gaps = [] }) => {
     const fields = [idToBytes(producer), log, next, isOver];
-    const listed = gaps.slice(Math.max(0, gaps.length - room));
-    room -= listed.length;
-    if (listed.length > 0)
-      return [
-        ...fields,
-        missing ?? 0,
-        invalid ?? 0,
-        listed.flatMap((gap) => [gap.from, gap.to, gap.isInvalid]),
-      ];
+    const listed = gaps.flatMap((gap) => [gap.from, gap.to, gap.isInvalid]);
+    if (listed.length > 0) return [...fields, missing ?? 0, invalid ?? 0, listed];
     if (invalid !== undefined) return [...fields, missing ?? 0, invalid];
     return missing === undefined ? fields : [...fields, missing];
   });

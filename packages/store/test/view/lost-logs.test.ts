@@ -4,6 +4,7 @@ import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
 import { memory } from '../../src/index.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
+import { gapsOf } from '../support/view-gaps.ts';
 
 const Numbers = stream<number>('numbers');
 const sum = { name: 'sum', version: 1, initial: () => 0, apply: (total: number, one: number) => total + one };
@@ -135,4 +136,32 @@ it('two versions of a view cannot be open in one storage', () =>
     expect(() => store.view(Numbers, { ...sum, version: 2, storage })).toThrow('only one open version');
     await first.close();
     store.view(Numbers, { ...sum, version: 2, storage });
+  }));
+
+it('a view reports a gap if it restores the state of a node that had received less of a lost log', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producing, restarting, other } = await startNodes(world, 'producing', 'restarting', 'other');
+    const saved = { ...sum, storage: memory() };
+    const [before, otherView] = [restarting.store.view(Numbers, saved), other.store.view(Numbers, sum)];
+    for (const each of [before, otherView]) each.events.subscribe();
+    {
+      await using first = await produce(producing);
+      await first.producer.send(1_000);
+      await otherView.when().reaches(1);
+      world.faults.isolate(other.host);
+      await world.sleep(15_000);
+      await first.producer.sendMany([1_000, 1_000]);
+      await before.when().reaches(3);
+    }
+    const { producer } = await produce(producing, 5);
+    await producer.send(1);
+    world.faults.clear();
+    await world.until(() => before.stats.gaps + otherView.stats.gaps === 2, { withinMs: 120_000 });
+    await before.close();
+    for (let count = 0; count < 20; count++) await producer.send(1).then(() => world.sleep(200));
+    await world.sleep(20_000);
+    const view = restarting.store.view(Numbers, saved);
+    const gaps = gapsOf(view);
+    await view.when().caughtUp();
+    expect([view.state, gaps]).toMatchObject([1_021, [{ from: 1, to: undefined }]]);
   }));

@@ -7,6 +7,16 @@ import { Items, range, sendItems } from '../support/traffic.ts';
 
 const join = ({ streams }: Node) => streams.consumer(Items, { share: 'workers' });
 
+/** Joins the share, and returns the gaps before a datum. */
+async function gapsUntil(n: number, node: Node): Promise<Gap[]> {
+  const gaps: Gap[] = [];
+  for await (const record of join(node).records()) {
+    if (record.type === 'gap') gaps.push(record);
+    else if (record.datum.n === n) break;
+  }
+  return gaps;
+}
+
 describe('the gap for a datum that was lost with two members of a share', () => {
   /** The first datum makes two members crash. `third` joins during the second crash, before the producer notices it. */
   async function abandonFirst(world: World) {
@@ -24,15 +34,6 @@ describe('the gap for a datum that was lost with two members of a share', () => 
     return { nodes, items, third };
   }
 
-  async function gapsUntil(n: number, node: Node): Promise<Gap[]> {
-    const gaps: Gap[] = [];
-    for await (const record of join(node).records()) {
-      if (record.type === 'gap') gaps.push(record);
-      else if (record.datum.n === n) break;
-    }
-    return gaps;
-  }
-
   it('reaches a later member if the members that were notified are lost', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, items } = await abandonFirst(world);
@@ -41,6 +42,25 @@ describe('the gap for a datum that was lost with two members of a share', () => 
       await world.until(() => items.consumers.length === 0, { withinMs: 60_000 });
       void items.send({ n: 1 });
       expect(await gapsUntil(1, nodes.fourth)).toMatchObject([{ from: 0, to: 1 }]);
+    }));
+
+  it('reaches a later member if the notified member leaves without reading it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes, items, third } = await abandonFirst(world);
+      await world.sleep(20_000);
+      await third.close();
+      await world.sleep(100);
+      void items.send({ n: 1 });
+      expect(await gapsUntil(1, nodes.fourth)).toMatchObject([{ from: 0, to: 1 }]);
+    }));
+
+  it('reaches a member that joins while the notified one has not read it', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { nodes } = await abandonFirst(world);
+      await world.sleep(20_000);
+      const fourth = join(nodes.fourth);
+      void Array.fromAsync(fourth.records()).catch(() => {});
+      await world.until(() => fourth.stats.gaps === 1, { withinMs: 5_000 });
     }));
 
   it('is not repeated after a member has processed later data', () =>
@@ -58,6 +78,29 @@ describe('the gap for a datum that was lost with two members of a share', () => 
       expect(await gapsUntil(2, nodes.fourth)).toEqual([]);
     }));
 });
+
+it('the gap of an expired share reaches a later member if the first one crashes before it has read it', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producer, first, second, third } = await startNodes(
+      world,
+      'producer',
+      'first',
+      'second',
+      'third',
+    );
+    const items = producer.streams.producer(Items);
+    void items.send({ n: 0 });
+    await join(first).receive();
+    first.host.crash({ mode: 'kill' });
+    await world.sleep(20_000);
+    join(second);
+    await items.when().subscribed();
+    await world.sleep(500);
+    second.host.crash({ mode: 'kill' });
+    await world.sleep(500);
+    void items.send({ n: 1 });
+    expect(await gapsUntil(1, third)).toMatchObject([{ from: 0, to: 1 }]);
+  }));
 
 describe('while the shares of a node wait for their time slice', () => {
   /** Makes each share of a node wait for `ms` whenever it checks its slice. */

@@ -61,6 +61,11 @@ export class ShareMember {
     return this.#unread;
   }
 
+  /** Whether the link has failed before the consumer has processed any data. It may not have read earlier messages either. */
+  get isLostUnread(): boolean {
+    return this.readBlocks === 0 && this.link.end?.kind !== 'closed';
+  }
+
   /** Time in ms for which the consumer has had its current block. 0 if it is idle. */
   get busyMs(): number {
     return this.#unread.length === 0 ? 0 : this.#runtime.now() - this.#sentAtMs;

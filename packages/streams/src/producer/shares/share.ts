@@ -94,6 +94,8 @@ export class Share {
   readonly #time = { ms: 0 };
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
+  /** The member that was sent the gap of the earlier share. */
+  #gapReceiver: ShareMember | undefined;
   #sentAtMs: number;
   /** Whether the producer has accepted the share. It does so when the data before `first` is persisted, see `Subscriber.begin`. */
   #hasBegun = false;
@@ -126,11 +128,12 @@ export class Share {
     this.#distribute();
   }
 
-  #accept({ link }: ShareMember): void {
+  #accept(member: ShareMember): void {
     const { epoch, first } = this.#options;
     // A new link has room for this message.
-    link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
+    member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
     // Later members get no gap, but learn that the producer has not forgotten the earlier share.
+    if ((this.#lostFrom ?? first) < first) this.#gapReceiver = member;
     if (this.#lostFrom !== undefined) this.#lostFrom = first;
   }
 
@@ -335,6 +338,7 @@ export class Share {
     this.#idle.delete(member);
     this.#checked.clear();
     this.#abandoned.remove(member);
+    if (member === this.#gapReceiver && member.isLostUnread) this.#lostFrom = this.#options.lostFrom;
     this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)

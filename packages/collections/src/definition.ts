@@ -111,7 +111,7 @@ export interface Live {
   areCurrent(reads: readonly WriteCondition[], options: WaitOptions): Promise<boolean>;
   /** Resolves when the earlier callers of all handles of the collection on this node have disposed their results, or when the signal fires. */
   takeTurn(signal: AbortSignal): Promise<Disposable>;
-  /** Calls `listener` after each change of the state. */
+  /** Calls `listener` after each change of the collection, and when the state is replaced or the member has failed. */
   subscribe(listener: () => void): () => void;
   /** Calls `observer` with the changes of the collection, before the listeners of `subscribe`. It must only record them. */
   observe(observer: (events: readonly StateEvent[]) => void): () => void;

@@ -103,18 +103,19 @@ function common<Reads, Change>({
     when: () => {
       const { changedAt, lineage } = source;
       const ended = (): Error | undefined => source.end();
+      const scope = { in: options.in, ended };
       // The member changes when the group is joined again.
       const isOnline = (): boolean =>
         !options.isClosed() && !replica.closed.aborted && replica.group.when().online().isMet;
       return {
-        online: () => replica.condition(`${name} is online`, isOnline, ended),
-        offline: () => replica.condition(`${name} is offline`, () => !isOnline(), ended),
+        online: () => replica.condition(`${name} is online`, isOnline, scope),
+        offline: () => replica.condition(`${name} is offline`, () => !isOnline(), scope),
         changed: (since) => {
           const isChanged = (): boolean =>
             since === undefined
               ? source.changedAt !== changedAt || source.lineage !== lineage
               : source.changedAt > positionIn(source.lineage, since);
-          return replica.condition(`${name} has changed`, isChanged, ended);
+          return replica.condition(`${name} has changed`, isChanged, scope);
         },
         reaches: (version) => replica.reaches(version, ended),
       };
@@ -209,7 +210,7 @@ class LiveSource implements Writer {
         ),
       // The key separates these turns from those of transactions that read the whole collection.
       takeTurn: (signal) => replica.conflicts.takeInOrder({ in: this.#name, key: '\0turn' }, signal),
-      subscribe: (listener) => replica.subscribe(listener),
+      subscribe: (listener) => replica.subscribe(listener, this.#name),
       observe: (observer) => replica.feed.observe(this.#name, observer),
     };
     return this.#live;
@@ -246,7 +247,9 @@ class LiveSource implements Writer {
 
   until(description: string, check: (store: EntryStore) => boolean, options: WaitOptions): Promise<void> {
     const isMet = (): boolean => check(this.store);
-    return this.#replica.condition(description, isMet, () => this.end()).wait(options);
+    return this.#replica
+      .condition(description, isMet, { in: this.#name, ended: () => this.end() })
+      .wait(options);
   }
 
   run(

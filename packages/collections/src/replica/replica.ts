@@ -29,6 +29,7 @@ import { TiedEntries } from './leases/tied-entries.ts';
 import type { WriteCommand } from './lost-writes.ts';
 import { sendInParts } from './send-in-parts.ts';
 import { explainMigrationWait, reportIfSlow, SlowWaits } from './slow-wait.ts';
+import { type StateListener, StateListeners } from './state-listeners.ts';
 import { TransactionGuard } from './transaction-guard.ts';
 import { writeAgain } from './write-again.ts';
 import { WriteRepetition } from './write-repetition.ts';
@@ -37,6 +38,8 @@ export type CollectionsGroup = Group<Command, CommandResult, null, null>;
 
 /** A command without its sender, which the replica adds. It also adds the current lineage, if the command needs one and has none. */
 export type UnsentCommand = Omit<Command, 'by'>;
+
+type ConditionScope = { readonly in?: string; readonly ended?: (() => Error | undefined) | undefined };
 
 function mentionsPositions({ if: conditions, do: operations }: UnsentCommand): boolean {
   return conditions.some(({ at }) => at !== undefined) || operations.some(({ type }) => type === 'endLease');
@@ -67,7 +70,7 @@ export class CollectionsReplica {
   readonly tied: TiedEntries = new TiedEntries(this);
   /** The error with which this node's member has stopped, or could not join again. */
   failure: Error | undefined;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new StateListeners();
   readonly name: string;
   readonly #closed = new AbortController();
   readonly #closing = new AbortController();
@@ -156,7 +159,7 @@ export class CollectionsReplica {
   /** Resolves when all nodes have the version of this node's definition, and have converted the values. */
   async migrated(options: WaitOptions, ended?: () => Error | undefined): Promise<void> {
     this.#migrations.begin();
-    const migrated = this.condition(this.#migrationGoal, () => this.isMigrated, ended);
+    const migrated = this.condition(this.#migrationGoal, () => this.isMigrated, { ended });
     await migrated.wait({ signal: options.signal }).finally(() => this.#migrations.end());
   }
 
@@ -282,18 +285,17 @@ export class CollectionsReplica {
     await this.execute({ if: [], do: [...operations, ...mark] }, options);
   }
 
-  subscribe(listener: () => void): () => void {
-    const own = (): void => listener();
-    this.#listeners.add(own);
-    return () => void this.#listeners.delete(own);
+  /** With the name of a collection, commands for other collections do not notify the listener. */
+  subscribe(listener: StateListener, name?: string): () => void {
+    return this.#listeners.add(listener, name);
   }
 
-  /** A condition on the state. It ends when this node closes the collections, or with the group. */
-  condition(description: string, check: () => boolean, ended?: () => Error | undefined): Condition {
+  /** A condition on the state, or only on the collection `in`. It ends when this node closes the collections, or with the group. */
+  condition(description: string, check: () => boolean, { ended, in: name }: ConditionScope = {}): Condition {
     const condition = createCondition({
       description,
       check,
-      subscribe: (listener) => this.subscribe(listener),
+      subscribe: (listener) => this.subscribe(listener, name),
       ended: () =>
         ended?.() ??
         this.#closedError ??
@@ -307,12 +309,10 @@ export class CollectionsReplica {
   reaches(version: Version, ended: () => Error | undefined): Condition {
     const { lineage, at } = positionOf(version);
     const isOurs = (): boolean => this.state.lineage === lineage;
-    return this.condition(
-      `version ${version} is reached`,
-      () => isOurs() && this.state.at >= at,
-      () =>
+    return this.condition(`version ${version} is reached`, () => isOurs() && this.state.at >= at, {
+      ended: () =>
         ended() ?? (isOurs() || !this.#isLineageConfirmed() ? undefined : new VersionRevertedError(version)),
-    );
+    });
   }
 
   /** Whether a quorum has confirmed the log lineage of this node. Otherwise, starts a query, and notifies the waits when it is answered. */
@@ -384,11 +384,11 @@ export class CollectionsReplica {
 
   #flush(): void {
     this.feed.flush();
-    this.notify();
+    this.#listeners.notifyTouched(this.#shown?.state);
   }
 
   /** Makes all waits check their conditions again. */
   notify(): void {
-    for (const listener of [...this.#listeners]) listener();
+    this.#listeners.notifyAll();
   }
 }

@@ -99,7 +99,7 @@ export class Transactions {
     const { replica, closed } = this.#options;
     const ended = (): Error | undefined => (closed.aborted ? closedError('the space', closed) : undefined);
     await replica
-      .condition('the collections of the space exist', () => this.#isComplete(), ended)
+      .condition('the collections of the space exist', () => this.#isComplete(), { ended })
       .wait({ signal });
     while (replica.tied.restoring !== undefined && !closed.aborted)
       await abortable(replica.tied.restoring, 'adding entries again', { signal });

@@ -281,3 +281,11 @@ export const commandCodec: Codec<Command> = withInPlace(withViews, {
 });
 
 export const resultCodec: Codec<CommandResult> = cborCodec<CommandResult>(UNLIMITED);
+
+/** Operations that may be rejected after they have changed some entries. */
+const PARTIAL: ReadonlySet<CommandOperation['type']> = new Set(['putAll', 'addAll']);
+
+/** Whether rejected operations leave the state unchanged without an undo. */
+export function isSingle([first, ...others]: readonly CommandOperation[]): boolean {
+  return first === undefined || (others.length === 0 && !PARTIAL.has(first.type));
+}

@@ -1,15 +1,16 @@
 import { CommandRejectedError } from '@mosaik/groups';
 import type { Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
-import type {
-  CollectionKind,
-  Command,
-  CommandCondition,
-  CommandOperation,
-  CommandResult,
-  Creation,
-  Limits,
-  OperationResult,
+import {
+  type CollectionKind,
+  type Command,
+  type CommandCondition,
+  type CommandOperation,
+  type CommandResult,
+  type Creation,
+  isSingle,
+  type Limits,
+  type OperationResult,
 } from './command.ts';
 import { holds } from './condition.ts';
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
@@ -69,6 +70,8 @@ export class GroupState {
   leases: Leases;
   /** Collects granted and renewed leases for the `LeaseKeeper`. Becomes undefined if it has to scan all leases. Not replicated. */
   newLeases: LeaseRow[] | undefined;
+  /** Collects the names of the collections that operations address. Undefined if all may have changed. Not replicated. */
+  touched: Set<string> | undefined;
   /** Difference between the last token and its log position. Never decreases. See {@link OperationContext.token}. */
   tokenOffset: number;
   /** Version of the definition in which values are encoded. */
@@ -131,6 +134,7 @@ export class GroupState {
       (this.collections.get(name) as StoredCollection).store = store;
     this.leases = copy.leases;
     this.newLeases = undefined;
+    this.touched = undefined;
     this.dataVersion = version;
   }
 
@@ -240,6 +244,7 @@ export class GroupState {
   ): OperationResult {
     const { at, by, changes } = command;
     const name = operation.in;
+    this.touched?.add(name);
     if (operation.type === 'create') return this.#create(name, operation, at);
     if (operation.type === 'renew') return this.#renew(operation, { at, by });
     const collection = this.collections.get(name);
@@ -354,6 +359,8 @@ export class GroupState {
   }
 
   #create(name: string, { kind, limits, lineage, epoch, from }: Creation, at: number): OperationResult {
+    // The lineage concerns all collections, and writes that wait for several new ones must keep their order.
+    this.touched = undefined;
     const existing = this.collections.get(name);
     if (existing !== undefined && existing.kind !== kind)
       throw new CommandRejectedError('other-kind', `the collection "${name}" is of another kind`);
@@ -388,12 +395,4 @@ function leasedKeys(
   // Jobs have no leases of their own, and their keys are strings.
   for (const { key } of changes) if (kind !== 'queue' || typeof key !== 'string') keys.push(key);
   return keys;
-}
-
-/** Operations that may be rejected after they have changed some entries. */
-const PARTIAL: ReadonlySet<CommandOperation['type']> = new Set(['putAll', 'addAll']);
-
-/** Whether rejected operations leave the state unchanged without an undo. */
-function isSingle([first, ...others]: readonly CommandOperation[]): boolean {
-  return first === undefined || (others.length === 0 && !PARTIAL.has(first.type));
 }

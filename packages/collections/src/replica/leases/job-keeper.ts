@@ -1,11 +1,11 @@
 import type { Discovery } from '@mosaik/discovery';
 import { type Runtime, type Timer, yieldNow } from '@mosaik/primitives';
 import type { CommandOperation } from '../../state/command.ts';
-import type { GroupState } from '../../state/group-state.ts';
 import { dueCount, nextDueMs } from '../../state/jobs/due-work.ts';
-import type { JobRules } from '../../state/jobs/job.ts';
+import type { JobRules, Worker } from '../../state/jobs/job.ts';
 import { ADVANCE_MAX } from '../../state/jobs/job-changes.ts';
 import { JobStore } from '../../state/jobs/job-store.ts';
+import type { JobTable } from '../../state/jobs/job-table.ts';
 import { jobRulesForTests } from '../../state/jobs/test-overrides.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import type { LeaseAges } from './lease-ages.ts';
@@ -19,10 +19,34 @@ const CLOCK_CHECK_MS = 60_000;
 /** Minimum interval between commands that advance a queue. */
 const ADVANCE_MS = 5;
 
-interface KeptQueue {
+/** A queue between two of its commands. A space can contain thousands of queues, so a check does not read those that have nothing to do. */
+class KeptQueue {
   readonly name: string;
-  readonly store: JobStore;
-  readonly rules: JobRules;
+  readonly isActive: boolean;
+  readonly #table: JobTable;
+  readonly #rules: JobRules;
+  #dueMs = Number.NEGATIVE_INFINITY;
+  #readAtMs = 0;
+
+  constructor(name: string, table: JobTable, rules: JobRules) {
+    this.name = name;
+    this.isActive = table.count('active') > 0;
+    this.#table = table;
+    this.#rules = rules;
+  }
+
+  /** Like {@link nextDueMs}. A result stays valid until its time has come, or until the clock is set back. */
+  dueMs(wallNow: number): number {
+    if (wallNow < this.#readAtMs || wallNow >= this.#dueMs) {
+      this.#dueMs = nextDueMs(this.#table, this.#rules, wallNow);
+      this.#readAtMs = wallNow;
+    }
+    return this.#dueMs;
+  }
+
+  busyWorkers(): Iterable<Worker> {
+    return this.isActive ? Iterator.from(this.#table.workers()).filter(({ active }) => active > 0) : [];
+  }
 }
 
 /**
@@ -38,12 +62,7 @@ export class JobKeeper {
   readonly #discovery: Pick<Discovery, 'wallNow'>;
   /** For each worker with jobs, the position of its last renewal, and the monotonic time since when this member has known it. */
   #known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
-  /** Names of the queues, and the collections that were searched for them. */
-  #names:
-    | { readonly among: GroupState['collections']; readonly size: number; readonly queues: string[] }
-    | undefined;
-  /** For each queue that the timer covers, the number of its operations and its rules at that time. */
-  #covered = new WeakMap<JobStore, { readonly operations: number; readonly rules: JobRules }>();
+  readonly #queues = new Map<string, KeptQueue>();
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -55,8 +74,8 @@ export class JobKeeper {
     this.#replica = replica;
     this.#discovery = discovery;
     this.#runtime = replica.runtime;
-    this.#unsubscribe = replica.subscribe(() => this.#schedule());
-    this.#schedule();
+    this.#unsubscribe = replica.subscribe((touched) => this.#update(touched));
+    this.#update();
   }
 
   close(): void {
@@ -65,17 +84,18 @@ export class JobKeeper {
     this.#timer?.cancel();
   }
 
-  *#queues(): Generator<KeptQueue, void, void> {
+  /** Reads the named collections again, or all of them. */
+  #update(names?: Iterable<string>): void {
     const { collections } = this.#replica.state;
-    // A space can contain thousands of other collections.
-    if (this.#names?.among !== collections || this.#names.size !== collections.size) {
-      const queues = [...collections].filter(([, { kind }]) => kind === 'queue').map(([name]) => name);
-      this.#names = { among: collections, size: collections.size, queues };
-    }
-    for (const name of this.#names.queues) {
+    if (names === undefined) this.#queues.clear();
+    const updated: KeptQueue[] = [];
+    for (const name of names ?? collections.keys()) {
       const { store, limits } = collections.get(name) ?? {};
-      if (store instanceof JobStore && limits?.jobs !== undefined) yield { name, store, rules: limits.jobs };
+      if (store instanceof JobStore && limits?.jobs !== undefined)
+        updated.push(new KeptQueue(name, store.table, limits.jobs));
     }
+    for (const queue of updated) this.#queues.set(queue.name, queue);
+    if (updated.length > 0) this.#schedule(updated);
   }
 
   get #isLeader(): boolean {
@@ -83,23 +103,18 @@ export class JobKeeper {
   }
 
   /** Sets the timer for the next check, unless an earlier one is set. `leaseCheckMs` is its delay if a queue has active jobs. */
-  #schedule(leaseCheckMs = CHECK_MS): void {
+  #schedule(queues: Iterable<KeptQueue>, leaseCheckMs = CHECK_MS): void {
     if (this.#isClosed) return;
+    const wallNow = this.#discovery.wallNow();
+    let dueMs = Number.POSITIVE_INFINITY;
     let delayMs = Number.POSITIVE_INFINITY;
-    for (const { store, rules } of this.#queues()) {
-      // A space can contain thousands of queues, and a write changes few of them.
-      const covered = this.#covered.get(store);
-      if (covered?.operations === store.operations && covered.rules === rules) continue;
-      this.#covered.set(store, { operations: store.operations, rules });
-      const wallNow = this.#discovery.wallNow();
-      const dueInMs = nextDueMs(store.table, rules, wallNow) - wallNow;
-      if (dueInMs < Number.POSITIVE_INFINITY)
-        delayMs = Math.min(
-          delayMs,
-          CLOCK_CHECK_MS,
-          Math.max(dueInMs, this.#isLeader && !this.#isSending ? ADVANCE_MS : CHECK_MS),
-        );
-      if (store.table.count('active') > 0) delayMs = Math.min(delayMs, leaseCheckMs);
+    for (const queue of queues) {
+      dueMs = Math.min(dueMs, queue.dueMs(wallNow));
+      if (queue.isActive) delayMs = leaseCheckMs;
+    }
+    if (dueMs < Number.POSITIVE_INFINITY) {
+      const minMs = this.#isLeader && !this.#isSending ? ADVANCE_MS : CHECK_MS;
+      delayMs = Math.min(delayMs, CLOCK_CHECK_MS, Math.max(dueMs - wallNow, minMs));
     }
     const atMs = this.#runtime.now() + delayMs;
     if (delayMs === Number.POSITIVE_INFINITY || atMs >= this.#timerAtMs) return;
@@ -107,10 +122,9 @@ export class JobKeeper {
     this.#timerAtMs = atMs;
     this.#timer = this.#runtime.setTimer(delayMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
-      this.#covered = new WeakMap();
       const { operations, leftMs } = this.#due();
       this.#send(operations);
-      this.#schedule(Math.max(leftMs, CHECK_MS));
+      this.#schedule(this.#queues.values(), Math.max(leftMs, CHECK_MS));
     });
   }
 
@@ -120,8 +134,7 @@ export class JobKeeper {
     // If this fails, the next check tries again.
     const ended = (): void => {
       this.#isSending = false;
-      this.#covered = new WeakMap();
-      this.#schedule();
+      this.#schedule(this.#queues.values());
     };
     this.#sendInSlices(operations).then(ended, ended);
   }
@@ -155,10 +168,10 @@ export class JobKeeper {
     const known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
     const due: CommandOperation[] = [];
     let leftMs = LEASE_CHECK_MS;
-    for (const { name, store, rules } of this.#queues()) {
-      if (nextDueMs(store.table, rules, wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
-      for (const { id, active, leasedAt, leaseMs } of store.table.workers()) {
-        if (active === 0) continue;
+    for (const queue of this.#queues.values()) {
+      const { name } = queue;
+      if (queue.dueMs(wallNow) <= wallNow) due.push({ in: name, type: 'advanceJobs' });
+      for (const { id, leasedAt, leaseMs } of queue.busyWorkers()) {
         const before = this.#known.get(id);
         const sinceMs = before?.leasedAt === leasedAt ? before.sinceMs : now;
         known.set(id, { leasedAt, sinceMs });

@@ -64,7 +64,7 @@ export class LeaseKeeper {
     this.#deadlines = new LeaseDeadlines({ discovery, tickets, group: replica.group.id, ages: this.ages });
     this.#unsubscribes = [
       () => tickets[Symbol.dispose](),
-      replica.subscribe(() => this.#scheduleNew()),
+      replica.subscribe((touched) => this.#scheduleNew(touched)),
       discovery.watch().subscribe(onCatalog),
       discovery.watchMe().subscribe(onCatalog),
     ];
@@ -84,7 +84,7 @@ export class LeaseKeeper {
   }
 
   /** Schedules the leases that were granted or renewed since the last call. */
-  #scheduleNew(): void {
+  #scheduleNew(touched?: Iterable<string>): void {
     if (this.#isClosed) return;
     const { state, runtime } = this.#replica;
     if (this.ages.update()) this.#needsScan ||= state.leases.size > 0;
@@ -93,7 +93,7 @@ export class LeaseKeeper {
       state.newLeases = [];
       this.#needsScan ||= state.leases.size > 0;
     }
-    for (const row of this.#locks.takePromoted(state)) state.newLeases.push(row);
+    for (const row of this.#locks.takePromoted(state, touched)) state.newLeases.push(row);
     if (state.newLeases.length > 0) {
       const now = runtime.now();
       for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlineOf(row, now));

@@ -22,12 +22,13 @@ export class LockLines {
     return 'waiting';
   }
 
-  /** Returns the leases of the entries that were waiting, and have become first since the last call. */
-  takePromoted(state: GroupState): LeaseRow[] {
+  /** Returns the leases of the entries that were waiting, and have become first since the last call. Only examines the named collections. */
+  takePromoted(state: GroupState, names: Iterable<string> = this.#firsts.keys()): LeaseRow[] {
     const rows: LeaseRow[] = [];
-    for (const [name, before] of this.#firsts) {
+    for (const name of names) {
+      const before = this.#firsts.get(name);
       const changedAt = state.collections.get(name)?.changedAt ?? 0;
-      if (changedAt === before.changedAt) continue;
+      if (before === undefined || changedAt === before.changedAt) continue;
       const line = lineOf(state, name);
       const key = line && firstKeyOf(line);
       if ((line?.size ?? 0) > 1) this.#firsts.set(name, { key, changedAt });

@@ -29,8 +29,6 @@ const SCHEDULES_MAX = 10_000;
 export class JobStore implements EntryStore {
   readonly table: JobTable;
   isPaused: boolean;
-  /** Number of operations that were applied to this object. Not part of the replicated state. */
-  operations = 0;
   /** Nodes that are known to have only lost workers. This only saves searches, and is not part of the replicated state. */
   readonly #suspected = new Set<string>();
 
@@ -64,7 +62,6 @@ export class JobStore implements EntryStore {
     const { jobs: rules } = context.limits;
     if (rules === undefined)
       throw new CommandRejectedError('other-kind', 'the collection has no rules for jobs');
-    this.operations++;
     // The private state of a transaction gets no time.
     const now = context.now === 0 ? this.table.nowMs : context.now;
     const changes = new JobChanges(this.table, { ...context, now, rules });

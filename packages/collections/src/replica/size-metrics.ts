@@ -1,5 +1,4 @@
-import type { Timer } from '@mosaik/primitives';
-import type { StoredJobState } from '../state/jobs/job.ts';
+import { type BoundGauge, type Gauge, type Timer, TurnBudget } from '@mosaik/primitives';
 import { JOB_STATES } from '../state/jobs/job-states.ts';
 import { JobStore } from '../state/jobs/job-store.ts';
 import { LEASE_AGES } from '../state/lease.ts';
@@ -7,6 +6,8 @@ import type { CollectionsReplica } from './replica.ts';
 
 /** Minimum interval between two updates, in ms. */
 const INTERVAL_MS = 1_000;
+/** Number of queues that are reported in one turn of the event loop. */
+const QUEUES_PER_TURN = 128;
 
 /** Reports the size of a group's collections, and the jobs of its queues, as metrics after changes. Returns a function that ends this. */
 export function reportSize(replica: CollectionsReplica, name: string): () => void {
@@ -15,26 +16,18 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
     metrics.gauge('mosaik.collections.entries', { description: 'Entries of a collection or space' }),
     metrics.gauge('mosaik.collections.bytes', { description: 'Size of all keys and values' }),
   ].map((gauge) => gauge.with({ collection: name }));
-  /** The queues by name. */
-  const queues = (): (readonly [string, JobStore])[] =>
-    [...replica.state.collections].flatMap(([part, { store }]) =>
-      store instanceof JobStore ? [[metricLabelOf(name, part), store] as const] : [],
-    );
-  const jobs = metrics.gauge('mosaik.queues.jobs', { description: 'Jobs of a queue, by state' });
-  const reportJobs = (queue: string, count: (state: StoredJobState) => number): void => {
-    for (const [state, stored] of Object.entries(JOB_STATES))
-      jobs.with({ queue, state }).set(stored.reduce((sum, one) => sum + count(one), 0));
-  };
+  const jobs = new JobGauges(replica);
   const report = (): void => {
     const stores = [...replica.state.collections].flatMap(([part, { store }]) =>
       part === LEASE_AGES ? [] : [store],
     );
     entries?.set(stores.reduce((sum, { size }) => sum + size, 0));
     bytes?.set(stores.reduce((sum, store) => sum + store.bytes, 0));
-    for (const [queue, { table }] of queues()) reportJobs(queue, (state) => table.count(state));
+    jobs.report();
   };
   let timer: Timer | undefined;
-  const unsubscribe = replica.subscribe(() => {
+  const unsubscribe = replica.subscribe((touched) => {
+    jobs.invalidate(touched);
     timer ??= replica.runtime.setTimer(INTERVAL_MS, () => {
       timer = undefined;
       report();
@@ -45,8 +38,54 @@ export function reportSize(replica: CollectionsReplica, name: string): () => voi
     timer?.cancel();
     entries?.set(0);
     bytes?.set(0);
-    for (const [queue] of queues()) reportJobs(queue, () => 0);
+    jobs.close();
   };
+}
+
+/** Reports the numbers of jobs in the queues of a group. */
+class JobGauges {
+  readonly #replica: CollectionsReplica;
+  readonly #gauge: Gauge;
+  /** By the name of the queue, in the order of {@link JOB_STATES}. Finding a series by its labels takes much longer than setting it. */
+  readonly #series = new Map<string, readonly BoundGauge[]>();
+  /** The collections that may have changed since the last report. Undefined stands for all. */
+  #changed: Set<string> | undefined;
+  #isClosed = false;
+
+  constructor(replica: CollectionsReplica) {
+    this.#replica = replica;
+    this.#gauge = replica.metrics.gauge('mosaik.queues.jobs', { description: 'Jobs of a queue, by state' });
+  }
+
+  invalidate(names: Iterable<string> | undefined): void {
+    if (names === undefined) this.#changed = undefined;
+    else for (const name of names) this.#changed?.add(name);
+  }
+
+  report(): void {
+    const { runtime, state } = this.#replica;
+    const names = [...(this.#changed ?? state.collections.keys())];
+    this.#changed = new Set();
+    const queues = names.filter((name) => state.collections.get(name)?.kind === 'queue');
+    if (queues.length > 0)
+      void new TurnBudget(runtime, QUEUES_PER_TURN).forEach(queues, (name) => this.#set(name));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const series of this.#series.values()) for (const one of series) one.set(0);
+  }
+
+  #set(name: string): void {
+    const store = this.#replica.state.collections.get(name)?.store;
+    if (this.#isClosed || !(store instanceof JobStore)) return;
+    const queue = metricLabelOf(this.#replica.name, name);
+    const series =
+      this.#series.get(name) ?? Object.keys(JOB_STATES).map((state) => this.#gauge.with({ queue, state }));
+    this.#series.set(name, series);
+    for (const [index, stored] of Object.values(JOB_STATES).entries())
+      series[index]?.set(stored.reduce((sum, one) => sum + store.table.count(one), 0));
+  }
 }
 
 /** Returns the name of a collection in metrics. It contains the name of a space, because several spaces can have parts with the same name. */

@@ -50,9 +50,18 @@ export function createHandle<Reads extends object, Writes extends object, Change
 ): Collection<Reads, Change> & Reads & Writes {
   const source = new LiveSource(options, kind);
   const writes = options.isWriter ? withPacedErrors(source.runtime, kind.writes(source)) : {};
-  if (options.isWriter) kind.start?.(source);
+  // A space has started its parts already.
+  if (options.in === '') startCollection(kind, options);
   const reads = kind.reads(new OpenSource(options, kind));
   return compose(common({ name, kind, source, options }), reads, writes as Writes);
+}
+
+/** Starts the background work of a collection. It needs no handle, whose creation takes much longer. */
+export function startCollection(
+  kind: Kind<unknown, unknown, unknown>,
+  options: CollectionHandleOptions,
+): void {
+  if (options.isWriter) kind.start?.(new LiveSource(options, kind));
 }
 
 /** One object with the members of all parts. Accessors stay accessors. */
@@ -145,6 +154,18 @@ function changesOf<Change>(
   return userChanges(kind, subscription, replica.runtime);
 }
 
+const signals = new WeakMap<AbortSignal, Pick<Live, 'closed' | 'closing'>>();
+
+/** The collections of a space share these signals, because creating and firing thousands would pause the event loop. */
+function signalsOf(handleClosed: AbortSignal, replica: CollectionsReplica): Pick<Live, 'closed' | 'closing'> {
+  const known = signals.get(handleClosed) ?? {
+    closed: AbortSignal.any([handleClosed, replica.closed]),
+    closing: AbortSignal.any([handleClosed, replica.closing]),
+  };
+  signals.set(handleClosed, known);
+  return known;
+}
+
 /** The newest state of one collection on this node. */
 class LiveSource implements Writer {
   readonly #replica: CollectionsReplica;
@@ -155,7 +176,7 @@ class LiveSource implements Writer {
   #state: GroupState | undefined;
   #found: StoredCollection | undefined;
   /** Empty store for reads before the collection exists. */
-  readonly #empty: EntryStore;
+  #empty: EntryStore | undefined;
   readonly #kind: Pick<Kind<unknown, unknown, unknown>, 'type' | 'convert'>;
   readonly #commandLimits: CollectionHandleOptions['commandLimits'];
   readonly #workers: Live['workers'];
@@ -176,7 +197,6 @@ class LiveSource implements Writer {
     this.#name = name;
     this.#closed = closed;
     this.#isClosed = isClosed;
-    this.#empty = createStore(kind.type);
     this.#kind = kind;
     this.#commandLimits = commandLimits;
     this.#workers = workers;
@@ -185,8 +205,7 @@ class LiveSource implements Writer {
   get live(): Live {
     const replica = this.#replica;
     this.#live ??= {
-      closed: AbortSignal.any([this.#closed, replica.closed]),
-      closing: AbortSignal.any([this.#closed, replica.closing]),
+      ...signalsOf(this.#closed, replica),
       group: replica.group.id,
       label: metricLabelOf(replica.name, this.#name),
       get isLeader() {
@@ -217,7 +236,10 @@ class LiveSource implements Writer {
   }
 
   get store(): EntryStore {
-    return this.#collection?.store ?? this.#empty;
+    const collection = this.#collection;
+    if (collection !== undefined) return collection.store;
+    this.#empty ??= createStore(this.#kind.type);
+    return this.#empty;
   }
 
   /** The collection. It stays the same object until the state is replaced, so reads do not have to look it up by its name. */

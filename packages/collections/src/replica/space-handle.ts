@@ -2,7 +2,7 @@ import { requireWaitOptions } from '@mosaik/primitives';
 import type { SpaceMembers, SpaceParts } from '../space.ts';
 import { spaceRuntimes } from '../space-runtime.ts';
 import { rejectLater, withPacedErrors } from './end-later.ts';
-import { type CollectionHandleOptions, createHandle } from './handle.ts';
+import { type CollectionHandleOptions, createHandle, startCollection } from './handle.ts';
 import { lazyParts } from './lazy-parts.ts';
 import { Transactions } from './transaction.ts';
 
@@ -31,10 +31,9 @@ export function createSpace(given: SpaceParts, options: Omit<CollectionHandleOpt
     [Symbol.asyncDispose]: close,
   };
   const handles = lazyParts(parts, (part) => createHandle(part, { ...options, in: part.name }));
-  for (const [name, { kind }] of Object.entries(parts)) {
+  for (const [name, part] of Object.entries(parts)) {
     Object.defineProperty(members, name, { get: () => handles[name], enumerable: true });
-    // Its work in the background begins with the handle.
-    if (kind.start !== undefined) void handles[name];
+    if (part.kind.start !== undefined) startCollection(part.kind, { ...options, in: part.name });
   }
   spaceRuntimes.set(members, replica.runtime);
   return options.isWriter ? Object.assign(members, writes) : members;

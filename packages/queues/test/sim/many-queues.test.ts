@@ -5,6 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { type JobQueue, queue } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
+const COUNT = 400;
 const TABLE: JobStore['table'] = Object.getPrototypeOf(new JobStore().table);
 
 function spaceOf(count: number) {
@@ -38,6 +39,16 @@ describe('in a space with many queues', () => {
       expect(new Set([...planned.mock.contexts, ...counted.mock.contexts]).size).toBe(1);
     }),
   );
+
+  it('opening creates no handles, and no signals for each queue', () =>
+    onNode(async ({ collections }) => {
+      const definition = spaceOf(COUNT);
+      using handles = vi.spyOn(definition.parts['queue0']!.kind, 'writes');
+      using signals = vi.spyOn(AbortSignal, 'any');
+      await collections.open(definition);
+      expect(handles).not.toHaveBeenCalled();
+      expect(signals.mock.calls.length).toBeLessThan(20);
+    }));
 
   it('the metrics of all queues are reported over several turns of the event loop, and reset at the end', () =>
     onNode(async ({ collections, transport, host }, world) => {

@@ -13,6 +13,7 @@ const JOB_OPTIONS: Readonly<Record<keyof JobRules, string>> = {
   keyStarts: 'perKey.starts',
   keyPeriodMs: 'perKey.periodMs',
 };
+const JOB_RULES = Object.keys(JOB_OPTIONS) as readonly (keyof JobRules)[];
 
 /** @throws {InvalidArgumentError} when a part of a space has another kind on other nodes. */
 export function requireSameKind(name: string, known: CollectionKind | undefined, own: CollectionKind): void {
@@ -29,7 +30,7 @@ export function requireSameLimits(known: Limits | undefined, own: Limits): void 
     throw new InvalidArgumentError('version', `must be ${known.version}, as on other nodes`, own.version, {
       remedy: 'Update the definition of the collection in this program',
     });
-  if (JSON.stringify(known) === JSON.stringify(own)) return;
+  if (isSame(known, own)) return;
   const expected = optionsOf(known);
   for (const [option, value] of optionsOf(own)) {
     const wanted = expected.get(option);
@@ -40,11 +41,19 @@ export function requireSameLimits(known: Limits | undefined, own: Limits): void 
   }
 }
 
+/** Must be fast, because the creation of a large space compares all limits before each command. */
+function isSame(known: Limits, own: Limits): boolean {
+  return (
+    known.maxEntries === own.maxEntries &&
+    known.maxBytes === own.maxBytes &&
+    known.whenFull === own.whenFull &&
+    JOB_RULES.every((rule) => known.jobs?.[rule] === own.jobs?.[rule])
+  );
+}
+
 /** Returns the options by the names that they have in a definition. */
 function optionsOf({ maxEntries, maxBytes, whenFull, jobs }: Limits): Map<string, unknown> {
-  const rules = Object.entries(JOB_OPTIONS).map(
-    ([rule, option]) => [option, jobs?.[rule as keyof JobRules]] as const,
-  );
+  const rules = JOB_RULES.map((rule) => [JOB_OPTIONS[rule], jobs?.[rule]] as const);
   return new Map<string, unknown>([...Object.entries({ maxEntries, maxBytes, whenFull }), ...rules]);
 }
 

@@ -50,6 +50,13 @@ describe('in a space with many queues', () => {
       expect(signals.mock.calls.length).toBeLessThan(20);
     }));
 
+  it('opening does not serialize the limits of each queue', () =>
+    onNode(async ({ collections }) => {
+      using serialized = vi.spyOn(JSON, 'stringify');
+      await collections.open(spaceOf(COUNT));
+      expect(serialized.mock.calls.length).toBeLessThan(COUNT);
+    }));
+
   it('the metrics of all queues are reported over several turns of the event loop, and reset at the end', () =>
     onNode(async ({ collections, transport, host }, world) => {
       const opened = await collections.open(spaceOf(300));

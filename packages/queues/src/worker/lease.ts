@@ -27,7 +27,7 @@ export interface WorkerLeaseOptions {
   readonly leaseMs: number;
   /** Returns the number of jobs that the worker can process at a time. */
   readonly capacity: () => number;
-  /** Limits the commands that all workers of a queue send in one turn of the event loop. */
+  /** Limits the commands that all workers of a queue or space send in one turn of the event loop. */
   readonly commands: TurnBudget;
   /** Limits the large results that all workers of a queue send at once, by their bytes. */
   readonly results: Semaphore;

@@ -67,13 +67,20 @@ const COMMANDS_PER_TURN = 64;
 /** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
 const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
+/** All queues of a space share these parts, because their workers close together. */
+const byHandle = new WeakMap<Live['workers'], Pick<SharedByWorkers, 'commands' | 'closedError'>>();
+
 export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
+  const ofHandle = byHandle.get(live.workers) ?? {
+    commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
+    closedError: new ClosedError('the worker is closed'),
+  };
+  byHandle.set(live.workers, ofHandle);
   return {
     assignments: new Assignments(runtime, live),
     starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
-    commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
     results: new Semaphore(RESULT_BYTES_MAX),
-    closedError: new ClosedError('the worker is closed'),
+    ...ofHandle,
   };
 }
 

@@ -79,6 +79,16 @@ describe('in a space with many queues', () => {
       await opened.close();
       expect(waiting()).toEqual([]);
     }));
+
+  it('the workers close over several turns of the event loop', () =>
+    onNode(async ({ collections, queues, host }, world) => {
+      const ends = countPerTurn(host.runtime);
+      for (const tasks of await openQueues(collections, COUNT))
+        tasks.work(() => 0).closed.addEventListener('abort', ends.count);
+      await world.sleep(1_000);
+      await queues.close();
+      expect(ends.max).toBeLessThan(COUNT / 2);
+    }));
 });
 
 describe('in a space with several queues', () => {

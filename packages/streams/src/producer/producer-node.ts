@@ -34,12 +34,7 @@ import { SendQueue, type SendTarget } from './send-queue.ts';
 import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './shares/share-member.ts';
 import { Shares } from './shares/shares.ts';
-import {
-  refusalOfCriteria,
-  refusalOfNumber,
-  type SubscriptionRefusal,
-  type SubscriptionRequest,
-} from './subscribers/capacity.ts';
+import { Capacity, type SubscriptionRefusal, type SubscriptionRequest } from './subscribers/capacity.ts';
 import { PeerAccounts } from './subscribers/peer-accounts.ts';
 import { RateLimiter } from './subscribers/rate-limiter.ts';
 import { Rejections } from './subscribers/rejections.ts';
@@ -85,6 +80,7 @@ export class ProducerNode<In> {
   #shares: Shares;
   readonly #egress: RateLimiter | undefined;
   readonly #accounts: PeerAccounts;
+  readonly #capacity: Capacity;
   readonly #undelivered: UndeliveredQueue<In> | undefined;
   /** Changes when a subscription begins or ends, or when the catalog entry of a consumer changes. */
   readonly #changes: WatchSource<number> = createWatch(0);
@@ -116,6 +112,7 @@ export class ProducerNode<In> {
     scope.onClose(() => this.#tickets[Symbol.dispose]());
     this.#epoch = freshEpoch(scope.runtime);
     this.#accounts = new PeerAccounts(scope.runtime);
+    this.#capacity = new Capacity(settings.maxConsumers, (count) => metrics.consumers(count));
     const { maxEgressBytesPerSecond: egress } = settings;
     this.#egress = Number.isFinite(egress) ? new RateLimiter(scope, egress) : undefined;
     const { onUndelivered } = settings;
@@ -150,8 +147,12 @@ export class ProducerNode<In> {
 
   /** The subscribed consumers. The members of a share are listed instead of the share. */
   get consumers(): readonly (Subscriber | ShareMember)[] {
-    const single = [...this.#fanout.channels].filter(({ isShare }) => !isShare);
-    return [...single, ...this.#shares.members];
+    return [...this.#eachConsumer()];
+  }
+
+  *#eachConsumer(): Generator<Subscriber | ShareMember, void, void> {
+    for (const channel of this.#fanout.channels) if (!channel.isShare) yield channel;
+    yield* this.#shares.members;
   }
 
   get stats(): ProducerStats {
@@ -190,14 +191,13 @@ export class ProducerNode<In> {
 
   /** Accepts a subscription, or returns why it is refused. */
   admit(request: SubscriptionRequest): SubscriptionRefusal | undefined {
-    const refusal =
-      this.#refusalOf(request.info) ??
-      refusalOfCriteria(this.#fanout.channels, request, this.settings.maxConsumers);
+    const refusal = this.#refusalOf(request.info) ?? this.#capacity.refusalOf(request);
     if (refusal !== undefined) {
       this.refused.add(request.info.peer, refusal);
       return refusal;
     }
     this.refused.delete(request.info.peer);
+    this.#capacity.addConsumer(request);
     const { share, link, info } = request;
     void link.ended.then(this.#discovery.watchPeers(info.peer, this.#onPeerChange));
     if (share === undefined) this.#open(request);
@@ -312,7 +312,7 @@ export class ProducerNode<In> {
 
   #subscribers(): Parameters<typeof peerCondition>[0] {
     return {
-      peers: () => this.consumers.values().map(({ info }) => info),
+      peers: () => this.#eachConsumer().map(({ info }) => info),
       changes: this.#changes,
       closed: `the producer of ${this.definition.name} is closed`,
       scope: this.#scope,
@@ -354,14 +354,14 @@ export class ProducerNode<In> {
   #refusalOf(info: PeerInfo): SubscriptionRefusal | undefined {
     if (this.#isClosed) return { code: StreamCode.StreamNotFound, reason: 'the producer has ended' };
     const reason = this.#tickets.refusalOf(info) ?? this.#rejectionOf(info);
-    if (reason !== undefined) return { code: StreamCode.NotAllowed, reason };
-    return refusalOfNumber(this.consumers, info, this.settings.maxConsumers);
+    return reason === undefined ? undefined : { code: StreamCode.NotAllowed, reason };
   }
 
   #open(request: SubscriptionRequest, shareStalledMs?: (nowMs: number) => number): void {
     const { link, info } = request;
     const fanout = this.#fanout;
     fanout.sealAll();
+    this.#capacity.addCriteria(request);
     const channel: Subscriber = new Subscriber({
       ...request,
       runtime: this.#scope.runtime,
@@ -392,7 +392,6 @@ export class ProducerNode<In> {
   }
 
   #changed(): void {
-    this.#metrics.consumers(this.consumers.length);
     if (!this.#changes.isClosed) this.#changes.update((count) => count + 1);
   }
 

@@ -1,5 +1,5 @@
 import type { PeerInfo } from '@mosaik/discovery';
-import { plural } from '@mosaik/primitives';
+import { type PeerId, plural, type UniqueId } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
 import type { Selector } from '../../criteria/filter.ts';
@@ -33,45 +33,91 @@ export interface SubscriptionRequest {
   readonly share: string | undefined;
 }
 
-type Subscribed = Pick<SubscriptionRequest, 'info'>;
-
-/** Returns why a producer with these consumers has no room for another one of a peer. */
-export function refusalOfNumber(
-  consumers: readonly Subscribed[],
-  { peer }: PeerInfo,
-  maxConsumers: number,
-): SubscriptionRefusal | undefined {
-  if (consumers.length >= maxConsumers)
-    return {
-      code: StreamCode.NoCapacity,
-      reason: `no capacity: ${plural(maxConsumers, 'consumer')} at most, see maxConsumers`,
-    };
-  const perPeerMax = Math.max(CHANNELS_PER_PEER_MIN, Math.floor(maxConsumers / 2));
-  if (consumers.filter(({ info }) => info.peer === peer).length < perPeerMax) return undefined;
-  const reason = `no capacity: ${perPeerMax} consumers of one peer at most, half of maxConsumers`;
-  return { code: StreamCode.NoCapacity, reason };
+/** What the subscriptions of one peer take. */
+interface PeerUsage {
+  consumers: number;
+  /** Number of subscriptions by the id of their criteria. */
+  readonly selectors: Map<UniqueId, number>;
+  /** Size of the different criteria together. */
+  nodes: number;
+  values: number;
 }
 
-/** Limits the cost of criteria for each peer: they are evaluated for each datum, which delays all consumers. */
-export function refusalOfCriteria(
-  channels: Iterable<Subscribed & Pick<SubscriptionRequest, 'selector'>>,
-  { info, selector }: SubscriptionRequest,
-  maxConsumers: number,
-): SubscriptionRefusal | undefined {
-  if (selector === undefined) return undefined;
-  const counted = new Set([selector.id]);
-  let { nodes, values } = selector.size;
-  for (const { info: other, selector: known } of channels) {
-    if (other.peer !== info.peer || known === undefined || counted.has(known.id)) continue;
-    counted.add(known.id);
-    nodes += known.size.nodes;
-    values += known.size.values;
+/** Limits the consumers of a producer and their criteria. Each subscription counts until its link ends. */
+export class Capacity {
+  readonly #maxConsumers: number;
+  readonly #onCount: (consumers: number) => void;
+  readonly #peers = new Map<PeerId, PeerUsage>();
+  #consumers = 0;
+
+  constructor(maxConsumers: number, onCount: (consumers: number) => void) {
+    this.#maxConsumers = maxConsumers;
+    this.#onCount = onCount;
   }
-  const nodesMax = Math.min(Math.max(NODES_PER_PEER_MIN, Math.floor(maxConsumers / 2)), NODES_PER_PEER_MAX);
-  if (nodes <= nodesMax && values <= VALUES_PER_PEER_MAX) return undefined;
-  const reason =
-    nodes > nodesMax
-      ? `criteria of one peer have ${nodesMax} fields and operators at most: see maxConsumers`
-      : `criteria of one peer have ${VALUES_PER_PEER_MAX} values in lists at most`;
-  return { code: StreamCode.NoCapacity, reason };
+
+  /** Returns why the producer has no room for a subscription. */
+  refusalOf({ info, selector }: SubscriptionRequest): SubscriptionRefusal | undefined {
+    const usage = this.#peers.get(info.peer) ?? noUsage();
+    const reason = this.#excessOfConsumers(usage) ?? (selector && this.#excessOfCriteria(usage, selector));
+    return reason === undefined ? undefined : { code: StreamCode.NoCapacity, reason };
+  }
+
+  /** Counts a single consumer, or a member of a share. */
+  addConsumer(request: SubscriptionRequest): void {
+    this.#whileOpen(request, (usage, change) => {
+      usage.consumers += change;
+      this.#consumers += change;
+      this.#onCount(this.#consumers);
+    });
+  }
+
+  /** Counts the criteria of a single consumer, or of a share. A share still evaluates them while it has no members. */
+  addCriteria(request: SubscriptionRequest): void {
+    if (request.selector === undefined) return;
+    const { id, size } = request.selector;
+    this.#whileOpen(request, (usage, change) => {
+      const before = usage.selectors.get(id) ?? 0;
+      if (before + change === 0) usage.selectors.delete(id);
+      else usage.selectors.set(id, before + change);
+      if (before > 0 && before + change > 0) return;
+      usage.nodes += change * size.nodes;
+      usage.values += change * size.values;
+    });
+  }
+
+  #whileOpen(
+    { info: { peer }, link }: SubscriptionRequest,
+    count: (usage: PeerUsage, change: 1 | -1) => void,
+  ): void {
+    const usage = this.#peers.get(peer) ?? noUsage();
+    this.#peers.set(peer, usage);
+    count(usage, 1);
+    void link.ended.then(() => {
+      count(usage, -1);
+      if (usage.consumers + usage.selectors.size === 0) this.#peers.delete(peer);
+    });
+  }
+
+  #excessOfConsumers({ consumers }: PeerUsage): string | undefined {
+    if (this.#consumers >= this.#maxConsumers)
+      return `no capacity: ${plural(this.#maxConsumers, 'consumer')} at most, see maxConsumers`;
+    const perPeerMax = Math.max(CHANNELS_PER_PEER_MIN, Math.floor(this.#maxConsumers / 2));
+    if (consumers < perPeerMax) return undefined;
+    return `no capacity: ${perPeerMax} consumers of one peer at most, half of maxConsumers`;
+  }
+
+  /** Limits the cost of criteria for each peer: they are evaluated for each datum, which delays all consumers. */
+  #excessOfCriteria({ selectors, nodes, values }: PeerUsage, { id, size }: Selector): string | undefined {
+    if (selectors.has(id)) return undefined;
+    const half = Math.floor(this.#maxConsumers / 2);
+    const nodesMax = Math.min(Math.max(NODES_PER_PEER_MIN, half), NODES_PER_PEER_MAX);
+    if (nodes + size.nodes > nodesMax)
+      return `criteria of one peer have ${nodesMax} fields and operators at most: see maxConsumers`;
+    if (values + size.values <= VALUES_PER_PEER_MAX) return undefined;
+    return `criteria of one peer have ${VALUES_PER_PEER_MAX} values in lists at most`;
+  }
+}
+
+function noUsage(): PeerUsage {
+  return { consumers: 0, selectors: new Map(), nodes: 0, values: 0 };
 }

@@ -6,6 +6,7 @@ import {
   type Runtime,
   requireWaitOptions,
   type Scope,
+  throwIfAborted,
   type WaitOptions,
   withTimeout,
 } from '@mosaik/primitives';
@@ -22,7 +23,7 @@ import { Backpressure } from './subscribers/backpressure.ts';
 import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
 import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
-import { receiversOf } from './subscribers/receivers.ts';
+import { Receivers } from './subscribers/receivers.ts';
 import type { Subscriber } from './subscribers/subscriber.ts';
 
 /**
@@ -59,7 +60,8 @@ export class Fanout {
   readonly #writer: BlockWriter;
   readonly #channels = new Set<Subscriber>();
   readonly #criteria: CriteriaIndex<Subscriber>;
-  readonly #matches = new Matches();
+  readonly #receivers = new Receivers(this.#channels);
+  readonly #matches = new Matches(this.#receivers);
   readonly #limit: BlockLimit;
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
@@ -68,8 +70,6 @@ export class Fanout {
   #dispatchedTo: Sequence;
   /** Whether the consumers are on more than one node. Undefined after they have changed. */
   #hasSeveralPeers: boolean | undefined;
-  /** The consumers as an array, which is never modified. Undefined after they have changed. */
-  #all: readonly Subscriber[] | undefined;
   #isHeld = false;
   #isReadingDatum = false;
   #isSealPending = false;
@@ -249,7 +249,7 @@ export class Fanout {
 
   #channelsChanged(): void {
     this.#hasSeveralPeers = undefined;
-    this.#all = undefined;
+    this.#receivers.changed();
     this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
   }
 
@@ -282,7 +282,9 @@ export class Fanout {
     this.seal();
     if (this.#journalWriter !== undefined)
       await abortable(this.#journalWriter.settled(), 'flushing a stream', options);
-    await Promise.all([...this.#channels].map((channel) => channel.flushed(options)));
+    throwIfAborted(options?.signal, 'flushing a stream');
+    const unflushed = [...this.#channels].filter(({ isFlushed }) => !isFlushed);
+    await Promise.all(unflushed.map((channel) => channel.flushed(options)));
   }
 
   /**
@@ -323,8 +325,8 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
-    this.#all ??= [...this.#channels];
-    const channels = receiversOf(block, this.#all);
+    this.#matches.distribute(block);
+    const channels = this.#receivers.of(block);
     this.deliveries?.open(block, channels.length);
     // The calls below may accept more data. That data must not reach a consumer before this block does.
     this.#isDispatching = true;
@@ -334,8 +336,8 @@ export class Fanout {
       (channels.filter(({ selector }) => selector === undefined).length + 1) * block.bytes.length,
     );
     try {
-      this.#matches.distribute(block);
       for (const channel of channels) channel.offer(block);
+      if (this.hasCriteria) this.#receivers.offered(block);
     } finally {
       block.lease?.returned(block.bytes.length);
       this.#isDispatching = false;

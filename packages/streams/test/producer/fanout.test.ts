@@ -1,5 +1,6 @@
-import { createScope, type PeerId, type Scope, systemRuntime, yieldNow } from '@mosaik/primitives';
+import { createScope, type PeerId, type Scope, streamId, systemRuntime, yieldNow } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
+import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
 import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
@@ -36,6 +37,7 @@ function subscribe(
   fanout: Fanout,
   { runtime }: Scope,
   onSent: (datums: number) => void = nothing,
+  selector?: Selector,
 ): Subscriber {
   const peer = `consumer ${fanout.channels.size}` as PeerId;
   const { inbound: link } = createLoopback({
@@ -49,7 +51,7 @@ function subscribe(
     runtime,
     link,
     info: { peer } as never,
-    selector: undefined,
+    selector,
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },
     egress: undefined,
     deliveries: undefined,
@@ -140,4 +142,39 @@ it('a fanout without a full queue does not assess all consumers when one joins o
   const subscribers = Array.from({ length: CONSUMERS }, () => subscribe(fanout, scope));
   for (const subscriber of subscribers) fanout.remove(subscriber);
   expect(assess).not.toHaveBeenCalled();
+});
+
+describe('a fanout whose consumers have different criteria', () => {
+  function createSessions() {
+    const scope = createScope({ runtime: systemRuntime, name: 'test', onError: fail });
+    const fanout = createFanout(scope);
+    const subscribers = Array.from({ length: CONSUMERS }, (_, session) =>
+      subscribe(fanout, scope, nothing, selectorOf(streamId('sessions'), { session })),
+    );
+    const sendTo = (session: number): void => {
+      fanout.append(new Uint8Array([1]), undefined);
+      void fanout.taken({ session });
+      fanout.seal();
+    };
+    return { fanout, subscribers, sendTo, [Symbol.asyncDispose]: () => scope.close() };
+  }
+
+  it('offers a datum only to the consumers that it or the previous datum matches, and flushes only those', async () => {
+    await using sessions = createSessions();
+    sessions.sendTo(0);
+    await sessions.fanout.flushed();
+    using offer = vi.spyOn(Subscriber.prototype, 'offer');
+    using flushed = vi.spyOn(Subscriber.prototype, 'flushed');
+    sessions.sendTo(1);
+    await sessions.fanout.flushed();
+    expect([offer.mock.calls.length, flushed.mock.calls.length]).toEqual([2, 1]);
+    expect(sessions.subscribers.slice(0, 3).map((one) => one.view().stats.datums)).toEqual([1, 1, 0]);
+  });
+
+  it('reports its position to consumers that have not matched for a long time', async () => {
+    await using sessions = createSessions();
+    for (let count = 0; count < 2 * (1_024 + 256); count++) sessions.sendTo(0);
+    // The answer to the subscription, and two empty blocks.
+    expect(sessions.subscribers[1]?.link.stats.sentMessages).toBe(3);
+  });
 });

@@ -73,3 +73,29 @@ it('keeps the data of a journal unchanged when onUndelivered changes its datum',
     expect(blocks[0]).toContain(77);
   });
 });
+
+it('reports exactly the data that matches no criteria, in order, while consumers have no data for a long time', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const Sessions = stream<{ session: number; n: number }>('sessions');
+    const undelivered: number[] = [];
+    const producer = producerNode.streams.producer(Sessions, {
+      onUndelivered: ({ n }) => void undelivered.push(n),
+    });
+    const consumers = [0, 1, 2].map((session) =>
+      consumerNode.streams.consumer(Sessions, { criteria: { session } }),
+    );
+    await producer.when().subscribed().minimumOf(3);
+    const sessions = Array.from({ length: 1_500 }, (_, n) => (n % 7 === 0 ? 0 : n % 400));
+    for (const [n, session] of sessions.entries())
+      await Promise.all([producer.send({ session, n }), world.sleep(1)]);
+    await producer.close();
+    const numbersOf = (isWanted: (session: number) => boolean) =>
+      sessions.flatMap((session, n) => (isWanted(session) ? n : []));
+    expect(undelivered).toEqual(numbersOf((session) => session > 2));
+    for (const [own, consumer] of consumers.entries()) {
+      const wanted = numbersOf((session) => session === own);
+      expect(wanted.map(() => consumer.tryReceive()?.n)).toEqual(wanted);
+    }
+  });
+});

@@ -25,9 +25,8 @@ export class DeliveryTracker {
 
   /** Adds a block that was queued for `holders` consumers, in full or in part. */
   open(block: Block, holders: number): void {
-    const page: TrackedBlock = { block, isDelivered: new Uint8Array(block.count), holders };
-    if (holders === 0) this.#settle(page);
-    else this.#pages.push(page);
+    this.#pages.push({ block, isDelivered: new Uint8Array(block.count), holders });
+    this.#settleFirst();
   }
 
   /** Marks data as delivered. `sent` is a block, or the matching part of blocks, that was handed to a connection. */
@@ -49,6 +48,10 @@ export class DeliveryTracker {
       if (page.block.next > next) break;
       page.holders--;
     }
+    this.#settleFirst();
+  }
+
+  #settleFirst(): void {
     while (this.#pages[0]?.holders === 0) this.#settle(this.#pages.shift() as TrackedBlock);
   }
 

@@ -1,6 +1,7 @@
 import type { Block } from '../../wire/block.ts';
 import { BlockCursor } from '../../wire/block-reader.ts';
 import type { Sequence } from '../../wire/messages.ts';
+import type { Receivers } from './receivers.ts';
 import type { Subscriber } from './subscriber.ts';
 
 /** The data that has matched criteria, until its block is passed to the consumers. With a journal, it may belong to several blocks. */
@@ -9,6 +10,11 @@ export class Matches {
   readonly #sequences: Sequence[] = [];
   /** The subscribers for each item of `#sequences`. */
   readonly #subscribers: ReadonlySet<Subscriber>[] = [];
+  readonly #receivers: Receivers;
+
+  constructor(receivers: Receivers) {
+    this.#receivers = receivers;
+  }
 
   add(sequence: Sequence, subscribers: ReadonlySet<Subscriber>): void {
     this.#sequences.push(sequence);
@@ -23,8 +29,10 @@ export class Matches {
     let count = 0;
     for (; count < sequences.length && (sequences[count] as Sequence) < block.next; count++) {
       while (cursor.sequence < (sequences[count] as Sequence)) cursor.advance();
-      for (const subscriber of this.#subscribers[count] as ReadonlySet<Subscriber>)
+      for (const subscriber of this.#subscribers[count] as ReadonlySet<Subscriber>) {
+        if (subscriber.isDormant) this.#receivers.wake(subscriber);
         if (subscriber.covers(block)) subscriber.copy(cursor);
+      }
     }
     sequences.splice(0, count);
     this.#subscribers.splice(0, count);

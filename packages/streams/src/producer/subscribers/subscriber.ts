@@ -53,6 +53,8 @@ export class Subscriber implements LimitedSender {
   readonly #openedAtMs: number;
   readonly account: PeerAccount;
   info: PeerInfo;
+  /** Whether blocks without matching data are not offered. See `Receivers`. */
+  isDormant = false;
   /** The block that was taken from the queue but not yet accepted by the link. */
   #held: Block | undefined;
   /** Size of this block. Its `bytes` may be empty as soon as the link has accepted them. */
@@ -74,6 +76,9 @@ export class Subscriber implements LimitedSender {
   #doneTo: Sequence;
   /** When a block was sent last, or when the queue got its first block after it was empty. */
   #movedAtMs: number;
+  /** End of the last block that the link has accepted. `#flushedTo` is its value at the last flush. */
+  #sentTo: Sequence = 0;
+  #flushedTo: Sequence = 0;
   #datums = 0;
   #bytes = 0;
 
@@ -110,6 +115,15 @@ export class Subscriber implements LimitedSender {
   /** Whether the consumer could receive more than the producer sends. False if its criteria matched nothing in the last block. */
   get isStarving(): boolean {
     return this.isIdle && this.#hasShare;
+  }
+
+  /** Whether the last block had no data for this consumer, and it is done with all earlier ones. */
+  get isUnaffected(): boolean {
+    return !this.#hasShare && this.#offeredTo === this.#doneTo;
+  }
+
+  get isFlushed(): boolean {
+    return this.isIdle && this.#flushedTo === this.#sentTo;
   }
 
   /** Whether the queue has reached its soft limit, so that senders should wait. */
@@ -190,13 +204,15 @@ export class Subscriber implements LimitedSender {
 
   /** Queues a block, or only its matching data if the subscription has criteria. */
   offer(shared: Block): void {
+    // A consumer that was dormant is no holder of the blocks in between.
+    if (this.#offeredTo === this.#doneTo) this.#doneTo = shared.first;
     if (this.#isOver) {
       // Until this subscription is removed, it counts as a holder of each block.
       this.#offeredTo = shared.next;
       this.#release(shared.next);
       return;
     }
-    if (this.#offeredTo === this.#doneTo && this.isIdle) this.#movedAtMs = this.#options.runtime.now();
+    if (this.#doneTo === shared.first && this.isIdle) this.#movedAtMs = this.#options.runtime.now();
     const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.seal(shared.next);
     this.#offeredTo = shared.next;
     this.#hasShare = own !== undefined && own.count > 0;
@@ -233,9 +249,11 @@ export class Subscriber implements LimitedSender {
   async flushed(options?: WaitOptions): Promise<void> {
     await this.idle(options);
     if (this.link.end !== undefined) return;
+    const sentTo = this.#sentTo;
     await this.link.flushed(options).catch((error) => {
       if (this.link.end === undefined) throw error;
     });
+    this.#flushedTo = sentTo;
   }
 
   /**
@@ -344,6 +362,7 @@ export class Subscriber implements LimitedSender {
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes -= this.#heldBytes;
     this.#heldBytes = 0;
     this.#hasTurn = false;
+    this.#sentTo = block.next;
     this.#queuedDatums -= block.count;
     this.#datums += block.count;
     this.#bytes += block.dataBytes;

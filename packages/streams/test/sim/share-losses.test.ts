@@ -1,106 +1,44 @@
-import { sleep, TimeSlices } from '@mosaik/primitives';
-import type { World } from '@mosaik/testing';
+import { setLogSink, sleep, TimeSlices } from '@mosaik/primitives';
 import { describe, expect, it, vi } from 'vitest';
-import type { Gap } from '../../src/index.ts';
 import { inWorld, type Node, startNodes } from '../support/cluster.ts';
 import { Items, range, sendItems } from '../support/traffic.ts';
 
 const join = ({ streams }: Node) => streams.consumer(Items, { share: 'workers' });
 
-/** Joins the share, and returns the gaps before a datum. */
-async function gapsUntil(n: number, node: Node): Promise<Gap[]> {
-  const gaps: Gap[] = [];
-  for await (const record of join(node).records()) {
-    if (record.type === 'gap') gaps.push(record);
-    else if (record.datum.n === n) break;
-  }
-  return gaps;
-}
-
-describe('the gap for a datum that was lost with two members of a share', () => {
-  /** The first datum makes two members crash. `third` joins during the second crash, before the producer notices it. */
-  async function abandonFirst(world: World) {
-    const nodes = await startNodes(world, 'producer', 'first', 'second', 'third', 'fourth');
-    const items = nodes.producer.streams.producer(Items);
-    const first = join(nodes.first);
-    await items.when().subscribed();
-    await items.send({ n: 0 });
-    await first.receive();
-    nodes.first.host.crash({ mode: 'kill' });
-    await join(nodes.second).receive();
-    const third = join(nodes.third);
-    await items.when().subscribed().minimumOf(2);
-    nodes.second.host.crash({ mode: 'powerLoss' });
-    return { nodes, items, third };
+describe('a producer prints an alert, because the receivers of a gap may fail before they read it,', () => {
+  /** Returns the alerts after a number of members have crashed with the same datum. */
+  async function alertsAfter(
+    crashes: number,
+    { isReplaced }: { readonly isReplaced: boolean },
+  ): Promise<string[]> {
+    const lines: string[] = [];
+    using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
+    await inWorld({ seed: 1 }, async (world) => {
+      const { producer, healthy, ...workers } = await startNodes(world, 'producer', 'healthy', 'a', 'b');
+      void producer.streams.producer(Items).send({ n: 0 });
+      for (const worker of Object.values(workers).slice(0, crashes)) {
+        await join(worker).receive();
+        worker.host.crash({ mode: 'kill' });
+      }
+      if (isReplaced) void Array.fromAsync(join(healthy).records()).catch(() => {});
+      await world.sleep(20_000);
+    });
+    return lines.filter((line) => line.startsWith('the share "workers"'));
   }
 
-  it('reaches a later member if the members that were notified are lost', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { nodes, items } = await abandonFirst(world);
-      await world.sleep(2_000);
-      world.faults.isolate(nodes.third.host);
-      await world.until(() => items.consumers.length === 0, { withinMs: 60_000 });
-      void items.send({ n: 1 });
-      expect(await gapsUntil(1, nodes.fourth)).toMatchObject([{ from: 0, to: 1 }]);
-    }));
+  it('if a datum was lost with two members of a share, but not with one', async () => {
+    expect(await alertsAfter(1, { isReplaced: true })).toEqual([]);
+    expect(await alertsAfter(2, { isReplaced: true })).toEqual([
+      expect.stringContaining('skips the datum with the sequence number 0'),
+    ]);
+  });
 
-  it('reaches a later member if the notified member leaves without reading it', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { nodes, items, third } = await abandonFirst(world);
-      await world.sleep(20_000);
-      await third.close();
-      await world.sleep(100);
-      void items.send({ n: 1 });
-      expect(await gapsUntil(1, nodes.fourth)).toMatchObject([{ from: 0, to: 1 }]);
-    }));
-
-  it('reaches a member that joins while the notified one has not read it', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { nodes } = await abandonFirst(world);
-      await world.sleep(20_000);
-      const fourth = join(nodes.fourth);
-      void Array.fromAsync(fourth.records()).catch(() => {});
-      await world.until(() => fourth.stats.gaps === 1, { withinMs: 5_000 });
-    }));
-
-  it('is not repeated after a member has processed later data', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { nodes, items, third } = await abandonFirst(world);
-      const records = third.records();
-      expect((await records.next()).value).toMatchObject({ type: 'gap', from: 0 });
-      await items.send({ n: 1 });
-      await records.next();
-      void records.next().catch(() => {});
-      await world.sleep(100);
-      nodes.third.host.crash({ mode: 'kill' });
-      await world.until(() => items.consumers.length === 0, { withinMs: 60_000 });
-      void items.send({ n: 2 });
-      expect(await gapsUntil(2, nodes.fourth)).toEqual([]);
-    }));
+  it('if a share expires with unprocessed data', async () => {
+    expect(await alertsAfter(1, { isReplaced: false })).toEqual([
+      expect.stringContaining('has lost data from the sequence number 0 on'),
+    ]);
+  });
 });
-
-it('the gap of an expired share reaches a later member if the first one crashes before it has read it', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producer, first, second, third } = await startNodes(
-      world,
-      'producer',
-      'first',
-      'second',
-      'third',
-    );
-    const items = producer.streams.producer(Items);
-    void items.send({ n: 0 });
-    await join(first).receive();
-    first.host.crash({ mode: 'kill' });
-    await world.sleep(20_000);
-    join(second);
-    await items.when().subscribed();
-    await world.sleep(500);
-    second.host.crash({ mode: 'kill' });
-    await world.sleep(500);
-    void items.send({ n: 1 });
-    expect(await gapsUntil(1, third)).toMatchObject([{ from: 0, to: 1 }]);
-  }));
 
 describe('while the shares of a node wait for their time slice', () => {
   /** Makes each share of a node wait for `ms` whenever it checks its slice. */

@@ -31,9 +31,6 @@ export function blockOf(writer: BlockWriter, entries: readonly ShareEntry[], cou
 export class ShareMember {
   info: PeerInfo;
   readonly link: Link<Uint8Array>;
-  sentBlocks = 0;
-  /** Number of blocks of which the consumer has processed at least one datum. */
-  readBlocks = 0;
   readonly #runtime: Runtime;
   readonly #openedAtMs: number;
   /** Data that was sent and is not processed yet. */
@@ -61,18 +58,12 @@ export class ShareMember {
     return this.#unread;
   }
 
-  /** Whether the link has failed before the consumer has processed any data. It may not have read earlier messages either. */
-  get isLostUnread(): boolean {
-    return this.readBlocks === 0 && this.link.end?.kind !== 'closed';
-  }
-
   /** Time in ms for which the consumer has had its current block. 0 if it is idle. */
   get busyMs(): number {
     return this.#unread.length === 0 ? 0 : this.#runtime.now() - this.#sentAtMs;
   }
 
   send(entries: readonly ShareEntry[], { bytes, dataBytes }: Block): void {
-    this.sentBlocks++;
     this.#unread = entries;
     this.#unreadBytes = bytes.length;
     this.#sentAtMs = this.#runtime.now();
@@ -85,7 +76,6 @@ export class ShareMember {
 
   /** Call this when the consumer has processed a number of datums. */
   processed(count: number): void {
-    if (count > 0) this.readBlocks = this.sentBlocks;
     this.#unread = this.#unread.slice(count);
     if (this.#unread.length > 0) return;
     this.#unreadBytes = 0;

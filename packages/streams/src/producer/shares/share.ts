@@ -19,11 +19,11 @@ import {
   type Epoch,
   encodeAccepted,
   encodeCheck,
+  encodeLost,
   Kind,
   kindOf,
   type Sequence,
 } from '../../wire/messages.ts';
-import { AbandonedData } from './abandoned-data.ts';
 import { BATCH_MAX } from './batch-size.ts';
 import { RejectedData } from './rejected-data.ts';
 import { blockOf, type ShareEntry, type ShareMember } from './share-member.ts';
@@ -64,6 +64,8 @@ interface ShareOptions {
   readonly onChange: () => void;
   /** Called when data is dropped that only hung members have not rejected. */
   readonly onDropped: () => void;
+  /** Called for a datum that was lost with two members. */
+  readonly onAbandoned: (sequence: Sequence) => void;
   readonly onEnd: (end: ShareEnd) => void;
 }
 
@@ -88,14 +90,13 @@ export class Share {
   readonly #rejected = new RejectedData();
   /** Sequence number after the last datum that the share has received. */
   #next: Sequence;
-  readonly #abandoned = new AbandonedData();
+  /** Data that no further member gets. The members have not received a gap for it yet. */
+  readonly #abandoned: Sequence[] = [];
   /** Called after each distribution, and when the share ends. */
   readonly #onProgress = new Set<() => void>();
   readonly #time = { ms: 0 };
   #takenMessages = 0;
   #lostFrom: Sequence | undefined;
-  /** The member that was sent the gap of the earlier share. */
-  #gapReceiver: ShareMember | undefined;
   #sentAtMs: number;
   /** Whether the producer has accepted the share. It does so when the data before `first` is persisted, see `Subscriber.begin`. */
   #hasBegun = false;
@@ -124,16 +125,15 @@ export class Share {
     for (const one of [member, ...later]) this.#idle.add(one);
     void this.#follow(member);
     this.#options.onChange();
-    this.#abandoned.report(this.members);
+    this.#reportAbandoned();
     this.#distribute();
   }
 
-  #accept(member: ShareMember): void {
+  #accept({ link }: ShareMember): void {
     const { epoch, first } = this.#options;
     // A new link has room for this message.
-    member.link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
+    link.trySendEncoded(encodeAccepted({ epoch, next: first, lostFrom: this.#lostFrom }));
     // Later members get no gap, but learn that the producer has not forgotten the earlier share.
-    if ((this.#lostFrom ?? first) < first) this.#gapReceiver = member;
     if (this.#lostFrom !== undefined) this.#lostFrom = first;
   }
 
@@ -337,28 +337,36 @@ export class Share {
     this.leftAtMs = this.#options.scope.runtime.now();
     this.#idle.delete(member);
     this.#checked.clear();
-    this.#abandoned.remove(member);
-    if (member === this.#gapReceiver && member.isLostUnread) this.#lostFrom = this.#options.lostFrom;
     this.#rejected.dropRejectedBy([...this.members]);
     this.#waiting = [...this.#returnedBy(member), ...this.#waiting].sort((a, b) => a.sequence - b.sequence);
     if (this.members.size === 0 && !this.#isOver)
       this.#timer = this.#options.scope.after(KEEP_MS, () => this.expire());
     this.#options.onChange();
-    this.#abandoned.report(this.members);
+    this.#reportAbandoned();
     this.#distribute();
   }
 
   /** Returns the data that other members get. A datum that was lost with two members may make each consumer crash, and is abandoned. */
   #returnedBy({ unread, link }: ShareMember): readonly ShareEntry[] {
     if (link.end?.kind === 'closed') return unread;
-    for (const { sequence, isSuspect } of unread) if (isSuspect) this.#abandoned.add(sequence);
+    for (const { sequence } of unread.filter(({ isSuspect }) => isSuspect)) {
+      this.#abandoned.push(sequence);
+      this.#options.onAbandoned(sequence);
+    }
     return unread.filter(({ isSuspect }) => !isSuspect).map((entry) => ({ ...entry, isSuspect: true }));
+  }
+
+  /** Reports abandoned data to all members, because any of them may be lost before it reads the gap. */
+  #reportAbandoned(): void {
+    if (this.members.size === 0) return;
+    for (const sequence of this.#abandoned.splice(0))
+      for (const { link } of this.members) link.sendEncoded(encodeLost(sequence)).catch(() => {});
   }
 
   get #firstUnread(): Sequence | undefined {
     const sequences = [...this.members].flatMap(({ unread }) => unread[0]?.sequence ?? []);
     for (const first of [this.#waiting[0], this.#rejected.first]) if (first) sequences.push(first.sequence);
-    sequences.push(...this.#abandoned.unreported);
+    sequences.push(...this.#abandoned);
     return sequences.length === 0 ? undefined : Math.min(...sequences);
   }
 

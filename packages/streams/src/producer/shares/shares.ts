@@ -22,6 +22,9 @@ interface ShareCandidate {
   readonly share: string;
 }
 
+const ABANDONED =
+  'the share "%s" of "%s" skips the datum with the sequence number %d, because two consumers have failed with it. The others get a gap';
+
 interface SharesOptions {
   /** Name of the stream. */
   readonly name: string;
@@ -51,6 +54,8 @@ export class Shares {
   readonly #ends = new Map<string, ShareEnd>();
   #hasAlerted = false;
   #hasDropped = false;
+  /** Whether the loss of a share's data was reported, or will be at the end of the epoch. */
+  #isLossReported = false;
 
   constructor(options: SharesOptions) {
     this.#options = options;
@@ -69,6 +74,7 @@ export class Shares {
 
   /** Waits until the current shares have ended, and alerts if no consumer has received the gap for lost data. Call this when the epoch ends. */
   async ended(cause: 'was closed' | 'began another epoch'): Promise<void> {
+    this.#isLossReported = true;
     await Promise.all([...this.#shares.values()].map(({ ended }) => ended));
     if ([...this.#ends.values()].every(({ isComplete }) => isComplete)) return;
     log.alert('the producer of "%s" %s before its shares had processed all data', this.#options.name, cause);
@@ -97,6 +103,18 @@ export class Shares {
     );
   }
 
+  /** Consumers do not acknowledge gaps, and may fail before they have read one. So the producer reports lost data as well. */
+  #reportLoss({ share }: ShareCandidate, { isComplete, lostFrom }: ShareEnd): void {
+    if (isComplete || this.#isLossReported) return;
+    this.#isLossReported = true;
+    log.alert(
+      'the share "%s" of "%s" has lost data from the sequence number %d on, because its consumers were absent or too slow. The next one gets a gap. Further such losses print no alert',
+      share,
+      this.#options.name,
+      lostFrom,
+    );
+  }
+
   #reportDropped(): void {
     if (this.#hasDropped) return;
     this.#hasDropped = true;
@@ -107,7 +125,7 @@ export class Shares {
   }
 
   #create(key: string, candidate: ShareCandidate): Share {
-    const { scope, epoch, slices, subscribe, onChange } = this.#options;
+    const { name, scope, epoch, slices, subscribe, onChange } = this.#options;
     const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
     if (empty.length >= EMPTY_MAX) empty.sort((a, b) => a.leftAtMs - b.leftAtMs)[0]?.expire();
     const share = new Share({
@@ -118,8 +136,10 @@ export class Shares {
       lostFrom: this.#ends.get(key)?.lostFrom,
       onChange,
       onDropped: () => this.#reportDropped(),
+      onAbandoned: (sequence) => log.alert(ABANDONED, candidate.share, name, sequence),
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
+        this.#reportLoss(candidate, end);
         this.#remember(key, end);
       },
     });

@@ -152,7 +152,7 @@ export class ProducerNode<In> {
 
   *#eachConsumer(): Generator<Subscriber | ShareMember, void, void> {
     for (const channel of this.#fanout.channels) if (!channel.isShare) yield channel;
-    yield* this.#shares.members;
+    yield* this.#shares.members();
   }
 
   get stats(): ProducerStats {

@@ -77,8 +77,6 @@ export class Share {
   /** Resolves when the share has ended. */
   readonly ended: Promise<void>;
   readonly members: Set<ShareMember> = new Set();
-  /** Monotonic time at which a member last left, in ms. */
-  leftAtMs = 0;
   readonly #options: ShareOptions;
   readonly #writer = new BlockWriter();
   /** The members without data. The one that has waited longest comes first. */
@@ -334,7 +332,6 @@ export class Share {
 
   #remove(member: ShareMember): void {
     if (!this.members.delete(member)) return;
-    this.leftAtMs = this.#options.scope.runtime.now();
     this.#idle.delete(member);
     this.#checked.clear();
     this.#rejected.dropRejectedBy([...this.members]);

@@ -50,6 +50,8 @@ interface SharesOptions {
 export class Shares {
   readonly #options: SharesOptions;
   readonly #shares = new Map<string, Share>();
+  /** The shares without members. The one that has waited longest comes first. */
+  readonly #empty = new Set<Share>();
   /** The ends of shares that no consumer has joined since. The next one receives a gap. */
   readonly #ends = new Map<string, ShareEnd>();
   #hasAlerted = false;
@@ -61,8 +63,8 @@ export class Shares {
     this.#options = options;
   }
 
-  get members(): readonly ShareMember[] {
-    return [...this.#shares.values()].flatMap(({ members }) => [...members]);
+  *members(): Generator<ShareMember, void, void> {
+    for (const share of this.#shares.values()) yield* share.members;
   }
 
   join(candidate: ShareCandidate): void {
@@ -126,19 +128,23 @@ export class Shares {
 
   #create(key: string, candidate: ShareCandidate): Share {
     const { name, scope, epoch, slices, subscribe, onChange } = this.#options;
-    const empty = [...this.#shares.values()].filter(({ members }) => members.size === 0);
-    if (empty.length >= EMPTY_MAX) empty.sort((a, b) => a.leftAtMs - b.leftAtMs)[0]?.expire();
-    const share = new Share({
+    if (this.#empty.size >= EMPTY_MAX) this.#empty.values().next().value?.expire();
+    const share: Share = new Share({
       ...subscribe(candidate, (nowMs) => this.#shares.get(key)?.stalledMs(nowMs) ?? 0),
       scope,
       epoch,
       slices,
       lostFrom: this.#ends.get(key)?.lostFrom,
-      onChange,
+      onChange: () => {
+        if (share.members.size === 0 && this.#shares.get(key) === share) this.#empty.add(share);
+        else this.#empty.delete(share);
+        onChange();
+      },
       onDropped: () => this.#reportDropped(),
       onAbandoned: (sequence) => log.alert(ABANDONED, candidate.share, name, sequence),
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
+        this.#empty.delete(share);
         this.#reportLoss(candidate, end);
         this.#remember(key, end);
       },

@@ -40,7 +40,10 @@ describe('deleting a range of a priority queue', () => {
     for (let key = 0; key < 50; key++) put('a', key, [0, 2, 4].includes(key) ? { lease: { forMs: 1 } } : {});
     put('b', 2, { lease: { forMs: 1 } });
     apply({ in: 'a', type: 'deleteRange', from: 1, until });
-    expect([...state.leases.keys()]).toEqual([...remaining.map((key) => ['a', key]), ['b', 2]]);
+    expect(Array.from(state.leases.entries(), ([place]) => place)).toEqual([
+      ...remaining.map((key) => ['a', key]),
+      ['b', 2],
+    ]);
   });
 
   it('leaves nothing behind that accumulates, and keeps the other entries', () => {
@@ -73,7 +76,7 @@ describe('the leases that remain after a large range was deleted', () => {
     const { state, apply, put } = scene();
     for (let key = 0; key <= LEASES_AT_ONCE; key++) put('a', key, { lease: { forMs: 1 } });
     apply({ in: 'a', type: 'deleteRange' });
-    if (!hasLeases) state.leases.clear();
+    if (!hasLeases) state.leases.deleteAllOf('a');
     return { state, apply };
   }
 

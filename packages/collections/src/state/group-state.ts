@@ -16,20 +16,11 @@ import { holds } from './condition.ts';
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { workerKey } from './jobs/job.ts';
-import {
-  deleteLeasesOf,
-  grantLease,
-  LEASE_AGES,
-  type Lease,
-  type LeaseRow,
-  type Leases,
-  leaseKey,
-} from './lease.ts';
+import { grantLease, LEASE_AGES, type Lease, type LeaseRow, Leases, leaseKey } from './lease.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
-import { createTree } from './tree.ts';
 
 /** A collection as stored in its group. A state keeps this object as long as the collection exists. */
 export interface StoredCollection {
@@ -88,7 +79,7 @@ export class GroupState {
     at = 0,
     lineage = '',
     lineageFrom = 0,
-    leases = createTree(),
+    leases = new Leases(),
     dataVersion = 1,
     epoch = 0,
     tokenOffset = 0,
@@ -311,7 +302,7 @@ export class GroupState {
   #clear(name: string, collection: StoredCollection, { removed }: OperationContext): OperationResult {
     const { kind, store: former } = collection;
     collection.store = createStore(kind);
-    deleteLeasesOf(this.leases, name);
+    this.leases.deleteAllOf(name);
     removed(former.size, () => createStore(kind).differencesFrom(former));
     return { changed: former.size };
   }

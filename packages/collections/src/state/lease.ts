@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { type CollectionKey, copyKey, type SortKey } from './sort-key.ts';
-import type { Tree } from './tree.ts';
+import { createTree, type Tree } from './tree.ts';
 
 /** Conditions under which an entry is removed, as given by a write. */
 export interface LeaseTerms {
@@ -31,15 +31,90 @@ export const LEASE_AGES = '\uffff lease ages';
 /** Maximum number of leases that are checked in one turn of the event loop, or ended by one command. */
 export const LEASES_AT_ONCE = 1_000;
 
-/** The leases of a group; see {@link leaseKey}. */
-export type Leases = Tree<Lease>;
-
 /** A lease as stored in a snapshot. */
 export type LeaseRow = readonly [SortKey, Lease];
 
 /** Returns the key under which an entry's lease is stored. It consists of the collection's name and the entry's key. */
 export function leaseKey(entry: { readonly in: string; readonly key: SortKey }): SortKey {
   return [entry.in, entry.key as CollectionKey];
+}
+
+/** A node, one of its processes, or one handle of this process. */
+export type LeaseHolder = readonly [by: string, process?: number, handle?: number];
+
+/** The leases of a group; see {@link leaseKey}. */
+export class Leases {
+  readonly #all: Tree<Lease>;
+  /** Index of the leases that are tied to a process; see {@link tiedKey}. It is not part of snapshots. */
+  readonly #tied: Tree<Lease>;
+
+  constructor(all: Tree<Lease> = createTree(), tied: Tree<Lease> = createTree()) {
+    this.#all = all;
+    this.#tied = tied;
+  }
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  /** Returns an independent copy in O(1). */
+  clone(): Leases {
+    return new Leases(this.#all.clone(), this.#tied.clone());
+  }
+
+  get(place: SortKey): Lease | undefined {
+    return this.#all.get(place);
+  }
+
+  entries(from?: SortKey): IterableIterator<LeaseRow> {
+    return this.#all.entries(from);
+  }
+
+  /** Yields the leases that are tied to a holder, without reading others. The leases must not change during the iteration. */
+  *tiedTo(holder: LeaseHolder): Generator<LeaseRow, void, void> {
+    for (const [key, lease] of this.#tied.entries(holder as SortKey)) {
+      const parts = key as readonly CollectionKey[];
+      if (holder.some((part, index) => part !== parts[index])) return;
+      yield [parts.at(-1) as SortKey, lease];
+    }
+  }
+
+  set(place: SortKey, lease: Lease): void {
+    if (this.#tied.size > 0) this.#untie(place, this.#all.get(place));
+    this.#all.set(place, lease);
+    if (lease.process !== undefined) this.#tied.set(tiedKey(place, lease.by, lease.process), lease);
+  }
+
+  delete(place: SortKey): void {
+    if (this.#tied.size > 0) this.#untie(place, this.#all.get(place));
+    this.#all.delete(place);
+  }
+
+  /** Deletes the leases of all entries of a collection. */
+  deleteAllOf(name: string): void {
+    // No other name is between a name and this one.
+    const [from, until] = [[name], [`${name}\0`]];
+    const others = this.size > 2 * LEASES_AT_ONCE ? fewOutside(this.#all, from, until) : undefined;
+    if (others === undefined) {
+      if (this.#tied.size > 0)
+        this.#all.forRange(from, until, false, (place, lease) => this.#untie(place, lease));
+      this.#all.deleteRange(from, until, false);
+      return;
+    }
+    // Deleting a range reads all of it, which took 130 ms for 500,000 leases.
+    this.#all.clear();
+    this.#tied.clear();
+    for (const [place, lease] of others) this.set(place, lease);
+  }
+
+  #untie(place: SortKey, lease: Lease | undefined): void {
+    if (lease?.process !== undefined) this.#tied.delete(tiedKey(place, lease.by, lease.process));
+  }
+}
+
+/** Returns the key of a lease in the index of tied leases. It begins with the {@link LeaseHolder}. */
+function tiedKey(place: SortKey, by: string, [, process, handle]: NonNullable<Lease['process']>): SortKey {
+  return [by, process, handle, place as CollectionKey];
 }
 
 /** The parts of a `GroupState` that concern leases. */
@@ -55,22 +130,8 @@ export function grantLease({ leases, newLeases }: LeaseState, place: SortKey, le
   newLeases?.push(row);
 }
 
-/** Deletes the leases of all entries of a collection. */
-export function deleteLeasesOf(leases: Leases, name: string): void {
-  // No other name is between a name and this one.
-  const [from, until] = [[name], [`${name}\0`]];
-  const others = leases.size > 2 * LEASES_AT_ONCE ? fewOutside(leases, from, until) : undefined;
-  if (others === undefined) {
-    leases.deleteRange(from, until, false);
-    return;
-  }
-  // Deleting a range reads all of it, which took 130 ms for 500,000 leases.
-  leases.clear();
-  for (const [place, lease] of others) leases.set(place, lease);
-}
-
 /** Returns the leases outside of a range whose bounds are no keys, or undefined if there are more than {@link LEASES_AT_ONCE}. */
-function fewOutside(leases: Leases, from: SortKey, until: SortKey): readonly LeaseRow[] | undefined {
+function fewOutside(leases: Tree<Lease>, from: SortKey, until: SortKey): readonly LeaseRow[] | undefined {
   const rows = [leases.entriesReversed(from), leases.entries(until)].flatMap((side) =>
     Iterator.from(side)
       .take(LEASES_AT_ONCE + 1)

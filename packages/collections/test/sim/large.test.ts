@@ -5,7 +5,7 @@ import { list, type MapReads, type MapWrites, map, priorityQueue, space } from '
 import { OpenGroup } from '../../src/replica/open-group.ts';
 import { CONVERTED_PER_SLICE } from '../../src/state/conversion.ts';
 import { GroupState } from '../../src/state/group-state.ts';
-import { deleteLeasesOf, leaseKey } from '../../src/state/lease.ts';
+import { type Lease, Leases, leaseKey } from '../../src/state/lease.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
@@ -146,36 +146,37 @@ describe('a large collection', () => {
       expect(other.size).toBe(0);
     }));
 
-  it('searches its leases only for a closed handle that has tied an entry to itself, and over several turns', () =>
+  it('reads only the leases of a handle when this is closed', () =>
     inWorld({ seed: 1 }, async (world) => {
-      const { collections, host } = await startNode(world, 'node');
+      const { collections } = await startNode(world, 'node');
       const scores = await collections.open(Scores);
       const [plain, tied] = [await collections.open(Scores), await collections.open(Scores)];
       using applied = vi.spyOn(GroupState.prototype, 'apply');
       await Promise.all(entries.map(([key, value]) => scores.set(key, value, { forMs: 60_000 })));
-      await tied.set('tied', 1, { whileAlive: true });
-      const searched = countPerTurn(host.runtime);
-      // The search reads `by` of each lease.
-      for (const lease of (applied.mock.contexts[0] as GroupState).leases.values()) {
+      await scores.set('open', 1, { whileAlive: true });
+      let searched = 0;
+      // A search reads `by` of each lease.
+      for (const [, lease] of (applied.mock.contexts[0] as GroupState).leases.entries()) {
         const { by } = lease;
         Object.defineProperty(lease, 'by', {
           get() {
-            searched.count();
+            searched++;
             return by;
           },
         });
       }
+      await tied.set('tied', 1, { whileAlive: true });
       await plain.close();
-      expect(searched.max).toBe(0);
       await tied.close();
-      expect(searched.max).toBeLessThan(COUNT);
-      expect([scores.has('tied'), scores.size]).toEqual([false, COUNT]);
+      expect(searched).toBe(0);
+      expect([scores.has('tied'), scores.size]).toEqual([false, COUNT + 1]);
     }));
 
   it.each([0, 3, 600])(
     'is cleared without reading its leases, unless others have many (%d each)',
     (count) => {
-      const leases = createTree<{ at: number; by: string }>();
+      const tree = createTree<Lease>();
+      const leases = new Leases(tree);
       for (const [name, size] of [
         ['', count],
         ['a', COUNT],
@@ -183,21 +184,21 @@ describe('a large collection', () => {
       ] as const)
         for (let key = 0; key < size; key++) leases.set(leaseKey({ in: name, key }), { at: key, by: name });
       const before = leases.clone();
-      using ranges = vi.spyOn(leases, 'deleteRange');
-      deleteLeasesOf(leases, 'a');
-      expect(leases.toArray()).toEqual(before.toArray().filter(([, { by }]) => by !== 'a'));
+      using ranges = vi.spyOn(tree, 'deleteRange');
+      leases.deleteAllOf('a');
+      expect([...leases.entries()]).toEqual([...before.entries()].filter(([, { by }]) => by !== 'a'));
       expect(before.size).toBe(COUNT + 2 * count);
       expect(ranges).toHaveBeenCalledTimes(count === 600 ? 1 : 0);
     },
   );
 
   it('removes only the leases of the collection that is cleared', () => {
-    const leases = createTree<{ at: number; by: string }>();
+    const leases = new Leases();
     for (const name of ['a', 'a\0', 'ab', ''])
       for (const key of [1, 'key', [2], { encoded: new Uint8Array(1) }])
         leases.set(leaseKey({ in: name, key }), { at: 1, by: name });
-    deleteLeasesOf(leases, 'a');
-    expect([leases.size, new Set(leases.toArray().map(([, { by }]) => by))]).toEqual([
+    leases.deleteAllOf('a');
+    expect([leases.size, new Set([...leases.entries()].map(([, { by }]) => by))]).toEqual([
       12,
       new Set(['', 'a\0', 'ab']),
     ]);

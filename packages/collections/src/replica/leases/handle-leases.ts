@@ -2,7 +2,7 @@ import { GroupOverloadedError } from '@mosaik/groups/definitions';
 import { ClosedError, type Runtime, sleep, withTimeout, yieldNow } from '@mosaik/primitives';
 import type { Command, CommandOperation } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
-import type { Lease } from '../../state/lease.ts';
+import type { Lease, LeaseHolder } from '../../state/lease.ts';
 import { endingsOf } from './lease-endings.ts';
 
 /** Maximum time for which closing a handle waits for the end of its leases. */
@@ -27,7 +27,7 @@ interface LeaseOwner {
   readonly process: Process;
   /** Number of sent commands with leases of the handle that have no result. The group may still apply them. */
   unconfirmed: number;
-  /** Whether the handle has sent such a command. Otherwise closing it needs no search of all leases. */
+  /** Whether the handle has sent such a command. Otherwise closing it has no leases to end. */
   hasLeases: boolean;
 }
 
@@ -97,22 +97,16 @@ export class HandleLeases {
 
   /** Removes the entries that closed handles of this process have left. For readers, which have no `LeaseKeeper`. */
   async endAbandoned(processId: number): Promise<void> {
-    const { by } = this.#replica;
-    await this.#endLeases(
-      [],
-      (lease) => lease.by === by && lease.process?.[1] === processId && !this.isAlive(lease),
-    );
+    await this.#endLeases([], [[this.#replica.by, processId]]);
   }
 
-  /** Several handles share one search of all leases. */
+  /** Several handles share their commands. */
   async #end(closed: readonly LeaseOwner[]): Promise<void> {
     const owners = closed.filter(({ hasLeases }) => hasLeases);
     if (owners.length === 0) return;
     const limits = { what: 'ending the leases of a handle', timeoutMs: END_LEASES_MS };
-    const ids = new Map(owners.map(({ process: [, id, handle] }) => [handle, id]));
-    const isOwn = ({ by, process }: Lease): boolean =>
-      by === this.#replica.by && process !== undefined && ids.get(process[2]) === process[1];
-    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owners, isOwn)).catch(
+    const holders = owners.map(({ process: [, id, handle] }) => [this.#replica.by, id, handle] as const);
+    const ending = withTimeout(this.#replica.runtime, limits, () => this.#endLeases(owners, holders)).catch(
       () => {},
     );
     this.#endings.add(ending);
@@ -121,15 +115,15 @@ export class HandleLeases {
   }
 
   /** Tries until the leases have ended or the group is closed. The leader does not end them while this node is a member. */
-  async #endLeases(owners: readonly LeaseOwner[], isOwn: (lease: Lease) => boolean): Promise<void> {
+  async #endLeases(owners: readonly LeaseOwner[], holders: readonly LeaseHolder[]): Promise<void> {
     const replica = this.#replica;
     while (true) {
       const { lineage } = replica.state;
       try {
         // The group ignores the ending of a lease whose renewal was still pending. The second search finds that lease.
-        if (await this.#sendEndings(owners, isOwn)) {
+        if (await this.#sendEndings(owners, holders)) {
           await yieldNow(replica.runtime);
-          await this.#sendEndings(owners, isOwn);
+          await this.#sendEndings(owners, holders);
         }
         // The group ignores endings from another log lineage.
         if (replica.state.lineage === lineage) return;
@@ -141,12 +135,14 @@ export class HandleLeases {
   }
 
   /** Returns whether it has found leases. */
-  async #sendEndings(owners: readonly LeaseOwner[], isOwn: (lease: Lease) => boolean): Promise<boolean> {
+  async #sendEndings(owners: readonly LeaseOwner[], holders: readonly LeaseHolder[]): Promise<boolean> {
     const replica = this.#replica;
     // The commands of a member are applied in order, so the state shows all leases after an empty one.
     if (owners.some(({ unconfirmed }) => unconfirmed > 0)) await replica.execute({ if: [], do: [] });
     let hasFound = false;
-    for (const operations of endingsOf(replica.state.leases.clone(), isOwn)) {
+    const leases = replica.state.leases.clone();
+    const tied = holders.values().flatMap((holder) => leases.tiedTo(holder));
+    for (const operations of endingsOf(tied, (lease) => !this.isAlive(lease))) {
       hasFound ||= operations !== undefined;
       await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
     }

@@ -24,6 +24,23 @@ describe('the schedule of leases', () => {
       await world.until(() => sessions.size === 1, { withinMs: 1_500 });
     }));
 
+  it('checks only the tied leases of a node that crashes', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'leader')).collections.open(Sessions);
+      const owner = await startNode(world, 'owner');
+      const owned = await owner.collections.open(Sessions, { consensus: { mayVote: false } });
+      await Promise.all(keys.map((key) => owned.set(`timed ${key}`, 0, { forMs: HOUR_MS })));
+      await sessions.set('tied to the leader', 0, { whileAlive: true });
+      await Promise.all(keys.map((key) => owned.set(key, 0, { whileAlive: true })));
+      await world.sleep(1_000);
+      using checks = vi.spyOn(LeaseDeadlines.prototype, 'of');
+      owner.host.crash();
+      await world.until(() => sessions.size === keys.length + 1, { withinMs: 60_000 });
+      const checked = new Set(checks.mock.calls.map(([lease]) => lease));
+      expect(checked.size).toBe(keys.length);
+      expect(keys.filter((key) => sessions.has(key))).toEqual([]);
+    }));
+
   it('stays small while one entry with a long lease is overwritten', () =>
     inWorld({ seed: 1 }, async (world) => {
       const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);

@@ -1,6 +1,6 @@
 import { type Discovery, TICKET_PENDING, type TicketCheck } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
-import type { Lease } from '../../state/lease.ts';
+import type { Lease, Leases } from '../../state/lease.ts';
 import type { LeaseAges } from './lease-ages.ts';
 import type { LockPosition } from './lock-lines.ts';
 
@@ -108,18 +108,20 @@ export class LeaseDeadlines {
     return Math.min(unusedMs, Math.max(expiredMs, goneMs));
   }
 
-  /** Reads the catalog again. Returns whether deadlines may have changed. */
-  updateOwners(): boolean {
-    let hasChanged = false;
+  /** Reads the catalog again, and forgets nodes without tied leases. Returns the nodes whose deadlines may have changed. */
+  updateOwners(leases: Leases): string[] {
+    const changed: string[] = [];
     for (const [peer, before] of this.#owners) {
       const owner = this.#readOwner(peer);
-      hasChanged ||=
+      const hasChanged =
         owner.process !== before.process ||
         owner.start !== before.start ||
         owner.isMember !== before.isMember ||
         owner.isPending !== before.isPending;
+      if (leases.tiedTo([peer]).next().done === true) this.#owners.delete(peer);
+      else if (hasChanged) changed.push(peer);
     }
-    return hasChanged;
+    return changed;
   }
 
   /** Must be followed by a call of {@link of} for each lease. */

@@ -24,8 +24,8 @@ const SLICE_MS = 10;
  * earlier leaders have measured a part of it. So
  * neither a wrong clock nor an outdated leader can end a lease too early.
  *
- * A lease is checked when it is granted, when its entry becomes first in a lock, and at its deadline. All leases are scanned only if the state was replaced, if a node with tied entries
- * has changed in the catalog, or if most of the schedule is obsolete.
+ * A lease is checked when it is granted, when its entry becomes first in a lock, when the node to which it is tied changes in the catalog, and at
+ * its deadline. All leases are scanned only if the state was replaced, or if most of the schedule is obsolete.
  */
 export class LeaseKeeper {
   readonly ages: LeaseAges;
@@ -44,6 +44,10 @@ export class LeaseKeeper {
   /** The lease with which the current scan continues. */
   #next: SortKey | undefined;
   #needsScan = false;
+  /** Nodes that have changed in the catalog, and whose tied leases wait for a check. */
+  readonly #changedOwners = new Set<string>();
+  /** The remaining leases of these nodes. */
+  #affected: Iterator<LeaseRow, void> | undefined;
   #hasCatalogChanged = false;
   /** Until this time, leases that have ended are postponed. Infinite while a command is pending. */
   #postponesUntilMs = Number.NEGATIVE_INFINITY;
@@ -98,7 +102,6 @@ export class LeaseKeeper {
       const now = runtime.now();
       for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlineOf(row, now));
     }
-    this.#needsScan ||= this.#schedule.size > 2 * state.leases.size + LEASES_AT_ONCE;
     this.#setTimer();
   }
 
@@ -120,9 +123,11 @@ export class LeaseKeeper {
   /** Sets the timer for the next check, unless an earlier one is set. */
   #setTimer(): void {
     if (this.#isClosed) return;
-    let dueMs = this.#isScanning ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
+    const { runtime, state } = this.#replica;
+    this.#needsScan ||= this.#schedule.size > 2 * state.leases.size + LEASES_AT_ONCE;
+    const isBusy = this.#isScanning || this.#affected !== undefined;
+    let dueMs = isBusy ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
     if (this.#postponed.length > 0) dueMs = Math.min(dueMs, this.#postponesUntilMs);
-    const { runtime } = this.#replica;
     if (this.#hasCatalogChanged) dueMs = Math.min(dueMs, runtime.now() + CHECK_MS);
     if (dueMs >= this.#timerAtMs) return;
     const now = runtime.now();
@@ -168,8 +173,7 @@ export class LeaseKeeper {
   #check(): LeaseRow[] {
     const { state, runtime } = this.#replica;
     const now = runtime.now();
-    if (this.#hasCatalogChanged && this.#deadlines.updateOwners()) this.#needsScan = true;
-    this.#hasCatalogChanged = false;
+    if (this.#hasCatalogChanged) this.#updateOwners(state);
     const ended: LeaseRow[] = [];
     for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
       const [name, key] = row[0] as readonly [string, SortKey];
@@ -184,6 +188,20 @@ export class LeaseKeeper {
     return ended;
   }
 
+  #updateOwners({ leases }: GroupState): void {
+    this.#hasCatalogChanged = false;
+    for (const peer of this.#deadlines.updateOwners(leases)) this.#changedOwners.add(peer);
+    if (this.#changedOwners.size > 0) this.#affected ??= this.#leasesOfChangedOwners();
+  }
+
+  /** If a node changes again during the iteration, all its leases follow once more. */
+  *#leasesOfChangedOwners(): Generator<LeaseRow, void, void> {
+    for (const peer of this.#changedOwners) {
+      this.#changedOwners.delete(peer);
+      yield* this.#replica.state.leases.clone().tiedTo([peer]);
+    }
+  }
+
   /** A process that has missed its turn at a lock would miss its later ones as well, and block the lock for a lease each time. */
   #expiredBehind(row: LeaseRow, nowMs: number): LeaseRow[] {
     if (this.#isAbandoned(row[1])) return [];
@@ -192,7 +210,14 @@ export class LeaseKeeper {
   }
 
   #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
-    const rows = nowMs < this.#postponesUntilMs ? [] : this.#postponed.splice(0, LEASES_AT_ONCE);
+    const rows: LeaseRow[] = [];
+    while (this.#affected !== undefined && rows.length < LEASES_AT_ONCE) {
+      const next = this.#affected.next();
+      if (next.done === true) this.#affected = undefined;
+      else rows.push(next.value);
+    }
+    if (nowMs >= this.#postponesUntilMs)
+      rows.push(...this.#postponed.splice(0, LEASES_AT_ONCE - rows.length));
     rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
     return rows.filter(([place, lease]) => leases.get(place) === lease);
   }

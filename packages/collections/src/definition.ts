@@ -149,7 +149,7 @@ export interface Kind<Reads, Writes, Change> {
   writes(writer: Writer): Writes;
   /** Explains why entries wait although the group works. Undefined if none do. */
   why?(source: Source): CollectionReason | undefined;
-  /** Starts work in the background that ends when the handle is closed. */
+  /** Starts work in the background, once for all handles of a node. The writer is closed with the last handle, and cannot tie entries to itself. */
   start?(writer: Writer): void;
   /** Converts values to the next version. Undefined if the definition has no migration. */
   readonly convert?: Convert | undefined;

@@ -73,7 +73,6 @@ export class FinishedJobs {
     const { live } = this.#writer;
     if (live === undefined) throw new InvalidArgumentError('change', 'must not wait', 'one that does');
     if (live.closed.aborted) throw closedError();
-    if (!this.#isFollowing) this.#follow(live);
     // Most calls have no signal, and need less work then.
     if (signal === undefined)
       return new Promise<Job>((resolve, reject) => this.#listen(id, { resolve, reject }));
@@ -88,6 +87,7 @@ export class FinishedJobs {
     const others = this.#listeners.get(id);
     if (others === undefined) this.#listeners.set(id, new Set<Listener>().add(listener));
     else others.add(listener);
+    if (!this.#isFollowing) void this.#follow(this.#writer.live as Live);
   }
 
   #forget(id: string, listener: Listener): void {
@@ -99,19 +99,21 @@ export class FinishedJobs {
     return (this.#writer.store as JobStore).table.job(id);
   }
 
-  /** Follows the changes of the queue until the handle is closed, or the member of its group has failed. */
-  #follow(live: Live): void {
+  /** Follows the changes of the queue until no job is awaited, the handle is closed, or the member of its group has failed. */
+  async #follow(live: Live): Promise<void> {
     this.#isFollowing = true;
     const unsubscribe = live.observe((events) => this.#onEvents(events));
-    this.#writer
-      .until('the jobs have finished', () => false, {})
-      .catch((thrown) => {
-        unsubscribe();
-        this.#isFollowing = false;
-        const error = live.closed.aborted ? closedError() : toError(thrown);
-        for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
-        this.#listeners.clear();
-      });
+    const isIdle = (): boolean => this.#listeners.size === 0;
+    try {
+      // Another call may begin to wait before this function continues.
+      while (!isIdle()) await this.#writer.until('the jobs have finished', isIdle, {});
+    } catch (thrown) {
+      const error = live.closed.aborted ? closedError() : toError(thrown);
+      for (const listeners of this.#listeners.values()) for (const { reject } of listeners) reject(error);
+      this.#listeners.clear();
+    }
+    unsubscribe();
+    this.#isFollowing = false;
   }
 
   #onEvents(events: readonly StateEvent[]): void {

@@ -61,7 +61,10 @@ export function startCollection(
   kind: Kind<unknown, unknown, unknown>,
   options: CollectionHandleOptions,
 ): void {
-  if (options.isWriter) kind.start?.(new LiveSource(options, kind));
+  if (!options.isWriter || kind.start === undefined) return;
+  options.replica.background.join(options.in, options.closed, (closed) =>
+    kind.start?.(new LiveSource({ ...options, closed, isClosed: () => closed.aborted }, kind)),
+  );
 }
 
 /** One object with the members of all parts. Accessors stay accessors. */

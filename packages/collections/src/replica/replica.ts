@@ -19,6 +19,7 @@ import type { Command, CommandOperation, CommandResult, Creation } from '../stat
 import { GroupState } from '../state/group-state.ts';
 import type { CollectionsInstance, StateEvent } from '../state/machine.ts';
 import { positionOf, type Version, versionOf } from '../version.ts';
+import { BackgroundWork } from './background-work.ts';
 import { ChangeFeed } from './changes/change-feed.ts';
 import { Conflicts } from './conflicts.ts';
 import { conditionEndingLater, rejectLater } from './end-later.ts';
@@ -60,6 +61,7 @@ export class CollectionsReplica {
   readonly guard: TransactionGuard = new TransactionGuard();
   readonly repetition: WriteRepetition = new WriteRepetition(this);
   readonly handles: HandleLeases = new HandleLeases(this);
+  readonly background: BackgroundWork = new BackgroundWork();
   /** Peer id of this node. */
   readonly by: PeerId;
   readonly runtime: Runtime;

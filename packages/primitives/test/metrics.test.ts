@@ -143,6 +143,54 @@ describe('metrics', () => {
       ],
     });
   });
+
+  it('replace the series whose observations ended first, but only at the limit of label sets', () => {
+    const metrics = createMetrics({ maxSeries: 3 });
+    const observe = (view: string) =>
+      metrics
+        .counter('a')
+        .with({ view })
+        .observe(() => 1);
+    const sums = () => metrics.snapshot()['a']?.map(({ labels, value }) => [labels['view'], value]);
+    observe('reopened')[Symbol.dispose]();
+    observe('reopened');
+    observe('reopened')[Symbol.dispose]();
+    for (const view of ['first', 'second']) observe(view)[Symbol.dispose]();
+    expect(sums()).toEqual([
+      ['reopened', 3],
+      ['first', 1],
+      ['second', 1],
+    ]);
+    observe('live');
+    expect(sums()).toEqual([
+      ['reopened', 3],
+      ['second', 1],
+      ['live', 1],
+    ]);
+    observe('last');
+    observe('overflow')[Symbol.dispose]();
+    observe('overflow');
+    expect(sums()).toEqual([
+      ['reopened', 3],
+      ['live', 1],
+      ['last', 1],
+      [undefined, 2],
+    ]);
+  });
+
+  it('start a replaced series again when its bound counter is used', () => {
+    const metrics = createMetrics({ maxSeries: 1 });
+    const replaced = metrics.counter('a').with({ stream: 'replaced' });
+    replaced.observe(() => 10)[Symbol.dispose]();
+    metrics
+      .counter('a')
+      .with({ stream: 'other' })
+      .observe(() => 20)
+      [Symbol.dispose]();
+    replaced.observe(() => 1);
+    replaced.add(2);
+    expect(metrics.snapshot()).toEqual({ a: [{ labels: { stream: 'replaced' }, value: 3 }] });
+  });
 });
 
 describe('metrics with an OpenTelemetry SDK', () => {

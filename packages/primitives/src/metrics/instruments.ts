@@ -12,7 +12,10 @@ export interface MetricOptions {
 /** A counter with fixed labels. Each call is one addition. */
 export interface BoundCounter {
   add(value: number): void;
-  /** Adds the sum that `read` returns, which is called only when the metrics are read. After the disposal, the last sum remains. */
+  /**
+   * Adds the sum that `read` returns, which is called only when the metrics are read. After the disposal, the last sum remains
+   * until the metric has reached its limit of series and needs the room.
+   */
   observe(read: () => number): Disposable;
 }
 
@@ -102,14 +105,18 @@ class NumberSeries implements BoundCounter, BoundGauge {
   readonly labels: Labels;
   readonly attributes: Attributes;
   readonly #keepsSum: boolean;
+  readonly #table: SeriesTable<NumberSeries>;
   #own = 0;
+  /** Whether the table has removed this series. A caller may still hold it, so its calls go to the current series with its labels. */
+  #isEvicted = false;
   /** Created when first needed, because most series have none. */
   #observed: Set<() => number> | undefined;
 
-  constructor(labels: Labels, attributes: Attributes, keepsSum: boolean) {
+  constructor(labels: Labels, attributes: Attributes, keepsSum: boolean, table: SeriesTable<NumberSeries>) {
     this.labels = labels;
     this.attributes = attributes;
     this.#keepsSum = keepsSum;
+    this.#table = table;
   }
 
   get value(): number {
@@ -119,21 +126,31 @@ class NumberSeries implements BoundCounter, BoundGauge {
   }
 
   add(value: number): void {
-    this.#own += value;
+    if (this.#isEvicted) this.#table.get(this.labels).add(value);
+    else this.#own += value;
   }
 
   set(value: number): void {
-    this.#own = value;
+    if (this.#isEvicted) this.#table.get(this.labels).set(value);
+    else this.#own = value;
   }
 
   observe(read: () => number): Disposable {
+    if (this.#isEvicted) return this.#table.get(this.labels).observe(read);
+    this.#table.setIdle(this, false);
     this.#observed ??= new Set();
     this.#observed.add(read);
     return {
       [Symbol.dispose]: () => {
-        if (this.#observed?.delete(read) && this.#keepsSum) this.#own += read();
+        if (this.#observed?.delete(read) !== true) return;
+        if (this.#keepsSum) this.#own += read();
+        this.#table.setIdle(this, this.#observed.size === 0);
       },
     };
+  }
+
+  onEvicted(): void {
+    this.#isEvicted = true;
   }
 }
 
@@ -147,7 +164,8 @@ class NumberInstrument implements Counter, Gauge, Instrument {
     this.#context = context;
     this.#series = new SeriesTable(
       context.maxSeries,
-      (labels) => new NumberSeries(labels, { ...context.attributes, ...labels }, kind === 'counter'),
+      (labels) =>
+        new NumberSeries(labels, { ...context.attributes, ...labels }, kind === 'counter', this.#series),
     );
   }
 

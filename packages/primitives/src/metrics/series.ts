@@ -5,11 +5,13 @@ const NO_LABELS: Labels = {};
 /** The label with which OpenTelemetry marks series beyond a cardinality limit. */
 const OVERFLOW_LABELS: Labels = { 'otel.metric.overflow': true };
 
-/** The series of one metric by their labels. Beyond the limit, further label sets share one series. */
-export class SeriesTable<Series> {
+/** The series of one metric by their labels. At the limit, a new series replaces an idle one. If none is idle, further label sets share one series. */
+export class SeriesTable<Series extends { readonly labels: Labels; onEvicted?(): void }> {
   readonly #create: (labels: Labels) => Series;
   readonly #maxSeries: number;
   readonly #byKey = new Map<string, Series>();
+  /** The series that may be removed, in the order in which they became idle. */
+  readonly #idle = new Set<Series>();
   #unlabelled: Series | undefined;
   #overflow: Series | undefined;
 
@@ -26,7 +28,7 @@ export class SeriesTable<Series> {
     const key = keyOf(labels);
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
-    if (this.#byKey.size >= this.#maxSeries) {
+    if (this.#byKey.size >= this.#maxSeries && !this.#evict()) {
       this.#overflow ??= this.#create(OVERFLOW_LABELS);
       return this.#overflow;
     }
@@ -37,6 +39,22 @@ export class SeriesTable<Series> {
 
   delete(labels: Labels): void {
     this.#byKey.delete(keyOf(labels));
+  }
+
+  /** Sets whether a series may be removed to make room for another one. */
+  setIdle(series: Series, isIdle: boolean): void {
+    if (!isIdle) this.#idle.delete(series);
+    else if (series !== this.#unlabelled && series !== this.#overflow) this.#idle.add(series);
+  }
+
+  /** Removes the series that has been idle for the longest time. Returns false if none is idle. */
+  #evict(): boolean {
+    const [oldest] = this.#idle;
+    if (oldest === undefined) return false;
+    this.#idle.delete(oldest);
+    this.delete(oldest.labels);
+    oldest.onEvicted?.();
+    return true;
   }
 
   *[Symbol.iterator](): Generator<Series, void, void> {

@@ -63,7 +63,7 @@ const HASH_BYTES = 32;
 /** Maximum number of chunks in a snapshot, for a size of 1 GiB. */
 const CHUNKS_MAX = 4_096;
 /** Maximum number of logs in a snapshot. A view also keeps the positions of ended logs, so it can have more than a replay follows. */
-export const POSITIONS_MAX = 20_000;
+const POSITIONS_MAX = 20_000;
 /** Maximum number of gaps that the position in one log lists. Each kind has half of them. */
 export const GAPS_PER_LOG_MAX = 256;
 /** Maximum number of gaps that all positions of a snapshot list together. */

@@ -73,6 +73,12 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'datastore-core/dist/src/memory.js',
+    replacement: 'export class MemoryDatastore {}',
+    onlyInBrowsers: true,
+    reason: NO_DATASTORE,
+  },
+  {
+    module: 'datastore-core/dist/src/memory.js',
     names: ['put', 'get', 'has', 'delete', '_all', '_allKeys'],
     reason: NO_DATASTORE,
   },
@@ -184,6 +190,13 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik uses its own connections',
   },
   {
+    module: 'libp2p/dist/src/components.js',
+    names: ['checkServiceDependencies'],
+    onlyInBrowsers: true,
+    isCalled: true,
+    reason: 'the services of a browser tab are fixed',
+  },
+  {
     module: 'libp2p/dist/src/registrar.js',
     names: ['register', 'unregister', 'use', 'unuse', '_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
     onlyInBrowsers: true,
@@ -285,9 +298,12 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'multiformats/dist/src/cid.js',
-    names: ['toV0', 'toV1', 'asCID'],
+    replacement: `export const CID = {
+        createV1: (_, multihash) => ({ multihash }),
+        parse() { throw new Error('a browser tab reads only peer ids in base58, and no CIDs'); },
+      };`,
     onlyInBrowsers: true,
-    reason: 'libp2p converts only peer ids to CIDs',
+    reason: 'libp2p creates CIDs only to read the multihash of a key',
   },
   {
     module: 'protons-runtime/dist/src/utils/longbits.js',

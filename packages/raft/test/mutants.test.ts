@@ -7,8 +7,8 @@ import { runSeed } from './sim/swarm.ts';
 const seedsMax = 1000;
 /** Where the search for a rare violation begins: the first seed that has found it. */
 const firstSeeds: Readonly<Record<string, number>> = {
-  'committed entries are served before they are written': 1284,
-  'membership change before an entry of the own term': 1060,
+  'committed entries are served before they are written': 1568,
+  'membership change before an entry of the own term': 1380,
   'entries of old terms committed by counting': 16,
 };
 

@@ -14,7 +14,7 @@ function receivedBytes({ transport }: Node, name: string): number {
 
 it.each([1, 20])(
   '%d idle servers of 100 clients receive little more than a client',
-  { timeout: 120_000 },
+  { timeout: 120_000, tags: 'slow' },
   async (count) => {
     await inWorld({ seed: count }, async (world) => {
       const nodes = await startCluster(world, count + 100);

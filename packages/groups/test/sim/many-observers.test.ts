@@ -65,22 +65,27 @@ it('a strong query sends no heartbeat to other observers', () =>
     expect(countOf('heartbeat', observers[0] as Node)).toBeLessThanOrEqual(1);
   }));
 
-it('observers of a large group receive a single command at once, in one message', () =>
+it('observers of a large group receive a single command at once, in one message', { tags: 'slow' }, () =>
   inLargeGroup(async (world, { leader, observers, last, countOf }) => {
     await leader.group.execute({ put: 'colour', value: 1 });
     await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
     expect(countOf('append', last)).toBe(1);
-  }));
+  }),
+);
 
-it('observers of a large group receive frequent commands in batches, and rest afterwards', () =>
-  inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
-    for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
-    await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
-    expect(countOf('append', last)).toBeLessThan(20);
-    await untilResting();
-  }));
+it(
+  'observers of a large group receive frequent commands in batches, and rest afterwards',
+  { tags: 'slow' },
+  () =>
+    inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
+      for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
+      await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
+      expect(countOf('append', last)).toBeLessThan(20);
+      await untilResting();
+    }),
+);
 
-it('the commands and strong queries of observers do not wait for batches', () =>
+it('the commands and strong queries of observers do not wait for batches', { tags: 'slow' }, () =>
   inLargeGroup(async (world, { observers, last }) => {
     const reader = observers[0] as Node;
     const startMs = world.now;
@@ -90,10 +95,12 @@ it('the commands and strong queries of observers do not wait for batches', () =>
       expect(result.entries[0]?.value).toBe(value);
     }
     expect((world.now - startMs) / 50).toBeLessThan(2);
-  }));
+  }),
+);
 
 it.for([{ snapshotEvery: 50, retainEntries: 0 }, { retainBytes: 1 }])(
   'observers receive their batch before the leader drops it because of %o',
+  { tags: 'slow' },
   (consensus) =>
     inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) => {
       const { leader, last, countOf, untilResting } = await largeGroup(world, consensus);

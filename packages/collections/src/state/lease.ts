@@ -96,8 +96,7 @@ export class Leases {
     const [from, until] = [[name], [`${name}\0`]];
     const others = this.size > 2 * LEASES_AT_ONCE ? fewOutside(this.#all, from, until) : undefined;
     if (others === undefined) {
-      if (this.#tied.size > 0)
-        this.#all.forRange(from, until, false, (place, lease) => this.#untie(place, lease));
+      if (this.#tied.size > 0) this.#untieRange(from, until);
       this.#all.deleteRange(from, until, false);
       return;
     }
@@ -105,6 +104,19 @@ export class Leases {
     this.#all.clear();
     this.#tied.clear();
     for (const [place, lease] of others) this.set(place, lease);
+  }
+
+  /** The leases of a handle in a range are adjacent in the index. Deleting them one by one takes several times as long. */
+  #untieRange(from: SortKey, until: SortKey): void {
+    let previous: Lease | undefined;
+    this.#all.forRange(from, until, false, (_, lease) => {
+      const { by, process } = lease;
+      if (process === undefined) return;
+      const isDeleted =
+        by === previous?.by && process[1] === previous.process?.[1] && process[2] === previous.process[2];
+      previous = lease;
+      if (!isDeleted) this.#tied.deleteRange(tiedKey(from, by, process), tiedKey(until, by, process), false);
+    });
   }
 
   #untie(place: SortKey, lease: Lease | undefined): void {

@@ -118,7 +118,7 @@ test('an empty network is reported as a problem if the connection to its nodes w
 
 test(
   'the page shows that it is disconnected while its server is silent',
-  { tags: 'slow' },
+  { tags: 'slow', timeout: 120_000 },
   async () => {
     const page = await open('');
     await page.route('**/snapshots', () => {});
@@ -128,5 +128,4 @@ test(
     await page.getByText(/The dashboard does not answer/).waitFor({ state: 'hidden' });
     await page.close();
   },
-  120_000,
 );

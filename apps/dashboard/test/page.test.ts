@@ -116,16 +116,15 @@ test('an empty network is reported as a problem if the connection to its nodes w
   await page.close();
 }, 120_000);
 
-test(
-  'the page shows that it is disconnected while its server is silent',
-  { tags: 'slow', timeout: 120_000 },
-  async () => {
-    const page = await open('');
-    await page.route('**/snapshots', () => {});
-    await page.reload();
-    await page.getByText(/The dashboard does not answer/).waitFor();
-    await page.unroute('**/snapshots');
-    await page.getByText(/The dashboard does not answer/).waitFor({ state: 'hidden' });
-    await page.close();
-  },
-);
+test('the page shows that it is disconnected while its server is silent', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
+  const page = await open('');
+  await page.route('**/snapshots', () => {});
+  await page.reload();
+  await page.getByText(/The dashboard does not answer/).waitFor();
+  await page.unroute('**/snapshots');
+  await page.getByText(/The dashboard does not answer/).waitFor({ state: 'hidden' });
+  await page.close();
+});

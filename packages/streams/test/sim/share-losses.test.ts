@@ -91,3 +91,17 @@ describe('while the shares of a node wait for their time slice', () => {
       expect((await join(healthy).records().next()).value).toMatchObject({ datum: { n: 1 } });
     }));
 });
+
+it('an alert escapes the control characters in the name of a share', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const lines: string[] = [];
+    using _ = { [Symbol.dispose]: setLogSink(({ message }) => void lines.push(message)) };
+    const { producer, worker } = await startNodes(world, 'producer', 'worker');
+    void producer.streams.producer(Items).send({ n: 0 });
+    await worker.streams.consumer(Items, { share: 'a\n\u001b[2J' }).receive();
+    worker.host.crash({ mode: 'kill' });
+    await world.sleep(20_000);
+    expect(lines.filter((line) => line.startsWith('the share'))).toEqual([
+      expect.stringContaining(String.raw`the share "a\n\u001b[2J" of`),
+    ]);
+  }));

@@ -23,7 +23,10 @@ interface ShareCandidate {
 }
 
 const ABANDONED =
-  'the share "%s" of "%s" skips the datum with the sequence number %d, because two consumers have failed with it. The others get a gap';
+  'the share %s of "%s" skips the datum with the sequence number %d, because two consumers have failed with it. The others get a gap';
+
+/** A consumer chooses the name of its share. Control characters in it could forge lines of the log. */
+const quoted = (name: string): string => JSON.stringify(name);
 
 interface SharesOptions {
   /** Name of the stream. */
@@ -110,8 +113,8 @@ export class Shares {
     if (isComplete || this.#isLossReported) return;
     this.#isLossReported = true;
     log.alert(
-      'the share "%s" of "%s" has lost data from the sequence number %d on, because its consumers were absent or too slow. The next one gets a gap. Further such losses print no alert',
-      share,
+      'the share %s of "%s" has lost data from the sequence number %d on, because its consumers were absent or too slow. The next one gets a gap. Further such losses print no alert',
+      quoted(share),
       this.#options.name,
       lostFrom,
     );
@@ -141,7 +144,7 @@ export class Shares {
         onChange();
       },
       onDropped: () => this.#reportDropped(),
-      onAbandoned: (sequence) => log.alert(ABANDONED, candidate.share, name, sequence),
+      onAbandoned: (sequence) => log.alert(ABANDONED, quoted(candidate.share), name, sequence),
       onEnd: (end) => {
         if (this.#shares.get(key) === share) this.#shares.delete(key);
         this.#empty.delete(share);

@@ -21,7 +21,7 @@ export function withGap({ missing = 0, invalid = 0, gaps = [] }: Lack, gap: View
 }
 
 /** Shortens the lists of all logs equally, so that they fit into a snapshot. */
-export function withFewGaps(positions: readonly ViewPosition[]): readonly ViewPosition[] {
+export function trimGapLists(positions: readonly ViewPosition[]): readonly ViewPosition[] {
   const lengths = positions.flatMap(({ gaps }) => gaps?.length ?? []);
   if (lengths.reduce((sum, length) => sum + length, 0) <= GAPS_MAX) return positions;
   const limit = Math.floor(GAPS_MAX / 2 / lengths.length);

@@ -104,7 +104,7 @@ export class GapRepair {
     const wanted: RestoreOptions['positions'] = {
       isBehind: (snapshot) =>
         skipped.isBehind(snapshot) &&
-        !skipped.lacksLessOfALogThan(snapshot) &&
+        !skipped.hasLogWithMoreMissingIn(snapshot) &&
         (outageMs > 0 || !before.hasDataMissingIn(snapshot)) &&
         new ViewPositions(snapshot).covers(applied),
     };

@@ -11,7 +11,7 @@ import {
   hasOtherUnlisted,
   mayHaveDataLackedIn,
   sizeOf,
-  withFewGaps,
+  trimGapLists,
   withGap,
 } from './gap-list.ts';
 import { coveredBy, invalidIn, missingIn, sortPositions } from './snapshot.ts';
@@ -69,7 +69,7 @@ export class ViewPositions {
 
   /** Sorts the positions, so that nodes can compare their snapshots. Many ended logs keep their order, so that the oldest are dropped. */
   forSnapshot(): ViewPosition[] {
-    const all = withFewGaps([...this.#positions.values()]);
+    const all = trimGapLists([...this.#positions.values()]);
     const ended = all.filter(({ isOver }) => isOver);
     const missing = this.#missing - missingIn(all);
     const invalid = this.#invalid - invalidIn(all);
@@ -120,7 +120,7 @@ export class ViewPositions {
   }
 
   /** Whether a snapshot lacks more datums than this state does, in at least one log. */
-  lacksLessOfALogThan(snapshot: readonly ViewPosition[]): boolean {
+  hasLogWithMoreMissingIn(snapshot: readonly ViewPosition[]): boolean {
     return this.#someOf(snapshot, (other, own) => (other.missing ?? 0) > (own.missing ?? 0));
   }
 
@@ -145,7 +145,10 @@ export class ViewPositions {
     return [...other.#positions].flatMap(([key, { producer, log, gaps }]) =>
       gapsExcept(gaps, this.#positions.get(key)?.gaps).map(({ from, to, isInvalid }) => ({
         type: 'gap' as const,
-        ...{ producer, log, from, to },
+        producer,
+        log,
+        from,
+        to,
         ...(isInvalid && { isInvalid }),
       })),
     );

@@ -3,7 +3,7 @@ import { blake3 } from '@noble/hashes/blake3.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { concatBytes } from '@noble/hashes/utils.js';
 import { expect, it } from 'vitest';
-import { withFewGaps } from '../../src/view/gap-list.ts';
+import { trimGapLists } from '../../src/view/gap-list.ts';
 import { decodeSaved, encodeSaved, hashesOf, offerOf, readSnapshot } from '../../src/view/snapshot.ts';
 import { canonicalCodec, inOneSlice } from '../../src/view/state-codec.ts';
 import { decodeSnapshotHead, encodeSnapshotHead } from '../../src/wire/snapshots.ts';
@@ -74,7 +74,7 @@ it('reads and serves the snapshot of a view with as many logs as it can make one
   const log = { producer: 'ab'.repeat(32), log: 'cd'.repeat(8) };
   const position = { ...log, next: 2 ** 40, isOver: true, ...lack } as never;
   const offerWith = (count: number) =>
-    runAtOnce(offerOf({ positions: withFewGaps(Array(count).fill(position)), state: Uint8Array.of(0) }));
+    runAtOnce(offerOf({ positions: trimGapLists(Array(count).fill(position)), state: Uint8Array.of(0) }));
   const { head, data } = offerWith(20_000);
   expect(readSnapshot(data).positions).toHaveLength(20_000);
   expect(decodeSnapshotHead(encodeSnapshotHead(head))?.positions).toHaveLength(20_000);

@@ -46,7 +46,7 @@ export class Receivers {
   /** Call this after a block was offered, if any consumer has criteria. */
   offered(block: Block): void {
     const before = this.#awake ?? [];
-    for (const subscriber of before) subscriber.isDormant = subscriber.isUnaffected;
+    for (const subscriber of before) subscriber.isDormant = subscriber.mayBeDormant;
     if (!before.some(({ isDormant }) => isDormant)) return;
     this.#awake = before.filter(({ isDormant }) => !isDormant);
     this.#wakeAllAt = Math.min(this.#wakeAllAt, block.next + WAKE_ALL_DATUMS);

@@ -118,7 +118,7 @@ export class Subscriber implements LimitedSender {
   }
 
   /** Whether the last block had no data for this consumer, and it is done with all earlier ones. */
-  get isUnaffected(): boolean {
+  get mayBeDormant(): boolean {
     return !this.#hasShare && this.#offeredTo === this.#doneTo;
   }
 

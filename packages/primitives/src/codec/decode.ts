@@ -53,6 +53,8 @@ const ARRAY_HEAD = ARRAY << 5;
 const RECORD_HEAD = (TAG << 5) | RECORD_TAG;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
+/** Maximum size of an input that stays in memory until the next decoding, which often reads the same block. */
+const KEPT_BYTES_MAX = 128 * 1024;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
 let bytes: Uint8Array = NO_BYTES;
@@ -106,21 +108,20 @@ export function cborDecoder(
   return (input, from, to, definitions = NO_RECORDS) => {
     const { maxBytes } = own;
     if (to - from > maxBytes) throw overLimit(`${to - from} bytes of at most ${maxBytes}`, maxBytes);
-    bytes = input;
+    // Storing a young object in an old one calls V8's write barrier, which takes longer than the comparison.
+    if (bytes !== input) bytes = input;
+    if (records !== definitions) records = definitions;
     at = from;
     end = to;
     items = 0;
     depth = 0;
     limits = own;
-    records = definitions;
     try {
       const value = readItem();
       if (at < end) throw malformed(`${end - at} bytes too many`, at);
       return value;
     } finally {
-      // The input could not be collected otherwise.
-      bytes = NO_BYTES;
-      records = NO_RECORDS;
+      if (input.length > KEPT_BYTES_MAX) bytes = NO_BYTES;
     }
   };
 }
@@ -140,6 +141,7 @@ interface PausedDecoding {
 export function resume<T>(decoding: PausedDecoding, step: () => T): T {
   ({ input: bytes, limits, at, items, depth } = decoding);
   end = bytes.length;
+  records = NO_RECORDS;
   try {
     return step();
   } finally {

@@ -81,9 +81,18 @@ export function wordAt(bytes: Uint8Array, at: number): number {
 /** Reading a number through this memory is faster than through a new DataView of the input. */
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** Reads a big-endian 64-bit float. */
+/** Value of the last bit of a float, for each sign and exponent that has occurred. Zero for all others, and for special values. */
+const units = new Float64Array(2 ** 12);
+
+/** Reads a big-endian 64-bit float. The product is exact. Reading the scratch memory takes three times as long, because it waits for both writes. */
 export function floatAt(bytes: Uint8Array, at: number): number {
-  return copyEight(bytes, at).getFloat64(0);
+  const upper = wordAt(bytes, at);
+  const significand = ((upper & 0xf_ffff) | 0x10_0000) * 2 ** 32 + (wordAt(bytes, at + 4) >>> 0);
+  const unit = units[upper >>> 20] as number;
+  if (unit !== 0) return significand * unit;
+  const value = copyEight(bytes, at).getFloat64(0);
+  if (Number.isFinite(value) && (upper & 0x7ff0_0000) !== 0) units[upper >>> 20] = value / significand;
+  return value;
 }
 
 /** Reads a big-endian unsigned 64-bit integer. */

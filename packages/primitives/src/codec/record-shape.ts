@@ -19,7 +19,10 @@ const NAME_CHARACTERS_MAX = 4_096;
 /** Recent shapes by their keys in JSON. Each block repeats its definitions. */
 const shapes = new Map<string, RecordShape>();
 
-/** The keys of one definition, and the code that was generated for them. The checks of `process` keep the generator out of the code for browsers. */
+/**
+ * The keys of one definition, and the code that was generated for them. The checks of `process` keep the generator out of the code for
+ * browsers. They follow those of the counters, because that global is a getter in Node.
+ */
 export class RecordShape {
   readonly keys: readonly string[];
   #read = 0;
@@ -50,7 +53,7 @@ export class RecordShape {
 
   /** Counts an object that is read. Returns the generated code if it exists. */
   reader(): ReadRecord | undefined {
-    if (typeof process === 'undefined' || this.#read === VERY_FREQUENT) return this.#reader;
+    if (this.#read === VERY_FREQUENT || typeof process === 'undefined') return this.#reader;
     if (++this.#read === FREQUENT) this.#reader = compileLiteral(this.keys);
     if (this.#read === VERY_FREQUENT && this.keys.length <= COMPILED_KEYS_MAX)
       this.#reader = compileReader(this.keys);
@@ -60,8 +63,8 @@ export class RecordShape {
   /** Counts an object that is written. Returns the generated code if it exists. */
   writer(): WriteRecord | undefined {
     if (
-      typeof process !== 'undefined' &&
       this.#written < VERY_FREQUENT &&
+      typeof process !== 'undefined' &&
       ++this.#written === VERY_FREQUENT &&
       this.keys.length <= COMPILED_KEYS_MAX
     )

@@ -59,25 +59,30 @@ export class RecordDefinitions {
   /** Maximum encoded size of the definitions so far. */
   #bytes = LIST_HEAD_BYTES;
   readonly #before: RecordCandidate = { keys: [], definition: undefined, next: undefined };
+  /** Whether the next object is the first of its value. Unlike a change of `#last`, this needs no write barrier. */
+  #isFirst = true;
   #last: RecordCandidate = this.#before;
   #markedCandidates = 0;
   #markedDefinitions = 0;
 
   /** Call this before each value. The objects of a value usually have the same keys as those of the previous one. */
   begin(): void {
-    this.#last = this.#before;
+    this.#isFirst = true;
   }
 
   /** Returns the definition for an object, or undefined if it has to be encoded with its keys. */
   definitionOf(object: object): RecordDefinition | undefined {
-    let found = this.#last.next;
+    const previous = this.#isFirst ? this.#before : this.#last;
+    this.#isFirst = false;
+    let found = previous.next;
     if (found === undefined || !hasKeys(object, found.keys)) {
+      this.#last = previous;
       const keys = Object.keys(object);
       found = this.#candidates.find((candidate) => areEqual(candidate.keys, keys));
       if (found === undefined) return this.#add(keys);
       this.#last.next = found;
     }
-    this.#last = found;
+    if (this.#last !== found) this.#last = found;
     if (found.definition === undefined && this.#defined.length < DEFINITIONS_MAX) this.#define(found);
     return found.definition;
   }

@@ -25,6 +25,11 @@ export class BulkPacer {
     this.#runtime = runtime;
   }
 
+  /** Whether small messages are being exchanged. */
+  get isActive(): boolean {
+    return this.#runtime.now() < this.#activeUntilMs;
+  }
+
   /** Records a small frame. Do not call it for control links or for links that send bulk data themselves. */
   small(): void {
     const nowMs = this.#runtime.now();

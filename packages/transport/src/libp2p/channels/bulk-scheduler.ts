@@ -3,21 +3,25 @@ import { BulkPacer } from './bulk-pacer.ts';
 
 /**
  * Bytes of bulk data that all links together send before other events run. Encrypting 256 KiB takes about a millisecond, which is how
- * long a heartbeat of the same node may be delayed.
+ * long a heartbeat of the same node may be delayed. The last burst of a turn may exceed the limit.
  */
 const TURN_BYTES = 256 * 1024;
 /** If other events take longer than this in each turn, the limit grows in proportion. Otherwise a busy process could send only a few MB/s. */
 const BUSY_MS = 4;
 const TURN_BYTES_MAX = 8 * TURN_BYTES;
+/** Bytes that the bursts of all waiting senders share. A new sender waits for them, which takes a few milliseconds. */
+const ROUND_BYTES = 8 * TURN_BYTES;
 
 /** A sender that waits for its turn to send bulk data. */
 export interface WaitingSender {
+  /** Number of bytes that it may send in a row, without delaying the other links of its connection much. */
+  readonly burstBytes: number;
   /** Sends about one frame. Returns the number of bytes. */
   go(): number;
 }
 
 /**
- * Schedules the bulk data of a node: round-robin, with one frame per link. After 256 KiB, other events of the event loop run.
+ * Schedules the bulk data of a node: round-robin, with a frame or a short burst per link. After 256 KiB, other events of the event loop run.
  *
  * libp2p does not schedule its streams. When a connection has room again, it notifies them one after the other, and the first stream with
  * enough data fills the connection. In a measurement with eight links that sent as fast as possible, a ninth could not be opened within
@@ -93,12 +97,26 @@ export class BulkScheduler {
     for (const waiting of this.#waiting) {
       if (this.#spentBytes >= TURN_BYTES || this.#pacer.restMs > 0) break;
       this.#waiting.delete(waiting);
-      const bytes = waiting.go();
+      const bytes = this.#run(waiting);
       sentBytes += bytes;
       if (sentBytes > extraBytes) this.#spend(bytes);
     }
     if (sentBytes + this.#spentBytes > 0 || this.#waiting.size > 0) this.#awaitTurn();
     this.#waitsSinceMs = this.#runtime.now();
+  }
+
+  /**
+   * Lets a sender send one frame, or several if few others wait and no small messages are exchanged. These share a write to the socket,
+   * which saves a fifth of the CPU time with eight receivers. Returns the number of bytes.
+   */
+  #run(sender: WaitingSender): number {
+    const shareBytes = this.#pacer.isActive ? 0 : ROUND_BYTES / (this.#waiting.size + 1);
+    const burstBytes = Math.min(sender.burstBytes, shareBytes, TURN_BYTES);
+    for (let sentBytes = 0; ; ) {
+      const bytes = sender.go();
+      sentBytes += bytes;
+      if (bytes === 0 || sentBytes + bytes > burstBytes || !this.#waiting.delete(sender)) return sentBytes;
+    }
   }
 
   /** Measures the wait for this turn. Returns the bytes that a busy process may send beyond the limits. */

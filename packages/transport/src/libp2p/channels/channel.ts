@@ -35,6 +35,9 @@ const REST_BYTES = 5 * 1024;
 /** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
 const SMALL_AMONG_BULK = 4;
 
+/** A piece of the send window takes about 30 ms on its path, and a burst should take only a few. */
+const BURSTS_PER_PIECE = 8;
+
 /**
  * Adapts a libp2p stream to {@link Channel}. Attach it in the turn of the event loop in which libp2p provides the stream.
  *
@@ -96,6 +99,10 @@ class StreamChannel implements Channel, WaitingSender {
 
   get roomBytes(): number {
     return this.#context.sendWindow.roomBytes;
+  }
+
+  get burstBytes(): number {
+    return this.#context.sendWindow.pieceBytes / BURSTS_PER_PIECE;
   }
 
   write(chunks: readonly Uint8Array[]): boolean {

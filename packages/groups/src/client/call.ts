@@ -48,15 +48,21 @@ export class SingleCall implements PendingCommand {
   }
 }
 
+/** The caller of a {@link ManyCall}. */
+export interface Caller {
+  readonly isUrgent: boolean | undefined;
+  readonly resolve: (settled: readonly Settled[]) => void;
+  readonly reject: (error: Error) => void;
+}
+
 /**
- * A call with several commands. It settles when all commands are settled, or when it is ended early.
+ * A call with several commands, or with options. It settles when all commands are settled, or when it is ended early.
  *
  *     waiting ─ all settled ─▶ over
  *             ─ given up ─▶ given up ─ all settled, ended ─▶ over
  *             ─ ended ─▶ over
  */
 export class ManyCall {
-  readonly settled: Promise<readonly Settled[]>;
   readonly pending: readonly PendingCommand[];
   readonly isUrgent: boolean;
   readonly #commands: readonly unknown[];
@@ -67,19 +73,17 @@ export class ManyCall {
   #onOver: () => void = () => {};
   /** Resolves the final outcomes for a caller that gave up. */
   #resolveLater: ((outcomes: readonly CommandOutcome[]) => void) | undefined;
-  #resolve!: (settled: readonly Settled[]) => void;
-  #reject!: (error: Error) => void;
+  readonly #resolve: Caller['resolve'];
+  readonly #reject: Caller['reject'];
 
-  constructor(commands: readonly unknown[], encoded: readonly Uint8Array[], isUrgent = false) {
-    this.isUrgent = isUrgent;
+  constructor(commands: readonly unknown[], encoded: readonly Uint8Array[], caller: Caller) {
+    this.isUrgent = caller.isUrgent === true;
+    this.#resolve = caller.resolve;
+    this.#reject = caller.reject;
     this.#commands = commands;
     this.#results = new Array(commands.length).fill(undefined);
     this.#left = commands.length;
     this.pending = encoded.map((bytes, place) => new CommandOfMany(bytes, place, this));
-    this.settled = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
   }
 
   /** Sets a callback for when all commands are settled or the call is ended. */

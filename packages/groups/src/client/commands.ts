@@ -19,11 +19,12 @@ import {
   CommandTooLargeError,
   outcomesOfUnsent,
 } from '../errors.ts';
-import { type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
+import { type Caller, type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
 import type { ExecuteOptions } from './execute-options.ts';
 import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
 
+const NO_OPTIONS: ExecuteOptions = {};
 const EXECUTE_OPTIONS = { signal: true, isUrgent: true };
 /** Number of calls that closing rejects in one turn of the event loop. Each gets an error of its own. */
 const ENDS_PER_TURN = 512;
@@ -51,48 +52,52 @@ export class Commands {
   }
 
   /** Runs several commands. Either all are accepted or none. */
-  async run(commands: readonly unknown[], options: ExecuteOptions = {}): Promise<readonly Settled[]> {
+  run(commands: readonly unknown[], options: ExecuteOptions = NO_OPTIONS): Promise<readonly Settled[]> {
     let encoded: Uint8Array[];
     try {
-      encoded = this.#encodeAll(commands, options);
-    } catch (thrown) {
-      return await rejectPaced(this.#options.runtime, thrown);
-    }
-    if (commands.length === 0) return [];
-    // The caller may reuse its array, and the outcomes of an error are derived from it.
-    return await this.#start(new ManyCall([...commands], encoded, options.isUrgent), options.signal);
-  }
-
-  /** Throws unless all commands can be sent. */
-  #encodeAll(commands: readonly unknown[], options: ExecuteOptions): Uint8Array[] {
-    if (!Array.isArray(commands))
-      throw new InvalidArgumentError('commands', 'must be an array', typeof commands);
-    requireKnownOptions(options, EXECUTE_OPTIONS);
-    const { signal, isUrgent } = options;
-    requireSwitches({ isUrgent });
-    if (signal?.aborted === true)
-      throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
-    this.#options.requireOpen(commands);
-    this.#requireRoom(commands, isUrgent);
-    const encoded: Uint8Array[] = [];
-    for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
-    return encoded;
-  }
-
-  /** Same as {@link Commands.run} for a single command. Most calls use it, so it takes only one promise and one object. */
-  runOne(command: unknown, options?: ExecuteOptions): Promise<Settled> {
-    const commands = [command];
-    if (options !== undefined) return this.run(commands, options).then(onlyOf, throwOnly);
-    let one: SingleCall;
-    try {
-      this.#options.requireOpen(commands);
-      this.#requireRoom(commands);
-      one = new SingleCall(command, this.#encode(commands, 0));
+      if (!Array.isArray(commands))
+        throw new InvalidArgumentError('commands', 'must be an array', typeof commands);
+      this.#requireSendable(commands, options);
+      encoded = [];
+      for (let place = 0; place < commands.length; place++) encoded.push(this.#encode(commands, place));
     } catch (thrown) {
       return rejectPaced(this.#options.runtime, thrown);
     }
+    if (commands.length === 0) return Promise.resolve([]);
+    const { isUrgent, signal } = options;
+    // The caller may reuse its array, and the outcomes of an error are derived from it.
+    return new Promise((resolve, reject) =>
+      this.#start(new ManyCall([...commands], encoded, { isUrgent, resolve, reject }), signal),
+    );
+  }
+
+  /** Same as {@link Commands.run} for a single command. Most calls use it, so it usually takes only one promise and one object. */
+  runOne(command: unknown, options: ExecuteOptions = NO_OPTIONS): Promise<Settled> {
+    const commands = [command];
+    let bytes: Uint8Array;
+    try {
+      this.#requireSendable(commands, options);
+      bytes = this.#encode(commands, 0);
+    } catch (thrown) {
+      return rejectPaced(this.#options.runtime, thrown);
+    }
+    if (options.signal !== undefined || options.isUrgent === true)
+      return this.#startOne(command, bytes, options);
+    const one = new SingleCall(command, bytes);
     this.#options.session.submit(one);
     return one.settled;
+  }
+
+  /** A chain of promises would let the callers of later commands continue first. */
+  #startOne(command: unknown, bytes: Uint8Array, { isUrgent, signal }: ExecuteOptions): Promise<Settled> {
+    return new Promise((resolve, reject) => {
+      const caller: Caller = {
+        isUrgent,
+        resolve: (settled) => resolve(settled[0] as Settled),
+        reject: (error) => reject(error instanceof CommandsFailedError ? error.cause : error),
+      };
+      this.#start(new ManyCall([command], [bytes], caller), signal);
+    });
   }
 
   /** Closes the session at once. Resolves when all pending calls are rejected with the outcomes of their commands. */
@@ -104,9 +109,17 @@ export class Commands {
     return this.#ended;
   }
 
-  /** Urgent commands have room of their own. */
-  #requireRoom(commands: readonly unknown[], isUrgent = false): void {
-    const { session, maxPending } = this.#options;
+  #requireSendable(commands: readonly unknown[], options: ExecuteOptions): void {
+    if (options !== NO_OPTIONS) {
+      requireKnownOptions(options, EXECUTE_OPTIONS);
+      requireSwitches({ isUrgent: options.isUrgent });
+    }
+    const { signal, isUrgent } = options;
+    if (signal?.aborted === true)
+      throw new CommandAbortedError(outcomesOfUnsent(commands), { cause: signal.reason });
+    const { session, maxPending, requireOpen } = this.#options;
+    requireOpen(commands);
+    // Urgent commands have room of their own.
     requireRoom(isUrgent ? session.urgent : session, commands, maxPending);
   }
 
@@ -122,7 +135,7 @@ export class Commands {
     return bytes;
   }
 
-  #start(call: ManyCall, signal: AbortSignal | undefined): Promise<readonly Settled[]> {
+  #start(call: ManyCall, signal: AbortSignal | undefined): void {
     const { session } = this.#options;
     const cancel = onAbort(signal, () => {
       call.giveUp(signal?.reason);
@@ -134,15 +147,5 @@ export class Commands {
       cancel();
     });
     for (const command of call.pending) session.submit(command);
-    return call.settled;
   }
-}
-
-function onlyOf([settled]: readonly Settled[]): Settled {
-  return settled as Settled;
-}
-
-/** Unwraps the error of a single command. */
-function throwOnly(thrown: unknown): never {
-  throw thrown instanceof CommandsFailedError ? thrown.cause : thrown;
 }

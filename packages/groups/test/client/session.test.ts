@@ -22,6 +22,24 @@ describe('a session', () => {
     expect((await Promise.all(calls)).map(({ result }) => result)).toEqual([1, 3, 6]);
   });
 
+  it('resolves calls in their order, with and without options', async () => {
+    const group = new LoneGroup();
+    const { commands } = group;
+    const { signal } = new AbortController();
+    const calls = [
+      commands.run([1, 1]),
+      commands.runOne(1, { signal }),
+      commands.runOne(1, {}),
+      commands.runOne(1),
+    ];
+    const resolved: number[] = [];
+    await Promise.all([
+      ...calls.map((call, index) => call.then(() => resolved.push(index))),
+      group.deliver(),
+    ]);
+    expect(resolved).toEqual([0, 1, 2, 3]);
+  });
+
   it('lets urgent commands overtake those that were not sent, also if these have used up the room', async () => {
     const group = new LoneGroup({ maxPending: 2 });
     const withdrawn = new AbortController();

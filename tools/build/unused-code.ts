@@ -48,6 +48,12 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
+    module: '@libp2p/crypto/dist/src/keys/index.js',
+    names: ['toBits', 'toCurve'],
+    pattern: /^ {4}const message = decodeDer\(buf\);.*?(?=^ {4}throw )/gms,
+    reason: ED25519_ONLY,
+  },
+  {
     module: '@libp2p/peer-id/dist/src/index.js',
     pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
     onlyInBrowsers: true,

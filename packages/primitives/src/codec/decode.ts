@@ -53,7 +53,7 @@ const ARRAY_HEAD = ARRAY << 5;
 const RECORD_HEAD = (TAG << 5) | RECORD_TAG;
 const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
-/** Maximum size of an input that stays in memory until the next decoding, which often reads the same block. */
+/** Maximum size of a block with definitions that stays in memory until the next decoding, which usually reads the same one. */
 const KEPT_BYTES_MAX = 128 * 1024;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
@@ -121,7 +121,7 @@ export function cborDecoder(
       if (at < end) throw malformed(`${end - at} bytes too many`, at);
       return value;
     } finally {
-      if (input.length > KEPT_BYTES_MAX) bytes = NO_BYTES;
+      if (definitions === NO_RECORDS || input.length > KEPT_BYTES_MAX) bytes = NO_BYTES;
     }
   };
 }

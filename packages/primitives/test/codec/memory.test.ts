@@ -28,3 +28,13 @@ it.each(['encodeCbor', 'encodeCanonical', 'requireLossless'])(
     expect(heapBytesOf(setup, `values.forEach((value) => cbor.${name}(value))`) / COPIES).toBeLessThan(100);
   },
 );
+
+it.each([
+  { input: 'a single message', bytes: 100, records: 'undefined' },
+  { input: 'a large block', bytes: 200_000, records: '[]' },
+])('the decoder does not keep $input in memory', ({ bytes, records }) => {
+  // The array makes the input visible in the size of the heap.
+  const input = `Object.assign(new Uint8Array(${bytes}), { marker: new Array(1_000_000).fill(0) })`;
+  const setup = `const decode = () => cbor.cborDecoder()(${input}, 0, 1, ${records});`;
+  expect(heapBytesOf(setup, 'decode()')).toBeLessThan(1_000_000);
+});

@@ -138,21 +138,26 @@ class CommandOfMany implements PendingCommand {
   isCancelled = false;
   isSent = false;
   readonly #place: number;
-  readonly #call: ManyCall;
+  readonly call: ManyCall;
 
   constructor(bytes: Uint8Array, place: number, call: ManyCall) {
     this.bytes = bytes;
     this.#place = place;
-    this.#call = call;
+    this.call = call;
   }
 
   get isUrgent(): boolean {
-    return this.#call.isUrgent;
+    return this.call.isUrgent;
   }
 
   settle(outcome: SessionOutcome): void {
-    this.#call.settle(this.#place, outcome);
+    this.call.settle(this.#place, outcome);
   }
+}
+
+/** Returns the call that has submitted a command. */
+export function callOf(command: PendingCommand): SingleCall | ManyCall {
+  return command instanceof CommandOfMany ? command.call : (command as SingleCall);
 }
 
 function settledOf({ index, sequence, result }: Extract<SessionOutcome, { kind: 'applied' }>): Settled {

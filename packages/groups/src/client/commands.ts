@@ -19,7 +19,7 @@ import {
   CommandTooLargeError,
   outcomesOfUnsent,
 } from '../errors.ts';
-import { type Caller, type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
+import { type Caller, callOf, type Ending, ManyCall, type Settled, SingleCall } from './call.ts';
 import type { ExecuteOptions } from './execute-options.ts';
 import { requireRoom } from './limits.ts';
 import type { CommandSession } from './session.ts';
@@ -104,7 +104,7 @@ export class Commands {
   close(ending: Ending): Promise<unknown> {
     if (this.#ended !== undefined) return this.#ended;
     const { session, runtime } = this.#options;
-    const calls = [...this.#calls, ...session.close().filter((command) => command instanceof SingleCall)];
+    const calls = [...new Set([...session.close().map(callOf), ...this.#calls])];
     this.#ended = new TurnBudget(runtime, ENDS_PER_TURN, PACED).forEach(calls, (call) => call.end(ending));
     return this.#ended;
   }

@@ -40,6 +40,17 @@ describe('a session', () => {
     expect(resolved).toEqual([0, 1, 2, 3]);
   });
 
+  it('rejects calls in their order when it closes, with and without a signal', async () => {
+    const { commands } = new LoneGroup();
+    const { signal } = new AbortController();
+    const rejected: number[] = [];
+    const calls = [{}, { signal }, {}, { signal }].map((options, index) =>
+      commands.runOne(1, options).catch(() => rejected.push(index)),
+    );
+    await Promise.all([...calls, commands.close((outcomes) => new GroupClosedError('closed', outcomes))]);
+    expect(rejected).toEqual([0, 1, 2, 3]);
+  });
+
   it('lets urgent commands overtake those that were not sent, also if these have used up the room', async () => {
     const group = new LoneGroup({ maxPending: 2 });
     const withdrawn = new AbortController();

@@ -35,13 +35,16 @@ export interface SlicedCodec<State> {
 export function canonicalCodec<State>(initial: () => State): SlicedCodec<State> {
   const isMap = (): boolean => initial() instanceof Map;
   return {
-    encode: (state) =>
-      encodeCanonicalInSlices(state, {
+    *encode(state) {
+      // Otherwise the first slices of a thousand views could run in one turn of the event loop.
+      yield;
+      return yield* encodeCanonicalInSlices(state, {
         maps: isMap() ? 'outermost' : 'none',
         bigints: 'tagged',
         maxDepth: LIMITS.maxDepth,
         allowsAnyString: true,
-      }),
+      });
+    },
     *decode(bytes) {
       const state = yield* isMap() ? decodeMap(bytes) : decodeCborInSlices(bytes, LIMITS);
       removePrototypes(state, initial());

@@ -50,6 +50,22 @@ it('views that are opened together begin over several turns', () =>
     expect(most()).toBeLessThanOrEqual(ITEMS_PER_TURN);
   }));
 
+it('views that make a snapshot together each encode their state in a task of their own', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    let reads = 0;
+    const state = Object.defineProperty({}, 'reads', { enumerable: true, get: () => ++reads });
+    const options = { version: 1, initial: () => ({}), apply: () => state };
+    const views = range(0, 3).map((index) => node.store.view(Numbers, { ...options, name: `${index}` }));
+    await Promise.all(views.map((view) => view.when().caughtUp()));
+    await node.streams.producer(Numbers).send(1);
+    await Promise.all(views.map((view) => view.when().reaches(1)));
+    const readsInThisTask = new Promise((resolve) => node.host.runtime.yieldTo(() => resolve(reads)));
+    await Promise.all(views.map((view) => view.snapshot()));
+    expect([await readsInThisTask, reads]).toEqual([0, 3]);
+  }));
+
 it('a view that is closed before it has begun is not listed in the catalog', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node, other } = await startNodes(world, 'node', 'other');

@@ -18,7 +18,8 @@ import { OrderedSender, type Sender } from './ordered-sender.ts';
 import { closedError, FinishedJobs } from './results.ts';
 import { requireCron } from './schedules.ts';
 import type { JobHandler } from './worker/handler.ts';
-import { type QueueWorker, type SharedByWorkers, sharedByWorkers, WorkerNode } from './worker/worker.ts';
+import { type SharedByWorkers, sharedByWorkers } from './worker/shared.ts';
+import { type QueueWorker, WorkerNode } from './worker/worker.ts';
 
 export interface AddOptions extends WaitOptions {
   /** Id of the job. If the queue contains a job with this id, nothing is added. Default: a random id. */

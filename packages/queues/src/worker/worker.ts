@@ -1,33 +1,21 @@
-import {
-  type HeldJob,
-  type Job,
-  type JobStore,
-  type Live,
-  type Writer,
-  workerKey,
-} from '@mosaik/collections/extension';
+import { type HeldJob, type Job, type JobStore, type Writer, workerKey } from '@mosaik/collections/extension';
 import { GroupOverloadedError, ReadOnlyError } from '@mosaik/groups/definitions';
 import {
   type BoundHistogram,
   Closable,
-  ClosedError,
   createLog,
   type Histogram,
   InFlightMap,
   onAbort,
-  PACED,
-  type Runtime,
-  Semaphore,
   sleep,
-  TurnBudget,
   toError,
 } from '@mosaik/primitives';
 import { JobLostError } from '../errors.ts';
 import type { JobValues } from '../job.ts';
-import { Assignments } from './assignments.ts';
 import { Attempt, type AttemptLabel, type AttemptOptions } from './attempt.ts';
 import type { JobHandler } from './handler.ts';
 import { WorkerLease } from './lease.ts';
+import type { SharedByWorkers } from './shared.ts';
 import { UnreadableJobs } from './unreadable-jobs.ts';
 
 /** A worker of this node. Dispose it to stop it. */
@@ -48,42 +36,6 @@ export interface WorkerSettings {
   readonly closeTimeoutMs: number;
 }
 
-/** The parts that all workers of a handle have in common. */
-export interface SharedByWorkers {
-  readonly assignments: Assignments;
-  /** Limits the jobs that start in one turn of the event loop. */
-  readonly starts: TurnBudget;
-  /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
-  readonly commands: TurnBudget;
-  readonly results: Semaphore;
-  /** The reason with which signals fire. Creating an error takes longer than ending a worker. */
-  readonly closedError: ClosedError;
-}
-
-const STARTS_PER_TURN = 128;
-/** Number of handlers that start between two readings of the clock. */
-const STARTS_AT_ONCE = 8;
-const COMMANDS_PER_TURN = 64;
-/** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
-const RESULT_BYTES_MAX = 2 * 1024 * 1024;
-
-/** All queues of a space share these parts, because their workers close together. */
-const byHandle = new WeakMap<Live['workers'], Pick<SharedByWorkers, 'commands' | 'closedError'>>();
-
-export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
-  const ofHandle = byHandle.get(live.workers) ?? {
-    commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
-    closedError: new ClosedError('the worker is closed'),
-  };
-  byHandle.set(live.workers, ofHandle);
-  return {
-    assignments: new Assignments(runtime, live),
-    starts: new TurnBudget(runtime, STARTS_PER_TURN, PACED),
-    results: new Semaphore(RESULT_BYTES_MAX),
-    ...ofHandle,
-  };
-}
-
 interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   /** Name of the queue. */
   readonly name: string;
@@ -101,6 +53,8 @@ interface WorkerOptions<Data, Result> extends WorkerSettings, SharedByWorkers {
   readonly durations: Histogram;
 }
 
+/** Number of handlers that start between two readings of the clock. */
+const STARTS_AT_ONCE = 8;
 /** Delay before a worker registers again after a failure. */
 const JOIN_AGAIN_MS = 1_000;
 /** Delay before a worker tries again to give up a lease. */
@@ -159,10 +113,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #newLease(): WorkerLease {
-    const { writer, leaseMs, concurrency, commands, results, assignments } = this.#options;
+    const { writer, leaseMs, concurrency, commands, transfers, results, assignments } = this.#options;
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
     const capacity = (): number => Math.max(0, concurrency - (this.#running.size - lease.active));
-    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, results });
+    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, transfers, results });
     const unsubscribe = assignments.subscribe(lease.id, (jobs) => {
       if (jobs === undefined && lease.isSuperseded) {
         void this.#leave(lease, []);
@@ -327,8 +281,9 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   protected override async onClose(): Promise<void> {
-    const { writer, closeTimeoutMs, commands } = this.#options;
+    const { writer, closeTimeoutMs, commands, transfers } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
+    while (!this.#admitReturn()) await transfers.pause;
     const lease = this.#lease;
     const running = [...this.#running.values()];
     if (running.length > 0) {
@@ -343,10 +298,19 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         sleep(writer.runtime, closeTimeoutMs, { signal: limit.signal }).catch(() => {}),
       ]);
       limit.abort();
+      while (!this.#admitReturn()) await transfers.pause;
     }
     this.#cancelled.abort(this.#options.closedError);
     await this.#leave(lease, []);
     this.#end();
+  }
+
+  /** Returns whether the worker may return its jobs in this turn of the event loop, and counts them if so. */
+  #admitReturn(): boolean {
+    const { writer, transfers } = this.#options;
+    if (transfers.pause !== undefined) return false;
+    void transfers.spendItems((writer.store as JobStore).table.worker(this.#lease.id)?.active ?? 0);
+    return true;
   }
 
   /** Without a quorum, the jobs go to other workers when the lease ends. */

@@ -1,34 +1,22 @@
 import {
   type ConsumerOptions,
   fn,
-  type JobQueue,
   machine,
   map,
   Network,
   type Producer,
   priorityQueue,
-  queue,
   register,
   space,
   stream,
 } from 'mosaik';
-import { inTurns, systemRuntime } from 'mosaik/primitives';
 import { servePrometheus } from 'mosaik/prometheus';
 import { sqlite } from 'mosaik/sqlite';
 import { memory } from 'mosaik/store';
 import { TEXT } from '../collections/text.ts';
+import { ALONE, type Load, range, sliced } from './load.ts';
+import { queueLoads } from './queue-loads.ts';
 
-/** Work that grows with a size. */
-export interface Load {
-  /** Number of processes that run the load together. Default 1. */
-  readonly nodes?: number;
-  /** Writes a file, in a process that is then killed. */
-  readonly write?: (node: Network, file: string) => Promise<unknown>;
-  /** Returns the work whose pauses are measured. */
-  readonly prepare: (node: Network, file: string) => Promise<() => Promise<unknown>>;
-}
-
-const ALONE = { consensus: { founders: 1 } };
 const Numbers = stream<number>('numbers');
 
 /** The loads, by the names of their results. */
@@ -107,28 +95,7 @@ export const loads: Readonly<Record<string, Load>> = {
       };
     },
   },
-  'workers-1000': {
-    async prepare(node) {
-      const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
-      return async () => {
-        await sliced(range(1_000), () => jobs.work(({ data }) => data));
-        await runJobs(jobs, 20);
-        await node.queues.close();
-      };
-    },
-  },
-  'subscribers-1000': {
-    async prepare(node) {
-      const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
-      jobs.work(({ data }) => data, { concurrency: 100 });
-      const subscribers = range(1_000).map(() => jobs.changes());
-      const follow = async (changes: (typeof subscribers)[number]): Promise<void> => {
-        let left = 3_000;
-        for await (const { type } of changes) if (type === 'completed' && --left === 0) return;
-      };
-      return () => Promise.all([...subscribers.map(follow), runJobs(jobs, 3)]);
-    },
-  },
+  ...queueLoads,
   'streams-1000-loop': {
     async prepare(node) {
       const definitions = range(1_000).map((index) => stream<string>(`stream ${index}`));
@@ -266,14 +233,6 @@ function transactions(writes: number): Load {
   };
 }
 
-/** Adds a thousand jobs at a time, and waits for their results. */
-async function runJobs(jobs: JobQueue<number, number>, thousands: number): Promise<void> {
-  for (const _ of range(thousands)) {
-    const added = await jobs.addAll(range(1_000).map((data) => ({ data })));
-    await sliced(added, (job) => job.result());
-  }
-}
-
 /** Opens readers of a retained stream with 100 datums, and closes the store when all have read them. */
 function readers(count: number, read: (node: Network, index: number) => Promise<void>): Load {
   return {
@@ -286,13 +245,4 @@ function readers(count: number, read: (node: Network, index: number) => Promise<
       };
     },
   };
-}
-
-/** Makes synchronous calls over several turns. A loop with thousands of them would be a pause of the benchmark itself. */
-function sliced<T>(items: readonly T[], each: (item: T) => unknown): Promise<void> {
-  return inTurns(systemRuntime, items, each, { perTurn: 8 });
-}
-
-function range(length: number): number[] {
-  return Array.from({ length }, (_, index) => index);
 }

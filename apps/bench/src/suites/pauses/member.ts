@@ -3,7 +3,8 @@ import { setTimeout } from 'node:timers/promises';
 import { Network } from 'mosaik';
 import { reportReady } from '../../child.ts';
 import { takeLongestPause, watchPauses } from '../../pauses.ts';
-import { type Load, loads } from './loads.ts';
+import type { Load } from './load.ts';
+import { loads } from './loads.ts';
 
 /** A timer measures the time since the one before. So one has to fire before the work, and one after it. */
 const TIMER_MS = 20;

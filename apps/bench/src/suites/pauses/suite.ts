@@ -3,7 +3,8 @@ import { type Child, startChild } from '../../child.ts';
 import { createFolder } from '../../peers/folder.ts';
 import { type Result, type Run, resultOf } from '../../result.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
-import { type Load, loads } from './loads.ts';
+import type { Load } from './load.ts';
+import { loads } from './loads.ts';
 
 const TARGET_MS = 50;
 const MEMBER = new URL('./member.ts', import.meta.url);

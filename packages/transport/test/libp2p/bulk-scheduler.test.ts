@@ -8,7 +8,7 @@ const FRAME_BYTES = 64 * 1024;
 function link(turns: BulkScheduler, name: string, frames: number, sent: string[]): WaitingSender {
   let left = frames;
   const waiting: WaitingSender = {
-    burstBytes: 0,
+    allowsBursts: false,
     go: () => {
       sent.push(name);
       left--;
@@ -21,18 +21,18 @@ function link(turns: BulkScheduler, name: string, frames: number, sent: string[]
 
 describe('bursts of bulk data', () => {
   it.each([
-    { when: 'few links wait', links: 8, burstFrames: 100, smallFrames: 0, frames: 4 },
-    { when: 'more links wait', links: 16, burstFrames: 100, smallFrames: 0, frames: 2 },
-    { when: 'many links wait', links: 100, burstFrames: 100, smallFrames: 0, frames: 1 },
-    { when: 'the connection is slow', links: 2, burstFrames: 1.5, smallFrames: 0, frames: 1 },
-    { when: 'small messages are exchanged', links: 2, burstFrames: 100, smallFrames: 4, frames: 1 },
-  ])('have $frames frames if $when', async ({ links, burstFrames, smallFrames, frames }) => {
+    { when: 'few links wait', links: 8, smallFrames: 0, frames: 4 },
+    { when: 'more links wait', links: 16, smallFrames: 0, frames: 2 },
+    { when: 'many links wait', links: 100, smallFrames: 0, frames: 1 },
+    { when: 'another link does not allow them', links: 3, refusing: 2, smallFrames: 0, frames: 1 },
+    { when: 'small messages are exchanged', links: 2, smallFrames: 4, frames: 1 },
+  ])('have $frames frames if $when', async ({ links, refusing, smallFrames, frames }) => {
     const runtime = manualRuntime();
     const turns = new BulkScheduler(runtime);
     const sent: string[] = [];
     for (let frame = 0; frame < smallFrames; frame++) turns.small();
     for (let index = 0; index < links; index++)
-      turns.join(Object.assign(link(turns, `${index}`, 9, sent), { burstBytes: burstFrames * FRAME_BYTES }));
+      turns.join(Object.assign(link(turns, `${index}`, 9, sent), { allowsBursts: index !== refusing }));
     await runtime.advance(100);
     expect(sent.indexOf('1')).toBe(frames);
     expect(sent).toHaveLength(9 * links);
@@ -60,7 +60,7 @@ describe('turns of bulk data', () => {
       return 0;
     };
     turns.spend(2 * FRAME_BYTES);
-    turns.join({ burstBytes: 0, go: sendSmallFrames });
+    turns.join({ allowsBursts: false, go: sendSmallFrames });
     turns.join(link(turns, 'bulk', 1, sent));
     await runtime.advance(100);
     expect(sent).toEqual(['bulk']);

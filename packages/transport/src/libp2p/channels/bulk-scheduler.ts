@@ -11,11 +11,13 @@ const BUSY_MS = 4;
 const TURN_BYTES_MAX = 8 * TURN_BYTES;
 /** Bytes that the bursts of all waiting senders share. A new sender waits for them, which takes a few milliseconds. */
 const ROUND_BYTES = 8 * TURN_BYTES;
+/** With more senders, a share has less than two frames. */
+const BURSTING_SENDERS_MAX = 16;
 
 /** A sender that waits for its turn to send bulk data. */
 export interface WaitingSender {
-  /** Number of bytes that it may send in a row, without delaying the other links of its connection much. */
-  readonly burstBytes: number;
+  /** Whether it fills its frames, and its connection is fast enough for several in a row. */
+  readonly allowsBursts: boolean;
   /** Sends about one frame. Returns the number of bytes. */
   go(): number;
 }
@@ -96,7 +98,6 @@ export class BulkScheduler {
     let sentBytes = 0;
     for (const waiting of this.#waiting) {
       if (this.#spentBytes >= TURN_BYTES || this.#pacer.restMs > 0) break;
-      this.#waiting.delete(waiting);
       const bytes = this.#run(waiting);
       sentBytes += bytes;
       if (sentBytes > extraBytes) this.#spend(bytes);
@@ -106,12 +107,20 @@ export class BulkScheduler {
   }
 
   /**
-   * Lets a sender send one frame, or several if few others wait and no small messages are exchanged. These share a write to the socket,
-   * which saves a fifth of the CPU time with eight receivers. Returns the number of bytes.
+   * Returns the bytes that the next sender may send in a row. They share a write to the socket, which saves a fifth of the CPU time with eight
+   * receivers. All senders must allow that. Otherwise one with single frames would wait longer, and get a smaller share.
    */
+  #burstBytes(): number {
+    const { size } = this.#waiting;
+    if (size > BURSTING_SENDERS_MAX || this.#pacer.isActive) return 0;
+    for (const { allowsBursts } of this.#waiting) if (!allowsBursts) return 0;
+    return Math.min(ROUND_BYTES / size, TURN_BYTES);
+  }
+
+  /** Lets a sender send a frame or a burst. Returns the number of bytes. */
   #run(sender: WaitingSender): number {
-    const shareBytes = this.#pacer.isActive ? 0 : ROUND_BYTES / (this.#waiting.size + 1);
-    const burstBytes = Math.min(sender.burstBytes, shareBytes, TURN_BYTES);
+    const burstBytes = this.#burstBytes();
+    this.#waiting.delete(sender);
     for (let sentBytes = 0; ; ) {
       const bytes = sender.go();
       sentBytes += bytes;

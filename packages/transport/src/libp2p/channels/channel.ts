@@ -2,6 +2,7 @@ import type { Stream, StreamCloseEvent } from '@libp2p/interface';
 import type { FlowControl } from '../../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../link/channel.ts';
 import { lengthOf, splitAt } from '../../link/chunks.ts';
+import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import type { Priority } from '../../protocol.ts';
 import { type DirectSource, sendChunks } from '../yamux/muxer.ts';
 import type { BulkScheduler, WaitingSender } from './bulk-scheduler.ts';
@@ -35,8 +36,8 @@ const REST_BYTES = 5 * 1024;
 /** Small frames in a row after which they count as an exchange of messages. Bulk links also send a few, such as the first of a turn. */
 const SMALL_AMONG_BULK = 4;
 
-/** A piece of the send window takes about 30 ms on its path, and a burst should take only a few. */
-const BURSTS_PER_PIECE = 8;
+/** Piece of the send window from which a connection allows bursts. A nearby path then carries 35 MB/s, so a burst takes only a few ms. */
+const FAST_PIECE_BYTES = 1024 * 1024;
 
 /**
  * Adapts a libp2p stream to {@link Channel}. Attach it in the turn of the event loop in which libp2p provides the stream.
@@ -101,8 +102,9 @@ class StreamChannel implements Channel, WaitingSender {
     return this.#context.sendWindow.roomBytes;
   }
 
-  get burstBytes(): number {
-    return this.#context.sendWindow.pieceBytes / BURSTS_PER_PIECE;
+  get allowsBursts(): boolean {
+    const isPartial = this.#held !== undefined && lengthOf(this.#held) < FRAME_BYTES - SPARE_BYTES;
+    return !isPartial && this.#context.sendWindow.pieceBytes >= FAST_PIECE_BYTES;
   }
 
   write(chunks: readonly Uint8Array[]): boolean {

@@ -38,15 +38,15 @@ export interface StreamDefinition<In, Out = In> {
 }
 
 const { encode, encodeInto } = cborEncoder({ maxBytes: DATUM_BYTES_MAX, isLossless: true });
-const decodeWithViews = cborDecoder({ copyBytes: false });
+const decodeWithViews = cborDecoder({ copyBytes: 'small' });
 const decodeWithCopies = cborDecoder({ copyBytes: true });
 
 /**
  * The default codec: CBOR. A datum that it encodes decodes to an equal value. It rejects everything else, with the path to the invalid
  * part.
  *
- * If a datum fills most of its block, its byte arrays are views of that block: nothing else writes to the block, and keeping the datum
- * retains little else. Byte arrays of smaller data are copied. Otherwise a single byte would keep a whole block in memory.
+ * If a datum fills most of its block, its large byte arrays are views of that block: nothing else writes to the block, and keeping the datum
+ * retains little else. All other byte arrays are copied. Otherwise a single byte would keep a whole block in memory.
  */
 export const datumCodec: Codec<unknown> = withInPlace<unknown>(
   {

@@ -84,7 +84,7 @@ export function cborCodec<T>(options: CborCodecOptions<T> = {}): Codec<T> {
     encode,
     decode: (bytes) => decodeWithin(bytes, 0, bytes.length),
   };
-  return withInPlace<T>(codec, { encodeInto, decodeWithin, hasViews: options.copyBytes === false });
+  return withInPlace<T>(codec, { encodeInto, decodeWithin, hasViews: (options.copyBytes ?? true) !== true });
 }
 
 /** Returns the result of a codec's `encode`. @throws {EncodeError} when it is not a `Uint8Array`. */

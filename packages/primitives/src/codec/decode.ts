@@ -55,6 +55,8 @@ const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
 /** Maximum size of a block with definitions that stays in memory until the next decoding, which usually reads the same one. */
 const KEPT_BYTES_MAX = 128 * 1024;
+/** See `DecodeOptions.copyBytes`. */
+const VIEW_SHARE_MIN = 1 / 16;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
 let bytes: Uint8Array = NO_BYTES;
@@ -239,8 +241,10 @@ function skipString(low: number): number {
 function readBytes(low: number): Uint8Array<ArrayBuffer> {
   const length = skipString(low);
   const from = at - length;
+  const isView =
+    limits.copies === 'small' ? length >= VIEW_SHARE_MIN * bytes.length : limits.copies === false;
   // The `slice` and `subarray` methods of a Buffer would return another Buffer.
-  if (!limits.copies) return new Uint8Array(bytes.buffer as ArrayBuffer, bytes.byteOffset + from, length);
+  if (isView) return new Uint8Array(bytes.buffer as ArrayBuffer, bytes.byteOffset + from, length);
   return bytes.constructor === Uint8Array ? bytes.slice(from, at) : new Uint8Array(bytes.subarray(from, at));
 }
 

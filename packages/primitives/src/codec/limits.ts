@@ -51,9 +51,10 @@ export interface DecodeLimits extends CodecLimits {
 export interface DecodeOptions extends DecodeLimits {
   /**
    * Whether byte strings and typed arrays are copied. With false they are views of the input where possible, which is faster. The input
-   * must then never be written again, and stays in memory as long as any of the views. Default true.
+   * must then never be written again, and stays in memory as long as any of the views. With `small`, only those that have less than
+   * a sixteenth of the input's size are copied. Default true.
    */
-  readonly copyBytes?: boolean | undefined;
+  readonly copyBytes?: boolean | 'small' | undefined;
   /** Whether strings may have lone surrogates, and objects a field `__proto__`. The field never sets the prototype. Default false. */
   readonly allowsAnyString?: boolean | undefined;
 }
@@ -61,7 +62,7 @@ export interface DecodeOptions extends DecodeLimits {
 /** Options with their defaults. All objects have the same shape, whatever options were given. */
 export interface DecodeSettings extends CheckedLimits {
   readonly isSafe: boolean;
-  readonly copies: boolean;
+  readonly copies: boolean | 'small';
   readonly allowsWtf8: boolean;
   readonly allowsProtoField: boolean;
 }
@@ -70,7 +71,7 @@ export function limitsOf(options: DecodeOptions): DecodeSettings {
   return {
     ...checkedLimits(options),
     isSafe: options.int64 === 'number',
-    copies: options.copyBytes !== false,
+    copies: options.copyBytes ?? true,
     allowsWtf8: options.allowsAnyKey === true || options.allowsAnyString === true,
     allowsProtoField: options.allowsAnyString === true,
   };

@@ -368,3 +368,16 @@ describe('a block', () => {
     );
   });
 });
+
+it('a small byte array of a large datum does not keep its message in memory', () => {
+  const datum = {
+    hash: new Uint8Array(32).fill(1),
+    point: Float64Array.of(1),
+    body: new Uint8Array(100_000),
+  };
+  const message = datumCodec.encode(datum).slice();
+  const decoded = datumCodec.decode(message) as typeof datum;
+  expect(decoded).toEqual(datum);
+  expect([decoded.hash.buffer.byteLength, decoded.point.buffer.byteLength]).toEqual([32, 8]);
+  expect(decoded.body.buffer).toBe(message.buffer);
+});

@@ -128,7 +128,33 @@ export const loads: Readonly<Record<string, Load>> = {
     };
     await node.store.view(Numbers, sum).when().reaches(100);
   }),
+  'view-snapshots-1000': {
+    async prepare(node) {
+      await node.store.retain(Numbers, { storage: memory() });
+      const options = {
+        version: 1,
+        initial: () => rowsOf(0),
+        apply: (_: unknown, count: number) => rowsOf(count),
+      };
+      const views = range(1_000).map((index) => node.store.view(Numbers, { ...options, name: `${index}` }));
+      await Promise.all(views.map((view) => view.when().caughtUp()));
+      await node.streams.producer(Numbers).send(1_000);
+      await Promise.all(views.map((view) => view.when().reaches(1)));
+      return () => Promise.all(views.map((view) => view.snapshot()));
+    },
+  },
+  'failed-comparisons-100': {
+    async prepare(node) {
+      const documents = await node.collections.open(map<unknown>('documents'), ALONE);
+      await documents.set('large', rowsOf(20_000));
+      return () => Promise.all(range(100).map(() => documents.compareAndSet('large', 'pending', 'taken')));
+    },
+  },
 };
+
+function rowsOf(count: number): { id: number; isOpen: boolean }[] {
+  return range(count).map((id) => ({ id, isOpen: true }));
+}
 
 function initialRows(): { rows: number[] } {
   return { rows: range(50_000) };

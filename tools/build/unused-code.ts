@@ -49,9 +49,9 @@ const UNUSED: readonly UnusedCode[] = [
   { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
   {
     module: '@libp2p/crypto/dist/src/keys/index.js',
-    names: ['toBits', 'toCurve'],
+    names: ['generateKeyPair'],
     pattern: /^ {4}const message = decodeDer\(buf\);.*?(?=^ {4}throw )/gms,
-    reason: ED25519_ONLY,
+    reason: 'mosaik passes its own Ed25519 key',
   },
   {
     module: '@libp2p/peer-id/dist/src/index.js',

@@ -55,8 +55,6 @@ const NO_BYTES = new Uint8Array(0);
 const NO_RECORDS: KeyRecords = [];
 /** Maximum size of a block with definitions that stays in memory until the next decoding, which usually reads the same one. */
 const KEPT_BYTES_MAX = 128 * 1024;
-/** See `DecodeOptions.copyBytes`. */
-const VIEW_SHARE_MIN = 1 / 16;
 
 /** State of the decoding in progress. All calls share it, because decoding is synchronous and calls no user code. */
 let bytes: Uint8Array = NO_BYTES;
@@ -67,6 +65,7 @@ let end = 0;
 /** Number of items read so far. */
 let items = 0;
 let depth = 0;
+let copies = 0;
 let limits: DecodeSettings;
 let records: KeyRecords = NO_RECORDS;
 
@@ -117,6 +116,7 @@ export function cborDecoder(
     end = to;
     items = 0;
     depth = 0;
+    copies = 0;
     limits = own;
     try {
       const value = readItem();
@@ -143,6 +143,7 @@ interface PausedDecoding {
 export function resume<T>(decoding: PausedDecoding, step: () => T): T {
   ({ input: bytes, limits, at, items, depth } = decoding);
   end = bytes.length;
+  copies = 0;
   records = NO_RECORDS;
   try {
     return step();
@@ -241,8 +242,7 @@ function skipString(low: number): number {
 function readBytes(low: number): Uint8Array<ArrayBuffer> {
   const length = skipString(low);
   const from = at - length;
-  const isView =
-    limits.copies === 'small' ? length >= VIEW_SHARE_MIN * bytes.length : limits.copies === false;
+  const isView = length >= limits.viewShareMin * bytes.length || ++copies > limits.maxCopies;
   // The `slice` and `subarray` methods of a Buffer would return another Buffer.
   if (isView) return new Uint8Array(bytes.buffer as ArrayBuffer, bytes.byteOffset + from, length);
   return bytes.constructor === Uint8Array ? bytes.slice(from, at) : new Uint8Array(bytes.subarray(from, at));

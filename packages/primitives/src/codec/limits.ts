@@ -51,7 +51,7 @@ export interface DecodeLimits extends CodecLimits {
 export interface DecodeOptions extends DecodeLimits {
   /**
    * Whether byte strings and typed arrays are copied. With false they are views of the input where possible, which is faster. The input
-   * must then never be written again, and stays in memory as long as any of the views. With `small`, only those that have less than
+   * must then never be written again, and stays in memory as long as any of the views. With `small`, only the first 16 that have less than
    * a sixteenth of the input's size are copied. Default true.
    */
   readonly copyBytes?: boolean | 'small' | undefined;
@@ -62,17 +62,28 @@ export interface DecodeOptions extends DecodeLimits {
 /** Options with their defaults. All objects have the same shape, whatever options were given. */
 export interface DecodeSettings extends CheckedLimits {
   readonly isSafe: boolean;
-  readonly copies: boolean | 'small';
+  /** Share of the input from which a byte string is a view. */
+  readonly viewShareMin: number;
+  /** Number of copied byte strings after which all are views. Copying a thousand would triple the time of a datum. */
+  readonly maxCopies: number;
   readonly allowsWtf8: boolean;
   readonly allowsProtoField: boolean;
 }
 
 export function limitsOf(options: DecodeOptions): DecodeSettings {
+  const { viewShareMin, maxCopies } = copyRuleOf(options);
   return {
     ...checkedLimits(options),
     isSafe: options.int64 === 'number',
-    copies: options.copyBytes ?? true,
+    viewShareMin,
+    maxCopies,
     allowsWtf8: options.allowsAnyKey === true || options.allowsAnyString === true,
     allowsProtoField: options.allowsAnyString === true,
   };
+}
+
+function copyRuleOf({ copyBytes }: DecodeOptions): Pick<DecodeSettings, 'viewShareMin' | 'maxCopies'> {
+  if (copyBytes === 'small') return { viewShareMin: 1 / 16, maxCopies: 16 };
+  const limit = copyBytes === false ? 0 : Number.POSITIVE_INFINITY;
+  return { viewShareMin: limit, maxCopies: limit };
 }

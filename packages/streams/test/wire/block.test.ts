@@ -381,3 +381,10 @@ it('a small byte array of a large datum does not keep its message in memory', ()
   expect([decoded.hash.buffer.byteLength, decoded.point.buffer.byteLength]).toEqual([32, 8]);
   expect(decoded.body.buffer).toBe(message.buffer);
 });
+
+it('only the first 16 small byte arrays of each large datum are copied', () => {
+  const message = datumCodec.encode(Array.from({ length: 1_000 }, () => new Uint8Array(200))).slice();
+  const copies = () =>
+    (datumCodec.decode(message) as Uint8Array[]).filter(({ buffer }) => buffer !== message.buffer);
+  expect([copies().length, copies().length]).toEqual([16, 16]);
+});

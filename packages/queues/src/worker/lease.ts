@@ -203,7 +203,8 @@ export class WorkerLease {
     const capacity = this.#leaving.signal.aborted
       ? 0
       : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
-    const ready = (this.#writer.store as JobStore).table.count('ready');
+    const { isPaused, table } = this.#writer.store as JobStore;
+    const ready = isPaused ? 0 : table.count('ready');
     if (capacity > this.#capacity) void transfers.spendItems(Math.min(capacity - this.#capacity, ready));
     const { results } = await this.#writer.run(
       [

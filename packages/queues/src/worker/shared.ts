@@ -9,7 +9,7 @@ export interface SharedByWorkers {
   readonly starts: TurnBudget;
   /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
   readonly commands: TurnBudget;
-  /** Limits the jobs that new workers receive, or that closing workers return, in one turn. */
+  /** Limits the jobs that new workers receive in one turn. */
   readonly transfers: TurnBudget;
   readonly results: Semaphore;
   /** The reason with which signals fire. Creating an error takes longer than ending a worker. */
@@ -18,7 +18,7 @@ export interface SharedByWorkers {
 
 const STARTS_PER_TURN = 128;
 const COMMANDS_PER_TURN = 64;
-/** Assigning or returning a job takes about 10 µs. */
+/** Assigning a job takes about 10 µs. */
 const TRANSFERS_PER_TURN = 500;
 /** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
 const RESULT_BYTES_MAX = 2 * 1024 * 1024;

@@ -281,9 +281,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   protected override async onClose(): Promise<void> {
-    const { writer, closeTimeoutMs, commands, transfers } = this.#options;
+    const { writer, closeTimeoutMs, commands } = this.#options;
     if (commands.spendItems() !== undefined) await commands.admit();
-    while (!this.#admitReturn()) await transfers.pause;
     const lease = this.#lease;
     const running = [...this.#running.values()];
     if (running.length > 0) {
@@ -298,19 +297,10 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
         sleep(writer.runtime, closeTimeoutMs, { signal: limit.signal }).catch(() => {}),
       ]);
       limit.abort();
-      while (!this.#admitReturn()) await transfers.pause;
     }
     this.#cancelled.abort(this.#options.closedError);
     await this.#leave(lease, []);
     this.#end();
-  }
-
-  /** Returns whether the worker may return its jobs in this turn of the event loop, and counts them if so. */
-  #admitReturn(): boolean {
-    const { writer, transfers } = this.#options;
-    if (transfers.pause !== undefined) return false;
-    void transfers.spendItems((writer.store as JobStore).table.worker(this.#lease.id)?.active ?? 0);
-    return true;
   }
 
   /** Without a quorum, the jobs go to other workers when the lease ends. */

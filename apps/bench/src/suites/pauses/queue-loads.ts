@@ -25,7 +25,7 @@ export const queueLoads: Readonly<Record<string, Load>> = {
       return () => Promise.all([...subscribers.map(follow), runJobs(jobs, 3)]);
     },
   },
-  'start-and-return-jobs-20000': {
+  'start-jobs-20000': {
     async prepare(node) {
       const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
       for (const _ of range(20)) await jobs.addAll(range(1_000).map((data) => ({ data })));
@@ -36,9 +36,8 @@ export const queueLoads: Readonly<Record<string, Load>> = {
         return new Promise(() => {});
       };
       return async () => {
-        const workers = range(20).map(() => jobs.work(handler, { concurrency: 1_000, closeTimeoutMs: 0 }));
+        for (const _ of range(20)) jobs.work(handler, { concurrency: 1_000 });
         await started.promise;
-        await Promise.all(workers.map((worker) => worker.close()));
       };
     },
   },

@@ -2,12 +2,14 @@ import type { Version } from '@mosaik/collections';
 import type { HeldJob, JobOperation, NewJob, Writer } from '@mosaik/collections/extension';
 import {
   InvalidArgumentError,
+  PACED,
   requireAtLeast,
   requireInteger,
   requireKnownOptions,
   requireWaitOptions,
   traced,
   type WaitOptions,
+  yieldNow,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { AddedJobs } from './added-jobs.ts';
@@ -177,6 +179,9 @@ export function jobWrites<Data, Result>(
   };
 }
 
+/** Results of this size are each decoded in a task of their own. Hundreds of callers may continue together. */
+const LARGE_RESULT_BYTES = 16 * 1024;
+
 function producerWrites<Data, Result>(
   { writer, sender, added }: { readonly writer: Writer; readonly sender: Sender; readonly added: AddedJobs },
   policy: JobPolicy<Data, Result>,
@@ -188,6 +193,7 @@ function producerWrites<Data, Result>(
     requireWaitOptions(options);
     const job = await finished.finished(requireId(id), options);
     if (job.state === 'failed') throw new JobFailedError(id, job.error ?? 'no reason is known');
+    if ((job.result?.length ?? 0) >= LARGE_RESULT_BYTES) await yieldNow(writer.runtime, PACED);
     return (job.result === null ? undefined : values.result.decode(job.result)) as Result;
   };
   const addAll = (jobs: readonly NewJob[], options: WaitOptions): Promise<readonly AddedJob<Result>[]> =>
@@ -200,12 +206,13 @@ function producerWrites<Data, Result>(
   ): Promise<readonly AddedJob<Result>[]> => {
     const { version, existing } = await added.add(jobs, signal);
     const known = new Set(existing);
-    return jobs.map((job) => ({
-      id: job.id,
+    // Programs keep these handles, so they must not refer to the data of their jobs.
+    return jobs.map(({ id }) => ({
+      id,
       // Only the first job with an id was added.
-      isNew: known.size < known.add(job.id).size,
+      isNew: known.size < known.add(id).size,
       version,
-      result: (waiting) => result(job.id, waiting),
+      result: (waiting) => result(id, waiting),
     }));
   };
   return {

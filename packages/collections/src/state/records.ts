@@ -1,4 +1,4 @@
-import { cborCodec, DecodeError, inPlaceOf } from '@mosaik/primitives';
+import { cborCodec, cborDecoder, DecodeError, inPlaceOf } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import { asciiLengthAt, compareEncoded } from './encoded-key.ts';
 import { compareKeys, keyBytes, type SortKey } from './sort-key.ts';
@@ -13,7 +13,10 @@ const HEADER = 18;
 /** The encoder may need more room than it uses. */
 const SPARE = 16;
 
-const codec = cborCodec<SortKey>({ maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER });
+const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER };
+/** Decodes a key that is only compared. Copying a large member of a set would take far longer than the comparison. */
+const decodeAsView = cborDecoder({ ...UNLIMITED, copyBytes: false }) as typeof decodeWithin;
+const codec = cborCodec<SortKey>(UNLIMITED);
 const { encodeInto, decodeWithin } = inPlaceOf(codec) as NonNullable<ReturnType<typeof inPlaceOf<SortKey>>>;
 
 /** An entry of a page. It refers to the memory of the page, because a copy would take more memory than most values. */
@@ -155,13 +158,19 @@ export class Memory {
   }
 
   keyAt(start: number): SortKey {
+    return this.#decodeKey(start, decodeWithin);
+  }
+
+  #decodeKey(start: number, decode: typeof decodeWithin): SortKey {
     const from = start + HEADER;
-    return decodeWithin(this.bytes, from, from + this.view.getUint32(start + KEY_LENGTH));
+    return decode(this.bytes, from, from + this.view.getUint32(start + KEY_LENGTH));
   }
 
   /** Negative when the key of a record comes before `key`. */
   compare(start: number, key: SortKey): number {
-    return compareEncoded(this, start + HEADER, key) ?? compareKeys(this.keyAt(start), key);
+    return (
+      compareEncoded(this, start + HEADER, key) ?? compareKeys(this.#decodeKey(start, decodeAsView), key)
+    );
   }
 
   #indexOf(writer: string): number {

@@ -210,10 +210,11 @@ export class Table {
   #placeOf(key: SortKey): LocatedPage {
     const last = this.#last;
     if (last?.hasEnd === true && isBetween(last.place[0], key, last.end)) return last.place;
-    const place = this.#pages.getPairOrNextLower(key) ?? this.#pages.nextHigherPair(key);
+    const lower = this.#pages.getPairOrNextLower(key);
+    const place = lower ?? this.#pages.nextHigherPair(key);
     if (place === undefined) return [key, Page.create(this.#owner)];
-    const hasEnd = place[1] === last?.place[1];
-    this.#last = { place, hasEnd, end: hasEnd ? this.#pages.nextHigherPair(place[0])?.[0] : undefined };
+    const hasEnd = lower !== undefined && place[1] === last?.place[1];
+    this.#last = { place, hasEnd, end: hasEnd ? this.#pages.nextHigherPair(key)?.[0] : undefined };
     return place;
   }
 

@@ -25,13 +25,22 @@ async function bundle(program: string): Promise<string> {
   return output[0].code;
 }
 
-it('removes the code for RSA keys, so that creating one fails with the reason, while Ed25519 keys work', async () => {
-  const code = await bundle("export { generateKeyPair } from 'KEYS';");
-  const { generateKeyPair } = (await import(`data:text/javascript,${encodeURIComponent(code)}`)) as {
-    generateKeyPair(type: string): Promise<{ readonly type: string }>;
+it('removes the code for RSA keys and random keys, which fail with the reason, while Ed25519 keys work', async () => {
+  const code = await bundle(
+    "export { generateKeyPair, generateKeyPairFromSeed, publicKeyFromProtobuf, publicKeyFromRaw } from 'KEYS';",
+  );
+  const keys = (await import(`data:text/javascript,${encodeURIComponent(code)}`)) as {
+    generateKeyPair(type: string): Promise<unknown>;
+    generateKeyPairFromSeed(type: string, seed: Uint8Array): Promise<{ publicKey: { raw: Uint8Array } }>;
+    publicKeyFromProtobuf(bytes: Uint8Array): unknown;
+    publicKeyFromRaw(bytes: Uint8Array): { readonly type: string };
   };
-  await expect(generateKeyPair('RSA')).rejects.toThrow('mosaik supports only Ed25519 keys');
-  expect((await generateKeyPair('Ed25519')).type).toBe('Ed25519');
+  const emptyRsaKey = Uint8Array.of(0x08, 0, 0x12, 0);
+  expect(() => keys.publicKeyFromProtobuf(emptyRsaKey)).toThrow('mosaik supports only Ed25519 keys');
+  expect(() => keys.publicKeyFromRaw(new Uint8Array(294))).toThrow('Could not extract public key');
+  await expect(keys.generateKeyPair('RSA')).rejects.toThrow('mosaik passes its own Ed25519 key');
+  const { publicKey } = await keys.generateKeyPairFromSeed('Ed25519', new Uint8Array(32));
+  expect(keys.publicKeyFromRaw(publicKey.raw).type).toBe('Ed25519');
 });
 
 it('fails when a library no longer contains a function to remove', () => {

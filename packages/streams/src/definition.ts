@@ -46,7 +46,8 @@ const decodeWithCopies = cborDecoder({ copyBytes: true });
  * part.
  *
  * If a datum fills most of its block, its large byte arrays are views of that block: nothing else writes to the block, and keeping the datum
- * retains little else. All other byte arrays are copied. Otherwise a single byte would keep a whole block in memory.
+ * retains little else. Its first 16 small ones are copied, as are all of smaller data.
+ * Otherwise a single byte would keep a whole block in memory.
  */
 export const datumCodec: Codec<unknown> = withInPlace<unknown>(
   {

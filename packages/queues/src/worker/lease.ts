@@ -30,7 +30,7 @@ export interface WorkerLeaseOptions {
   /** Limits the commands that all workers of a queue or space send in one turn of the event loop. */
   readonly commands: TurnBudget;
   /** Limits the jobs that the new workers of a queue or space receive in one turn. */
-  readonly transfers: TurnBudget;
+  readonly assignedJobs: TurnBudget;
   /** Limits the large results that all workers of a queue send at once, by their bytes. */
   readonly results: Semaphore;
 }
@@ -191,12 +191,12 @@ export class WorkerLease {
 
   async #send(isNew: boolean): Promise<void> {
     const { runtime, process } = this.#writer;
-    const { leaseMs, commands, transfers } = this.#options;
+    const { leaseMs, commands, assignedJobs } = this.#options;
     // A single member applies commands in microtasks, so all steps would otherwise take one turn.
     if (!isNew && this.#isOutdated) await yieldNow(runtime);
     if (commands.spendItems() !== undefined) await commands.admit();
     // Renewals do not wait, because the lease could end.
-    while (isNew && transfers.pause !== undefined) await transfers.pause;
+    while (isNew && assignedJobs.pause !== undefined) await assignedJobs.pause;
     // The command that removes the worker may have been sent in the meantime.
     if (this.signal.aborted || (isNew && this.#leaving.signal.aborted)) return;
     const [sentAtMs, sentAtWallMs] = [runtime.now(), runtime.wallNow()];
@@ -205,7 +205,7 @@ export class WorkerLease {
       : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
     const { isPaused, table } = this.#writer.store as JobStore;
     const ready = isPaused ? 0 : table.count('ready');
-    if (capacity > this.#capacity) void transfers.spendItems(Math.min(capacity - this.#capacity, ready));
+    if (capacity > this.#capacity) void assignedJobs.spendItems(Math.min(capacity - this.#capacity, ready));
     const { results } = await this.#writer.run(
       [
         {

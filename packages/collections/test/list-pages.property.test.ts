@@ -1,3 +1,4 @@
+import { runAtOnce } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ListOperation } from '../src/state/command.ts';
@@ -116,10 +117,19 @@ describe('a list that drops its first elements', () => {
     ],
   ])('%s', (_, operation, isRejected, size) => {
     const store = new ListStore();
-    const context = { at: 1, by: 'node', now: 0, token: 1, limits, changed() {}, removed() {} };
-    store.apply({ type: 'push', values: [small, small, small] }, context);
-    if (isRejected) expect(() => store.apply(operation, context)).toThrow('no room');
-    else store.apply(operation, context);
+    const context = {
+      endsSlice: () => true,
+      at: 1,
+      by: 'node',
+      now: 0,
+      token: 1,
+      limits,
+      changed() {},
+      removed() {},
+    };
+    runAtOnce(store.apply({ type: 'push', values: [small, small, small] }, context));
+    if (isRejected) expect(() => runAtOnce(store.apply(operation, context))).toThrow('no room');
+    else runAtOnce(store.apply(operation, context));
     expect([store.size, store.bytes]).toEqual([size, size * 9]);
   });
 });

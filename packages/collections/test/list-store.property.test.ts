@@ -1,4 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
+import { runAtOnce } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Limits, ListOperation } from '../src/state/command.ts';
@@ -87,15 +88,18 @@ function applyAll(
   for (const [number, next] of all.entries()) {
     const own: EntryChange[] = [];
     try {
-      store.apply(next, {
-        at: first + number,
-        by: 'n',
-        now: 0,
-        token: first + number,
-        limits,
-        changed: (change) => own.push(change),
-        removed: (_, changes) => own.push(...[...changes()].filter((change) => change !== undefined)),
-      });
+      runAtOnce(
+        store.apply(next, {
+          endsSlice: () => true,
+          at: first + number,
+          by: 'n',
+          now: 0,
+          token: first + number,
+          limits,
+          changed: (change) => own.push(change),
+          removed: (_, changes) => own.push(...[...changes()].filter((change) => change !== undefined)),
+        }),
+      );
       changes.push(...own);
     } catch (thrown) {
       if (!(thrown instanceof CommandRejectedError)) throw thrown;

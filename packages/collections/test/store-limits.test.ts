@@ -1,3 +1,4 @@
+import { runAtOnce } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
 import type { Limits, StoreOperation } from '../src/state/command.ts';
@@ -9,8 +10,16 @@ import { Table } from '../src/state/table.ts';
 const LIMITS: Limits = { version: 1, maxEntries: 10, maxBytes: 10_000, whenFull: 'reject' };
 
 function apply(store: EntryStore, operation: StoreOperation, limits: Partial<Limits> = {}): void {
-  const context = { at: 1, token: 1, by: 'me', changed() {}, removed() {}, limits: { ...LIMITS, ...limits } };
-  store.apply(operation, context as unknown as OperationContext);
+  const context = {
+    endsSlice: () => true,
+    at: 1,
+    token: 1,
+    by: 'me',
+    changed() {},
+    removed() {},
+    limits: { ...LIMITS, ...limits },
+  };
+  runAtOnce(store.apply(operation, context as unknown as OperationContext));
 }
 
 function listOf(...sizes: readonly number[]): ListStore {

@@ -72,10 +72,17 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
    */
   applyEncoded?(command: ByteSpan, context: ApplyContext): EncodedResult<Result>;
   /**
-   * Whether other events may run between the commands of a slow log entry. Queries wait for the end of the entry, so set it unless other code
-   * reads the state. Default false. The helper `machine` sets it.
+   * Whether other events may run between the commands of a slow log entry. Queries wait for the end of the entry, but other code that
+   * reads the state sees the earlier commands. Default false. The helper `machine` sets it.
    */
   readonly allowsPauses?: boolean;
+  /**
+   * Replaces `apply` for a command that takes long, and must have the same effect. Returns undefined for other commands, without changing the
+   * state. With `allowsPauses`, other events may run wherever the generator yields. It is abandoned if a snapshot replaces the state.
+   */
+  applyInSlices?(command: Command, context: ApplyContext): Sliced<Result> | undefined;
+  /** Called before other events run within a log entry. Must not change the state. */
+  onPause?(): void;
   /** Reads the state. Must not change it. */
   query(query: Query, context: QueryContext): Answer;
   /**

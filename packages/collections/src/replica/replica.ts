@@ -372,6 +372,7 @@ export class CollectionsReplica {
     if (former?.lineage && former.lineage !== newest.state.lineage)
       void this.repetition.run(former, { wasShown: before !== undefined }).catch(() => {});
     newest.onEvent = (event) => this.#onEvent(event);
+    newest.onPause = () => this.#flush();
     this.#flush();
   }
 

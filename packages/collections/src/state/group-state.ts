@@ -1,5 +1,5 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import type { Sliced } from '@mosaik/primitives';
+import { runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import {
   type CollectionKind,
@@ -15,12 +15,13 @@ import {
 import { holds } from './condition.ts';
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
-import { workerKey } from './jobs/job.ts';
 import { grantLease, LEASE_AGES, type Lease, type LeaseRow, Leases, leaseKey } from './lease.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
+import { sliceRules } from './slice-rules.ts';
 import { copyKey, type SortKey } from './sort-key.ts';
 import type { EntryChange, EntryStore, OperationContext } from './store.ts';
 import { earliestToken } from './token.ts';
+import { replaceLeases } from './written-leases.ts';
 
 /** A collection as stored in its group. A state keeps this object as long as the collection exists. */
 export interface StoredCollection {
@@ -73,6 +74,8 @@ export class GroupState {
   #before = 0;
   /** Time of the command that is being applied. */
   #now = 0;
+  #items = 0;
+  readonly #endsSlice = (): boolean => ++this.#items % sliceRules.itemsPerSlice === 0;
 
   constructor({
     collections = new Map(),
@@ -162,18 +165,29 @@ export class GroupState {
    * @throws {CommandRejectedError} when an operation is rejected. The state is then unchanged.
    */
   apply(command: Command, at: number, onChange?: OnChange, now = 0): CommandResult {
+    return runAtOnce(this.applyInSlices(command, at, onChange, now));
+  }
+
+  /** Like {@link GroupState.apply}. Between the slices, the state contains a part of the command, and must not be used. */
+  *applyInSlices(command: Command, at: number, onChange?: OnChange, now = 0): Sliced<CommandResult> {
     this.#before = this.at;
     this.at = at;
     this.#now = now;
-    const failed = command.if.findIndex((condition) => !this.#holds(condition, command));
-    if (failed >= 0) {
+    let failed = 0;
+    for (
+      ;
+      failed < command.if.length && this.#holds(command.if[failed] as CommandCondition, command);
+      failed++
+    )
+      if (this.#endsSlice()) yield;
+    if (failed < command.if.length) {
       const { in: name, key } = command.if[failed] as CommandCondition;
       // A check of reads needs no value, and the group would keep it as a result.
       const needsValue = key !== undefined && command.do.length > 0;
       const found = needsValue ? this.collections.get(name)?.store.get(key)?.value : undefined;
       return { at, lineage: this.lineage, failed, found, results: [] };
     }
-    const results = this.#applyAll(command, at, onChange);
+    const results = yield* this.#applyAll(command, at, onChange);
     return { at, lineage: this.lineage, results };
   }
 
@@ -190,14 +204,18 @@ export class GroupState {
     return by;
   }
 
-  #applyAll(command: Command, at: number, onChange?: OnChange): OperationResult[] {
+  *#applyAll(command: Command, at: number, onChange?: OnChange): Sliced<OperationResult[]> {
     const { lineage, do: operations } = command;
     const by = this.#writerOf(command);
     const undo = isSingle(operations) ? undefined : this.#savepoint(operations);
     const changes: (StateChange | Removal)[] = [];
     try {
       const context = { at, by, lineage, changes, isObserved: onChange !== undefined };
-      const results = operations.map((operation) => this.#applyOne(operation, context));
+      const results: OperationResult[] = [];
+      for (const operation of operations) {
+        results.push(yield* this.#applyOne(operation, context));
+        if (this.#endsSlice()) yield;
+      }
       if (onChange !== undefined) for (const change of changes) onChange(change);
       return results;
     } catch (thrown) {
@@ -225,14 +243,14 @@ export class GroupState {
     };
   }
 
-  #applyOne(
+  *#applyOne(
     operation: CommandOperation,
     command: Pick<Command, 'by' | 'lineage'> & {
       readonly at: number;
       readonly changes: (StateChange | Removal)[];
       readonly isObserved: boolean;
     },
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     const { at, by, changes } = command;
     const name = operation.in;
     this.touched?.add(name);
@@ -255,6 +273,7 @@ export class GroupState {
       limits: collection.limits,
       now: this.#now,
       token: at + this.tokenOffset,
+      endsSlice: this.#endsSlice,
       changed: ({ key, index, before, after }) => {
         hasChanged = true;
         if (!needsChanges) return;
@@ -282,20 +301,10 @@ export class GroupState {
     const result =
       operation.type === 'clear' && collection.kind !== 'queue'
         ? this.#clear(name, collection, context)
-        : collection.store.apply(isEnd ? { type: 'delete', key: operation.key } : operation, context);
+        : yield* collection.store.apply(isEnd ? { type: 'delete', key: operation.key } : operation, context);
     if (hasChanged) Object.assign(collection, { changedAt: at, changedBy: by });
     if (hasLeases)
-      this.#setLeases(
-        leasedKeys(operation, {
-          kind: collection.kind,
-          changes: changes.slice(first).filter((change) => 'key' in change),
-        }),
-        operation,
-        {
-          at,
-          by,
-        },
-      );
+      yield* replaceLeases(this, operation, { collection, changes: changes.slice(first), context });
     return result;
   }
 
@@ -322,21 +331,6 @@ export class GroupState {
     { lineage }: Pick<Command, 'lineage'>,
   ): boolean {
     return lineage === this.lineage && currentLease(this, lease)?.at === lease.at;
-  }
-
-  /** Each write replaces the lease of its entry. Deleting an entry also deletes its lease. */
-  #setLeases(
-    written: readonly SortKey[],
-    operation: CommandOperation,
-    { at, by }: { readonly at: number; readonly by: string },
-  ): void {
-    const terms = 'lease' in operation ? operation.lease : undefined;
-    const store = this.collections.get(operation.in)?.store;
-    for (const key of written) {
-      const place = leaseKey({ in: operation.in, key });
-      if (terms === undefined || store?.get(key) === undefined) this.leases.delete(place);
-      else grantLease(this, place, { ...terms, at, by });
-    }
   }
 
   #renew(
@@ -372,18 +366,4 @@ export class GroupState {
     });
     return { changed: 1 };
   }
-}
-
-/** Returns the entries whose leases an operation replaces. */
-function leasedKeys(
-  operation: CommandOperation,
-  { kind, changes }: { readonly kind: CollectionKind; readonly changes: readonly StateChange[] },
-): readonly SortKey[] {
-  if (operation.type === 'addAll') return operation.keys;
-  // The worker may get jobs at once, which do not end with its process.
-  if (operation.type === 'joinWorker') return [workerKey(operation.worker)];
-  const keys: SortKey[] = [];
-  // Jobs have no leases of their own, and their keys are strings.
-  for (const { key } of changes) if (kind !== 'queue' || typeof key !== 'string') keys.push(key);
-  return keys;
 }

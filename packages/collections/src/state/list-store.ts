@@ -1,6 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { DecodeError } from '@mosaik/primitives';
-import type { ElementReference, OperationResult, StoreOperation } from './command.ts';
+import { DecodeError, type Sliced } from '@mosaik/primitives';
+import type { ElementReference, Limits, OperationResult, StoreOperation } from './command.ts';
 import { type Element, Elements, sizeOfElement } from './elements.ts';
 import { comparePlaces, idOf, type Place, placeBetween } from './place.ts';
 import { compareBytes, type SortKey } from './sort-key.ts';
@@ -8,6 +8,7 @@ import {
   type EntryChange,
   type EntryStore,
   eachCandidate,
+  estimateEvictions,
   type OperationContext,
   type Row,
 } from './store.ts';
@@ -64,20 +65,20 @@ export class ListStore implements EntryStore {
     return this.#elements.items(index);
   }
 
-  apply(operation: StoreOperation, context: OperationContext): OperationResult {
+  *apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult> {
     switch (operation.type) {
       case 'push':
-        return this.#insert(this.size, operation.values, context);
+        return yield* this.#insert(this.size, operation.values, context);
       case 'unshift':
-        return this.#insert(0, operation.values, context);
+        return yield* this.#insert(0, operation.values, context);
       case 'insert':
-        return this.#insert(this.#indexFor(operation.index, this.size), [operation.value], context);
+        return yield* this.#insert(this.#indexFor(operation.index, this.size), [operation.value], context);
       case 'insertAfter': {
         const index = this.indexOf(operation.id);
-        return index < 0 ? {} : this.#insert(index + 1, [operation.value], context);
+        return index < 0 ? {} : yield* this.#insert(index + 1, [operation.value], context);
       }
       case 'replace':
-        return this.#replace(this.#resolve(operation.element), operation.value, context);
+        return yield* this.#replace(this.#resolve(operation.element), operation.value, context);
       case 'remove':
         return { before: this.#delete(this.#resolve(operation.element), context)?.value };
       case 'swap':
@@ -91,6 +92,13 @@ export class ListStore implements EntryStore {
       default:
         throw new CommandRejectedError('other-kind', 'a list has no such operation');
     }
+  }
+
+  estimateChanges(operation: StoreOperation, limits: Limits): number {
+    if ('value' in operation) return estimateEvictions(this, limits, operation.value.length);
+    if (!('values' in operation)) return 0;
+    const bytes = operation.values.reduce((sum, { length }) => sum + length, 0);
+    return estimateEvictions(this, limits, bytes);
   }
 
   clone(): ListStore {
@@ -133,7 +141,7 @@ export class ListStore implements EntryStore {
     this.#elements.insert(this.size, { place, born, value, at, by: by as string });
   }
 
-  #insert(from: number, values: readonly Uint8Array[], context: OperationContext): OperationResult {
+  *#insert(from: number, values: readonly Uint8Array[], context: OperationContext): Sliced<OperationResult> {
     const { at, by, changed } = context;
     const end = this.at(from)?.place;
     let place = this.at(from - 1)?.place;
@@ -143,16 +151,18 @@ export class ListStore implements EntryStore {
     });
     const bytes = added.reduce((sum, element) => sum + sizeOfElement(element), 0);
     this.#requireRoom({ entries: added.length, bytes, last: end ? undefined : added.at(-1) }, context);
-    const ids = added.map((element, offset) => {
-      const [key, index] = [idOf(element), from + offset];
+    const ids: string[] = [];
+    for (const element of added) {
+      const [key, index] = [idOf(element), from + ids.length];
       changed({ key, index, before: undefined, after: this.#elements.insert(index, element) });
-      return key;
-    });
-    const dropped = this.#makeRoom(context);
+      ids.push(key);
+      if (context.endsSlice()) yield;
+    }
+    const dropped = yield* this.#makeRoom(context);
     return { ids, index: Math.max(0, from - dropped) };
   }
 
-  #replace(index: number, value: Uint8Array, context: OperationContext): OperationResult {
+  *#replace(index: number, value: Uint8Array, context: OperationContext): Sliced<OperationResult> {
     const before = this.at(index);
     if (before === undefined) return {};
     const bytes = value.length - before.value.length;
@@ -163,7 +173,7 @@ export class ListStore implements EntryStore {
       this.#requireRoom({ entries: 0, bytes, last }, context);
     }
     this.#setValue(index, value, context);
-    if (needsRoom) this.#makeRoom(context);
+    if (needsRoom) yield* this.#makeRoom(context);
     return { before: before.value };
   }
 
@@ -215,10 +225,13 @@ export class ListStore implements EntryStore {
   }
 
   /** Drops elements from the start of the list until it is within its limits. Returns their number. */
-  #makeRoom(context: OperationContext): number {
+  *#makeRoom(context: OperationContext): Sliced<number> {
     const { maxEntries, maxBytes } = context.limits;
     let dropped = 0;
-    for (; this.size > maxEntries || this.bytes > maxBytes; dropped++) this.#delete(0, context);
+    for (; this.size > maxEntries || this.bytes > maxBytes; dropped++) {
+      this.#delete(0, context);
+      if (context.endsSlice()) yield;
+    }
     return dropped;
   }
 

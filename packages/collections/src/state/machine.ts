@@ -10,6 +10,7 @@ import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import { type Conversions, hasValues } from './conversion.ts';
 import { GroupState, type OnChange } from './group-state.ts';
+import { applyToDraft, isLarge } from './large-commands.ts';
 import { captureState, restoreState } from './snapshot.ts';
 
 /** A change to the state of a member. */
@@ -23,11 +24,15 @@ export type CollectionsMachine = StateMachine<Command, CommandResult, null, null
 
 /** One replica of a group's collections. */
 export class CollectionsInstance implements MachineInstance<Command, CommandResult, null, null> {
+  readonly allowsPauses = true;
   state: GroupState;
   /**
    * Called with each change to the state, in order. Runs inside `apply`, so it must not call user code.
    */
   onEvent: ((event: StateEvent) => void) | undefined;
+
+  /** Reads show the earlier commands of an entry during a pause, so their listeners must be notified. */
+  onPause: () => void = () => {};
 
   /** Settles when the last call of `restore` has ended. */
   restored: Promise<void> | undefined;
@@ -40,6 +45,12 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
     const { onEvent } = this;
     const onChange: OnChange | undefined = onEvent && ((change) => onEvent(eventOf(change)));
     return this.state.apply(command, context.sequence, onChange, context.now);
+  }
+
+  applyInSlices(command: Command, context: ApplyContext): Sliced<CommandResult> | undefined {
+    return isLarge(this.state, command, context.now)
+      ? applyToDraft(this.state, command, context, (change) => this.onEvent?.(eventOf(change)))
+      : undefined;
   }
 
   query(): null {

@@ -1,7 +1,7 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import { DecodeError } from '@mosaik/primitives';
+import { DecodeError, type Sliced } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
-import type { OperationResult, StoreOperation, TakenEntry } from './command.ts';
+import type { Limits, OperationResult, StoreOperation, TakenEntry } from './command.ts';
 import {
   type CollectionKey,
   compareKeys,
@@ -14,6 +14,7 @@ import {
   type EntryChange,
   type EntryStore,
   eachCandidate,
+  estimateEvictions,
   type OperationContext,
   type Row,
 } from './store.ts';
@@ -97,19 +98,19 @@ export class QueueStore implements EntryStore {
     }
   }
 
-  apply(operation: StoreOperation, context: OperationContext): OperationResult {
+  *apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult> {
     switch (operation.type) {
       case 'enqueue':
-        return this.#put({ ...operation, since: context.token }, context);
+        return yield* this.#put({ ...operation, since: context.token }, context);
       case 'setPriority':
       case 'setValue': {
         const before = this.get(operation.key);
-        return before === undefined ? {} : this.#put({ ...before, ...operation }, context);
+        return before === undefined ? {} : yield* this.#put({ ...before, ...operation }, context);
       }
       case 'takeMin':
-        return { taken: this.#take(this.entries().take(operation.count), context) };
+        return { taken: yield* this.#take(this.entries().take(operation.count), context) };
       case 'takeMax':
-        return { taken: this.#take(this.entriesFromMax().take(operation.count), context) };
+        return { taken: yield* this.#take(this.entriesFromMax().take(operation.count), context) };
       case 'delete': {
         const before = this.get(operation.key);
         if (before !== undefined) this.#remove(before, context);
@@ -120,6 +121,11 @@ export class QueueStore implements EntryStore {
       default:
         throw new CommandRejectedError('other-kind', 'a priority queue has no such operation');
     }
+  }
+
+  estimateChanges(operation: StoreOperation, limits: Limits): number {
+    if ('count' in operation) return Math.min(operation.count, this.size);
+    return estimateEvictions(this, limits, 'value' in operation ? operation.value.length : 0);
   }
 
   clone(): QueueStore {
@@ -158,10 +164,10 @@ export class QueueStore implements EntryStore {
     this.#table.put(place, { value, at, by: by as string });
   }
 
-  #put(
+  *#put(
     { key, priority, since, value }: Pick<QueueEntry, 'key' | 'priority' | 'since' | 'value'>,
     context: OperationContext,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     const { at, by, changed } = context;
     const before = this.get(key);
     const place = copyKey([priority, since, key]) as unknown as QueuePlace;
@@ -171,7 +177,7 @@ export class QueueStore implements EntryStore {
     this.#places.set(place[2], place);
     this.#sweep();
     changed({ key, before, after: this.get(key) });
-    return { before: before?.value, taken: this.#evict(context) };
+    return { before: before?.value, taken: yield* this.#evict(context) };
   }
 
   /** @throws {CommandRejectedError} `full`, before anything has changed. */
@@ -187,7 +193,7 @@ export class QueueStore implements EntryStore {
     if (whenFull === 'reject' ? isFull : size > maxBytes) throw fullError({ maxEntries, maxBytes });
   }
 
-  #evict(context: OperationContext): TakenEntry[] {
+  *#evict(context: OperationContext): Sliced<TakenEntry[]> {
     const { maxEntries, maxBytes, whenFull } = context.limits;
     const evicted: TakenEntry[] = [];
     const isFull = (): boolean => this.size > maxEntries || this.bytes > maxBytes;
@@ -195,14 +201,18 @@ export class QueueStore implements EntryStore {
     for (const entry of whenFull === 'evictMax' ? this.entriesFromMax() : this.entries()) {
       evicted.push(this.#remove(entry, context));
       if (!isFull()) break;
+      if (context.endsSlice()) yield;
     }
     return evicted;
   }
 
-  #take(entries: Iterable<QueueEntry>, context: OperationContext): TakenEntry[] {
-    return Array.from(entries, (entry, index) =>
-      this.#remove(entry, context, { keepsPlace: index >= PLACES_PER_TAKE }),
-    );
+  *#take(entries: Iterable<QueueEntry>, context: OperationContext): Sliced<TakenEntry[]> {
+    const taken: TakenEntry[] = [];
+    for (const entry of entries) {
+      taken.push(this.#remove(entry, context, { keepsPlace: taken.length >= PLACES_PER_TAKE }));
+      if (context.endsSlice()) yield;
+    }
+    return taken;
   }
 
   #deleteRange({ from, until }: Priorities, { removed }: OperationContext): OperationResult {

@@ -1,3 +1,4 @@
+import type { Sliced } from '@mosaik/primitives';
 import type { EncodedEntry, StateChange } from './change.ts';
 import type { Limits, OperationResult, StoreOperation } from './command.ts';
 import type { SortKey } from './sort-key.ts';
@@ -17,6 +18,8 @@ export interface OperationContext {
    * skips many positions after a recovery, so the tokens of lost commands are not used again.
    */
   readonly token: number;
+  /** Counts the work for one entry. Returns whether the operation should yield. */
+  endsSlice(): boolean;
   changed(change: EntryChange): void;
   /** Reports the removal of entries, which ends their leases. `changes` may be called later, and several times. */
   removed(count: number, changes: () => Iterable<EntryChange | undefined>): void;
@@ -44,7 +47,9 @@ export interface EntryStore {
    *
    * @throws {CommandRejectedError} when the operation is rejected. Operations on several entries may have changed some of them.
    */
-  apply(operation: StoreOperation, context: OperationContext): OperationResult;
+  apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult>;
+  /** Estimates how many entries an operation changes besides those that it lists. The result only affects when other events run. */
+  estimateChanges?(operation: StoreOperation, limits: Limits, nowMs: number): number;
   /** Returns an independent copy, in O(1). */
   clone(): EntryStore;
   /** Returns an empty store of the same class. */
@@ -58,6 +63,12 @@ export interface EntryStore {
   rows(): Iterable<Row>;
   /** @throws {DecodeError} when the row is not valid for this store. */
   restore(row: Row): void;
+}
+
+/** Estimates how many entries a store evicts when values of this size are added, assuming that its entries have equal sizes. */
+export function estimateEvictions({ size, bytes }: EntryStore, limits: Limits, addedBytes: number): number {
+  if (limits.whenFull === 'reject' || bytes === 0) return 0;
+  return Math.max(0, size - limits.maxEntries, ((bytes + addedBytes - limits.maxBytes) * size) / bytes);
 }
 
 /** Yields the change of each entry that may differ between two states, or undefined. Undefined candidates stand for skipped entries. */

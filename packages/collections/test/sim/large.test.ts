@@ -242,9 +242,9 @@ it('the leases of a large deleted range end later, and do not remove new entries
     expect(reads.mock.calls.length).toBeLessThan(COUNT / 10);
     await tasks.put('key 1', 1, 1);
     await tasks.put('key 2', 2, 2, { whileAlive: true });
-    const { leases } = applied.mock.contexts[0] as GroupState;
-    expect(leases.size).toBe(COUNT - 1);
-    await world.until(() => leases.size === 2, { withinMs: 5_000 });
+    const state = applied.mock.contexts[0] as GroupState;
+    expect(state.leases.size).toBe(COUNT - 1);
+    await world.until(() => state.leases.size === 2, { withinMs: 5_000 });
     expect([...tasks.entries()].map(({ key }) => key)).toEqual(['key 0', 'key 1', 'key 2']);
   }));
 

@@ -1,7 +1,7 @@
 import { LinearizabilityError } from '@mosaik/testing/linearizability';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
-import { inWorld } from '../support/cluster.ts';
+import { inWorld, withPauses } from '../support/cluster.ts';
 import { Members } from './swarm/members.ts';
 import { subjects } from './swarm/subject.ts';
 import { runSwarm } from './swarm/swarm.ts';
@@ -14,7 +14,8 @@ describe('a collection on nodes that crash and are cut off', () => {
     'is linearizable, equal everywhere, and the sum of its changes: %s',
     async (name) => {
       await eachSeed({ count: 1, long: 250 }, async (seed) => {
-        const { operations, answered } = await runSwarm(subjects[name]!, { seed });
+        const run = () => runSwarm(subjects[name]!, { seed });
+        const { operations, answered } = await (seed % 2 === 1 ? withPauses(run) : run());
         expect(answered).toBeGreaterThan(operations / 2);
       });
     },

@@ -1,9 +1,11 @@
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import { createGroups, type Groups } from '@mosaik/groups';
+import { createPausingGroups } from '@mosaik/groups/testing';
 import { type Runtime, setLogSink } from '@mosaik/primitives';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
 import { type Collections, createCollections } from '../../src/index.ts';
+import { sliceRules } from '../../src/testing.ts';
 
 /** A node that can open collections. */
 export interface Node {
@@ -12,6 +14,21 @@ export interface Node {
   readonly discovery: Discovery;
   readonly groups: Groups;
   readonly collections: Collections;
+}
+
+let isPausing = false;
+
+/** Runs a test in which all nodes pause within each command. */
+export async function withPauses<T>(test: () => Promise<T>): Promise<T> {
+  const rules = { ...sliceRules };
+  Object.assign(sliceRules, { minItems: 0, itemsPerSlice: 1 });
+  isPausing = true;
+  try {
+    return await test();
+  } finally {
+    Object.assign(sliceRules, rules);
+    isPausing = false;
+  }
 }
 
 /** Runs a test in a world of its own, and fails on errors in the background. */
@@ -29,7 +46,7 @@ export async function startNode(world: World, name: string, bootstrap?: readonly
   exposeToGuard(host.runtime);
   const transport = host.transport();
   const discovery = await createDiscovery({ transport, bootstrap: bootstrap ?? others, isNewNetwork: true });
-  const groups = createGroups({ transport, discovery });
+  const groups = (isPausing ? createPausingGroups : createGroups)({ transport, discovery });
   return {
     host,
     transport,

@@ -1,5 +1,5 @@
 import type { Discovery } from '@mosaik/discovery';
-import type { PeerId, Runtime } from '@mosaik/primitives';
+import type { PeerId } from '@mosaik/primitives';
 import type { Storage } from '@mosaik/raft-log';
 import {
   keyValue,
@@ -15,6 +15,7 @@ import type { BondOptions } from '../../src/bonds/options.ts';
 import type { Group } from '../../src/group.ts';
 import { createGroupsWith, type Groups } from '../../src/groups.ts';
 import type { ConsensusOptions, GroupsTestOptions, JoinOptions } from '../../src/options.ts';
+import { delayPacedWork } from '../../src/testing.ts';
 import { startBase } from '../support/world.ts';
 
 export type Values = Group<MapCommand<number>, MapResult<number>, MapQuery, MapAnswer<number>>;
@@ -57,13 +58,6 @@ export function slowToRestore(wait: () => Promise<void>): ReturnType<typeof keyV
     return machine;
   };
   return { ...values, create };
-}
-
-/** Makes paced work take virtual time, so that messages, timers and faults occur between its slices. */
-export function delayPacedWork(runtime: Runtime): void {
-  const yieldTo = runtime.yieldTo.bind(runtime);
-  runtime.yieldTo = (callback, options) =>
-    options?.isPaced === true ? void runtime.setTimer(1, callback) : yieldTo(callback);
 }
 
 /** Starts a node on a host and joins the group. */

@@ -80,6 +80,8 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   /** The jobs that wait for their start. Some may have started or ended since. */
   readonly #received: Job[] = [];
   #isStarting = false;
+  /** The highest token of all started jobs. It saves a search for each of thousands of new ones. */
+  #highestToken = 0;
   readonly #unreadable: UnreadableJobs;
   #hasRefusedProgress = false;
 
@@ -209,12 +211,14 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
     if (!this.isClosing && lease.isJoined && (worker === undefined || worker.isLost))
       void lease.renew().then(() => this.#update([]));
     if (changed === undefined) for (const { attempt } of this.#running.values()) attempt.update();
-    for (const job of changed ?? table.jobsOf(lease.id)) {
-      const running = this.#running.get(keyOf(job));
-      if (running === undefined) this.#received.push(job);
-      else running.attempt.update(job);
-    }
+    for (const job of changed ?? table.jobsOf(lease.id)) this.#updateJob(job);
     if (!this.#isStarting && this.#received.length > 0) void this.#startReceived();
+  }
+
+  #updateJob(job: Job): void {
+    const running = job.token > this.#highestToken ? undefined : this.#running.get(keyOf(job));
+    if (running === undefined) this.#received.push(job);
+    else running.attempt.update(job);
   }
 
   /** Starts jobs in their order, over several turns of the event loop if the workers have received many. */
@@ -256,6 +260,7 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
 
   #start(job: Job, options: AttemptOptions<Data, Result>): void {
     options.lease.begin();
+    this.#highestToken = Math.max(this.#highestToken, job.token);
     const attempt = new Attempt(job, options);
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     // The attempt is registered first, because the handler may detect a lost lease synchronously.

@@ -1,6 +1,8 @@
 import { type Collections, createCollections } from '@mosaik/collections';
+import { sliceRules } from '@mosaik/collections/testing';
 import { createDiscovery, type Discovery } from '@mosaik/discovery';
 import { createGroups } from '@mosaik/groups';
+import { createPausingGroups } from '@mosaik/groups/testing';
 import { setLogSink } from '@mosaik/primitives';
 import { createWorld, type Host, type World, type WorldOptions } from '@mosaik/testing';
 import type { Transport } from '@mosaik/transport';
@@ -13,6 +15,21 @@ export interface Node {
   readonly discovery: Discovery;
   readonly collections: Collections;
   readonly queues: Queues;
+}
+
+let isPausing = false;
+
+/** Runs a test in which all nodes pause within each command. */
+export async function withPauses<T>(test: () => Promise<T>): Promise<T> {
+  const rules = { ...sliceRules };
+  Object.assign(sliceRules, { minItems: 0, itemsPerSlice: 1 });
+  isPausing = true;
+  try {
+    return await test();
+  } finally {
+    Object.assign(sliceRules, rules);
+    isPausing = false;
+  }
 }
 
 /** Runs a test in a world of its own, and fails on errors in the background. */
@@ -29,7 +46,7 @@ export async function startNode(world: World, name: string): Promise<Node> {
   const others = world.hosts.filter((other) => other !== host).map((other) => `sim://${other.name}`);
   const transport: Transport = host.transport();
   const discovery = await createDiscovery({ transport, bootstrap: others });
-  const groups = createGroups({ transport, discovery });
+  const groups = (isPausing ? createPausingGroups : createGroups)({ transport, discovery });
   const collections = createCollections({ transport, discovery, groups });
   return { host, transport, discovery, collections, queues: createQueues({ collections }) };
 }

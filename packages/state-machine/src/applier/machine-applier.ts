@@ -27,6 +27,7 @@ import { Captures } from './capture.ts';
 import { decodeError } from './error-codec.ts';
 import { nextTime } from './log-time.ts';
 import { readAllChunks } from './read-all-chunks.ts';
+import { CLOCK_EVERY } from './runner.ts';
 import type { Session, SettledRun } from './session.ts';
 import { SESSION_LIMITS, type SessionLimits, SessionTable } from './session-table.ts';
 import { readHeader, writeHeader } from './snapshot-header.ts';
@@ -168,6 +169,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     invariant(!this.#isRestoring, 'entries cannot be applied while a snapshot is being restored');
     this.#isLate = isLate;
     this.#guard.around(() => this.#applyAll(entries));
+    if (this.isMidEntry) this.#machine.instance.onPause?.();
   }
 
   #applyAll(entries: readonly Entry[]): void {
@@ -248,12 +250,14 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     const first = run.commands.length === 0 ? run.sequence - 1 : run.sequence;
     const end = this.#observer.wants?.(run.session) === true ? run.sequence + run.commands.length : first;
     const outcomes: Outcome<Result>[] = [];
+    const mayPause = fresh !== undefined && this.#machine.instance.allowsPauses === true;
     for (let sequence = first; sequence < end; sequence++) {
       const outcome =
         fresh !== undefined && sequence >= before && sequence - before < fresh.results.length
           ? this.#outcomeOf(fresh, sequence - before)
           : this.#outcomeIn(session, sequence);
-      outcomes.push(outcome);
+      // Small commands can have large results, which only their sender decodes.
+      if (outcomes.push(outcome) % CLOCK_EVERY === 0 && mayPause && this.#isLate()) yield;
     }
     return { session: run.session, first, outcomes };
   }

@@ -21,7 +21,7 @@ import type { SettledRun } from './session.ts';
 import { StoredError, type StoredResult } from './stored-result.ts';
 
 /** Number of commands between two readings of the clock. */
-const CLOCK_EVERY = 4;
+export const CLOCK_EVERY = 4;
 
 /** The entry in which commands are applied, and its time. */
 export interface ApplyPlace {
@@ -64,25 +64,52 @@ export class CommandRunner<Command, Result, Query, Answer> {
     const results = new Array<StoredResult>(encoded.length - skipped);
     const { index, sequence } = context.movedTo(place.first + skipped);
     let at = 0;
-    const applySome = (): void => {
-      for (const end = Math.min(at + CLOCK_EVERY, results.length); at < end; at++) {
+    let end = 0;
+    /** Stops at a command that is applied in slices, and returns them. */
+    const applySome = (): Sliced<Result> | undefined => {
+      for (; at < end; at++) {
         context.movedTo(place.first + skipped + at);
         try {
-          results[at] =
-            commands === undefined
-              ? this.#applyEncoded(encoded.spanAt(skipped + at), context)
-              : this.#apply(commands[at % CLOCK_EVERY] as Command, context);
+          if (commands === undefined) {
+            results[at] = this.#applyEncoded(encoded.spanAt(skipped + at), context);
+            continue;
+          }
+          const command = requireDecoded(commands[at % CLOCK_EVERY] as Command);
+          const slices = this.#instance.applyInSlices?.(command, context);
+          if (slices !== undefined) return slices;
+          results[at] = this.#encode(this.#instance.apply(command, context));
         } catch (thrown) {
           results[at] = failed(thrown);
         }
       }
+      return undefined;
     };
     while (at < results.length) {
-      if (this.#instance.allowsPauses === true && place.isLate()) yield;
-      if (this.#instance.applyEncoded === undefined) commands = this.#decode(encoded, skipped + at);
-      this.#guard.run(applySome);
+      if (this.#mustPause(place)) yield;
+      if (at === end) {
+        end = Math.min(at + CLOCK_EVERY, results.length);
+        if (this.#instance.applyEncoded === undefined) commands = this.#decode(encoded, skipped + at);
+      }
+      const slices = this.#guard.run(applySome);
+      if (slices !== undefined) results[at++] = yield* this.#finish(slices, place);
     }
     return { index, sequence, results };
+  }
+
+  #mustPause(place: ApplyPlace): boolean {
+    return this.#instance.allowsPauses === true && place.isLate();
+  }
+
+  *#finish(slices: Sliced<Result>, place: ApplyPlace): Sliced<StoredResult> {
+    try {
+      while (true) {
+        if (this.#mustPause(place)) yield;
+        const step = this.#guard.run(() => slices.next());
+        if (step.done === true) return this.#guard.run(() => this.#encode(step.value));
+      }
+    } catch (thrown) {
+      return failed(thrown);
+    }
   }
 
   #applyEncoded(command: ByteSpan, context: ApplyContext): EncodedResult<Result> {
@@ -115,12 +142,15 @@ export class CommandRunner<Command, Result, Query, Answer> {
   }
 
   /** Encodes the result before the next command can change data to which it refers. If that fails, the command fails on all members. */
-  #apply(command: Command | CommandMalformedError, context: ApplyContext): StoredResult {
-    if (command instanceof CommandMalformedError) throw command;
-    const result = this.#instance.apply(command, context);
+  #encode(result: Result): StoredResult {
     requireAtOnce(result);
     return encodeResult(result, this.#codecs.result);
   }
+}
+
+function requireDecoded<Command>(command: Command | CommandMalformedError): Command {
+  if (command instanceof CommandMalformedError) throw command;
+  return command;
 }
 
 /** Returns the outcome of a command that threw. */

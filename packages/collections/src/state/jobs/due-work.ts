@@ -1,3 +1,4 @@
+import type { StoreOperation } from '../command.ts';
 import type { JobRules, StoredJobState } from './job.ts';
 import { ADVANCE_MAX } from './job-changes.ts';
 import type { JobTable } from './job-table.ts';
@@ -40,4 +41,43 @@ export function dueCount(table: JobTable, rules: JobRules, nowMs: number): numbe
     for (const { sinceMs } of table.jobsIn(state as StoredJobState))
       if (!isDue(sinceMs + delayMs) || ++count >= ADVANCE_MAX) break;
   return Math.min(count, ADVANCE_MAX);
+}
+
+/** See `EntryStore.estimateChanges`. Ignores the items that {@link ADVANCE_MAX} limits. */
+export function estimateJobChanges(
+  table: JobTable,
+  operation: StoreOperation,
+  { rules, nowMs }: { readonly rules: JobRules; readonly nowMs: number },
+): number {
+  if (nowMs < table.nowMs) return table.size;
+  return (
+    movedBy(table, operation) + Math.min(rules.keyStarts * endedPeriods(table, nowMs), table.count('blocked'))
+  );
+}
+
+/** Returns the maximum number of jobs that an operation gives to workers, or takes from them. */
+function movedBy(table: JobTable, operation: StoreOperation): number {
+  switch (operation.type) {
+    case 'pauseJobs':
+      return table.count('ready');
+    case 'joinWorker':
+      return Math.min(
+        table.count('ready'),
+        Math.max(0, operation.capacity - (table.worker(operation.worker)?.active ?? 0)),
+      );
+    case 'leaveWorker':
+    case 'expireWorker':
+      return table.worker(operation.worker)?.active ?? 0;
+    default:
+      return 0;
+  }
+}
+
+/** Counts the keys whose period has ended, up to {@link ADVANCE_MAX}. */
+function endedPeriods(table: JobTable, nowMs: number): number {
+  // After an iteration, the next change copies a part of the list.
+  if ((table.firstLimited()?.endsAtMs ?? Number.POSITIVE_INFINITY) > nowMs) return 0;
+  let count = 0;
+  for (const { endsAtMs } of table.limitedKeys()) if (endsAtMs > nowMs || ++count >= ADVANCE_MAX) break;
+  return count;
 }

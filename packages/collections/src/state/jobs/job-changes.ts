@@ -1,3 +1,4 @@
+import { runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { OperationResult } from '../command.ts';
 import { hashOf } from '../place-cache.ts';
 import type { OperationContext } from '../store.ts';
@@ -27,7 +28,7 @@ export class JobChanges {
    * Corrects all times if the clock of an earlier leader was ahead. Otherwise jobs and schedules from that period would wait until the clock
    * reaches it again.
    */
-  followClock(): void {
+  *followClock(): Sliced<void> {
     const { table } = this;
     const { now } = this.context;
     const aheadMs = table.nowMs - now;
@@ -37,10 +38,13 @@ export class JobChanges {
       const { addedAtMs, sinceMs } = job;
       const corrected = { addedAtMs: Math.min(addedAtMs, now), sinceMs: Math.max(now, sinceMs - aheadMs) };
       table.setJob(job, { ...job, ...corrected });
+      if (this.context.endsSlice()) yield;
     }
-    for (const usage of table.keys())
+    for (const usage of table.keys()) {
       if (usage.endsAtMs > now)
         table.setUsage({ ...usage, endsAtMs: Math.max(now, usage.endsAtMs - aheadMs) });
+      if (this.context.endsSlice()) yield;
+    }
     for (const schedule of table.schedules())
       if (schedule.afterMs > now) table.setSchedule({ ...schedule, afterMs: now, nextMs: null });
   }
@@ -109,7 +113,7 @@ export class JobChanges {
   }
 
   /** Removes a worker. Its jobs become ready again, or fail if workers have lost them too often. */
-  endWorker(id: string, stalls: 0 | 1): OperationResult {
+  *endWorker(id: string, stalls: 0 | 1): Sliced<OperationResult> {
     const worker = this.table.worker(id);
     if (worker === undefined) return { changed: 0 };
     for (const job of this.table.jobsOf(id)) {
@@ -121,6 +125,7 @@ export class JobChanges {
           state: 'failed',
           error: `${after.stalls} workers stopped while they processed this job`,
         });
+      if (this.context.endsSlice()) yield;
     }
     this.table.deleteWorker(worker);
     if (!worker.isLost) this.context.changed({ key: workerKey(id), before: worker, after: undefined });
@@ -128,28 +133,31 @@ export class JobChanges {
   }
 
   /** Gives ready jobs to free workers. */
-  dispatch(): void {
+  *dispatch(): Sliced<void> {
     while (true) {
       const job = this.table.firstJob('ready');
       const worker = job && this.table.freeWorker();
       if (job === undefined || worker === undefined) return;
       this.#start(job, worker);
+      // During a backlog, this start may have replaced a period whose end `advance` had not processed yet.
+      if (job.key !== null && this.context.rules.keyStarts > 0) yield* this.#unblockMany(job.key);
+      if (this.context.endsSlice()) yield;
     }
   }
 
   /**
-   * Starts due jobs and schedules, and then deletes expired jobs. A log entry may have hundreds of commands and is applied in one step. Only
+   * Starts due jobs and schedules, and then deletes expired jobs. A log entry may have hundreds of commands. Only
    * one of them works on a backlog, and the others process what they have caused themselves.
    */
-  advance({ takesBacklog }: { readonly takesBacklog: boolean }): void {
+  *advance({ takesBacklog }: { readonly takesBacklog: boolean }): Sliced<void> {
     const max = takesBacklog ? ADVANCE_MAX : 1;
     let count = 0;
-    while (count < max && this.#startDue()) count++;
-    while (count < max + this.#finished && this.#forgetOne()) count++;
+    while (count < max && (yield* this.#startDue())) count++;
+    for (; count < max + this.#finished && this.#forgetOne(); count++) if (this.context.endsSlice()) yield;
   }
 
   /** Processes one item whose time has come. Returns whether there was one. */
-  #startDue(): boolean {
+  *#startDue(): Sliced<boolean> {
     const { now } = this.context;
     for (const state of ['delayed', 'retrying'] as const) {
       const first = this.table.firstJob(state);
@@ -158,7 +166,7 @@ export class JobChanges {
     const limited = this.table.firstLimited();
     if (limited !== undefined && limited.endsAtMs <= now) {
       this.table.setUsage({ ...limited, starts: 0, endsAtMs: 0 });
-      this.unblock(limited.key);
+      yield* this.#unblockMany(limited.key);
       return true;
     }
     const schedule = this.table.firstScheduled();
@@ -187,11 +195,15 @@ export class JobChanges {
 
   /** Makes the next jobs of a key ready, as far as its limits permit. */
   unblock(key: string | null): void {
-    if (key === null) return;
+    if (key !== null) runAtOnce(this.#unblockMany(key));
+  }
+
+  *#unblockMany(key: string): Sliced<void> {
     while (true) {
       const job = this.table.firstBlocked(key);
       if (job === undefined || this.waitingState(job) === 'blocked') return;
       this.#move(job, 'ready');
+      if (this.context.endsSlice()) yield;
     }
   }
 
@@ -234,8 +246,6 @@ export class JobChanges {
       },
       { ...worker, turn: this.table.next(), leasedAt },
     );
-    // During a backlog, this start may have replaced a period whose end `advance` had not processed yet.
-    if (rules.keyStarts > 0) this.unblock(job.key);
   }
 
   /** Continues with a job that was delayed. */

@@ -1,5 +1,6 @@
 import { CommandRejectedError } from '@mosaik/groups';
-import type { OperationResult, StoreOperation } from '../command.ts';
+import type { Sliced } from '@mosaik/primitives';
+import type { Limits, OperationResult, StoreOperation } from '../command.ts';
 import type { SortKey } from '../sort-key.ts';
 import {
   type EntryChange,
@@ -9,6 +10,7 @@ import {
   type Row,
 } from '../store.ts';
 import { fullError } from '../table.ts';
+import { estimateJobChanges } from './due-work.ts';
 import { type Job, type StoredJobState, type Worker, workerKey } from './job.ts';
 import { JobChanges } from './job-changes.ts';
 import { JobTable, sizeOfNew } from './job-table.ts';
@@ -58,7 +60,7 @@ export class JobStore implements EntryStore {
     return typeof id === 'string' ? this.table.worker(id) : undefined;
   }
 
-  apply(operation: StoreOperation, context: OperationContext): OperationResult {
+  *apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult> {
     const { jobs: rules } = context.limits;
     if (rules === undefined)
       throw new CommandRejectedError('other-kind', 'the collection has no rules for jobs');
@@ -67,12 +69,16 @@ export class JobStore implements EntryStore {
     const changes = new JobChanges(this.table, { ...context, now, rules });
     // The commands of a log entry have the same time.
     const takesBacklog = now !== this.table.nowMs || operation.type === 'advanceJobs';
-    changes.followClock();
-    const result = this.#run(operation as JobOperation | { type: 'delete'; key: SortKey }, changes);
+    yield* changes.followClock();
+    const result = yield* this.#run(operation as JobOperation | { type: 'delete'; key: SortKey }, changes);
     // Nothing below may throw, because the operation has changed the state.
-    changes.advance({ takesBacklog });
-    if (!this.isPaused) changes.dispatch();
+    yield* changes.advance({ takesBacklog });
+    if (!this.isPaused) yield* changes.dispatch();
     return result;
+  }
+
+  estimateChanges(operation: StoreOperation, { jobs: rules }: Limits, nowMs: number): number {
+    return rules === undefined ? 0 : estimateJobChanges(this.table, operation, { rules, nowMs });
   }
 
   clone(): JobStore {
@@ -102,25 +108,28 @@ export class JobStore implements EntryStore {
     restoreRow(this, row);
   }
 
-  #run(
+  *#run(
     operation: JobOperation | { readonly type: 'delete'; readonly key: SortKey },
     changes: JobChanges,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     switch (operation.type) {
       case 'addJobs':
-        return this.#add(operation.jobs, changes);
-      case 'addJobsOfCalls':
-        return { calls: operation.calls.map((jobs) => this.#addIfRoom(jobs, changes)) };
+        return yield* this.#add(operation.jobs, changes);
+      case 'addJobsOfCalls': {
+        const calls: OperationResult[] = [];
+        for (const jobs of operation.calls) calls.push(yield* this.#addIfRoom(jobs, changes));
+        return { calls };
+      }
       case 'joinWorker':
         return this.#join(operation, changes);
       case 'leaveWorker':
-        return this.#leave(operation, changes);
+        return yield* this.#leave(operation, changes);
       case 'expireWorker':
-        return this.#expire(operation, changes);
+        return yield* this.#expire(operation, changes);
       case 'completeJob':
         return this.#complete(this.#held(operation.job), operation.result, changes);
       case 'completeJobs':
-        return this.#completeAll(operation, changes);
+        return yield* this.#completeAll(operation, changes);
       case 'failJob':
         return this.#fail(operation, changes);
       case 'reportProgress': {
@@ -144,7 +153,7 @@ export class JobStore implements EntryStore {
         this.isPaused = operation.isPaused;
         return {};
       case 'delete':
-        return this.#delete(operation.key, changes);
+        return yield* this.#delete(operation.key, changes);
       case 'setSchedule':
         return this.#setSchedule(operation, changes);
       case 'deleteSchedule':
@@ -162,7 +171,7 @@ export class JobStore implements EntryStore {
   }
 
   /** Returns the ids that exist. Most often there are none, which takes less to send than the others. */
-  #add(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
+  *#add(jobs: readonly NewJob[], changes: JobChanges): Sliced<OperationResult> {
     const existing = new Set(jobs.filter(({ id }) => this.table.job(id) !== undefined));
     const added = existing.size === 0 ? jobs : jobs.filter((job) => !existing.has(job));
     const bytes = added.reduce((sum, job) => sum + sizeOfNew(job), 0);
@@ -173,26 +182,28 @@ export class JobStore implements EntryStore {
     for (const job of added) {
       if (ids?.has(job.id) !== true) changes.add(job);
       ids?.add(job.id);
+      if (changes.context.endsSlice()) yield;
     }
     return existing.size === 0 ? {} : { ids: [...existing].map(({ id }) => id) };
   }
 
-  #addIfRoom(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
+  *#addIfRoom(jobs: readonly NewJob[], changes: JobChanges): Sliced<OperationResult> {
     try {
-      return this.#add(jobs, changes);
+      return yield* this.#add(jobs, changes);
     } catch (thrown) {
       if (thrown instanceof CommandRejectedError) return { full: thrown.message };
       throw thrown;
     }
   }
 
-  #completeAll(
+  *#completeAll(
     { worker, jobs }: Extract<JobOperation, { readonly type: 'completeJobs' }>,
     changes: JobChanges,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     for (const [id, token, result] of jobs) {
       const job = this.#find({ id, worker, token });
       if (job !== undefined) this.#complete(job, result, changes);
+      if (changes.context.endsSlice()) yield;
     }
     return {};
   }
@@ -263,17 +274,19 @@ export class JobStore implements EntryStore {
     return { changed: 1 };
   }
 
-  #leave(
+  *#leave(
     { worker: id, unfinished }: Extract<JobOperation, { readonly type: 'leaveWorker' }>,
     changes: JobChanges,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     const worker = this.table.worker(id);
-    if (worker === undefined || unfinished.length === 0) return changes.endWorker(id, 0);
+    if (worker === undefined || unfinished.length === 0) return yield* changes.endWorker(id, 0);
     this.table.setWorker({ ...worker, capacity: 0 });
     const kept = new Set(unfinished);
-    for (const job of this.table.jobsOf(id))
+    for (const job of this.table.jobsOf(id)) {
       if (!kept.has(job.id))
         changes.set(job, { ...job, state: 'ready', worker: null, sinceMs: changes.context.now });
+      if (changes.context.endsSlice()) yield;
+    }
     return { changed: 1 };
   }
 
@@ -304,22 +317,22 @@ export class JobStore implements EntryStore {
     return { changed: jobs.length };
   }
 
-  #expire(
+  *#expire(
     { worker: id, at }: Extract<JobOperation, { readonly type: 'expireWorker' }>,
     changes: JobChanges,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     const worker = this.table.worker(id);
     if (worker?.leasedAt !== at) return { changed: 0 };
     // The node has probably failed. Its other workers get no more jobs until they renew their leases.
     for (const other of this.#suspected.has(worker.by) ? [] : this.table.workers())
-      if (other.by === worker.by && other.id !== id) this.#suspect(other, changes);
+      if (other.by === worker.by && other.id !== id) yield* this.#suspect(other, changes);
     this.#suspected.add(worker.by);
-    return changes.endWorker(id, 1);
+    return yield* changes.endWorker(id, 1);
   }
 
   /** Gives a worker no more jobs, because its process seems to have ended. */
-  #suspect(worker: Worker, changes: JobChanges): OperationResult {
-    if (worker.active === 0) return changes.endWorker(worker.id, 0);
+  *#suspect(worker: Worker, changes: JobChanges): Sliced<OperationResult> {
+    if (worker.active === 0) return yield* changes.endWorker(worker.id, 0);
     if (worker.isLost) return { changed: 0 };
     // The process may be alive and work on its jobs until its lease ends.
     const lost = { ...worker, isLost: true };
@@ -329,10 +342,10 @@ export class JobStore implements EntryStore {
   }
 
   /** Deletes a job, or a worker whose process seems to have ended. */
-  #delete(key: SortKey, changes: JobChanges): OperationResult {
+  *#delete(key: SortKey, changes: JobChanges): Sliced<OperationResult> {
     const found = this.get(key);
     if (found === undefined) return { changed: 0 };
-    if (!('order' in found)) return this.#suspect(found, changes);
+    if (!('order' in found)) return yield* this.#suspect(found, changes);
     if (found.state === 'active')
       throw new CommandRejectedError(
         'active',

@@ -5,8 +5,8 @@ import type { Host } from '@mosaik/testing';
 import type { Group } from '../../../src/group.ts';
 import { createGroupsWith } from '../../../src/groups.ts';
 import type { ConsensusOptions, GroupsTestOptions } from '../../../src/options.ts';
+import { delayPacedWork } from '../../../src/testing.ts';
 import { startBase } from '../../support/world.ts';
-import { delayPacedWork } from '../cluster.ts';
 
 interface Numbers {
   readonly ids: number[];

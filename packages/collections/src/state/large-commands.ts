@@ -1,0 +1,73 @@
+import type { ApplyContext } from '@mosaik/groups';
+import type { Sliced } from '@mosaik/primitives';
+import type { Removal, StateChange } from './change.ts';
+import type { Command, CommandOperation, CommandResult, StoreOperation } from './command.ts';
+import type { GroupState, OnChange } from './group-state.ts';
+import { sliceRules } from './slice-rules.ts';
+
+/** Whether a command probably takes several ms. Other commands are applied in place, because a draft copies each page that it changes. */
+export function isLarge({ collections }: GroupState, command: Command, nowMs: number): boolean {
+  let items = command.if.length;
+  for (const operation of command.do) {
+    const collection = collections.get(operation.in);
+    items += listedIn(operation);
+    items += collection?.store.estimateChanges?.(operation as StoreOperation, collection.limits, nowMs) ?? 0;
+    if (items >= sliceRules.minItems) break;
+  }
+  return items >= sliceRules.minItems;
+}
+
+/** Returns the number of entries that an operation lists. */
+function listedIn(operation: CommandOperation): number {
+  switch (operation.type) {
+    case 'putAll':
+      return operation.entries.length;
+    case 'addAll':
+    case 'deleteAll':
+      return operation.keys.length;
+    case 'push':
+    case 'unshift':
+      return operation.values.length;
+    case 'addJobs':
+    case 'completeJobs':
+      return operation.jobs.length;
+    case 'addJobsOfCalls':
+      return operation.calls.reduce((sum, { length }) => sum + length, 0);
+    default:
+      return 1;
+  }
+}
+
+/** Applies a command to a copy of its collections. The state changes only in the last slice, so reads never show a part of the command. */
+export function* applyToDraft(
+  state: GroupState,
+  command: Command,
+  { sequence, now }: Pick<ApplyContext, 'sequence' | 'now'>,
+  onChange: OnChange,
+): Sliced<CommandResult> {
+  const written = new Set(command.do.map((operation) => operation.in));
+  const draft = state.clone(written);
+  // Collections that are only read need no copy, and keep their caches.
+  for (const { in: name } of command.if) {
+    const collection = state.collections.get(name);
+    if (collection !== undefined && !written.has(name)) draft.collections.set(name, collection);
+  }
+  draft.newLeases = [];
+  draft.touched = new Set();
+  const changes: (StateChange | Removal)[] = [];
+  try {
+    return yield* draft.applyInSlices(command, sequence, (change) => changes.push(change), now);
+  } finally {
+    // A rejected command also advances the position and the tokens.
+    adopt(state, draft);
+    for (const change of changes) onChange(change);
+  }
+}
+
+function adopt(state: GroupState, { collections, newLeases, touched, ...fields }: GroupState): void {
+  Object.assign(state, fields);
+  for (const [name, collection] of collections)
+    state.collections.set(name, Object.assign(state.collections.get(name) ?? {}, collection));
+  state.newLeases = newLeases && state.newLeases?.concat(newLeases);
+  state.touched = touched && state.touched?.union(touched);
+}

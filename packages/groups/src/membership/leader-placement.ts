@@ -18,6 +18,8 @@ export const defaultPlacementRules: PlacementRules = { surveyEveryMs: 10_000, su
 const REQUESTS_MIN = 10;
 /** Number of members that a survey considers, those with most requests. */
 const SENDERS_MAX = 16;
+/** Maximum number of members whose requests are counted. */
+const COUNTED_MAX = 4_096;
 /** A voter is clearly faster if requests take at most this share of the leader's time. Measured round trips vary by less. */
 const FASTER_SHARE = 0.8;
 /** Share of `surveyEveryMs` after which the answers are evaluated. Later ones are ignored. */
@@ -68,6 +70,8 @@ export class LeaderPlacement {
 
   /** Counts a request that a member has sent to this leader: commands that travel together, or a strong read. */
   requested(from: MemberId): void {
+    // No survey clears the counts while members keep changing.
+    if (this.#requests.size >= COUNTED_MAX) this.#requests.clear();
     this.#requests.set(from, (this.#requests.get(from) ?? 0) + 1);
   }
 

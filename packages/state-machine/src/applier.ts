@@ -121,6 +121,8 @@ export interface Applier<Result, Query, Answer> {
   outcomeOf(session: number, sequence: number): Outcome<Result> | undefined;
   /** Returns the size of the outcomes that are stored for a session, in bytes. */
   outcomeBytesOf(session: number): number;
+  /** Returns the state machine's estimate of its size in bytes, or 0 if it has none. */
+  estimateBytes(): number;
   /** Captures the current state. Its chunks can be read while further entries are applied, once `isCapturing` is false. */
   snapshot(): AppliedSnapshot;
   /**

@@ -43,6 +43,8 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
   applyEncoded?(state: State, command: ByteSpan, context: ApplyContext): EncodedResult<Result>;
   /** Answers a query from the state. Must not change it. Without this function, the group has no queries. */
   query?(state: State, query: Query, context: QueryContext): Answer;
+  /** Saves the copy of each answer. Set it only if answers share no object with the state, because callers may change them. Default false. */
+  readonly copiesAnswers?: boolean | undefined;
   /**
    * Returns the state in chunks, see `MachineInstance.snapshot`. Default: the whole state as CBOR, which takes about 10 ms per MiB. A large
    * state is encoded in steps of a few milliseconds. Other events run in between, but commands wait until the last step.
@@ -57,6 +59,8 @@ export interface MachineDefinition<State extends object, Command, Result, Query,
   restore?(chunks: StateChunks): Promise<State>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
   hash?(state: State): Uint8Array;
+  /** Estimates the size of the state in bytes, so that a member frees its log soon after large deletions. See `MachineInstance.estimateBytes`. */
+  estimateBytes?(state: State): number;
   /** Codecs for commands, results, queries and answers. Default CBOR. */
   readonly codecs?: Partial<MachineCodecs<Command, Result, Query, Answer>> | undefined;
   /** Whether members with this machine should become leader. Default `normal`. */
@@ -131,6 +135,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
 {
   readonly #definition: MachineDefinition<State, Command, Result, Query, Answer>;
   readonly allowsPauses = true;
+  readonly copiesAnswers: boolean;
   readonly hash?: () => Uint8Array;
   readonly applyEncoded?: (command: ByteSpan, context: ApplyContext) => EncodedResult<Result>;
   readonly #stateCheck: StateCheck | undefined;
@@ -138,6 +143,7 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
 
   constructor(definition: MachineDefinition<State, Command, Result, Query, Answer>, state?: State) {
     this.#definition = definition;
+    this.copiesAnswers = definition.copiesAnswers === true;
     this.#state = state ?? requireState('initial', definition.initial());
     const { hash, applyEncoded, snapshot } = definition;
     if (snapshot === undefined) this.#stateCheck = new StateCheck(definition.signature);
@@ -165,6 +171,10 @@ class DefinedInstance<State extends object, Command, Result, Query, Answer>
         `a query to ${signature}`,
       );
     return requireSynchronous('query', ask(this.#state, query, context));
+  }
+
+  estimateBytes(): number {
+    return this.#definition.estimateBytes?.(this.#state) ?? 0;
   }
 
   snapshot(): SnapshotChunks {

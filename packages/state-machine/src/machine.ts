@@ -85,6 +85,8 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
   onPause?(): void;
   /** Reads the state. Must not change it. */
   query(query: Query, context: QueryContext): Answer;
+  /** Whether `query` returns only new objects and byte arrays. Otherwise the member copies each answer with its codec. Default false. */
+  readonly copiesAnswers?: boolean;
   /**
    * Returns the state at the time of the call, in chunks of at most 2 GiB. Large chunks block the event loop. The chunks are read while further commands are applied, which
    * must not affect them: copy a small state, and keep a large one in a structure that can be cloned cheaply. Equal states must produce
@@ -95,6 +97,11 @@ export interface MachineInstance<Command = unknown, Result = unknown, Query = un
   restore(chunks: StateChunks): Promise<void>;
   /** Returns a hash of the state, for the comparison with other members. Default: a hash of the snapshot. */
   hash?(): Uint8Array;
+  /**
+   * Estimates the size of the state in bytes. If a state of at least 8 MiB falls below a quarter of its size, the member takes an early snapshot
+   * and removes the old entries. Called at each snapshot, and every few seconds while a large state changes. Need not be deterministic.
+   */
+  estimateBytes?(): number;
 }
 
 /** An immutable result that is only encoded or decoded if needed. */

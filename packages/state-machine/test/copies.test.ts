@@ -46,6 +46,22 @@ describe('a state', () => {
     expect(applier.query(null)).toEqual([{ n: 1 }, { n: 2 }]);
   });
 
+  it('of the replicated map does not change when the bytes of an answer are changed', () => {
+    const { applier } = started(keyValue<{ bytes: Uint8Array }>());
+    const values = [3, 3_000].map((length) => ({ bytes: new Uint8Array(length) }));
+    applier.apply([
+      commandEntry(2, [
+        run(
+          1,
+          1,
+          values.map((value, key) => ({ put: `${key}`, value })),
+        ),
+      ]),
+    ]);
+    for (const { value } of applier.query({ from: '' }).entries) new Uint8Array(value.bytes.buffer).fill(9);
+    expect(applier.query({ from: '' }).entries.map(({ value }) => value)).toEqual(values);
+  });
+
   it('that apply cannot change in place is refused, with the remedy', () => {
     const Sum = machine({
       signature: 'test.primitive/1',

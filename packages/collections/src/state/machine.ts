@@ -22,6 +22,9 @@ export type StateEvent =
 
 export type CollectionsMachine = StateMachine<Command, CommandResult, null, null>;
 
+/** Approximate size of an entry in a snapshot and in the log, without its key and value. */
+const ENTRY_BYTES = 64;
+
 /** One replica of a group's collections. */
 export class CollectionsInstance implements MachineInstance<Command, CommandResult, null, null> {
   readonly allowsPauses = true;
@@ -55,6 +58,12 @@ export class CollectionsInstance implements MachineInstance<Command, CommandResu
 
   query(): null {
     return null;
+  }
+
+  estimateBytes(): number {
+    return this.state.collections
+      .values()
+      .reduce((sum, { store }) => sum + store.bytes + ENTRY_BYTES * store.size, 0);
   }
 
   snapshot(): SnapshotChunks {

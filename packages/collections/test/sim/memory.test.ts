@@ -56,6 +56,20 @@ it.each([
     }),
 );
 
+it('an idle map frees the memory of its snapshot and its log after it was cleared', { tags: 'slow' }, () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));
+    const before = await bufferBytes();
+    for (let batch = 0; batch < 40; batch++)
+      await images.setAll(
+        Array.from({ length: 500 }, (_, key) => [`${batch} ${key}`, new Uint8Array(1_000)] as const),
+      );
+    await images.clear();
+    await world.sleep(11_000);
+    expect((await bufferBytes()) - before).toBeLessThan(8_000_000);
+  }),
+);
+
 it('a closed handle keeps neither the log nor the recent changes in memory', { tags: 'slow' }, () =>
   inWorld({ seed: 1 }, async (world) => {
     const images = await (await startNode(world, 'node')).collections.open(map<Uint8Array>('images'));

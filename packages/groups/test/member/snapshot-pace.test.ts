@@ -33,6 +33,7 @@ async function startMember(world: World, snapshotEvery = 10_000) {
   const applier = {
     applied: { index: 0 },
     versionSince: 0,
+    estimateBytes: () => 0,
     captureSteps: 0,
     snapshot: () => ({ chunks: encode() }),
   };

@@ -48,6 +48,7 @@ async function snapshotsOf({
   const applier = {
     applied: { index: startIndex },
     versionSince: 0,
+    estimateBytes: () => 0,
     captureSteps,
     snapshot: () => ({ chunks: state }),
   };

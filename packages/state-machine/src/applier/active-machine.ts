@@ -24,7 +24,8 @@ interface ActiveMachineOptions {
 /** An answer, which may be part of the state, and the codec with which it must be copied. */
 interface Answered {
   readonly answer: unknown;
-  readonly codec: Codec<unknown>;
+  /** Undefined if the answer is a copy already. */
+  readonly codec: Codec<unknown> | undefined;
 }
 
 /** A running version of a state machine. */
@@ -119,7 +120,10 @@ export class ActiveMachine {
       return { answer: machine.create('temporary').query(query, { index }), codec: machine.codecs.answer };
     const { definition, instance } = this.require();
     const { input } = translate(machine, 'query', { input: query, version: versionOf(definition) });
-    return { answer: instance.query(input, { index }), codec: definition.codecs.answer };
+    return {
+      answer: instance.query(input, { index }),
+      codec: instance.copiesAnswers === true ? undefined : definition.codecs.answer,
+    };
   }
 
   /**

@@ -331,7 +331,12 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
     invariant(!this.isMidEntry, 'the state cannot be queried within an entry');
     const moment = { index: this.#applied.index, isUnused: this.isUnused };
     const { answer, codec } = this.#machine.query(query, moment);
-    return (isShareable(answer) ? answer : codec.decode(copyingCodec(codec).encode(answer))) as Answer;
+    if (codec === undefined || isShareable(answer)) return answer as Answer;
+    return codec.decode(copyingCodec(codec).encode(answer)) as Answer;
+  }
+
+  estimateBytes(): number {
+    return this.isUnused ? 0 : (this.#machine.instance.estimateBytes?.() ?? 0);
   }
 
   snapshot(): AppliedSnapshot {

@@ -31,6 +31,11 @@ export class MapState {
     this.#pages = pages.length > 0 ? pages : [new MapPage()];
   }
 
+  /** Returns the size of all records. Reads the size of each page. */
+  countBytes(): number {
+    return this.#pages.reduce((sum, page) => sum + page.startOf(page.size), 0);
+  }
+
   get(key: ByteSpan): MapRecord | undefined {
     const page = this.#pageAt(this.#placeOf(key));
     const found = page.find(key);

@@ -77,7 +77,9 @@ export function keyValue<Value = unknown>(): StateMachine<
       applyTo<Value>(state, command, sequence).value(),
     applyEncoded: (state, command, { sequence }) => applyEncodedTo<Value>(state, command, sequence),
     query: (state: MapState, query: MapQuery) => answerFrom<Value>(state, query),
+    copiesAnswers: true,
     snapshot: (state: MapState) => state.snapshot(),
+    estimateBytes: (state: MapState) => state.countBytes(),
     restore: (chunks) => MapState.restore(chunks),
   });
 }

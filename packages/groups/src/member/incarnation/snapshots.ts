@@ -9,6 +9,7 @@ import type { Lineage } from '../../wire/lineage.ts';
 import { type LogMark, LogMemory } from './log-memory.ts';
 import { type Capture, writeSnapshot } from './log-recovery.ts';
 import { SnapshotPacer } from './snapshot-pacer.ts';
+import { StateSize } from './state-size.ts';
 
 const log = createLog('groups:snapshots');
 
@@ -32,7 +33,7 @@ const FETCHED_BYTES = 256 * 1024 ** 2;
 const CAPTURE_STEPS = 8;
 const CAPTURE_FACTOR_MAX = 32;
 
-/** Interval at which a log in memory tries again to remove entries that another member is fetching, in ms. */
+/** Interval at which a member tries again to remove entries that another member is fetching, in ms. */
 const PRUNE_RETRY_MS = 10_000;
 
 interface SnapshotsOptions {
@@ -74,6 +75,7 @@ export class Snapshots {
   #pruned = 0;
   /** Undefined if the log is on disk or closed. */
   #memory: LogMemory | undefined;
+  readonly #size: StateSize;
   #retry: Timer | undefined;
   taken = 0;
 
@@ -83,6 +85,7 @@ export class Snapshots {
     this.#storedIndex = this.#lastIndex;
     this.#openedIndex = this.#lastIndex;
     this.#bytes = options.bytes;
+    this.#size = new StateSize(options, () => this.takeMissed());
     if (options.log.durability === 'memory')
       this.#memory = new LogMemory(options.runtime, () => this.takeMissed());
   }
@@ -114,9 +117,14 @@ export class Snapshots {
     return this.#options.settings.snapshotEvery * 2 ** Math.floor(Math.log2(factor));
   }
 
-  /** Whether a snapshot is due at once: entries need an earlier version of the state machine, or the process needs their memory. */
+  /** Index up to which entries are removed early, because the process needs their memory or most of their data was deleted. */
+  get #unneeded(): number {
+    return Math.max(this.#memory?.unneeded ?? 0, this.#size.unneeded);
+  }
+
+  /** Whether a snapshot is due at once: entries need an earlier version of the state machine, or are to be removed early. */
   get #isOverdue(): boolean {
-    return Math.max(this.#options.applier.versionSince, this.#memory?.unneeded ?? 0) > this.#lastIndex;
+    return Math.max(this.#options.applier.versionSince, this.#unneeded) > this.#lastIndex;
   }
 
   /** Prevents new snapshots until the returned object is disposed. Returns undefined while a snapshot is being written. */
@@ -136,6 +144,7 @@ export class Snapshots {
   applied(index: LogIndex): void {
     const { replica, applier } = this.#options;
     this.#memory?.applied({ index, appliedBytes: replica.appliedBytes }, this.#bytes);
+    this.#size.changed();
     if (!this.#isDue(index)) return;
     if (this.#isLocked || replica.isBusyWithSnapshot || applier.applied.index !== index) return;
     const meta = replica.snapshotAt(index);
@@ -147,6 +156,7 @@ export class Snapshots {
     this.#appliedWeight = replica.appliedWeight;
     const unpruned = this.#recent.filter((snapshot) => snapshot.index > this.#pruned);
     this.#recent = [...unpruned, { index, appliedBytes: this.#appliedBytes }];
+    this.#size.measure();
     const { chunks } = applier.snapshot();
     this.#writing = this.#write({ meta, chunks, ...pace }, unneeded);
   }
@@ -200,6 +210,7 @@ export class Snapshots {
     this.#appliedWeight = this.#options.replica.appliedWeight;
     this.#pruned = Math.max(this.#pruned, index);
     this.#memory?.pruned(index);
+    this.#size.measure();
   }
 
   /** Resolves when no snapshot is being written. */
@@ -211,6 +222,7 @@ export class Snapshots {
   close(): Promise<void> {
     this.#memory?.close();
     this.#memory = undefined;
+    this.#size.close();
     this.#retry?.cancel();
     return this.idle();
   }
@@ -249,10 +261,10 @@ export class Snapshots {
     this.#memory?.pruned(upTo);
   }
 
-  /** Removes the entries whose memory the process needs, as far as a snapshot covers them. */
-  #freeMemory(): void {
+  /** Removes the unneeded entries, as far as a snapshot covers them. */
+  #pruneEarly(): void {
     const { runtime, replica } = this.#options;
-    const unneeded = Math.min(this.#memory?.unneeded ?? 0, this.#storedIndex);
+    const unneeded = Math.min(this.#unneeded, this.#storedIndex);
     if (unneeded <= this.#pruned || replica.isOver) return;
     const upTo = this.#prunable(this.#storedIndex as LogIndex, unneeded);
     if (upTo > this.#pruned && !this.#isLocked && !replica.isBusyWithSnapshot)
@@ -270,11 +282,11 @@ export class Snapshots {
     if (!wasStored && this.isSwitchStored) this.#options.onSwitchStored();
   }
 
-  /** Takes a snapshot that became due while none was possible, or frees memory. No further entry may follow. */
+  /** Takes a snapshot that became due while none was possible, or removes unneeded entries. No further entry may follow. */
   takeMissed(): void {
     const { applier, replica, fail } = this.#options;
     try {
-      if (!this.#isDue(applier.applied.index)) this.#freeMemory();
+      if (!this.#isDue(applier.applied.index)) this.#pruneEarly();
       else if (!applier.isMidEntry && !replica.isOver) this.applied(applier.applied.index);
     } catch (thrown) {
       fail(toError(thrown));

@@ -62,6 +62,8 @@ export interface Source {
   readonly lineage: string;
   /** Resolves when `check` returns true. @throws {ClosedError} when the source is closed. */
   until(description: string, check: (store: EntryStore) => boolean, options: WaitOptions): Promise<void>;
+  /** Undefined for a fixed state. */
+  readonly runtime?: Runtime;
   /** Only in a transaction: whether the entry existed before it. */
   isCommitted?(key: SortKey): boolean;
 }

@@ -27,6 +27,6 @@ export type * from './state/store.ts';
 export type * from './state/table.ts';
 export type * from './state/tree.ts';
 export type * from './values.ts';
-export { valuesOf } from './values.ts';
+export { pauseBeforeDecoding, valuesOf } from './values.ts';
 export type * from './version.ts';
 export { closeWorkers, type Workers } from './workers.ts';

@@ -6,9 +6,12 @@ import {
   DecodeError,
   equalBytes,
   inPlaceOf,
+  PACED,
+  type Runtime,
   requireLossless,
   toError,
   validateSync,
+  yieldNow,
 } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { ValueRefusedError } from './errors.ts';
@@ -53,6 +56,14 @@ export function readAs<Value>(wanted: Uint8Array, values: Values<Value>): (store
       return false;
     }
   };
+}
+
+/** Values of this size take up to a millisecond to decode. */
+const LARGE_VALUE_BYTES = 16 * 1024;
+
+/** Returns a pause after which a large value is decoded in a task of its own, because hundreds of callers may continue together. */
+export function pauseBeforeDecoding(runtime: Runtime | undefined, bytes: number): Promise<void> | undefined {
+  return runtime === undefined || bytes < LARGE_VALUE_BYTES ? undefined : yieldNow(runtime, PACED);
 }
 
 /** Checks the keys of a collection. */

@@ -1,15 +1,19 @@
 import type { Version } from '@mosaik/collections';
-import type { HeldJob, JobOperation, NewJob, Writer } from '@mosaik/collections/extension';
+import {
+  type HeldJob,
+  type JobOperation,
+  type NewJob,
+  pauseBeforeDecoding,
+  type Writer,
+} from '@mosaik/collections/extension';
 import {
   InvalidArgumentError,
-  PACED,
   requireAtLeast,
   requireInteger,
   requireKnownOptions,
   requireWaitOptions,
   traced,
   type WaitOptions,
-  yieldNow,
 } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { AddedJobs } from './added-jobs.ts';
@@ -179,9 +183,6 @@ export function jobWrites<Data, Result>(
   };
 }
 
-/** Results of this size are each decoded in a task of their own. Hundreds of callers may continue together. */
-const LARGE_RESULT_BYTES = 16 * 1024;
-
 function producerWrites<Data, Result>(
   { writer, sender, added }: { readonly writer: Writer; readonly sender: Sender; readonly added: AddedJobs },
   policy: JobPolicy<Data, Result>,
@@ -193,8 +194,9 @@ function producerWrites<Data, Result>(
     requireWaitOptions(options);
     const job = await finished.finished(requireId(id), options);
     if (job.state === 'failed') throw new JobFailedError(id, job.error ?? 'no reason is known');
-    if ((job.result?.length ?? 0) >= LARGE_RESULT_BYTES) await yieldNow(writer.runtime, PACED);
-    return (job.result === null ? undefined : values.result.decode(job.result)) as Result;
+    if (job.result === null) return undefined as Result;
+    await pauseBeforeDecoding(writer.runtime, job.result.length);
+    return values.result.decode(job.result);
   };
   const addAll = (jobs: readonly NewJob[], options: WaitOptions): Promise<readonly AddedJob<Result>[]> =>
     traced(policy.name, { kind: 'PRODUCER' }, (trace) =>

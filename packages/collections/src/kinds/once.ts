@@ -1,10 +1,10 @@
 import { requireWaitOptions, type WaitOptions } from '@mosaik/primitives';
 import { type CollectionDefinition, define, type Kind } from '../definition.ts';
 import { kindWithValues } from '../migration.ts';
-import type { Values } from '../values.ts';
+import { fixedValues, pauseBeforeDecoding, type Values } from '../values.ts';
 import type { Version } from '../version.ts';
 import { type CellOptions, ONLY_KEY } from './cell.ts';
-import { mapReads } from './map-reads.ts';
+import { mapReads, tableOf } from './map-reads.ts';
 import type { WriteResult } from './results.ts';
 
 /** Reads of a value that is set once. */
@@ -60,7 +60,10 @@ function onceKind<Value>(
         async value(options = {}) {
           requireWaitOptions(options);
           await source.until('the value is set', ({ size }) => size > 0, options);
-          return get(ONLY_KEY) as Value;
+          // The handle may be closed or migrated during the pause.
+          const [entry, fixed] = [tableOf(source).get(ONLY_KEY), fixedValues(values)];
+          await pauseBeforeDecoding(source.runtime, entry?.value.length ?? 0);
+          return (entry && fixed.read(entry)) as Value;
         },
       };
     },
@@ -71,7 +74,10 @@ function onceKind<Value>(
         const isFirst = failed === undefined;
         // A transaction discards the result, and its value may be of a version that the group does not store yet.
         const stored = found ?? (writer.live && operation.value);
-        return { version, isFirst, value: stored === undefined ? value : values.decode(stored) };
+        if (stored === undefined) return { version, isFirst, value };
+        const fixed = fixedValues(values);
+        if (writer.live !== undefined) await pauseBeforeDecoding(writer.runtime, stored.length);
+        return { version, isFirst, value: fixed.decode(stored) };
       },
     }),
     change: ({ after }, version) => ({

@@ -3,7 +3,7 @@ import type { Writer, Written } from '../definition.ts';
 import type { StoreOperation } from '../state/command.ts';
 import { sameValueAs } from '../state/same-value.ts';
 import type { CollectionKey } from '../state/sort-key.ts';
-import { readAs, type Values } from '../values.ts';
+import { pauseBeforeDecoding, readAs, type Values } from '../values.ts';
 import { positionOf } from '../version.ts';
 
 interface ComparedWrite<Value> {
@@ -29,13 +29,14 @@ export async function writeIfEqual<Value>(
   const hasOwnCodec = values.sameAs !== sameValueAs;
   const stored = hasOwnCodec ? writer.live && writer.store.get(key)?.value : undefined;
   // The group compares as CBOR, which may confuse two values of another codec. No entry has the position -1, so that command only reads.
-  const isEqualOnlyAsCbor = stored !== undefined && !isWanted(stored) && sameValueAs(wanted)(stored);
+  const isEqualOnlyAsCbor = stored !== undefined && sameValueAs(wanted)(stored) && !isWanted(stored);
   const written = await writer.run([operation], options, [
     isEqualOnlyAsCbor ? { key, at: -1 } : { key, value: wanted },
   ]);
   const { found } = written;
   // A transaction has already ended its attempt.
   if (found === undefined || writer.live === undefined) return written;
+  if (hasOwnCodec || values.mayConvert) await pauseBeforeDecoding(writer.runtime, found.length);
   if (!(hasOwnCodec && isWanted(found)) && !(values.mayConvert && readAs(wanted, values)(found)))
     return written;
   // The position keeps the repetition from overwriting a later write of the same bytes.

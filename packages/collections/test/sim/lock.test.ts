@@ -4,7 +4,7 @@ import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import { type HeldLock, lock } from '../../src/index.ts';
 import { lockRules } from '../../src/kinds/lock-rules.ts';
-import { inWorld, type Node, startNode } from '../support/cluster.ts';
+import { inWorld, type Node, startNode, withPauses } from '../support/cluster.ts';
 
 const Migration = lock('migration');
 const leaseMs = 3_000;
@@ -223,7 +223,9 @@ describe('a lock', () => {
     }));
 
   it('has at most one holder whose signal has not fired, in all failures', async () => {
-    await eachSeed({ count: 1, long: 300 }, contend);
+    await eachSeed({ count: 1, long: 300 }, (seed) =>
+      seed % 2 === 1 ? withPauses(() => contend(seed)) : contend(seed),
+    );
   }, 600_000);
 
   it('has two holders if they rely on their leases for too long, which the simulation detects', async () => {

@@ -1,6 +1,6 @@
 import type { HeldJob, Job, JobOperation, JobStore, Writer } from '@mosaik/collections/extension';
 import { CommandRejectedError } from '@mosaik/groups/definitions';
-import { sleep, TimeoutError, type Timer, toError, traced } from '@mosaik/primitives';
+import { sleep, TimeoutError, type Timer, type TurnBudget, toError, traced } from '@mosaik/primitives';
 import { isUnsendable } from '../batch.ts';
 import { JobCancelledError, JobLostError, PermanentJobError } from '../errors.ts';
 import { type JobValues, progressValues } from '../job.ts';
@@ -20,6 +20,8 @@ export interface AttemptOptions<Data, Result> {
   readonly name: string;
   readonly writer: Writer;
   readonly lease: WorkerLease;
+  /** Limits the jobs that start in one turn of the event loop. */
+  readonly starts: TurnBudget;
   readonly values: JobValues<Data, Result>;
   readonly handler: JobHandler<Data, Result>;
   /** Number of failed attempts after which a job fails, unless the job has a number of its own. */
@@ -98,7 +100,7 @@ export class Attempt<Data, Result> {
   }
 
   async #outcome(): Promise<JobOperation | undefined> {
-    const { values } = this.#options;
+    const { values, starts } = this.#options;
     let job: ActiveJob<Data>;
     try {
       job = this.#activeJob();
@@ -107,7 +109,9 @@ export class Attempt<Data, Result> {
     }
     try {
       const result = await this.#handle(job);
-      const encoded = result === undefined ? null : values.result.encode(result as Result);
+      // Handlers that return large results at once would otherwise all start in one turn.
+      const encoded =
+        result === undefined ? null : starts.measure(() => values.result.encode(result as Result));
       return { type: 'completeJob', job: this.held, result: encoded };
     } catch (thrown) {
       const { signal } = this.#stopped;

@@ -2,7 +2,7 @@ import { JobStore } from '@mosaik/collections/testing';
 import { countPerTurn } from '@mosaik/testing';
 import { expect, it, vi } from 'vitest';
 import { type JobInfo, queue } from '../../src/index.ts';
-import { onNode } from '../support/cluster.ts';
+import { onNode, withPauses } from '../support/cluster.ts';
 
 const COUNT = 600;
 const Tasks = queue<number, number>('tasks');
@@ -96,32 +96,29 @@ it('a new worker receives thousands of jobs over several turns of the event loop
     expect(commands.max).toBe(1);
   }));
 
-it('several new workers receive thousands of jobs over several turns of the event loop', () =>
-  onNode(async ({ queues, host }, world) => {
-    const tasks = await queues.open(Tasks);
-    const added = await tasks.addAll(jobs(3_000));
-    const moved = countPerTurn(host.runtime);
-    const { apply } = JobStore.prototype;
-    using _applied = vi.spyOn(JobStore.prototype, 'apply').mockImplementation(function (
-      this: JobStore,
-      operation,
-      context,
-    ) {
-      const before = this.table.count('active');
-      const result = apply.call(this, operation, context);
-      if (operation.type === 'joinWorker')
-        times(Math.abs(this.table.count('active') - before), () => moved.count());
-      return result;
-    });
-    const options = { concurrency: 500, closeTimeoutMs: 0 };
-    const workers = times(6, () => tasks.work(() => new Promise(() => {}), options));
-    await world.until(() => workers.every(({ active }) => active === 500));
-    await Promise.all(workers.map((worker) => worker.close()));
-    expect(moved.max).toBeLessThanOrEqual(1_000);
-    expect(tasks.workers).toEqual([]);
-    // No job has gone to a worker that was waiting to close.
-    expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
-  }));
+it('several workers receive and return their jobs over several turns of the event loop if commands are slow', () =>
+  withPauses(() =>
+    onNode(async ({ queues }, world) => {
+      const tasks = await queues.open(Tasks);
+      const added = await tasks.addAll(jobs(300));
+      const active = new Set<number>();
+      const untilActive = async (count: number): Promise<number[]> => {
+        for (active.clear(); tasks.counts.active !== count; await world.sleep(1))
+          active.add(tasks.counts.active);
+        return [...active];
+      };
+      const options = { concurrency: 100, closeTimeoutMs: 0 };
+      const workers = times(3, () => tasks.work(() => new Promise(() => {}), options));
+      expect(await untilActive(300)).toEqual([0, 100, 200]);
+      await world.until(() => workers.every((worker) => worker.active === 100));
+      const closed = Promise.all(workers.map((worker) => worker.close()));
+      expect(await untilActive(0)).toEqual([300, 200, 100]);
+      await closed;
+      expect(tasks.workers).toEqual([]);
+      // No job has gone to a worker that was waiting to close.
+      expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
+    }),
+  ));
 
 it('a job that is cancelled while it waits for its turn does not start', () =>
   onNode(async ({ queues }, world) => {

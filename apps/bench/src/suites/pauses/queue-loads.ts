@@ -1,4 +1,4 @@
-import { type JobQueue, queue } from 'mosaik';
+import { type JobQueue, type Network, queue } from 'mosaik';
 import { ALONE, type Load, range, sliced } from './load.ts';
 
 /** The loads of job queues, by the names of their results. */
@@ -27,21 +27,58 @@ export const queueLoads: Readonly<Record<string, Load>> = {
   },
   'start-jobs-20000': {
     async prepare(node) {
-      const jobs = await node.queues.open(queue<number, number>('jobs'), ALONE);
-      for (const _ of range(20)) await jobs.addAll(range(1_000).map((data) => ({ data })));
-      const started = Promise.withResolvers<void>();
-      let left = 20_000;
-      const handler = (): Promise<number> => {
-        if (--left === 0) started.resolve();
-        return new Promise(() => {});
-      };
-      return async () => {
-        for (const _ of range(20)) jobs.work(handler, { concurrency: 1_000 });
-        await started.promise;
-      };
+      const jobs = await withBacklog(node, 20);
+      return () => startWorkers(jobs, 20).started;
+    },
+  },
+  'resume-jobs-20000': {
+    async prepare(node) {
+      const jobs = await withBacklog(node, 20);
+      await jobs.pause();
+      const { started } = startWorkers(jobs, 20);
+      return () => Promise.all([jobs.resume(), started]);
+    },
+  },
+  'return-jobs-20000': {
+    async prepare(node) {
+      const { workers, started } = startWorkers(await withBacklog(node, 20), 20);
+      await started;
+      return () => Promise.all(workers.map((worker) => worker.close()));
+    },
+  },
+  'rate-limits-200': {
+    async prepare(node) {
+      const jobs = await withBacklog(node, 20, { concurrency: 100, starts: 50, periodMs: 1_000 });
+      return () => startWorkers(jobs, 20).started;
     },
   },
 };
+
+/** Opens a queue with waiting jobs. With `perKey`, they have 200 keys. */
+async function withBacklog(
+  node: Network,
+  thousands: number,
+  perKey?: { concurrency: number; starts: number; periodMs: number },
+): Promise<JobQueue<number, number>> {
+  const jobs = await node.queues.open(queue<number, number>('jobs', { perKey }), ALONE);
+  for (const _ of range(thousands))
+    await jobs.addAll(range(1_000).map((data) => ({ data, key: perKey && `${data % 200}` })));
+  return jobs;
+}
+
+/** Starts workers for a thousand jobs each, which never finish. */
+function startWorkers(jobs: JobQueue<number, number>, count: number) {
+  const { promise: started, resolve } = Promise.withResolvers<void>();
+  let left = 1_000 * count;
+  const handler = (): Promise<number> => {
+    if (--left === 0) resolve();
+    return new Promise(() => {});
+  };
+  return {
+    started,
+    workers: range(count).map(() => jobs.work(handler, { concurrency: 1_000, closeTimeoutMs: 0 })),
+  };
+}
 
 /** Adds a thousand jobs at a time, and waits for their results. */
 async function runJobs(jobs: JobQueue<number, number>, thousands: number): Promise<void> {

@@ -139,7 +139,7 @@ export class JobKeeper {
     this.#sendInSlices(operations).then(ended, ended);
   }
 
-  /** Members apply a command in one step, so each contains a limited number of jobs. */
+  /** Later commands wait while one is applied, so each contains a limited number of jobs. */
   async #sendInSlices(operations: readonly CommandOperation[]): Promise<void> {
     let [first, items] = [0, 0];
     for (const [index, operation] of operations.entries()) {

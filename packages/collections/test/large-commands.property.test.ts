@@ -141,7 +141,6 @@ it.each<[string, object[], object, number]>([
     1_000,
   ],
   ['evicts from a list', [push(MANY), create('list', 1, 2)], push(1), 1_000],
-  ['writes to a map', [], putAll(MANY), 1_000],
 ])(
   'a command that %s and changes 1,000 entries has slices, unlike the next small one',
   (_, earlier, operation, now) => {
@@ -151,3 +150,7 @@ it.each<[string, object[], object, number]>([
     expect(member.slices(commandOf([advance, push(1), take(1)]), now)).toBeUndefined();
   },
 );
+
+it('a bulk write is applied in place, so that its map keeps its caches', () => {
+  expect(createMember(MANY).slices(commandOf([putAll(MANY)]), 1_000)).toBeUndefined();
+});

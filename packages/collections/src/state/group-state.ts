@@ -173,14 +173,8 @@ export class GroupState {
     this.#before = this.at;
     this.at = at;
     this.#now = now;
-    let failed = 0;
-    for (
-      ;
-      failed < command.if.length && this.#holds(command.if[failed] as CommandCondition, command);
-      failed++
-    )
-      if (this.#endsSlice()) yield;
-    if (failed < command.if.length) {
+    const failed = command.if.findIndex((condition) => !this.#holds(condition, command));
+    if (failed >= 0) {
       const { in: name, key } = command.if[failed] as CommandCondition;
       // A check of reads needs no value, and the group would keep it as a result.
       const needsValue = key !== undefined && command.do.length > 0;

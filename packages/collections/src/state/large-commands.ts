@@ -1,41 +1,21 @@
 import type { ApplyContext } from '@mosaik/groups';
 import type { Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
-import type { Command, CommandOperation, CommandResult, StoreOperation } from './command.ts';
+import type { Command, CommandResult, StoreOperation } from './command.ts';
 import type { GroupState, OnChange } from './group-state.ts';
 import { sliceRules } from './slice-rules.ts';
 
-/** Whether a command probably takes several ms. Other commands are applied in place, because a draft copies each page that it changes. */
+/**
+ * Whether a command probably changes many more entries than it lists. Other commands are applied in place, because a draft copies each page
+ * that it changes and has no caches.
+ */
 export function isLarge({ collections }: GroupState, command: Command, nowMs: number): boolean {
-  let items = command.if.length;
+  let items = 0;
   for (const operation of command.do) {
     const collection = collections.get(operation.in);
-    items += listedIn(operation);
     items += collection?.store.estimateChanges?.(operation as StoreOperation, collection.limits, nowMs) ?? 0;
-    if (items >= sliceRules.minItems) break;
   }
   return items >= sliceRules.minItems;
-}
-
-/** Returns the number of entries that an operation lists. */
-function listedIn(operation: CommandOperation): number {
-  switch (operation.type) {
-    case 'putAll':
-      return operation.entries.length;
-    case 'addAll':
-    case 'deleteAll':
-      return operation.keys.length;
-    case 'push':
-    case 'unshift':
-      return operation.values.length;
-    case 'addJobs':
-    case 'completeJobs':
-      return operation.jobs.length;
-    case 'addJobsOfCalls':
-      return operation.calls.reduce((sum, { length }) => sum + length, 0);
-    default:
-      return 1;
-  }
 }
 
 /** Applies a command to a copy of its collections. The state changes only in the last slice, so reads never show a part of the command. */

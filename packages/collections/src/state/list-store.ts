@@ -98,7 +98,7 @@ export class ListStore implements EntryStore {
     if ('value' in operation) return estimateEvictions(this, limits, operation.value.length);
     if (!('values' in operation)) return 0;
     const bytes = operation.values.reduce((sum, { length }) => sum + length, 0);
-    return estimateEvictions(this, limits, bytes);
+    return Math.max(0, estimateEvictions(this, limits, bytes) - operation.values.length);
   }
 
   clone(): ListStore {
@@ -151,13 +151,11 @@ export class ListStore implements EntryStore {
     });
     const bytes = added.reduce((sum, element) => sum + sizeOfElement(element), 0);
     this.#requireRoom({ entries: added.length, bytes, last: end ? undefined : added.at(-1) }, context);
-    const ids: string[] = [];
-    for (const element of added) {
-      const [key, index] = [idOf(element), from + ids.length];
+    const ids = added.map((element, offset) => {
+      const [key, index] = [idOf(element), from + offset];
       changed({ key, index, before: undefined, after: this.#elements.insert(index, element) });
-      ids.push(key);
-      if (context.endsSlice()) yield;
-    }
+      return key;
+    });
     const dropped = yield* this.#makeRoom(context);
     return { ids, index: Math.max(0, from - dropped) };
   }

@@ -34,20 +34,21 @@ export class TableStore implements EntryStore {
     return this.table.get(key);
   }
 
+  /** Has only one slice, because these operations change only the entries that they list. */
   *apply(operation: StoreOperation, context: OperationContext): Sliced<OperationResult> {
     switch (operation.type) {
       case 'put':
         return { before: this.#put(operation.key, operation.value, context)?.value };
       case 'putAll':
-        yield* countChanged(operation.entries, context, (entry) => this.#put(entry[0], entry[1], context));
+        for (const entry of operation.entries) this.#put(entry[0], entry[1], context);
         return { changed: operation.entries.length };
       case 'addAll':
-        return { changed: yield* countChanged(operation.keys, context, (key) => this.#add(key, context)) };
+        return { changed: operation.keys.filter((key) => this.#add(key, context)).length };
       case 'delete':
         return { before: this.#delete(operation.key, context)?.value };
       case 'deleteAll':
         return {
-          changed: yield* countChanged(operation.keys, context, (key) => this.#delete(key, context)),
+          changed: operation.keys.filter((key) => this.#delete(key, context) !== undefined).length,
         };
       default:
         throw new CommandRejectedError('other-kind', 'the collection has no such operation');
@@ -104,20 +105,6 @@ export class TableStore implements EntryStore {
     if (before !== undefined) changed({ key, before, after: undefined });
     return before;
   }
-}
-
-/** Calls `change` for each item. Returns the number of truthy results. */
-function* countChanged<Item>(
-  items: readonly Item[],
-  context: OperationContext,
-  change: (item: Item) => unknown,
-): Sliced<number> {
-  let count = 0;
-  for (const item of items) {
-    if (change(item)) count++;
-    if (context.endsSlice()) yield;
-  }
-  return count;
 }
 
 /** Positions of different log lineages may be the same. */

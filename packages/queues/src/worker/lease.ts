@@ -1,4 +1,4 @@
-import type { CompletedJob, Writer } from '@mosaik/collections/extension';
+import type { CompletedJob, JobStore, Writer } from '@mosaik/collections/extension';
 import { type Semaphore, sleep, type Timer, type TurnBudget, untraced, yieldNow } from '@mosaik/primitives';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { Batch } from '../batch.ts';
@@ -29,6 +29,8 @@ export interface WorkerLeaseOptions {
   readonly capacity: () => number;
   /** Limits the commands that all workers of a queue or space send in one turn of the event loop. */
   readonly commands: TurnBudget;
+  /** Limits the jobs that the new workers of a queue or space receive in one turn. */
+  readonly assignedJobs: TurnBudget;
   /** Limits the large results that all workers of a queue send at once, by their bytes. */
   readonly results: Semaphore;
 }
@@ -189,16 +191,21 @@ export class WorkerLease {
 
   async #send(isNew: boolean): Promise<void> {
     const { runtime, process } = this.#writer;
-    const { leaseMs, commands } = this.#options;
+    const { leaseMs, commands, assignedJobs } = this.#options;
     // A single member applies commands in microtasks, so all steps would otherwise take one turn.
     if (!isNew && this.#isOutdated) await yieldNow(runtime);
     if (commands.spendItems() !== undefined) await commands.admit();
+    // Renewals do not wait, because the lease could end.
+    while (isNew && assignedJobs.pause !== undefined) await assignedJobs.pause;
     // The command that removes the worker may have been sent in the meantime.
     if (this.signal.aborted || (isNew && this.#leaving.signal.aborted)) return;
     const [sentAtMs, sentAtWallMs] = [runtime.now(), runtime.wallNow()];
     const capacity = this.#leaving.signal.aborted
       ? 0
       : Math.min(this.#options.capacity(), this.#capacity + CAPACITY_STEP);
+    const { isPaused, table } = this.#writer.store as JobStore;
+    const ready = isPaused ? 0 : table.count('ready');
+    if (capacity > this.#capacity) void assignedJobs.spendItems(Math.min(capacity - this.#capacity, ready));
     const { results } = await this.#writer.run(
       [
         {

@@ -9,6 +9,8 @@ export interface SharedByWorkers {
   readonly starts: TurnBudget;
   /** Limits the workers that register, renew their leases or close in one turn. They do not wait for the starts of jobs. */
   readonly commands: TurnBudget;
+  /** Limits the jobs that new workers receive in one turn. The renewals of other workers wait while they are assigned. */
+  readonly assignedJobs: TurnBudget;
   readonly results: Semaphore;
   /** The reason with which signals fire. Creating an error takes longer than ending a worker. */
   readonly closedError: ClosedError;
@@ -16,15 +18,21 @@ export interface SharedByWorkers {
 
 const STARTS_PER_TURN = 128;
 const COMMANDS_PER_TURN = 64;
+/** Assigning a job takes about 10 µs. */
+const ASSIGNED_JOBS_PER_TURN = 500;
 /** Size of the large results that are sent at once. Renewals wait behind them, and would otherwise be late on a narrow link. */
 const RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
 /** All queues of a space share these parts, because their workers close together. */
-const byHandle = new WeakMap<Live['workers'], Pick<SharedByWorkers, 'commands' | 'closedError'>>();
+const byHandle = new WeakMap<
+  Live['workers'],
+  Pick<SharedByWorkers, 'commands' | 'assignedJobs' | 'closedError'>
+>();
 
 export function sharedByWorkers(runtime: Runtime, live: Live): SharedByWorkers {
   const ofHandle = byHandle.get(live.workers) ?? {
     commands: new TurnBudget(runtime, COMMANDS_PER_TURN),
+    assignedJobs: new TurnBudget(runtime, ASSIGNED_JOBS_PER_TURN),
     closedError: new ClosedError('the worker is closed'),
   };
   byHandle.set(live.workers, ofHandle);

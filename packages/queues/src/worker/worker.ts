@@ -115,10 +115,16 @@ export class WorkerNode<Data, Result> extends Closable implements QueueWorker {
   }
 
   #newLease(): WorkerLease {
-    const { writer, leaseMs, concurrency, commands, results, assignments } = this.#options;
+    const { writer, leaseMs, concurrency, commands, assignedJobs, results, assignments } = this.#options;
     // Handlers whose lease has ended count towards the concurrency until they end. Otherwise an overloaded process would get even more work.
     const capacity = (): number => Math.max(0, concurrency - (this.#running.size - lease.active));
-    const lease: WorkerLease = new WorkerLease(writer, { leaseMs, capacity, commands, results });
+    const lease: WorkerLease = new WorkerLease(writer, {
+      leaseMs,
+      capacity,
+      commands,
+      assignedJobs,
+      results,
+    });
     const unsubscribe = assignments.subscribe(lease.id, (jobs) => {
       if (jobs === undefined && lease.isSuperseded) {
         void this.#leave(lease, []);

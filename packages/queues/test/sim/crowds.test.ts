@@ -96,6 +96,34 @@ it('a new worker receives thousands of jobs over several turns of the event loop
     expect(commands.max).toBe(1);
   }));
 
+it('several new workers receive thousands of jobs over several turns of the event loop', () =>
+  onNode(async ({ queues, host }, world) => {
+    const tasks = await queues.open(Tasks);
+    const added = await tasks.addAll(jobs(3_000));
+    const moved = countPerTurn(host.runtime);
+    const { apply } = JobStore.prototype;
+    using _applied = vi.spyOn(JobStore.prototype, 'apply').mockImplementation(function* (
+      this: JobStore,
+      operation,
+      context,
+    ) {
+      const before = this.table.count('active');
+      const result = yield* apply.call(this, operation, context);
+      if (operation.type === 'joinWorker')
+        times(Math.abs(this.table.count('active') - before), () => moved.count());
+      return result;
+    });
+    const options = { concurrency: 500, closeTimeoutMs: 0 };
+    const workers = times(6, () => tasks.work(() => new Promise(() => {}), options));
+    await world.until(() => workers.every(({ active }) => active === 500));
+    await Promise.all(workers.map((worker) => worker.close()));
+    expect(moved.max).toBeGreaterThan(0);
+    expect(moved.max).toBeLessThanOrEqual(1_000);
+    expect(tasks.workers).toEqual([]);
+    // No job has gone to a worker that was waiting to close.
+    expect(added.every(({ id }) => tasks.get(id)?.attempt === 1)).toBe(true);
+  }));
+
 it('several workers receive and return their jobs over several turns of the event loop if commands are slow', () =>
   withPauses(() =>
     onNode(async ({ queues }, world) => {

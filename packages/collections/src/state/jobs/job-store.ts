@@ -114,12 +114,9 @@ export class JobStore implements EntryStore {
   ): Sliced<OperationResult> {
     switch (operation.type) {
       case 'addJobs':
-        return yield* this.#add(operation.jobs, changes);
-      case 'addJobsOfCalls': {
-        const calls: OperationResult[] = [];
-        for (const jobs of operation.calls) calls.push(yield* this.#addIfRoom(jobs, changes));
-        return { calls };
-      }
+        return this.#add(operation.jobs, changes);
+      case 'addJobsOfCalls':
+        return { calls: operation.calls.map((jobs) => this.#addIfRoom(jobs, changes)) };
       case 'joinWorker':
         return this.#join(operation, changes);
       case 'leaveWorker':
@@ -129,7 +126,7 @@ export class JobStore implements EntryStore {
       case 'completeJob':
         return this.#complete(this.#held(operation.job), operation.result, changes);
       case 'completeJobs':
-        return yield* this.#completeAll(operation, changes);
+        return this.#completeAll(operation, changes);
       case 'failJob':
         return this.#fail(operation, changes);
       case 'reportProgress': {
@@ -171,7 +168,7 @@ export class JobStore implements EntryStore {
   }
 
   /** Returns the ids that exist. Most often there are none, which takes less to send than the others. */
-  *#add(jobs: readonly NewJob[], changes: JobChanges): Sliced<OperationResult> {
+  #add(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
     const existing = new Set(jobs.filter(({ id }) => this.table.job(id) !== undefined));
     const added = existing.size === 0 ? jobs : jobs.filter((job) => !existing.has(job));
     const bytes = added.reduce((sum, job) => sum + sizeOfNew(job), 0);
@@ -182,28 +179,26 @@ export class JobStore implements EntryStore {
     for (const job of added) {
       if (ids?.has(job.id) !== true) changes.add(job);
       ids?.add(job.id);
-      if (changes.context.endsSlice()) yield;
     }
     return existing.size === 0 ? {} : { ids: [...existing].map(({ id }) => id) };
   }
 
-  *#addIfRoom(jobs: readonly NewJob[], changes: JobChanges): Sliced<OperationResult> {
+  #addIfRoom(jobs: readonly NewJob[], changes: JobChanges): OperationResult {
     try {
-      return yield* this.#add(jobs, changes);
+      return this.#add(jobs, changes);
     } catch (thrown) {
       if (thrown instanceof CommandRejectedError) return { full: thrown.message };
       throw thrown;
     }
   }
 
-  *#completeAll(
+  #completeAll(
     { worker, jobs }: Extract<JobOperation, { readonly type: 'completeJobs' }>,
     changes: JobChanges,
-  ): Sliced<OperationResult> {
+  ): OperationResult {
     for (const [id, token, result] of jobs) {
       const job = this.#find({ id, worker, token });
       if (job !== undefined) this.#complete(job, result, changes);
-      if (changes.context.endsSlice()) yield;
     }
     return {};
   }

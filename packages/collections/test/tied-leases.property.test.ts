@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { LEASES_AT_ONCE, type Lease, type LeaseHolder, Leases } from '../src/state/lease.ts';
+import { LEASES_AT_ONCE, type Lease, type LeaseHolder } from '../src/state/lease.ts';
+import { Leases } from '../src/state/leases.ts';
 
 const small = fc.integer({ min: 1, max: 2 });
 const step = fc.record({

@@ -15,7 +15,8 @@ import {
 import { holds } from './condition.ts';
 import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
-import { grantLease, LEASE_AGES, type Lease, type LeaseRow, Leases, leaseKey } from './lease.ts';
+import { LEASE_AGES, type Lease, type LeaseRow, leaseKey } from './lease.ts';
+import { grantLease, Leases } from './leases.ts';
 import { currentLease, deleteRemovedLeases } from './removed-leases.ts';
 import { sliceRules } from './slice-rules.ts';
 import { copyKey, type SortKey } from './sort-key.ts';

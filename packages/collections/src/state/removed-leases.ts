@@ -1,6 +1,7 @@
 import type { Removal } from './change.ts';
 import type { CollectionKind } from './command.ts';
-import { LEASES_AT_ONCE, type Lease, type LeaseState, type Leases, leaseKey } from './lease.ts';
+import { LEASES_AT_ONCE, type Lease, leaseKey } from './lease.ts';
+import type { LeaseState, Leases } from './leases.ts';
 import type { SortKey } from './sort-key.ts';
 import type { EntryStore } from './store.ts';
 

@@ -195,5 +195,7 @@ function withWriter(row: unknown[], writers: readonly string[]): Row {
 function sizeOf(value: unknown): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return HEAD_BYTES + value.length;
   if (typeof value !== 'object' || value === null) return HEAD_BYTES;
-  return Object.values(value).reduce<number>((sum, part) => sum + sizeOf(part), HEAD_BYTES);
+  let bytes = HEAD_BYTES;
+  for (const part of Array.isArray(value) ? value : Object.values(value)) bytes += sizeOf(part);
+  return bytes;
 }

@@ -8,6 +8,7 @@ const SortedTree: typeof sorted.default = 'default' in sorted ? sorted.default :
 export interface Tree<Value> extends ISortedMap<SortKey, Value> {
   clone(): Tree<Value>;
   getPairOrNextLower(key: SortKey): [SortKey, Value] | undefined;
+  getPairOrNextHigher(key: SortKey): [SortKey, Value] | undefined;
   toArray(maxLength?: number): [SortKey, Value][];
   forEachPair(
     callback: (key: SortKey, value: Value, counter: number) => unknown,

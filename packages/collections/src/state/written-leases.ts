@@ -2,7 +2,8 @@ import type { Sliced } from '@mosaik/primitives';
 import type { Removal, StateChange } from './change.ts';
 import type { CollectionKind, CommandOperation } from './command.ts';
 import { workerKey } from './jobs/job.ts';
-import { grantLease, type LeaseState, leaseKey } from './lease.ts';
+import { leaseKey } from './lease.ts';
+import { grantLease, type LeaseState } from './leases.ts';
 import type { SortKey } from './sort-key.ts';
 import type { EntryStore, OperationContext } from './store.ts';
 

@@ -5,7 +5,8 @@ import { list, type MapReads, type MapWrites, map, priorityQueue, space } from '
 import { OpenGroup } from '../../src/replica/open-group.ts';
 import { CONVERTED_PER_SLICE } from '../../src/state/conversion.ts';
 import { GroupState } from '../../src/state/group-state.ts';
-import { type Lease, Leases, leaseKey } from '../../src/state/lease.ts';
+import { type Lease, leaseKey } from '../../src/state/lease.ts';
+import { Leases } from '../../src/state/leases.ts';
 import { Page } from '../../src/state/page.ts';
 import { createTree } from '../../src/state/tree.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
@@ -151,24 +152,13 @@ describe('a large collection', () => {
       const { collections } = await startNode(world, 'node');
       const scores = await collections.open(Scores);
       const [plain, tied] = [await collections.open(Scores), await collections.open(Scores)];
-      using applied = vi.spyOn(GroupState.prototype, 'apply');
       await Promise.all(entries.map(([key, value]) => scores.set(key, value, { forMs: 60_000 })));
       await scores.set('open', 1, { whileAlive: true });
-      let searched = 0;
-      // A search reads `by` of each lease.
-      for (const [, lease] of (applied.mock.contexts[0] as GroupState).leases.entries()) {
-        const { by } = lease;
-        Object.defineProperty(lease, 'by', {
-          get() {
-            searched++;
-            return by;
-          },
-        });
-      }
+      using searches = vi.spyOn(Leases.prototype, 'entries');
       await tied.set('tied', 1, { whileAlive: true });
       await plain.close();
       await tied.close();
-      expect(searched).toBe(0);
+      expect(searches).not.toHaveBeenCalled();
       expect([scores.has('tied'), scores.size]).toEqual([false, COUNT + 1]);
     }));
 
@@ -176,7 +166,7 @@ describe('a large collection', () => {
     'is cleared without reading its leases, unless others have many (%d each)',
     (count) => {
       const tree = createTree<Lease>();
-      const leases = new Leases(tree);
+      const leases = new Leases(undefined, tree);
       for (const [name, size] of [
         ['', count],
         ['a', COUNT],

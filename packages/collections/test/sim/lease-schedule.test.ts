@@ -1,6 +1,7 @@
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { map } from '../../src/index.ts';
+import { AppliedTimes } from '../../src/replica/leases/applied-times.ts';
 import { LeaseDeadlines } from '../../src/replica/leases/lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule } from '../../src/replica/leases/lease-schedule.ts';
 import { LEASES_AT_ONCE } from '../../src/state/lease.ts';
@@ -54,6 +55,29 @@ describe('the schedule of leases', () => {
       // A new schedule keeps the ages of the leases.
       await world.until(() => !sessions.has('short'), { withinMs: 3_300 });
     }));
+
+  it('forgets the times of leases that have ended, and keeps that of a remaining one', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const sessions = await (await startNode(world, 'writer')).collections.open(Sessions);
+      using read = vi.spyOn(AppliedTimes.prototype, 'of');
+      await sessions.set('long', 0, { forMs: 30_000 });
+      const startMs = world.now;
+      for (const key of keys) {
+        await sessions.set(key, 0, { forMs: 100 });
+        await world.sleep(10);
+      }
+      expect((read.mock.contexts[0] as AppliedTimes).size).toBeLessThan(1.1 * LEASES_AT_ONCE);
+      await world.until(() => sessions.size === 0, { withinMs: 5_000 + 2 * CHECK_MS });
+      expect(world.now - startMs).toBeGreaterThanOrEqual(30_000);
+    }));
+
+  it('counts a lease of another state from the start, although it has a known position', () => {
+    const replica = { state: { at: 10 } };
+    const times = new AppliedTimes(replica);
+    expect([times.of(5, 1_000), times.of(10, 2_000)]).toEqual([1_000, 1_000]);
+    replica.state = { at: 10 };
+    expect(times.of(5, 3_000)).toBe(3_000);
+  });
 
   it('removes entries with different durations each at its time', () =>
     inWorld({ seed: 1 }, async (world) => {
@@ -134,7 +158,10 @@ describe('a follower with more expired leases than the leader can end soon', () 
       using taken = vi.spyOn(LeaseSchedule.prototype, 'takeDue');
       await world.sleep(5 * CHECK_MS);
       expect(follower.size).toBeGreaterThanOrEqual(count - LEASES_AT_ONCE);
-      const due = taken.mock.results.flatMap(({ value }) => value).length;
+      // Postponed leases have a schedule of their own, in which all times are 0.
+      const due = taken.mock.results.flatMap(({ value }, call) =>
+        taken.mock.calls[call]?.[0] === 0 ? [] : value,
+      ).length;
       expect(due).toBeLessThanOrEqual(6 * LEASES_AT_ONCE);
     }));
 

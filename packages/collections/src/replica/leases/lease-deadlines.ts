@@ -1,6 +1,8 @@
 import { type Discovery, TICKET_PENDING, type TicketCheck } from '@mosaik/discovery';
 import type { GroupId, PeerId } from '@mosaik/primitives';
-import type { Lease, Leases } from '../../state/lease.ts';
+import type { Lease } from '../../state/lease.ts';
+import type { Leases } from '../../state/leases.ts';
+import type { AppliedTimes } from './applied-times.ts';
 import type { LeaseAges } from './lease-ages.ts';
 import type { LockPosition } from './lock-lines.ts';
 
@@ -12,7 +14,7 @@ const PENDING_GRACE_MS = 5_000;
 /** Number of maps for the times of leases. A single one blocked the event loop for 100 ms when it grew to 200,000 leases. */
 const TIME_MAPS = 251;
 
-/** A time for each lease. It does not keep the lease in memory. */
+/** A time for each lease that is tied to a process. It does not keep the lease in memory. */
 class LeaseTimes {
   readonly #maps: WeakMap<Lease, number>[] = [];
 
@@ -47,6 +49,7 @@ interface LeaseDeadlinesOptions {
   readonly tickets: TicketCheck;
   readonly group: GroupId;
   readonly ages: Pick<LeaseAges, 'sinceMs'>;
+  readonly times: AppliedTimes;
 }
 
 /** Determines when leases end, by the monotonic clock and the catalog of this node. */
@@ -55,8 +58,7 @@ export class LeaseDeadlines {
   readonly #tickets: TicketCheck;
   readonly #group: GroupId;
   readonly #ages: Pick<LeaseAges, 'sinceMs'>;
-  /** Monotonic time since when this member has known a lease. */
-  readonly #knownSince = new LeaseTimes();
+  readonly #times: AppliedTimes;
   /** Monotonic time since when the process that the lease is tied to has been missing from the catalog. */
   readonly #missingSince = new LeaseTimes();
   /** Monotonic time since when the entry of a lease has been first in the queue of a lock. */
@@ -64,7 +66,8 @@ export class LeaseDeadlines {
   /** By peer id. Deadlines are based on these, and not on the current catalog. */
   readonly #owners = new Map<string, Owner>();
 
-  constructor({ discovery, tickets, group, ages }: LeaseDeadlinesOptions) {
+  constructor({ discovery, tickets, group, ages, times }: LeaseDeadlinesOptions) {
+    this.#times = times;
     this.#tickets = tickets;
     this.#ages = ages;
     this.#discovery = discovery;
@@ -85,7 +88,7 @@ export class LeaseDeadlines {
   expiryOf(lease: Lease, nowMs: number): number {
     const { forMs } = lease;
     if (forMs === undefined) return Number.POSITIVE_INFINITY;
-    return this.#ages.sinceMs(lease, this.#knownSince.first(lease, nowMs)) + forMs;
+    return this.#ages.sinceMs(lease, this.#times.of(lease.at, nowMs)) + forMs;
   }
 
   /**
@@ -95,10 +98,11 @@ export class LeaseDeadlines {
   ofLock(lease: Lease, position: LockPosition, nowMs: number): number {
     const { forMs = Number.POSITIVE_INFINITY, process } = lease;
     const expiredMs = this.expiryOf(lease, nowMs);
+    if (process === undefined) return expiredMs;
     const unusedMs =
       position === 'first' ? this.#firstSince.first(lease, nowMs) + forMs : Number.POSITIVE_INFINITY;
     const owner = this.#owners.get(lease.by) ?? this.#readOwner(lease.by);
-    if (owner.isMember && owner.process === process?.[1]) {
+    if (owner.isMember && owner.process === process[1]) {
       this.#missingSince.delete(lease);
       return unusedMs;
     }

@@ -6,9 +6,10 @@ import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../../state/lease.ts'
 import { isRemoved } from '../../state/removed-leases.ts';
 import type { SortKey } from '../../state/sort-key.ts';
 import type { CollectionsReplica } from '../replica.ts';
+import { AppliedTimes } from './applied-times.ts';
 import { LeaseAges } from './lease-ages.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
-import { CHECK_MS, LeaseSchedule } from './lease-schedule.ts';
+import { CHECK_MS, LeaseSchedule, type ScheduledLease } from './lease-schedule.ts';
 import { LockLines } from './lock-lines.ts';
 
 const log = createLog('collections');
@@ -32,11 +33,12 @@ export class LeaseKeeper {
   readonly #replica: CollectionsReplica;
   readonly #discovery: Discovery;
   readonly #deadlines: LeaseDeadlines;
+  readonly #times: AppliedTimes;
   readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
   /** Leases that ended while earlier ones were being removed, oldest first. At a fixed later time, they could meet a pending command again and again. */
-  #postponed: LeaseRow[] = [];
+  #postponed = new LeaseSchedule();
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   /** The state that collects new leases for this keeper. */
@@ -58,6 +60,7 @@ export class LeaseKeeper {
   constructor(replica: CollectionsReplica, discovery: Discovery, ticketRules: readonly TicketRules[]) {
     this.#replica = replica;
     this.#discovery = discovery;
+    this.#times = new AppliedTimes(replica);
     this.ages = new LeaseAges(replica);
     const onCatalog = (): void => {
       if (!this.#deadlines.hasOwners) return;
@@ -65,7 +68,13 @@ export class LeaseKeeper {
       this.#setTimer();
     };
     const tickets = discovery.checkTickets(ticketRules, onCatalog);
-    this.#deadlines = new LeaseDeadlines({ discovery, tickets, group: replica.group.id, ages: this.ages });
+    this.#deadlines = new LeaseDeadlines({
+      discovery,
+      tickets,
+      group: replica.group.id,
+      ages: this.ages,
+      times: this.#times,
+    });
     this.#unsubscribes = [
       () => tickets[Symbol.dispose](),
       replica.subscribe((touched) => this.#scheduleNew(touched)),
@@ -94,6 +103,7 @@ export class LeaseKeeper {
     if (this.ages.update()) this.#needsScan ||= state.leases.size > 0;
     if (state !== this.#watched || state.newLeases === undefined) {
       this.#watched = state;
+      this.#times.followState();
       state.newLeases = [];
       this.#needsScan ||= state.leases.size > 0;
     }
@@ -124,10 +134,11 @@ export class LeaseKeeper {
   #setTimer(): void {
     if (this.#isClosed) return;
     const { runtime, state } = this.#replica;
-    this.#needsScan ||= this.#schedule.size > 2 * state.leases.size + LEASES_AT_ONCE;
+    this.#needsScan ||=
+      Math.max(this.#schedule.size, this.#times.size) > 2 * state.leases.size + LEASES_AT_ONCE;
     const isBusy = this.#isScanning || this.#affected !== undefined;
     let dueMs = isBusy ? Number.NEGATIVE_INFINITY : this.#schedule.nextMs;
-    if (this.#postponed.length > 0) dueMs = Math.min(dueMs, this.#postponesUntilMs);
+    if (this.#postponed.size > 0) dueMs = Math.min(dueMs, this.#postponesUntilMs);
     if (this.#hasCatalogChanged) dueMs = Math.min(dueMs, runtime.now() + CHECK_MS);
     if (dueMs >= this.#timerAtMs) return;
     const now = runtime.now();
@@ -179,12 +190,13 @@ export class LeaseKeeper {
       const [name, key] = row[0] as readonly [string, SortKey];
       const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
       if (endMs > now) this.#schedule.add(row, endMs);
-      else if (now < this.#postponesUntilMs) this.#postponed.push(row);
+      else if (now < this.#postponesUntilMs) this.#postponed.add(row, 0);
       else {
         ended.push(row, ...this.#expiredBehind(row, now));
         this.#schedule.add(row, now + CHECK_MS);
       }
     }
+    if (this.#next === undefined) this.#times.endScan();
     return ended;
   }
 
@@ -210,16 +222,19 @@ export class LeaseKeeper {
   }
 
   #due({ leases }: GroupState, nowMs: number): LeaseRow[] {
-    const rows: LeaseRow[] = [];
+    const rows: ScheduledLease[] = [];
     while (this.#affected !== undefined && rows.length < LEASES_AT_ONCE) {
       const next = this.#affected.next();
       if (next.done === true) this.#affected = undefined;
       else rows.push(next.value);
     }
     if (nowMs >= this.#postponesUntilMs)
-      rows.push(...this.#postponed.splice(0, LEASES_AT_ONCE - rows.length));
+      rows.push(...this.#postponed.takeDue(0, LEASES_AT_ONCE - rows.length));
     rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
-    return rows.filter(([place, lease]) => leases.get(place) === lease);
+    return rows.flatMap(([place, { at }]): LeaseRow[] => {
+      const lease = leases.get(place);
+      return lease?.at === at ? [[place, lease]] : [];
+    });
   }
 
   /** Returns the next leases of a scan. A scan always reaches the last lease before another one begins. */
@@ -227,7 +242,8 @@ export class LeaseKeeper {
     if (this.#next === undefined) {
       this.#needsScan = false;
       this.#schedule = new LeaseSchedule();
-      this.#postponed = [];
+      this.#postponed = new LeaseSchedule();
+      this.#times.beginScan();
       this.#deadlines.forgetOwners();
     }
     const slice = Iterator.from(leases.entries(this.#next))

@@ -1,42 +1,58 @@
+import { cborCodec } from '@mosaik/primitives';
 import type { LeaseRow } from '../../state/lease.ts';
-import { createTree } from '../../state/tree.ts';
+import type { SortKey } from '../../state/sort-key.ts';
+import { Table } from '../../state/table.ts';
 
 /** Times are rounded up to a multiple of this, in ms, so that leases that end at about the same time share a command. */
 export const CHECK_MS = 200;
 
-/** Leases in the order of their next checks. A lease that was renewed or deleted stays until its time. */
+/** Identifies a lease by its key, and by the position of the command that granted or renewed it. */
+export type ScheduledLease = readonly [place: SortKey, lease: { readonly at: number }];
+
+/** The time of a check in units of {@link CHECK_MS}, and a number that makes the key unique. */
+type CheckKey = readonly [step: number, order: number];
+
+const places = cborCodec<SortKey>({ maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER });
+
+/** Leases in the order of their next checks. A lease that was renewed or deleted stays until its time. They are in pages, like timed leases. */
 export class LeaseSchedule {
-  readonly #byTime = createTree<LeaseRow[]>();
-  #size = 0;
+  /** By {@link CheckKey}. Undefined while it would be empty. */
+  #checks: Table | undefined;
+  #added = 0;
+  #nextMs = Number.POSITIVE_INFINITY;
 
   get size(): number {
-    return this.#size;
+    return this.#checks?.size ?? 0;
   }
 
   /** Monotonic time of the first check. Infinite if there is none. */
   get nextMs(): number {
-    return (this.#byTime.minKey() as number | undefined) ?? Number.POSITIVE_INFINITY;
+    return this.#nextMs;
   }
 
   /** Adds a lease, unless the time is infinite. */
-  add(row: LeaseRow, atMs: number): void {
+  add([place, { at }]: LeaseRow, atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY) return;
-    const roundedMs = Math.ceil(atMs / CHECK_MS) * CHECK_MS;
-    const rows = this.#byTime.get(roundedMs);
-    if (rows === undefined) this.#byTime.set(roundedMs, [row]);
-    else rows.push(row);
-    this.#size++;
+    const step = Math.ceil(atMs / CHECK_MS);
+    this.#checks ??= Table.create();
+    this.#checks.put([step, this.#added++], { value: places.encode(place), at, by: '' });
+    this.#nextMs = Math.min(this.#nextMs, step * CHECK_MS);
   }
 
-  /** Removes and returns up to `limit` leases whose time has come. */
-  takeDue(nowMs: number, limit: number): LeaseRow[] {
-    const due: LeaseRow[] = [];
-    for (let atMs = this.nextMs; atMs <= nowMs && due.length < limit; atMs = this.nextMs) {
-      const rows = this.#byTime.get(atMs) as LeaseRow[];
-      due.push(...rows.splice(due.length - limit));
-      if (rows.length === 0) this.#byTime.delete(atMs);
+  /** Removes and returns up to `limit` leases whose time has come, the oldest first. */
+  takeDue(nowMs: number, limit: number): ScheduledLease[] {
+    const due: ScheduledLease[] = [];
+    if (this.#checks === undefined || nowMs < this.#nextMs) return due;
+    for (const [key, { value, at }] of this.#checks.entries()) {
+      this.#nextMs = (key as CheckKey)[0] * CHECK_MS;
+      if (nowMs < this.#nextMs || due.length >= limit) {
+        this.#checks.deleteRange({ until: key });
+        return due;
+      }
+      due.push([places.decode(value), { at }]);
     }
-    this.#size -= due.length;
+    this.#checks = undefined;
+    this.#nextMs = Number.POSITIVE_INFINITY;
     return due;
   }
 }

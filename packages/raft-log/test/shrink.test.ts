@@ -51,6 +51,26 @@ it('a log opens although there is no room to shrink its file', async () => {
   expect(await readAll(log, 1)).toEqual([KEPT]);
 });
 
+it('pruned entries that were not removed before a log was closed are removed when it is opened', async () => {
+  {
+    await using log = await open();
+    for (let next = 2; next < 30; next++)
+      await log.append({ entries: [{ ...entry(next), data: new Uint8Array(MIB) }] });
+    await log.append({ entries: [entry(30), entry(31)] });
+    await using stage = await log.stageSnapshot({
+      index: index(30),
+      term: KEPT.term,
+      configuration: { voters: [], learners: [] },
+    });
+    await stage.write(new Uint8Array(1));
+    await stage.commit();
+    await log.prune(index(30));
+  }
+  await using log = await open();
+  expect(statSync(path).size).toBeLessThan(MIB);
+  expect(await readAll(log, 31)).toEqual([entry(31)]);
+});
+
 it('a tool that opens a log does not rewrite its file', async () => {
   await using _log = await sqlite(path).open({ group: GROUP, runtime: systemRuntime });
   expect(statSync(path).size).toBeGreaterThan(17 * MIB);

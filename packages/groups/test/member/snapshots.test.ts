@@ -20,6 +20,8 @@ interface Run {
   readonly startIndex?: number;
   readonly snapshotEvery?: number;
   readonly captureSteps?: number;
+  /** Whether the member closes as soon as it has applied the last entry. */
+  readonly closesAtOnce?: boolean;
   /** Number of entries to keep for another member that fetches the state from the beginning. Default: no member does. */
   readonly retainFetchedEntries?: number;
 }
@@ -34,6 +36,7 @@ async function snapshotsOf({
   startIndex = 0,
   snapshotEvery = 10_000,
   captureSteps = 0,
+  closesAtOnce = false,
   retainFetchedEntries = 0,
 }: Run): Promise<unknown[]> {
   const runtime = systemRuntime;
@@ -41,6 +44,7 @@ async function snapshotsOf({
   const replica = {
     appliedBytes: 0,
     appliedWeight: 0,
+    isOver: false,
     snapshotAt: (index: LogIndex) => ({ index, term, configuration: { voters: [], learners: [] } }),
     compacted: (upTo: LogIndex) => taken.push({ removed: upTo }),
   };
@@ -75,8 +79,9 @@ async function snapshotsOf({
     replica.appliedWeight += entryWeight;
     snapshots.applied(index as LogIndex);
     if (snapshots.lastIndex === index) taken.push(index);
-    await snapshots.idle();
+    if (index < entries || !closesAtOnce) await snapshots.idle();
   }
+  replica.isOver = true;
   await snapshots.close();
   return taken;
 }
@@ -94,6 +99,11 @@ it('takes a snapshot after 16 MiB of entries, and removes those before the previ
 it('removes the entries from before a restart, whose size is unknown, with the first snapshot after changes of members', async () => {
   const restarted = { entries: 21, startIndex: 5, entryBytes: 1, entryWeight: MIB, stateBytes: 1 };
   expect(await snapshotsOf(restarted)).toEqual([21, { removed: 5 }]);
+});
+
+it('removes old entries although the member closes while it writes the snapshot', async () => {
+  const brief = { entries: 21, startIndex: 5, stateBytes: 1, closesAtOnce: true };
+  expect(await snapshotsOf(brief)).toEqual([21, { removed: 5 }]);
 });
 
 it('takes a snapshot of a large state only after entries of half of its size', async () => {

@@ -163,7 +163,10 @@ function verified(
   if (!isNew) database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   reach('checkpointed');
   // Tools open a log without a peer id, and must not rewrite what may be the last copy.
-  if (work.peer !== undefined) shrink(database, work.path);
+  if (work.peer !== undefined) {
+    dropPrunedRuns(statements, head);
+    shrink(database, work.path);
+  }
   const { incarnation, hardState, base, lastIndex, sequence } = head;
   const commit = head.commit;
   const content = { format: FORMAT_VERSION, owner: incarnation, sequence };
@@ -196,6 +199,16 @@ function withMarker({
   database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   mark.write(marked.sequence);
   return marked;
+}
+
+/** Removes the pruned entries that the previous process had no time to remove. */
+function dropPrunedRuns({ dropRunsUpTo }: Statements, { base }: LogHead): void {
+  try {
+    dropRunsUpTo.run(base.index, base.index);
+  } catch (thrown) {
+    // The log also works with them.
+    if (failureOf(thrown).kind !== 'full') throw thrown;
+  }
 }
 
 /** Returns the stored addresses. Damaged ones are ignored, because the log does not depend on them. */

@@ -18,8 +18,7 @@ interface RemovalsOptions {
 
 /**
  * Removes snapshots and entries in the background, in small steps. It rests between them while the log is written, because all members
- * remove the same data at the same time. If the log is closed first, the rest of a snapshot is removed when the log is opened again, and the
- * rest of the entries with the next ones.
+ * remove the same data at the same time. If the log is closed first, the rest is removed when it is opened again.
  */
 export class Removals {
   readonly #options: RemovalsOptions;

@@ -81,6 +81,7 @@ const STATEMENTS = {
   sizesOfRuns: `SELECT first AS key, length(bytes) AS size FROM runs
     WHERE first <= ? AND last <= ? ORDER BY first LIMIT ?`,
   dropRun: 'DELETE FROM runs WHERE first = ?',
+  dropRunsUpTo: 'DELETE FROM runs WHERE first <= ? AND last <= ?',
   dropAllRuns: 'DELETE FROM runs',
   getSnapshot: 'SELECT bytes FROM snapshots WHERE id = ?',
   addSnapshot: 'INSERT INTO snapshots (id, bytes) VALUES (?, ?)',

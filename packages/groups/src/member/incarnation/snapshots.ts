@@ -58,6 +58,7 @@ export class Snapshots {
   /** Index of the snapshot with which the member has started. The size of earlier entries is unknown. */
   readonly #openedIndex: number;
   #isLocked = false;
+  #isClosing = false;
   #lastIndex: number;
   /** Index of the newest snapshot that is complete. */
   #storedIndex: number;
@@ -220,6 +221,7 @@ export class Snapshots {
 
   /** Releases the log's share of the common memory, and resolves when no snapshot is being written. */
   close(): Promise<void> {
+    this.#isClosing = true;
     this.#memory?.close();
     this.#memory = undefined;
     this.#size.close();
@@ -254,7 +256,8 @@ export class Snapshots {
 
   async #prune(upTo: LogIndex): Promise<void> {
     const { log: opened, replica } = this.#options;
-    if (upTo <= this.#pruned || replica.isOver) return;
+    // A closing member prunes, too. Otherwise the log of a program that runs only briefly would grow with each run.
+    if (upTo <= this.#pruned || (replica.isOver && !this.#isClosing)) return;
     await opened.prune(upTo);
     this.#pruned = upTo;
     replica.compacted(upTo);

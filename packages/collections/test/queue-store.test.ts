@@ -6,7 +6,6 @@ import { LEASES_AT_ONCE, type LeaseTerms } from '../src/state/lease.ts';
 import { QueueStore } from '../src/state/queue-store.ts';
 import { captureState } from '../src/state/snapshot.ts';
 import { Table } from '../src/state/table.ts';
-import { createTree } from '../src/state/tree.ts';
 
 const limits = { version: 1, maxEntries: 2_000, maxBytes: 1_000_000, whenFull: 'reject' } as const;
 
@@ -25,7 +24,7 @@ function scene() {
 /** A scene that exposes the store of the queue `a`, and its index by key. */
 function sceneWithPlaces() {
   const { state, apply, put } = scene();
-  const places = createTree<never>();
+  const places = Table.create();
   const store = new QueueStore(Table.create(), places);
   (state.collections.get('a') as StoredCollection).store = store;
   return { apply, put, places, store };

@@ -2,6 +2,7 @@ import { CommandRejectedError } from '@mosaik/groups';
 import { DecodeError, type Sliced } from '@mosaik/primitives';
 import type { EncodedEntry } from './change.ts';
 import type { Limits, OperationResult, StoreOperation, TakenEntry } from './command.ts';
+import { encodeKey, type StoredEntry } from './records.ts';
 import {
   type CollectionKey,
   compareKeys,
@@ -20,7 +21,6 @@ import {
 } from './store.ts';
 import { fullError, Table } from './table.ts';
 import { isSameEntry } from './table-store.ts';
-import { createTree, type Tree } from './tree.ts';
 
 /** Position of an entry in the order of a queue. Among equal priorities, the oldest entry comes first. */
 type QueuePlace = readonly [priority: CollectionKey, since: number, key: CollectionKey];
@@ -54,11 +54,12 @@ const RUN_MAX = 4;
  */
 export class QueueStore implements EntryStore {
   readonly #table: Table;
-  readonly #places: Tree<QueuePlace>;
+  /** See {@link placeIn}. With objects for a million places, the event loop paused for 200 ms. */
+  readonly #places: Table;
   /** The key whose place was checked last. */
   #swept: SortKey | undefined;
 
-  constructor(table: Table = Table.create(), places: Tree<QueuePlace> = createTree()) {
+  constructor(table: Table = Table.create(), places: Table = Table.create()) {
     this.#table = table;
     this.#places = places;
   }
@@ -72,7 +73,8 @@ export class QueueStore implements EntryStore {
   }
 
   get(key: SortKey): QueueEntry | undefined {
-    const place = this.#places.get(key);
+    const indexed = this.#places.find(key);
+    const place = indexed && placeIn(indexed);
     const entry = place && this.#table.get(place);
     return entry && queueEntry(place, entry);
   }
@@ -159,9 +161,14 @@ export class QueueStore implements EntryStore {
     const isEntry = isCollectionKey(key) && isCollectionKey(priority) && typeof since === 'number';
     if (!isEntry || !(value instanceof Uint8Array) || typeof at !== 'number')
       throw new DecodeError('malformed', 'not an entry of a priority queue');
-    const place = copyKey([priority, since, key]) as unknown as QueuePlace;
-    this.#places.set(place[2], place);
-    this.#table.put(place, { value, at, by: by as string });
+    this.#add([priority, since, key], { value, at, by: by as string });
+  }
+
+  /** Returns the stored copy of the entry. */
+  #add(place: QueuePlace, entry: EncodedEntry): EncodedEntry {
+    const [priority, since, key] = place;
+    this.#places.put(key, { value: encodeKey(priority), at: since, by: '' });
+    return this.#table.put(place, entry).after;
   }
 
   *#put(
@@ -173,10 +180,9 @@ export class QueueStore implements EntryStore {
     const place = copyKey([priority, since, key]) as unknown as QueuePlace;
     this.#requireRoom({ before, size: keyBytes(place) + value.length }, context);
     if (before !== undefined) this.#table.delete(placeOf(before));
-    this.#table.put(place, { value, at, by });
-    this.#places.set(place[2], place);
+    const after = queueEntry(place, this.#add(place, { value, at, by }));
     this.#sweep();
-    changed({ key, before, after: this.get(key) });
+    changed({ key, before, after });
     return { before: before?.value, taken: yield* this.#evict(context) };
   }
 
@@ -228,9 +234,12 @@ export class QueueStore implements EntryStore {
   /** Deletes some places of removed entries. */
   #sweep(): void {
     for (let left = SWEPT_PER_WRITE; left > 0 && this.#places.size > 2 * this.size; left--) {
-      const next = this.#places.nextHigherPair(this.#swept);
-      this.#swept = next?.[0];
-      if (next !== undefined && this.#table.get(next[1]) === undefined) this.#places.delete(next[0]);
+      const next =
+        this.#swept === undefined
+          ? this.#places.firstFrom(Number.NEGATIVE_INFINITY)
+          : this.#places.firstFrom(this.#swept, 'exclusive');
+      this.#swept = next?.key;
+      if (next !== undefined && this.#table.find(placeIn(next)) === undefined) this.#places.delete(next.key);
     }
   }
 
@@ -263,6 +272,11 @@ function* untilLongRun(
 
 function queueEntry([priority, since, key]: QueuePlace, { value, at, by }: EncodedEntry): QueueEntry {
   return { key, priority, since, value, at, by };
+}
+
+/** Decodes an entry of the index of places. Its value is the priority, and its position is the token. */
+function placeIn({ valueAsKey, at, key }: StoredEntry): QueuePlace {
+  return [valueAsKey as CollectionKey, at, key as CollectionKey];
 }
 
 function placeOf({ priority, since, key }: QueueEntry): QueuePlace {

@@ -19,6 +19,9 @@ const decodeAsView = cborDecoder({ ...UNLIMITED, copyBytes: false }) as typeof d
 const codec = cborCodec<SortKey>(UNLIMITED);
 const { encodeInto, decodeWithin } = inPlaceOf(codec) as NonNullable<ReturnType<typeof inPlaceOf<SortKey>>>;
 
+/** Encodes a key that an index stores as a value. {@link StoredEntry.valueAsKey} decodes it. */
+export const encodeKey: (key: SortKey) => Uint8Array = codec.encode;
+
 /** An entry of a page. It refers to the memory of the page, because a copy would take more memory than most values. */
 export class StoredEntry implements EncodedEntry {
   readonly memory: Memory;
@@ -46,6 +49,11 @@ export class StoredEntry implements EncodedEntry {
 
   get value(): Uint8Array {
     return this.within((bytes, start, end) => bytes.subarray(start, end));
+  }
+
+  /** The key from which {@link encodeKey} has created the value. */
+  get valueAsKey(): SortKey {
+    return this.within(decodeWithin);
   }
 
   /** Size of the value. */

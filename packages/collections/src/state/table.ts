@@ -91,15 +91,25 @@ export class Table {
     return entry;
   }
 
-  /** Returns the first entry whose key is not below `key`. Unlike {@link Table.entries}, it does not make the next write copy a page. */
-  firstFrom(key: SortKey): StoredEntry | undefined {
+  /** Like {@link Table.get}, without the caches and their memory. */
+  find(key: SortKey): StoredEntry | undefined {
+    // `#placeOf` would create a page.
+    if (this.#size === 0) return undefined;
+    const [, page] = this.#placeOf(key);
+    const index = page.find(key);
+    return index < 0 ? undefined : page.entryAt(index);
+  }
+
+  /** Returns the first entry from `key` on, or after it. Unlike {@link Table.entries}, it does not make the next write copy a page. */
+  firstFrom(key: SortKey, bound: 'inclusive' | 'exclusive' = 'inclusive'): StoredEntry | undefined {
     const [first, page] = this.#placeOf(key);
-    const index = page.indexFrom(key);
+    const found = page.find(key);
+    const index = found < 0 ? ~found : found + (bound === 'exclusive' ? 1 : 0);
     return index < page.size ? page.entryAt(index) : this.#pages.nextHigherPair(first)?.[1].entryAt(0);
   }
 
   /** Yields the current entries. Later changes do not affect the iteration. */
-  entries(range: Range = {}): Generator<[SortKey, EncodedEntry], void, void> {
+  entries(range: Range = {}): Generator<[SortKey, StoredEntry], void, void> {
     // The clone shares the current pages, so this table copies them before it changes them.
     const pages = this.clone().#pages;
     return range.reverse === true ? entriesReversed(pages, range) : entriesOf(pages, range);
@@ -219,13 +229,8 @@ export class Table {
   }
 
   #search(key: SortKey): StoredEntry | undefined {
-    // `#placeOf` would create a page.
-    if (this.#size === 0) return undefined;
-    const [, page] = this.#placeOf(key);
-    const index = page.find(key);
-    if (index < 0) return undefined;
-    const entry = page.entryAt(index);
-    if (isSimpleKey(key)) this.#remember(entry, key);
+    const entry = this.find(key);
+    if (entry !== undefined && isSimpleKey(key)) this.#remember(entry, key);
     return entry;
   }
 

@@ -1,5 +1,4 @@
-import { cborCodec, type InPlaceCodec, inPlaceOf } from '@mosaik/primitives';
-import type { StoredEntry } from './records.ts';
+import { encodeKey, type StoredEntry } from './records.ts';
 import type { SortKey } from './sort-key.ts';
 import { Table } from './table.ts';
 import { createTree, type Tree } from './tree.ts';
@@ -19,9 +18,6 @@ interface OwnedTable {
   readonly owner: object;
   readonly table: Table;
 }
-
-const durations = cborCodec<number>();
-const { decodeWithin } = inPlaceOf(durations) as InPlaceCodec<number>;
 
 /**
  * Stores timed leases in pages, because a cache has one for each entry. With a million objects, garbage collections took over 100 ms.
@@ -50,20 +46,19 @@ export class TimedLeases {
   }
 
   get([name, key]: LeasePlace): TimedLease | undefined {
-    // `get` would fill the caches of the table.
-    const entry = this.#tables.get(name)?.table.firstFrom(key);
-    return entry?.memory.compare(entry.start, key) === 0 ? leaseOf(entry) : undefined;
+    const entry = this.#tables.get(name)?.table.find(key);
+    return entry && leaseOf(entry);
   }
 
   /** Yields the leases in the order of their places. They must not change during the iteration. */
   *entries(from?: LeasePlace): Generator<[LeasePlace, TimedLease], void, void> {
     for (const [name, { table }] of this.#tables.entries(from?.[0]))
       for (const [key, entry] of table.entries({ from: name === from?.[0] ? from[1] : undefined }))
-        yield [[name as string, key], leaseOf(entry as StoredEntry)];
+        yield [[name as string, key], leaseOf(entry)];
   }
 
   set([name, key]: LeasePlace, { forMs, at, by }: TimedLease): void {
-    const { before } = this.#owned(name).put(key, { value: durations.encode(forMs), at, by });
+    const { before } = this.#owned(name).put(key, { value: encodeKey(forMs), at, by });
     if (before === undefined) this.#size++;
   }
 
@@ -89,5 +84,5 @@ export class TimedLeases {
 }
 
 function leaseOf(entry: StoredEntry): TimedLease {
-  return { forMs: entry.within(decodeWithin), at: entry.at, by: entry.by };
+  return { forMs: entry.valueAsKey as number, at: entry.at, by: entry.by };
 }

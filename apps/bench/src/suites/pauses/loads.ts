@@ -143,6 +143,18 @@ export const loads: Readonly<Record<string, Load>> = {
       return () => Promise.all(views.map((view) => view.snapshot()));
     },
   },
+  'expiring-entries-500000': {
+    async prepare(node) {
+      const sessions = await node.collections.open(map<number>('sessions'), ALONE);
+      return () => writeScattered(500_000, (id) => sessions.set(`session ${id}`, id, { forMs: 3_000 }));
+    },
+  },
+  'priorities-1000000': {
+    async prepare(node) {
+      const tasks = await node.collections.open(priorityQueue<number>('tasks'), ALONE);
+      return () => writeScattered(1_000_000, (id) => tasks.put(`task ${id}`, id % 1_000_003, id));
+    },
+  },
   'failed-comparisons-100': {
     async prepare(node) {
       const documents = await node.collections.open(map<unknown>('documents'), ALONE);
@@ -151,6 +163,12 @@ export const loads: Readonly<Record<string, Load>> = {
     },
   },
 };
+
+/** Writes a hundred entries at a time. Their ids are unique and not in order (Fibonacci hashing). */
+async function writeScattered(count: number, write: (id: number) => Promise<unknown>): Promise<void> {
+  for (let first = 0; first < count; first += 100)
+    await Promise.all(range(100).map((offset) => write(Math.imul(first + offset, 0x9e3779b9) >>> 0)));
+}
 
 function rowsOf(count: number): { id: number; isOpen: boolean }[] {
   return range(count).map((id) => ({ id, isOpen: true }));

@@ -1,5 +1,5 @@
-import { cborCodec } from '@mosaik/primitives';
 import type { LeaseRow } from '../../state/lease.ts';
+import { encodeKey } from '../../state/records.ts';
 import type { SortKey } from '../../state/sort-key.ts';
 import { Table } from '../../state/table.ts';
 
@@ -11,8 +11,6 @@ export type ScheduledLease = readonly [place: SortKey, lease: { readonly at: num
 
 /** The time of a check in units of {@link CHECK_MS}, and a number that makes the key unique. */
 type CheckKey = readonly [step: number, order: number];
-
-const places = cborCodec<SortKey>({ maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER });
 
 /** Leases in the order of their next checks. A lease that was renewed or deleted stays until its time. They are in pages, like timed leases. */
 export class LeaseSchedule {
@@ -35,7 +33,7 @@ export class LeaseSchedule {
     if (atMs === Number.POSITIVE_INFINITY) return;
     const step = Math.ceil(atMs / CHECK_MS);
     this.#checks ??= Table.create();
-    this.#checks.put([step, this.#added++], { value: places.encode(place), at, by: '' });
+    this.#checks.put([step, this.#added++], { value: encodeKey(place), at, by: '' });
     this.#nextMs = Math.min(this.#nextMs, step * CHECK_MS);
   }
 
@@ -43,13 +41,13 @@ export class LeaseSchedule {
   takeDue(nowMs: number, limit: number): ScheduledLease[] {
     const due: ScheduledLease[] = [];
     if (this.#checks === undefined || nowMs < this.#nextMs) return due;
-    for (const [key, { value, at }] of this.#checks.entries()) {
+    for (const [key, entry] of this.#checks.entries()) {
       this.#nextMs = (key as CheckKey)[0] * CHECK_MS;
       if (nowMs < this.#nextMs || due.length >= limit) {
         this.#checks.deleteRange({ until: key });
         return due;
       }
-      due.push([places.decode(value), { at }]);
+      due.push([entry.valueAsKey, { at: entry.at }]);
     }
     this.#checks = undefined;
     this.#nextMs = Number.POSITIVE_INFINITY;

@@ -10,7 +10,7 @@ const step = fc.record({
   action: fc.constantFrom('set', 'set', 'set', 'delete', 'deleteAllOf', 'clone'),
   copy: fc.nat(),
   name: fc.constantFrom('', 'a', 'ab'),
-  key: fc.constantFrom<SortKey>(-1.5, 2 ** 40, 'é', [2, 'a'], new Uint8Array(2), {
+  key: fc.constantFrom<SortKey>(-1.5, 2 ** 40, 'é', 'large'.repeat(60), [2, 'a'], new Uint8Array(2), {
     encoded: new Uint8Array(1),
   }),
   terms: fc.constantFrom<LeaseTerms>(

@@ -255,8 +255,9 @@ export class GroupState {
     if (collection === undefined)
       throw new CommandRejectedError('unknown-collection', `the group has no collection "${name}"`);
     const isEnd = operation.type === 'endLease';
-    if (isEnd && !this.#isCurrent(operation, command)) return { changed: 0 };
-    const leaseEnded = isEnd ? this.leases.get(leaseKey(operation)) : undefined;
+    const leaseEnded = isEnd && command.lineage === this.lineage ? currentLease(this, operation) : undefined;
+    // The lease may have been renewed since that position.
+    if (isEnd && leaseEnded?.at !== operation.at) return { changed: 0 };
     const first = changes.length;
     const hasLeases = 'lease' in operation || this.leases.size > 0;
     const needsChanges = command.isObserved || hasLeases;
@@ -318,14 +319,6 @@ export class GroupState {
         if (change !== undefined) yield { in: name, lineage, at, dataVersion, ...change };
     }
     return { in: name, at, count, changes };
-  }
-
-  /** Whether a lease has not been renewed since the given position. */
-  #isCurrent(
-    lease: { in: string; key: SortKey; at: number },
-    { lineage }: Pick<Command, 'lineage'>,
-  ): boolean {
-    return lineage === this.lineage && currentLease(this, lease)?.at === lease.at;
   }
 
   #renew(

@@ -1,6 +1,6 @@
 import { LEASES_AT_ONCE, type Lease, type LeaseHolder, type LeaseRow } from './lease.ts';
 import { type CollectionKey, compareKeys, copyKey, type SortKey } from './sort-key.ts';
-import { type LeasePlace, type TimedLease, TimedLeases } from './timed-leases.ts';
+import { isPaged, type LeasePlace, type TimedLease, TimedLeases } from './timed-leases.ts';
 import { createTree, type Tree } from './tree.ts';
 
 /** The leases of a group; see {@link leaseKey}. */
@@ -57,7 +57,7 @@ export class Leases {
 
   set(place: SortKey, lease: Lease): void {
     if (this.#tied.size > 0) this.#untie(place, this.#others.get(place));
-    if (isTimed(lease)) {
+    if (isTimed(lease) && isPaged(place)) {
       this.#others.delete(place);
       this.#timed.set(place as LeasePlace, lease);
       return;

@@ -1,5 +1,5 @@
 import { encodeKey, type StoredEntry } from './records.ts';
-import type { SortKey } from './sort-key.ts';
+import { keyBytes, type SortKey } from './sort-key.ts';
 import { Table } from './table.ts';
 import { createTree, type Tree } from './tree.ts';
 
@@ -12,6 +12,13 @@ export interface TimedLease {
 
 /** The name of a collection, and the key of an entry. */
 export type LeasePlace = readonly [name: string, key: SortKey];
+
+const PAGED_KEY_BYTES_MAX = 256;
+
+/** Whether the key of a lease is stored in pages. Objects can share a larger one, and need not decode it for each check. */
+export function isPaged(place: SortKey): boolean {
+  return keyBytes(place) <= PAGED_KEY_BYTES_MAX;
+}
 
 interface OwnedTable {
   /** Identifies the leases that may change the table. Their clones copy it first. */

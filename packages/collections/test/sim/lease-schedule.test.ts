@@ -71,6 +71,30 @@ describe('the schedule of leases', () => {
       expect(world.now - startMs).toBeGreaterThanOrEqual(30_000);
     }));
 
+  it('ends earlier and new leases during a scan, also those with large keys', () =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { collections, host } = await startNode(world, 'writer');
+      const sessions = await collections.open(Sessions);
+      const refreshAll = () =>
+        Promise.all(
+          Array.from({ length: 9 * LEASES_AT_ONCE }, (_, key) =>
+            sessions.set(`${key}`, 0, { forMs: 60_000 }),
+          ),
+        );
+      // Each slice of the scan takes 100 ms.
+      const setTimer = host.runtime.setTimer.bind(host.runtime);
+      host.runtime.setTimer = (ms, callback) => setTimer(Math.max(ms, 100), callback);
+      using begun = vi.spyOn(AppliedTimes.prototype, 'beginScan');
+      using ended = vi.spyOn(AppliedTimes.prototype, 'endScan');
+      for (let round = 0; round < 3; round++) await refreshAll();
+      const earlier = 'earlier'.repeat(100);
+      await sessions.set(earlier, 0, { forMs: 200 });
+      await world.until(() => begun.mock.calls.length > 0, { withinMs: 150 });
+      await sessions.set('new', 0, { forMs: 100 });
+      await world.until(() => !sessions.has(earlier) && !sessions.has('new'), { withinMs: 500 });
+      expect(ended).not.toHaveBeenCalled();
+    }));
+
   it('counts a lease of another state from the start, although it has a known position', () => {
     const replica = { state: { at: 10 } };
     const times = new AppliedTimes(replica);

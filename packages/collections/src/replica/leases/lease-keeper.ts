@@ -4,7 +4,7 @@ import type { CommandOperation } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
 import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../../state/lease.ts';
 import { isRemoved } from '../../state/removed-leases.ts';
-import type { SortKey } from '../../state/sort-key.ts';
+import { compareKeys, type SortKey } from '../../state/sort-key.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import { AppliedTimes } from './applied-times.ts';
 import { LeaseAges } from './lease-ages.ts';
@@ -16,6 +16,8 @@ const log = createLog('collections');
 
 /** Shortest interval between two checks, in ms. Checking 100,000 leases takes a second. */
 const SLICE_MS = 10;
+/** Number of leases by which a scan advances in each check, however many others are due. */
+const SCANNED_MIN = 250;
 
 /**
  * Removes entries whose leases have expired. All writers measure the age of each lease, so a new leader knows it at once. Only the leader sends
@@ -37,8 +39,10 @@ export class LeaseKeeper {
   readonly #locks = new LockLines();
   readonly #unsubscribes: readonly (() => void)[];
   #schedule = new LeaseSchedule();
+  /** The schedule that the current scan replaces. Its leases must still end on time, because a scan can take many seconds. */
+  #replaced: LeaseSchedule | undefined;
   /** Leases that ended while earlier ones were being removed, oldest first. At a fixed later time, they could meet a pending command again and again. */
-  #postponed = new LeaseSchedule();
+  readonly #postponed = new LeaseSchedule();
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   /** The state that collects new leases for this keeper. */
@@ -186,7 +190,7 @@ export class LeaseKeeper {
     const now = runtime.now();
     if (this.#hasCatalogChanged) this.#updateOwners(state);
     const ended: LeaseRow[] = [];
-    for (const row of this.#isScanning ? this.#scanSlice(state) : this.#due(state, now)) {
+    for (const row of this.#nextRows(state, now)) {
       const [name, key] = row[0] as readonly [string, SortKey];
       const endMs = isRemoved(state.collections.get(name), key) ? now : this.#deadlineOf(row, now);
       if (endMs > now) this.#schedule.add(row, endMs);
@@ -196,8 +200,18 @@ export class LeaseKeeper {
         this.#schedule.add(row, now + CHECK_MS);
       }
     }
-    if (this.#next === undefined) this.#times.endScan();
+    if (this.#next === undefined) {
+      this.#times.endScan();
+      this.#replaced = undefined;
+    }
     return ended;
+  }
+
+  #nextRows(state: GroupState, nowMs: number): LeaseRow[] {
+    if (!this.#isScanning) return this.#due(state, nowMs);
+    // Most scans have only one slice, which would otherwise check the due leases twice.
+    const due = this.#next === undefined ? [] : this.#due(state, nowMs);
+    return [...due, ...this.#scanSlice(state, Math.max(SCANNED_MIN, LEASES_AT_ONCE - due.length))];
   }
 
   #updateOwners({ leases }: GroupState): void {
@@ -231,6 +245,9 @@ export class LeaseKeeper {
     if (nowMs >= this.#postponesUntilMs)
       rows.push(...this.#postponed.takeDue(0, LEASES_AT_ONCE - rows.length));
     rows.push(...this.#schedule.takeDue(nowMs, LEASES_AT_ONCE - rows.length));
+    // The new schedule has the leases that the scan has passed.
+    for (const row of this.#replaced?.takeDue(nowMs, LEASES_AT_ONCE - rows.length) ?? [])
+      if (compareKeys(row[0], this.#next as SortKey) >= 0) rows.push(row);
     return rows.flatMap(([place, { at }]): LeaseRow[] => {
       const lease = leases.get(place);
       return lease?.at === at ? [[place, lease]] : [];
@@ -238,18 +255,18 @@ export class LeaseKeeper {
   }
 
   /** Returns the next leases of a scan. A scan always reaches the last lease before another one begins. */
-  #scanSlice({ leases }: GroupState): LeaseRow[] {
+  #scanSlice({ leases }: GroupState, count: number): LeaseRow[] {
     if (this.#next === undefined) {
       this.#needsScan = false;
+      this.#replaced = this.#schedule;
       this.#schedule = new LeaseSchedule();
-      this.#postponed = new LeaseSchedule();
       this.#times.beginScan();
       this.#deadlines.forgetOwners();
     }
     const slice = Iterator.from(leases.entries(this.#next))
-      .take(LEASES_AT_ONCE + 1)
+      .take(count + 1)
       .toArray();
-    this.#next = slice.splice(LEASES_AT_ONCE)[0]?.[0];
+    this.#next = slice.splice(count)[0]?.[0];
     return slice;
   }
 }

@@ -2,6 +2,8 @@ import type { LeaseRow } from '../../state/lease.ts';
 import { encodeKey } from '../../state/records.ts';
 import type { SortKey } from '../../state/sort-key.ts';
 import { Table } from '../../state/table.ts';
+import { isPaged } from '../../state/timed-leases.ts';
+import { createTree } from '../../state/tree.ts';
 
 /** Times are rounded up to a multiple of this, in ms, so that leases that end at about the same time share a command. */
 export const CHECK_MS = 200;
@@ -16,6 +18,8 @@ type CheckKey = readonly [step: number, order: number];
 export class LeaseSchedule {
   /** By {@link CheckKey}. Undefined while it would be empty. */
   #checks: Table | undefined;
+  /** The keys that are too large for pages, by the numbers of their checks. */
+  readonly #large = createTree<SortKey>();
   #added = 0;
   #nextMs = Number.POSITIVE_INFINITY;
 
@@ -32,8 +36,10 @@ export class LeaseSchedule {
   add([place, { at }]: LeaseRow, atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY) return;
     const step = Math.ceil(atMs / CHECK_MS);
+    const isSmall = isPaged(place);
+    if (!isSmall) this.#large.set(this.#added, place);
     this.#checks ??= Table.create();
-    this.#checks.put([step, this.#added++], { value: encodeKey(place), at, by: '' });
+    this.#checks.put([step, this.#added++], { value: encodeKey(isSmall ? place : []), at, by: '' });
     this.#nextMs = Math.min(this.#nextMs, step * CHECK_MS);
   }
 
@@ -42,12 +48,14 @@ export class LeaseSchedule {
     const due: ScheduledLease[] = [];
     if (this.#checks === undefined || nowMs < this.#nextMs) return due;
     for (const [key, entry] of this.#checks.entries()) {
-      this.#nextMs = (key as CheckKey)[0] * CHECK_MS;
+      const [step, order] = key as CheckKey;
+      this.#nextMs = step * CHECK_MS;
       if (nowMs < this.#nextMs || due.length >= limit) {
         this.#checks.deleteRange({ until: key });
         return due;
       }
-      due.push([entry.valueAsKey, { at: entry.at }]);
+      due.push([this.#large.get(order) ?? entry.valueAsKey, { at: entry.at }]);
+      this.#large.delete(order);
     }
     this.#checks = undefined;
     this.#nextMs = Number.POSITIVE_INFINITY;

@@ -160,7 +160,7 @@ export class LockClaim implements HeldLock {
 
   /** Whether other entries precede this one. */
   get isBehind(): boolean {
-    return this.#isInLine && this.#store.entries().next().value?.key !== this.#key;
+    return this.#isInLine && this.#store.firstKey !== this.#key;
   }
 
   /** Waits until this claim is first in the queue, and holds the lock. Resolves with false if the claim has lost its position. */

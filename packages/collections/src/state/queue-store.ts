@@ -79,6 +79,11 @@ export class QueueStore implements EntryStore {
     return entry && queueEntry(place, entry);
   }
 
+  /** The key of the first entry. Locks read it several times for each change, and an iteration would copy a page each time. */
+  get firstKey(): CollectionKey | undefined {
+    return this.size === 0 ? undefined : (this.#table.firstFrom([])?.key as QueuePlace | undefined)?.[2];
+  }
+
   /** Entries by priority; among equals, the oldest first. */
   *entries({ from, until }: Priorities = {}): Generator<QueueEntry, undefined, void> {
     const range = { from: startOf(from), until: startOf(until) };

@@ -16,7 +16,7 @@ export class LockLines {
     const [name, key] = place as readonly [string, SortKey];
     const line = lineOf(state, name);
     if (line === undefined) return undefined;
-    const firstKey = firstKeyOf(line);
+    const { firstKey } = line;
     if (firstKey === key) return 'first';
     if (!this.#firsts.has(name)) this.#firsts.set(name, { key: firstKey, changedAt: -1 });
     return 'waiting';
@@ -30,7 +30,7 @@ export class LockLines {
       const changedAt = state.collections.get(name)?.changedAt ?? 0;
       if (before === undefined || changedAt === before.changedAt) continue;
       const line = lineOf(state, name);
-      const key = line && firstKeyOf(line);
+      const key = line?.firstKey;
       if ((line?.size ?? 0) > 1) this.#firsts.set(name, { key, changedAt });
       else this.#firsts.delete(name);
       if (key !== undefined && key !== before.key) rows.push(...leaseOf(state, name, key));
@@ -58,8 +58,4 @@ function lineOf({ collections }: GroupState, name: string): QueueStore | undefin
   const collection = collections.get(name);
   const isLock = collection?.kind === 'lock' || collection?.kind === 'leader';
   return isLock ? (collection.store as QueueStore) : undefined;
-}
-
-function firstKeyOf(line: QueueStore): SortKey | undefined {
-  return line.entries().next().value?.key;
 }

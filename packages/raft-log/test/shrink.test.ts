@@ -18,6 +18,23 @@ let path: string;
 const open = (): Promise<LogStorage> =>
   sqlite(path).open({ group: GROUP, peer: PEER, runtime: systemRuntime });
 
+/** Opens the log in a process that cannot write beyond 100 KiB of a file. Returns its output and its errors. */
+function openWithoutRoom(): readonly string[] {
+  const program = new URL('./programs/log-opener.ts', import.meta.url).pathname;
+  const command = ['-c', 'ulimit -f 100 && exec "$0" "$@"', process.execPath, program, path, GROUP, PEER];
+  const { stdout, stderr } = spawnSync('bash', command, { encoding: 'utf8' });
+  return [stdout, stderr];
+}
+
+/** Prunes the entries up to an index. Most of their rows remain if the log is closed at once. */
+async function pruneUpTo(log: LogStorage, last: number): Promise<void> {
+  const configuration = { voters: [], learners: [] };
+  await using stage = await log.stageSnapshot({ index: index(last), term: KEPT.term, configuration });
+  await stage.write(new Uint8Array(1));
+  await stage.commit();
+  await log.prune(index(last));
+}
+
 // Leaves a file that consists mostly of free pages.
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'mosaik-shrink-'));
@@ -42,10 +59,7 @@ it('the file of a log shrinks when it is opened and most of its pages are free',
 });
 
 it('a log opens although there is no room to shrink its file', async () => {
-  const program = new URL('./programs/log-opener.ts', import.meta.url).pathname;
-  const command = ['-c', 'ulimit -f 100 && exec "$0" "$@"', process.execPath, program, path, GROUP, PEER];
-  const { stdout, stderr } = spawnSync('bash', command, { encoding: 'utf8' });
-  expect([stdout, stderr]).toEqual(['last entry 1\n', '']);
+  expect(openWithoutRoom()).toEqual(['last entry 1\n', '']);
   expect(statSync(path).size).toBeGreaterThan(17 * MIB);
   await using log = await open();
   expect(await readAll(log, 1)).toEqual([KEPT]);
@@ -57,18 +71,22 @@ it('pruned entries that were not removed before a log was closed are removed whe
     for (let next = 2; next < 30; next++)
       await log.append({ entries: [{ ...entry(next), data: new Uint8Array(MIB) }] });
     await log.append({ entries: [entry(30), entry(31)] });
-    await using stage = await log.stageSnapshot({
-      index: index(30),
-      term: KEPT.term,
-      configuration: { voters: [], learners: [] },
-    });
-    await stage.write(new Uint8Array(1));
-    await stage.commit();
-    await log.prune(index(30));
+    await pruneUpTo(log, 30);
   }
   await using log = await open();
   expect(statSync(path).size).toBeLessThan(MIB);
   expect(await readAll(log, 31)).toEqual([entry(31)]);
+});
+
+it('a log opens although there is no room to remove its pruned entries', async () => {
+  {
+    await using log = await open();
+    for (let next = 2; next <= 2_000; next++) await log.append({ entries: [entry(next, 1, 300)] });
+    await pruneUpTo(log, 1_999);
+  }
+  expect(openWithoutRoom()).toEqual(['last entry 2000\n', '']);
+  await using log = await open();
+  expect(await readAll(log, 2_000)).toEqual([entry(2_000, 1, 300)]);
 });
 
 it('a tool that opens a log does not rewrite its file', async () => {

@@ -164,7 +164,7 @@ function verified(
   reach('checkpointed');
   // Tools open a log without a peer id, and must not rewrite what may be the last copy.
   if (work.peer !== undefined) {
-    dropPrunedRuns(statements, head);
+    dropPrunedRuns(database, statements, head);
     shrink(database, work.path);
   }
   const { incarnation, hardState, base, lastIndex, sequence } = head;
@@ -202,12 +202,12 @@ function withMarker({
 }
 
 /** Removes the pruned entries that the previous process had no time to remove. */
-function dropPrunedRuns({ dropRunsUpTo }: Statements, { base }: LogHead): void {
+function dropPrunedRuns(database: DatabaseSync, { dropRunsUpTo }: Statements, { base }: LogHead): void {
   try {
     dropRunsUpTo.run(base.index, base.index);
-  } catch (thrown) {
-    // The log also works with them.
-    if (failureOf(thrown).kind !== 'full') throw thrown;
+  } catch {
+    // The log also works with them. The failed transaction may have taken the last free space for the write-ahead log.
+    database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
 }
 

@@ -22,6 +22,7 @@ interface UnusedCode {
 const ED25519_ONLY = 'mosaik supports only Ed25519 keys';
 const NO_ROUTERS = 'mosaik finds peers in its own catalog';
 const NO_DATASTORE = 'only the peer store of libp2p uses its datastore, and mosaik replaces that';
+const NO_METRICS = 'mosaik passes no metrics to libp2p';
 const NO_AUTONAT = 'mosaik has its own check whether a node is reachable';
 
 /** libp2p has a dial queue, which mosaik uses only for these addresses. */
@@ -342,6 +343,13 @@ const UNUSED: readonly UnusedCode[] = [
     isCalled: true,
     reason: 'mosaik checks the only option of Yamux that users can set',
   },
+  {
+    module: 'libp2p/dist/src/upgrader.js',
+    pattern: /^ {8}this\.metrics = \{.*?^ {8}\};|^ {12}this\.metrics\.\w+\?\.increment\(.*?\}\);/gms,
+    onlyInBrowsers: true,
+    reason: NO_METRICS,
+  },
+  { module: '@libp2p/noise/dist/src/metrics.js', onlyInBrowsers: true, reason: NO_METRICS },
   {
     module: '@libp2p/noise/dist/src/logger.js',
     isCalled: true,

@@ -201,3 +201,11 @@ describe('malformed records', () => {
     );
   });
 });
+
+it('equal definitions are decoded once, and changed ones again although they are in the same memory', () => {
+  const bytes = encodeCbor([['first']]).slice();
+  const records = decodeRecords(bytes);
+  expect(decodeRecords(bytes.slice())).toBe(records);
+  bytes.set(encodeCbor([['other']]));
+  expect(decodeRecords(bytes).map(({ keys }) => keys)).toEqual([['other']]);
+});

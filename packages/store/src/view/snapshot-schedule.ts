@@ -1,8 +1,8 @@
 import type { Runtime } from '@mosaik/primitives';
 
-/** Snapshots that take less time than this are never skipped, in ms. */
+/** Time that snapshots may take beyond their share before any is skipped, in ms. */
 const SLOW_MS = 100;
-/** Minimum time between two slow snapshots, as a multiple of their duration. */
+/** Time without snapshots that makes up for them, as a multiple of their duration. */
 const REST_FACTOR = 4;
 /** Number of rests within which a steady stream reaches the next suitable multiple. */
 const OVERDUE_RESTS = 3;
@@ -18,7 +18,9 @@ export class SnapshotSchedule {
   /** Number of the multiples that the latest snapshot covers. */
   #covered = 0;
   #nextOffset: number;
-  /** Duration of the rest after the latest snapshot, in ms. 0 if that was quick. */
+  /** Duration of the recent snapshots that no rest has made up for, in ms. */
+  #excessMs = 0;
+  /** Duration of the latest rest, in ms. */
   #restMs = 0;
   #madeAtMs = 0;
   /** Whether a snapshot was skipped since the last overdue one. */
@@ -34,7 +36,7 @@ export class SnapshotSchedule {
   isDue(offset: number): boolean {
     if (offset < this.#nextOffset) return false;
     const multiple = this.#pass(offset);
-    if (this.#restMs === 0) return true;
+    if (this.#excessMs < SLOW_MS) return true;
     // Nodes of different speed skip different snapshots. With powers of two, they still make some at the same offsets.
     const stride = 2 ** Math.floor(Math.log2(multiple - this.#covered));
     const isDue = multiple % stride === 0 && this.#runtime.now() >= this.#madeAtMs + this.#restMs;
@@ -56,8 +58,13 @@ export class SnapshotSchedule {
   /** Records a snapshot that was just made in this time, or restored. */
   record(offset: number, durationMs = 0): void {
     this.#covered = this.#pass(offset);
-    this.#madeAtMs = this.#runtime.now();
-    this.#restMs = durationMs < SLOW_MS ? 0 : REST_FACTOR * durationMs;
+    const nowMs = this.#runtime.now();
+    const restedMs = Math.max(0, nowMs - durationMs - this.#madeAtMs);
+    // A snapshot that could not wait for the end of a rest does not extend it.
+    const earlierMs = this.#excessMs < SLOW_MS ? Math.max(0, this.#excessMs - restedMs / REST_FACTOR) : 0;
+    this.#excessMs = earlierMs + durationMs;
+    this.#madeAtMs = nowMs;
+    if (this.#excessMs >= SLOW_MS) this.#restMs = REST_FACTOR * this.#excessMs;
   }
 
   /** Continues with the next multiple after an offset. Returns the number of the multiples up to it. */

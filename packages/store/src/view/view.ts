@@ -30,7 +30,7 @@ export interface ViewOptions<State, Out> {
    */
   readonly apply: (state: State, datum: Out, context: ViewContext) => State;
   /**
-   * Number of datums after which a snapshot is made. Another one is made when the view is caught up. If snapshots take longer than 100 ms,
+   * Number of datums after which a snapshot is made. Another one is made when the view is caught up. After 100 ms of snapshots,
    * the view skips those that would take more than a fifth of its time. Default 100,000.
    */
   readonly snapshotEvery?: number | undefined;

@@ -19,7 +19,14 @@ function snapshotsOf(datums: number, durationMsAt: (offset: number) => number): 
 }
 
 it('a view makes a quick snapshot at each multiple of snapshotEvery', () => {
-  expect(snapshotsOf(45, () => 99)).toEqual([10, 20, 30, 40]);
+  expect(snapshotsOf(45, () => 20)).toEqual([10, 20, 30, 40]);
+  expect(snapshotsOf(100_000, () => 2)).toHaveLength(100_000 / EVERY);
+});
+
+it('a view spends at most a fifth of its time on many quick snapshots', () => {
+  const { length } = snapshotsOf(100_000, () => 30);
+  expect(length * 30).toBeLessThanOrEqual(100_000 / 4);
+  expect(length * 30).toBeGreaterThanOrEqual(100_000 / 12);
 });
 
 it('a view spends at most a fifth of its time on slow snapshots, and does not stop making them', () => {

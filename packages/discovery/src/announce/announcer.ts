@@ -1,4 +1,4 @@
-import { invariant, type Scope, type Timer } from '@mosaik/primitives';
+import { invariant, type Scope, type Timer, yieldNow } from '@mosaik/primitives';
 import { verificationsOf } from '../catalog/entry-validation.ts';
 import { compareVersions, type EntryVersion, type PeerEntry, type SignedEntry } from '../entry/peer-entry.ts';
 import { type Sign, signEntry } from '../entry/signed-entry.ts';
@@ -25,6 +25,9 @@ const INTERVAL_MAX_MS = 500;
 const QUOTA_SHARE = 0.8;
 /** Number of announcements that may follow each other without a delay, if no other node is busy. */
 const BURST = 400;
+/** Limits for which a large entry waits while it changes in each turn of the event loop. */
+const COLLECT_MS = 100;
+const COLLECT_TURNS = 16;
 
 interface AnnouncerOptions {
   readonly scope: Scope;
@@ -48,6 +51,7 @@ export class Announcer {
   #changes: PromiseWithResolvers<void> | undefined;
   /** The same for the changes that are being signed. */
   #signing: Promise<void> | undefined;
+  #changeCount = 0;
   #isDeparting = false;
   #running: Promise<void> | undefined;
   /** Time from which the sizes of the entries so far allow another one. */
@@ -114,6 +118,7 @@ export class Announcer {
   /** Schedules the announcement of a new version. It includes all other changes of this turn of the event loop. */
   announce(): void {
     this.#changes ??= Promise.withResolvers();
+    this.#changeCount++;
     // Changes during the first announcement go into the second one: two simultaneous ones could arrive in either order.
     if (this.#current === undefined || this.#running !== undefined) return;
     if (this.#isDeparting || this.#options.scope.isClosing) return;
@@ -145,6 +150,7 @@ export class Announcer {
   async #announceWhileDirty(): Promise<void> {
     try {
       await Promise.resolve();
+      if (this.current.bytes.length > SMALL_BYTES) await this.#collect();
       while (this.#changes !== undefined && !this.#isDeparting && this.#restMs() <= 0) {
         const { promise, resolve } = this.#changes;
         this.#changes = undefined;
@@ -156,6 +162,17 @@ export class Announcer {
       this.#running = undefined;
     }
     if (this.#changes !== undefined) this.announce();
+  }
+
+  /** Waits for a turn without changes. A program that opens a thousand streams would otherwise make all nodes verify an entry for each slice of them. */
+  async #collect(): Promise<void> {
+    const { runtime } = this.#options.scope;
+    const untilMs = runtime.now() + COLLECT_MS;
+    for (let turn = 0; turn < COLLECT_TURNS && runtime.now() < untilMs; turn++) {
+      const before = this.#changeCount;
+      await yieldNow(runtime);
+      if (this.#changeCount === before) return;
+    }
   }
 
   /** Time until another entry may be announced, which depends on the number and the size of the recent ones. */

@@ -60,6 +60,12 @@ function turn(): Promise<void> {
   return new Promise((resolve) => systemRuntime.setTimer(1, resolve));
 }
 
+/** Ends this turn of the event loop, and waits for one without changes. */
+async function quietTurn(): Promise<void> {
+  await yieldNow(systemRuntime);
+  await yieldNow(systemRuntime);
+}
+
 let stage = new Stage();
 afterEach(async () => {
   expect(stage.errors).toEqual([]);
@@ -84,6 +90,27 @@ describe('an announcement', () => {
     expect(stage.published).toHaveLength(2);
   });
 
+  it.each([
+    { changes: 10, turnMs: 1, wanted: 10 },
+    { changes: 30, turnMs: 20, wanted: 6 },
+    { changes: 30, turnMs: 0, wanted: 17 },
+  ])(
+    'of a large entry that changes in $changes turns of $turnMs ms contains the first $wanted changes',
+    async ({ changes, turnMs, wanted }) => {
+      stage.tags = Array.from({ length: 100 }, () => 'x'.repeat(128));
+      await stage.announcer.begin();
+      stage.nowMs = 1_000;
+      for (let change = 0; change < changes; change++) {
+        stage.tags.push('new');
+        stage.announcer.announce();
+        await yieldNow(systemRuntime);
+        stage.nowMs += turnMs;
+      }
+      await quietTurn();
+      expect(stage.names[1]).toHaveLength(100 + wanted);
+    },
+  );
+
   it('of a large entry follows each change until they have taken 4 MiB, and then at 64 kB/s', async () => {
     stage.tags = Array.from({ length: 200 }, () => 'x'.repeat(128));
     await stage.announcer.begin();
@@ -92,7 +119,7 @@ describe('an announcement', () => {
       for (let change = 0; change < 100; change++) {
         stage.nowMs += 50;
         stage.announcer.announce();
-        await yieldNow(systemRuntime);
+        await quietTurn();
       }
       return stage.published.reduce((sum, { bytes }) => sum + bytes.length, 0);
     };
@@ -107,12 +134,12 @@ describe('an announcement', () => {
     const waitAfter = async (otherChanges: number): Promise<number> => {
       stage.nowMs += 10_000;
       for (const timer of stage.timers.splice(0)) timer.fire();
-      await yieldNow(systemRuntime);
+      await quietTurn();
       stage.nowMs += 10_000;
       for (let change = 0; change < otherChanges; change++)
         stage.announcer.otherChanged(stage.announcer.current);
       stage.announcer.announce();
-      await yieldNow(systemRuntime);
+      await quietTurn();
       stage.announcer.announce();
       return stage.timers[0]?.delayMs ?? 0;
     };

@@ -21,7 +21,7 @@ import { ConsumerNode } from './consumer/consumer-node.ts';
 import { Introductions } from './consumer/introductions.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import { requireStream, type StreamDefinition } from './definition.ts';
-import { streamMetrics } from './metrics.ts';
+import { consumerMetrics, producerMetrics } from './metrics.ts';
 import { ProducerHandle } from './producer/handle.ts';
 import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
@@ -141,7 +141,7 @@ export class StreamsNode extends Closable implements Streams {
           discovery,
           evaluations: this.#evaluations,
           budget: this.#reads,
-          metrics: streamMetrics(transport.metrics, definition.name),
+          metrics: consumerMetrics(transport.metrics, definition.name),
           open: (peer, wait) => this.#links.open(peer, wait),
           introductions: this.#introductions,
           ownProducer: () => (this.#produced.has(definition.id) ? this.#self() : undefined),
@@ -214,7 +214,7 @@ export class StreamsNode extends Closable implements Streams {
           scope,
           discovery,
           lookUp: (peer) => this.#lookUp(peer),
-          metrics: streamMetrics(transport.metrics, definition.name),
+          metrics: producerMetrics(transport.metrics, definition.name),
           sends: this.#sends,
           seals: this.#seals,
           shareSlices: this.#shareSlices,

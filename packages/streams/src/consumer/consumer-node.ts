@@ -23,7 +23,7 @@ import { peerCondition } from '../conditions/peer-condition.ts';
 import { createWhen, type When } from '../conditions/when.ts';
 import type { StreamDefinition } from '../definition.ts';
 import { forgetOldest } from '../forget-oldest.ts';
-import type { StreamMetrics } from '../metrics.ts';
+import type { ConsumerMetrics } from '../metrics.ts';
 import { Reader } from '../reading/reader.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { ChannelView } from '../stats.ts';
@@ -45,7 +45,7 @@ interface ConsumerNodeOptions<Out> {
   /** Shared by all consumers of the node. It may have thousands, which a change of the catalog concerns, or which close together. */
   readonly evaluations: TurnBudget;
   readonly budget: TimeSlices;
-  readonly metrics: StreamMetrics;
+  readonly metrics: ConsumerMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
   /** Catalog information about this node while it produces the stream itself. */

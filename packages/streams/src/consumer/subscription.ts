@@ -15,7 +15,7 @@ import {
 } from '@mosaik/primitives';
 import { type Link, LinkEndedError } from '@mosaik/transport';
 import { describeEnd, StreamCode } from '../codes.ts';
-import type { StreamMetrics } from '../metrics.ts';
+import type { ConsumerMetrics } from '../metrics.ts';
 import { type ChannelState, type ChannelView, channelStats } from '../stats.ts';
 import type { Block } from '../wire/block.ts';
 import { scanBlock } from '../wire/block-reader.ts';
@@ -55,7 +55,7 @@ export interface SubscriptionOptions {
   readonly slowsWhenRefused: boolean;
   readonly source: ProducerInbox;
   readonly position: Position;
-  readonly metrics: StreamMetrics;
+  readonly metrics: ConsumerMetrics;
   readonly open: (peer: PeerId, options: WaitOptions) => Promise<Link<Uint8Array>>;
   readonly introductions: Introductions;
   readonly discovery: Discovery;

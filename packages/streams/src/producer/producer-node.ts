@@ -20,7 +20,7 @@ import { createWhen, type When } from '../conditions/when.ts';
 import type { Selector } from '../criteria/filter.ts';
 import { datumCodec, type StreamDefinition } from '../definition.ts';
 import { FullError, JournalFailedError, OfflineError, ProducerClosedError } from '../errors.ts';
-import type { StreamMetrics } from '../metrics.ts';
+import type { ProducerMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
@@ -48,7 +48,7 @@ interface ProducerNodeOptions<In> {
   readonly discovery: Discovery;
   /** Catalog information about a peer, this node included. */
   readonly lookUp: (peer: PeerId) => PeerInfo | undefined;
-  readonly metrics: StreamMetrics;
+  readonly metrics: ProducerMetrics;
   /** Shared by all producers of the node. */
   readonly sends: SendBudget;
   readonly seals: SealScheduler;
@@ -69,7 +69,7 @@ export class ProducerNode<In> {
   readonly #scope: Scope;
   readonly #discovery: Discovery;
   readonly #lookUp: (peer: PeerId) => PeerInfo | undefined;
-  readonly #metrics: StreamMetrics;
+  readonly #metrics: ProducerMetrics;
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
   readonly #shareSlices: TimeSlices;

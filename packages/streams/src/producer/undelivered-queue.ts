@@ -1,13 +1,13 @@
 import { type Scope, yieldNow } from '@mosaik/primitives';
 import { datumDecoder, type StreamDefinition } from '../definition.ts';
-import type { StreamMetrics } from '../metrics.ts';
+import type { ProducerMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { BlockDatum } from '../wire/block.ts';
 
 interface UndeliveredQueueOptions<In> {
   readonly definition: StreamDefinition<In, unknown>;
   readonly scope: Scope;
-  readonly metrics: StreamMetrics;
+  readonly metrics: ProducerMetrics;
   readonly onUndelivered: (datum: In) => void;
 }
 

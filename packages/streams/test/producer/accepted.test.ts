@@ -203,6 +203,8 @@ describe('send', () => {
       const { 'mosaik.streams.sent.bytes': out } = producerNode.transport.metrics.snapshot();
       const { 'mosaik.streams.received.bytes': into } = consumerNode.transport.metrics.snapshot();
       expect([out?.[0], into?.[0]]).toMatchObject([{ value: bytes }, { value: bytes }]);
+      expect(consumerNode.transport.metrics.snapshot()).not.toHaveProperty(['mosaik.streams.sent.bytes']);
+      expect(producerNode.transport.metrics.snapshot()).not.toHaveProperty(['mosaik.streams.received.bytes']);
     });
   });
 });

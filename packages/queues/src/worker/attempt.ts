@@ -6,6 +6,7 @@ import { JobCancelledError, JobLostError, PermanentJobError } from '../errors.ts
 import { type JobValues, progressValues } from '../job.ts';
 import type { ActiveJob, JobContext, JobHandler, JobOutcome } from './handler.ts';
 import type { WorkerLease } from './lease.ts';
+import { StopSignal } from './stop-signal.ts';
 
 /** Maximum length of an error message that is stored with a job. */
 const ERROR_LENGTH_MAX = 4_096;
@@ -44,7 +45,7 @@ export class Attempt<Data, Result> {
   readonly #job: Job;
   readonly #options: AttemptOptions<Data, Result>;
   /** Its signal is the one of the handler. */
-  readonly #stopped = new AbortController();
+  readonly #stopped = new StopSignal();
   #progress: Uint8Array | undefined;
   #isReporting = false;
   /** Ends the handler when it exceeds its time. */
@@ -79,7 +80,7 @@ export class Attempt<Data, Result> {
 
   /** Fires the signal of the handler, unless the handler has ended. The attempt then has no outcome. */
   stop(reason: Error): void {
-    if (!this.hasEnded) this.#stopped.abort(reason);
+    if (!this.hasEnded) this.#stopped.stop(reason);
   }
 
   /** Stops the handler if its job was cancelled. Without `changed`, examines the current state of the job. */
@@ -94,7 +95,7 @@ export class Attempt<Data, Result> {
 
   /** Whether a job was cancelled and retried in changes that this node has skipped. Nothing else takes a running job from a registered worker. */
   #wasRetried({ state, token }: Job): boolean {
-    if (this.#stopped.signal.aborted) return false;
+    if (this.#stopped.reason !== undefined) return false;
     if (token === this.held.token && (state === 'active' || state === 'completed')) return false;
     return (this.#options.writer.store as JobStore).table.worker(this.held.worker) !== undefined;
   }
@@ -114,9 +115,9 @@ export class Attempt<Data, Result> {
         result === undefined ? null : starts.measure(() => values.result.encode(result as Result));
       return { type: 'completeJob', job: this.held, result: encoded };
     } catch (thrown) {
-      const { signal } = this.#stopped;
+      const { reason } = this.#stopped;
       // The job is cancelled or goes to another worker, and the attempt does not count as a failure.
-      if (signal.aborted && !(signal.reason instanceof TimeoutError)) return undefined;
+      if (reason !== undefined && !(reason instanceof TimeoutError)) return undefined;
       return this.#failure(toError(thrown));
     }
   }
@@ -148,7 +149,7 @@ export class Attempt<Data, Result> {
   #interrupt(reason: Error): void {
     if (this.#reject === undefined) return;
     this.#reject(reason);
-    this.#stopped.abort(reason);
+    this.#stopped.stop(reason);
   }
 
   #failure(error: Error): JobOperation {
@@ -209,7 +210,7 @@ export class Attempt<Data, Result> {
 
   #requireLease(): void {
     // The lease of a worker without attempts lapses, and checking it would end it.
-    if (this.#stopped.signal.aborted || !this.#options.lease.isValidByBothClocks)
+    if (this.#stopped.reason !== undefined || !this.#options.lease.isValidByBothClocks)
       throw new JobLostError(this.#job.id);
   }
 
@@ -235,7 +236,7 @@ class AttemptContext implements JobContext {
   readonly attempt: number;
   readonly progress: JobContext['progress'];
   readonly requireLease: JobContext['requireLease'];
-  readonly #stopped: AbortController;
+  readonly #stopped: StopSignal;
 
   constructor(
     attempt: number,
@@ -243,7 +244,7 @@ class AttemptContext implements JobContext {
       stopped,
       progress,
       requireLease,
-    }: Pick<JobContext, 'progress' | 'requireLease'> & { readonly stopped: AbortController },
+    }: Pick<JobContext, 'progress' | 'requireLease'> & { readonly stopped: StopSignal },
   ) {
     this.attempt = attempt;
     this.progress = progress;
@@ -251,7 +252,6 @@ class AttemptContext implements JobContext {
     this.#stopped = stopped;
   }
 
-  /** Node creates a signal when it is read, and most handlers do not use it. */
   get signal(): AbortSignal {
     return this.#stopped.signal;
   }

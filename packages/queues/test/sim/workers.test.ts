@@ -1,7 +1,7 @@
 import { space } from '@mosaik/collections';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it } from 'vitest';
-import { type JobQueue, queue } from '../../src/index.ts';
+import { type JobContext, type JobQueue, queue } from '../../src/index.ts';
 import { inWorld, type Node, onNode, startNode } from '../support/cluster.ts';
 
 const Tasks = queue<string, string>('tasks');
@@ -135,6 +135,21 @@ describe('a worker that is closed', () => {
       await tasks.cancel(id);
       await closed;
       expect(signal.reason).toMatchObject({ code: 'ERR_JOB_CANCELLED' });
+    }));
+
+  it('fires the signal of a handler that reads it only after the worker has closed', () =>
+    onNode(async ({ queues }) => {
+      const tasks = await queues.open(Tasks);
+      const started = Promise.withResolvers<JobContext>();
+      const handler = (_: unknown, context: JobContext): Promise<string> => {
+        started.resolve(context);
+        return new Promise(() => {});
+      };
+      const worker = tasks.work(handler, { closeTimeoutMs: 0 });
+      await tasks.add('x');
+      const context = await started.promise;
+      await worker.close();
+      expect(context.signal).toMatchObject({ aborted: true, reason: worker.closed.reason });
     }));
 
   it('gets no further job if its node had too many pending commands', () =>

@@ -57,7 +57,13 @@ const join = (capacity: number) => ({
 });
 const pause = (isPaused: boolean) => ({ in: 'queue', type: 'pauseJobs', isPaused });
 const leave = { in: 'queue', type: 'leaveWorker', worker: 'w', unfinished: [] };
+const drain = (max: number) => ({ in: 'queue', type: 'drainJobs', max });
+const cancel = (id: number) => ({ in: 'queue', type: 'cancelJob', id: `${id}` });
+const retry = (max: number) => ({ in: 'queue', type: 'retryJobs', id: null, max });
 const advance = { in: 'queue', type: 'advanceJobs' };
+
+const later = create('queue', 10 * MANY, 2);
+const keepFailed = { ...later, limits: { ...later.limits, jobs: { ...RULES, keepFailed: MANY } } };
 
 function createMember(maxEntries: number) {
   const instance = new CollectionsInstance(1);
@@ -91,7 +97,7 @@ function outcomeOf(work: () => unknown): unknown {
 }
 
 const WRITES: readonly ((count: number) => object)[] = [
-  ...[putAll, push, enqueue, take, add, join, () => leave],
+  ...[putAll, push, enqueue, take, add, join, drain, cancel, retry, () => leave],
   (count) => pause(count > 3),
   (count) => create('list', count + 1, count),
   (count) => ({ in: 'map', type: 'deleteAll', keys: range(count) }),
@@ -131,6 +137,8 @@ it.each<[string, object[], object, number]>([
   ['resumes a queue', [pause(true), join(MANY), add(MANY)], pause(false), 1_000],
   ['adds a worker', [add(MANY)], join(MANY), 1_000],
   ['removes a worker', [add(MANY), join(MANY)], leave, 1_000],
+  ['drains a queue', [add(MANY)], drain(MANY), 1_000],
+  ['retries jobs', [keepFailed, add(MANY), ...range(MANY).map(cancel)], retry(MANY), 1_000],
   ['ends the period of a rate limit', [add(2 * MANY), join(MANY)], advance, 2_000],
   ['corrects the times of jobs', [add(MANY)], advance, 1],
   ['takes from a priority queue', range(MANY).map(enqueue), take(MANY), 1_000],

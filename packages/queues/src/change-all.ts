@@ -3,8 +3,6 @@ import type { Sender } from './ordered-sender.ts';
 
 /** Number of jobs that one command changes. */
 const BATCH = 1_000;
-/** The states of the jobs that `drain` deletes. */
-const DRAINED = ['ready', 'blocked', 'delayed', 'retrying'] as const;
 
 interface ChangeAllOptions {
   readonly writer: Writer;
@@ -43,15 +41,11 @@ export async function drainAll({ writer, sender, signal }: ChangeAllOptions): Pr
     sum += count;
     if (count < max) return sum;
     const before = left;
-    left = waitingIn(writer);
+    left = (writer.store as JobStore).table.drainable;
     expected ??= sum + left;
-    // Other nodes may add jobs almost as fast as these commands delete them. Larger ones end the call, but pause all members for longer.
+    // Other nodes may add jobs almost as fast as these commands delete them. Larger ones end the call, but delay other commands for longer.
     if (sum > expected && before - left < max / 2) max *= 2;
   }
-}
-
-function waitingIn({ store }: Writer): number {
-  return DRAINED.reduce((sum, state) => sum + (store as JobStore).table.count(state), 0);
 }
 
 /** A transaction is over before a second operation could follow. */

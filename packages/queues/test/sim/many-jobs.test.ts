@@ -1,7 +1,7 @@
 import { space } from '@mosaik/collections';
 import { JobStore } from '@mosaik/collections/testing';
 import { expect, it, vi } from 'vitest';
-import { queue } from '../../src/index.ts';
+import { JobUnknownError, queue } from '../../src/index.ts';
 import { inWorld, onNode, startNode } from '../support/cluster.ts';
 
 /** More jobs than two commands of `drain` or `retry` change. */
@@ -97,6 +97,25 @@ it('a drain keeps its commands small while another handle adds fewer jobs than t
     while (!isDrained) await other.addAll(JOBS.slice(0, 300));
     const sizes = apply.mock.calls.flatMap(([one]) => (one.type === 'drainJobs' ? one.max : []));
     expect(Math.max(...sizes)).toBe(1_000);
+  }));
+
+it('a transaction that drains thousands of jobs rejects their results, and reports each of them', () =>
+  onNode(async ({ collections }) => {
+    const shop = await collections.open(space('shop', { tasks: queue('tasks') }));
+    const added = [...(await shop.tasks.addAll(JOBS)), ...(await shop.tasks.addAll(JOBS))];
+    const result = added
+      .at(-1)
+      ?.result()
+      .catch((error: Error) => error);
+    const changes = shop.tasks.changes();
+    await shop.transact(({ tasks }) => void tasks.drain());
+    expect(shop.tasks.size).toBe(0);
+    expect(await result).toBeInstanceOf(JobUnknownError);
+    const unreported = new Set(added.map(({ id }) => id));
+    for await (const change of changes) {
+      if (change.type === 'deleted') unreported.delete(change.job.id);
+      if (unreported.size === 0) break;
+    }
   }));
 
 it('a transaction that adds a job through the space itself fails, and adds none', () =>

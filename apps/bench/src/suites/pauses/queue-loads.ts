@@ -1,4 +1,4 @@
-import { type JobQueue, type Network, queue } from 'mosaik';
+import { type JobQueue, type Network, queue, space } from 'mosaik';
 import { ALONE, type Load, range, sliced } from './load.ts';
 
 /** The loads of job queues, by the names of their results. */
@@ -44,6 +44,13 @@ export const queueLoads: Readonly<Record<string, Load>> = {
       const { workers, started } = startWorkers(await withBacklog(node, 20), 20);
       await started;
       return () => Promise.all(workers.map((worker) => worker.close()));
+    },
+  },
+  'drain-transaction-100000': {
+    async prepare(node) {
+      const shop = await node.collections.open(space('shop', { jobs: queue<number>('jobs') }), ALONE);
+      for (const _ of range(100)) await shop.jobs.addAll(range(1_000).map((data) => ({ data })));
+      return () => shop.transact(({ jobs }) => void jobs.drain());
     },
   },
   'rate-limits-200': {

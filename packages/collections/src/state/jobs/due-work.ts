@@ -55,11 +55,15 @@ export function estimateJobChanges(
   );
 }
 
-/** Returns the maximum number of jobs that an operation gives to workers, or takes from them. */
+/** Returns the maximum number of jobs whose state an operation changes without naming them. */
 function movedBy(table: JobTable, operation: StoreOperation): number {
   switch (operation.type) {
     case 'pauseJobs':
       return table.count('ready');
+    case 'drainJobs':
+      return Math.min(operation.max, table.drainable);
+    case 'retryJobs':
+      return operation.id === null ? Math.min(operation.max, table.count('failed')) : 0;
     case 'joinWorker':
       return Math.min(
         table.count('ready'),

@@ -2,7 +2,7 @@ import { runAtOnce, type Sliced } from '@mosaik/primitives';
 import type { OperationResult } from '../command.ts';
 import { hashOf } from '../place-cache.ts';
 import type { OperationContext } from '../store.ts';
-import { type Job, type JobRules, type Schedule, type Worker, workerKey } from './job.ts';
+import { DRAINED_STATES, type Job, type JobRules, type Schedule, type Worker, workerKey } from './job.ts';
 import { type JobTable, sizeOfNew } from './job-table.ts';
 import type { NewJob } from './operations.ts';
 
@@ -130,6 +130,30 @@ export class JobChanges {
     this.table.deleteWorker(worker);
     if (!worker.isLost) this.context.changed({ key: workerKey(id), before: worker, after: undefined });
     return { changed: 1 };
+  }
+
+  /** Deletes up to `max` waiting jobs, and returns their number. Their changes are created only if a subscriber reads them. */
+  *drain(max: number): Sliced<number> {
+    const before = this.table.clone();
+    const drained = () =>
+      DRAINED_STATES.values()
+        .flatMap((state) => before.jobsIn(state))
+        .take(max);
+    const keys = new Set<string | null>();
+    for (const job of drained()) {
+      this.table.setJob(job, undefined);
+      keys.add(job.key);
+      if (this.context.endsSlice()) yield;
+    }
+    const count = before.size - this.table.size;
+    this.context.removed(count, () =>
+      drained().map((job) => ({ key: job.id, before: job, after: undefined })),
+    );
+    for (const key of keys) {
+      if (key !== null) yield* this.#unblockMany(key);
+      if (this.context.endsSlice()) yield;
+    }
+    return count;
   }
 
   /** Gives ready jobs to free workers. */

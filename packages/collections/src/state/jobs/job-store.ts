@@ -11,7 +11,7 @@ import {
 } from '../store.ts';
 import { fullError } from '../table.ts';
 import { estimateJobChanges } from './due-work.ts';
-import { type Job, type StoredJobState, type Worker, workerKey } from './job.ts';
+import { type Job, type Worker, workerKey } from './job.ts';
 import { JobChanges } from './job-changes.ts';
 import { JobTable, sizeOfNew } from './job-table.ts';
 import type { HeldJob, JobOperation, NewJob } from './operations.ts';
@@ -137,7 +137,7 @@ export class JobStore implements EntryStore {
       case 'advanceJobs':
         return {};
       case 'retryJobs':
-        return this.#retry(operation, changes);
+        return yield* this.#retry(operation, changes);
       case 'cancelJob': {
         const job = this.table.job(operation.id);
         if (job === undefined || job.state === 'completed' || job.state === 'failed') return { changed: 0 };
@@ -145,7 +145,7 @@ export class JobStore implements EntryStore {
         return { changed: 1 };
       }
       case 'drainJobs':
-        return this.#drain(operation.max, changes);
+        return { changed: yield* changes.drain(operation.max) };
       case 'pauseJobs':
         this.isPaused = operation.isPaused;
         return {};
@@ -285,31 +285,20 @@ export class JobStore implements EntryStore {
     return { changed: 1 };
   }
 
-  #retry(
+  *#retry(
     { id, max }: Extract<JobOperation, { readonly type: 'retryJobs' }>,
     changes: JobChanges,
-  ): OperationResult {
+  ): Sliced<OperationResult> {
     const one = id === null ? undefined : this.table.job(id);
-    const failed =
-      id === null ? [...this.table.jobsIn('failed').take(max)] : one?.state === 'failed' ? [one] : [];
+    const failed = id === null ? this.table.jobsIn('failed').take(max) : one?.state === 'failed' ? [one] : [];
+    let changed = 0;
     for (const job of failed) {
       const again = { ...job, failures: 0, stalls: 0, sinceMs: changes.context.now };
       changes.set(job, { ...again, state: changes.waitingState(job) });
+      changed++;
+      if (changes.context.endsSlice()) yield;
     }
-    return { changed: failed.length, left: this.table.count('failed') };
-  }
-
-  #drain(max: number, changes: JobChanges): OperationResult {
-    const states: readonly StoredJobState[] = ['ready', 'blocked', 'delayed', 'retrying'];
-    const jobs = [
-      ...states
-        .values()
-        .flatMap((state) => this.table.jobsIn(state))
-        .take(max),
-    ];
-    for (const job of jobs) changes.set(job, undefined);
-    for (const { key } of jobs) changes.unblock(key);
-    return { changed: jobs.length };
+    return { changed, left: this.table.count('failed') };
   }
 
   *#expire(

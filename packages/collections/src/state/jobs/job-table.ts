@@ -1,5 +1,12 @@
 import { SlabAllocator } from '@mosaik/primitives';
-import type { Job, KeyUsage, Schedule, StoredJobState, Worker } from './job.ts';
+import {
+  DRAINED_STATES,
+  type Job,
+  type KeyUsage,
+  type Schedule,
+  type StoredJobState,
+  type Worker,
+} from './job.ts';
 import { compareText } from './job-index.ts';
 import { Jobs } from './jobs.ts';
 import { SortedList } from './sorted-list.ts';
@@ -90,6 +97,11 @@ export class JobTable {
   /** Number of jobs in a state. */
   count(state: StoredJobState): number {
     return this.#content.jobs.count(state);
+  }
+
+  /** Number of jobs that a drain would delete. */
+  get drainable(): number {
+    return DRAINED_STATES.reduce((sum, state) => sum + this.count(state), 0);
   }
 
   job(id: string): Job | undefined {

@@ -12,6 +12,9 @@ import type { CollectionKey } from '../sort-key.ts';
  */
 export type StoredJobState = 'blocked' | 'ready' | 'delayed' | 'retrying' | 'active' | 'completed' | 'failed';
 
+/** The states of the jobs that a drain deletes, in its order. */
+export const DRAINED_STATES: readonly StoredJobState[] = ['ready', 'blocked', 'delayed', 'retrying'];
+
 /** A job as stored in its queue. Jobs are immutable, and a change replaces them. `value` is the encoded data. */
 export interface Job extends EncodedEntry {
   readonly id: string;

@@ -107,7 +107,7 @@ export class TransactionAttempt {
   }
 }
 
-/** One collection in a transaction. Writes take effect on a private copy, which is created only if a read or write depends on them. */
+/** One collection in a transaction. Writes take effect on a private copy, which is created only if a read or a condition depends on them. */
 class PartWriter implements Writer {
   readonly live = undefined;
   readonly #attempt: TransactionAttempt;
@@ -120,8 +120,10 @@ class PartWriter implements Writer {
   /** The error of the first write that the private copy has rejected. */
   #rejection: CommandRejectedError | undefined;
   #copy: StoredCollection | undefined;
-  /** The puts from before the private copy exists, by their keys. */
-  readonly #deferred = new Map<SortKey, CommandOperation>();
+  /** The writes from before the private copy exists. */
+  readonly #deferred: (readonly CommandOperation[])[] = [];
+  /** The keys of these writes. Undefined if they may change other entries, too. */
+  #deferredKeys: Set<SortKey> | undefined = new Set();
   #tracked: EntryStore | undefined;
 
   constructor(attempt: TransactionAttempt, name: string) {
@@ -191,8 +193,7 @@ class PartWriter implements Writer {
       else this.#readKey(key);
     }
     const named = operations.map((operation) => ({ in: this.#name, ...operation }));
-    const isDeferred =
-      conditions.length === 0 && named.length === 1 && this.#defer(named[0] as CommandOperation);
+    const isDeferred = conditions.length === 0 && this.#defer(named);
     const { failed, found, results } = isDeferred ? NO_RESULTS : this.#apply(named, conditions);
     if (failed === undefined) attempt.operations.push(...named);
     return { version: attempt.version, failed, found, results };
@@ -202,21 +203,25 @@ class PartWriter implements Writer {
     const attempt = this.#attempt;
     if (attempt.isOver) throw new ClosedError('the transaction is over');
     const operation = { in: this.#name, type: 'put', key, value } as const;
-    if (!this.#defer(operation)) this.#apply([operation]);
+    const operations = [operation];
+    if (!this.#defer(operations)) this.#apply(operations);
     attempt.operations.push(operation);
     return { version: attempt.version, failed: undefined, found: undefined, results: NO_RESULTS.results };
   }
 
-  /** Returns whether the operation can wait for the private copy. A transaction does not return the results of its writes. */
-  #defer(operation: CommandOperation): boolean {
-    if (operation.type !== 'put' || !this.#isUnchanged(operation.key)) return false;
-    this.#deferred.set(operation.key, operation);
+  /** Returns whether a write can wait for the private copy. A transaction does not return the results of its writes. */
+  #defer(operations: readonly CommandOperation[]): boolean {
+    if (this.#copy !== undefined) return false;
+    this.#deferred.push(operations);
+    for (const operation of operations)
+      if (operation.type === 'put' && isSimpleKey(operation.key)) this.#deferredKeys?.add(operation.key);
+      else this.#deferredKeys = undefined;
     return true;
   }
 
   /** Whether the transaction has certainly not written an entry. */
   #isUnchanged(key: SortKey): boolean {
-    return this.#copy === undefined && isSimpleKey(key) && !this.#deferred.has(key);
+    return this.#copy === undefined && isSimpleKey(key) && this.#deferredKeys?.has(key) === false;
   }
 
   #apply(operations: readonly CommandOperation[], conditions: readonly WriteCondition[] = []): Applied {
@@ -259,7 +264,7 @@ class PartWriter implements Writer {
     const base = this.#base;
     this.#copy = { ...base, store: base.store.clone() };
     this.#attempt.own.collections.set(this.#name, this.#copy);
-    for (const operation of this.#deferred.values()) this.#apply([operation]);
+    for (const operations of this.#deferred) this.#apply(operations);
     return this.#copy;
   }
 
@@ -291,7 +296,7 @@ class PartWriter implements Writer {
   /** Records the read of an entry. Returns the entry as it was before the transaction. */
   #readKey(key: SortKey): EncodedEntry | undefined {
     const stored = this.#base.store.get(key);
-    // Applies the deferred puts, which may be rejected.
+    // Applies the deferred writes, which may be rejected.
     if (!this.#isUnchanged(key)) void this.#own;
     if (this.#dependsOnAll) this.#readAll();
     if (!this.#hasReadAll && this.#isFirstRead(key))

@@ -108,7 +108,10 @@ it('a transaction that drains thousands of jobs rejects their results, and repor
       ?.result()
       .catch((error: Error) => error);
     const changes = shop.tasks.changes();
+    using apply = vi.spyOn(JobStore.prototype, 'apply');
     await shop.transact(({ tasks }) => void tasks.drain());
+    // Without a later read, only the group applies the drain.
+    expect(apply.mock.calls.filter(([{ type }]) => type === 'drainJobs')).toHaveLength(1);
     expect(shop.tasks.size).toBe(0);
     expect(await result).toBeInstanceOf(JobUnknownError);
     const unreported = new Set(added.map(({ id }) => id));

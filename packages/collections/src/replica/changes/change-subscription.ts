@@ -3,6 +3,7 @@ import type { StateChange } from '../../state/change.ts';
 import type { GroupState } from '../../state/group-state.ts';
 import type { StateEvent } from '../../state/machine.ts';
 import type { VersionContent } from '../../version.ts';
+import { type ComparedStates, differencesOf } from './differences.ts';
 import type { SubscriberScheduler } from './subscriber-scheduler.ts';
 
 /** Maximum number of changes that wait for a slow subscriber. Beyond that, it receives the differences between two states instead. */
@@ -248,10 +249,7 @@ export class ChangeSubscription {
     return this.#options.state().clone([this.#name]);
   }
 
-  *#resetTo(states: {
-    readonly before: GroupState | undefined;
-    readonly after: GroupState;
-  }): Generator<FeedItem | typeof UNCHANGED, void, void> {
+  *#resetTo(states: ComparedStates): Generator<FeedItem | typeof UNCHANGED, void, void> {
     const { after } = states;
     this.#last = { at: -1, seen: 0 };
     const isAhead = this.#from !== undefined && this.#from.at > (states.before?.at ?? 0);
@@ -260,7 +258,7 @@ export class ChangeSubscription {
     const before = !isAhead && states.before?.dataVersion === after.dataVersion ? states.before : undefined;
     const isReverted = before !== undefined && before.lineage !== '' && before.lineage !== after.lineage;
     yield isReverted ? { type: 'reverted' } : { type: 'reset', includesAll: before === undefined };
-    for (const change of differencesOf(this.#name, { before, after }))
+    for (const change of differencesOf(this.#name, before === undefined ? { before, after } : states))
       yield change === undefined ? UNCHANGED : { type: 'change', change, seen: 0 };
   }
 
@@ -278,23 +276,4 @@ export class ChangeSubscription {
     this.#options.onEnd();
     this.#wake();
   }
-}
-
-/** Yields the changes from one state of a collection to another, and undefined for unchanged entries. Neither state may change during the iteration. */
-function* differencesOf(
-  name: string,
-  { before, after }: { readonly before: GroupState | undefined; readonly after: GroupState },
-): Generator<StateChange | undefined, void, void> {
-  const former = before?.collections.get(name);
-  const store = after.collections.get(name)?.store ?? former?.store.createEmpty();
-  // The changes of a `once` have no deletion. Its subscribers have received `reverted`.
-  if (store === undefined || (former?.kind === 'once' && store.size === 0)) return;
-  for (const change of store.differencesFrom(former?.store))
-    yield change && {
-      in: name,
-      lineage: after.lineage,
-      at: change.after?.at ?? after.at,
-      dataVersion: after.dataVersion,
-      ...change,
-    };
 }

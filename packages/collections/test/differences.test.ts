@@ -1,0 +1,50 @@
+import { expect, it, vi } from 'vitest';
+import { differencesOf } from '../src/replica/changes/differences.ts';
+import type { CommandOperation } from '../src/state/command.ts';
+import { GroupState } from '../src/state/group-state.ts';
+import { TableStore } from '../src/state/table-store.ts';
+
+const keysUpTo = (length: number): number[] => Array.from({ length }, (_, key) => key);
+
+/** Returns a state whose map has the keys below `size`. It shares no memory with other states. */
+function stateOf(size: number): GroupState {
+  const limits = { version: 1, maxEntries: 1e6, maxBytes: 1e9, whenFull: 'reject' };
+  const operations = [
+    { in: 'map', type: 'create', kind: 'map', limits, lineage: 'a', epoch: 0 },
+    { in: 'map', type: 'putAll', entries: keysUpTo(size).map((key) => [key, Uint8Array.of(1)]) },
+  ] as unknown as CommandOperation[];
+  const state = new GroupState();
+  state.apply({ by: 'node', lineage: 'a', if: [], do: operations }, 1);
+  return state;
+}
+
+/** Reads the differences with three readers that take turns at different speeds. Returns the keys that each has found. */
+function readTogether(before: GroupState, after: GroupState): unknown[][] {
+  const states = { before, after };
+  const readers = [1, 3, 7].map((speed) => ({
+    speed,
+    rest: differencesOf('map', states),
+    keys: [] as unknown[],
+  }));
+  const active = new Set(readers);
+  while (active.size > 0)
+    for (const reader of active)
+      for (let step = 0; step < reader.speed; step++) {
+        const { done, value } = reader.rest.next();
+        if (done === true) active.delete(reader);
+        else if (value !== undefined) reader.keys.push(value.key);
+      }
+  return readers.map(({ keys }) => keys);
+}
+
+it('subscribers that compare the same two states share one comparison', () => {
+  using compared = vi.spyOn(TableStore.prototype, 'differencesFrom');
+  const added = [1_000, 1_001];
+  expect(readTogether(stateOf(1_000), stateOf(1_002))).toEqual([added, added, added]);
+  expect(compared).toHaveBeenCalledTimes(1);
+});
+
+it.each([32_767, 32_768, 32_769, 40_000])('each subscriber receives each of %i differences once', (count) => {
+  const added = keysUpTo(count + 10).slice(10);
+  expect(readTogether(stateOf(10), stateOf(count + 10))).toEqual([added, added, added]);
+});

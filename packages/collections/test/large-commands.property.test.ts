@@ -40,6 +40,8 @@ const enqueue = (key: number) => ({
   value,
   lease: { forMs: 5 },
 });
+const pushLarge = (bytes: number) => ({ ...push(1), values: [new Uint8Array(bytes)] });
+const enqueueLarge = (key: number, bytes: number) => ({ ...enqueue(key), value: new Uint8Array(bytes) });
 const take = (count: number) => ({ in: 'priorityQueue', type: 'takeMin', count });
 const add = (count: number) => ({
   in: 'queue',
@@ -149,6 +151,18 @@ it.each<[string, object[], object, number]>([
     1_000,
   ],
   ['evicts from a list', [push(MANY), create('list', 1, 2)], push(1), 1_000],
+  [
+    'replaces the small elements of a list by a large one',
+    [push(MANY), pushLarge(960_000)],
+    pushLarge(39_000),
+    1_000,
+  ],
+  [
+    'replaces the small entries of a priority queue by a large one',
+    [...range(MANY).map(enqueue), enqueueLarge(MANY, 940_000)],
+    enqueueLarge(MANY + 1, 59_000),
+    1_000,
+  ],
 ])(
   'a command that %s and changes 1,000 entries has slices, unlike the next small one',
   (_, earlier, operation, now) => {
@@ -158,6 +172,12 @@ it.each<[string, object[], object, number]>([
     expect(member.slices(commandOf([advance, push(1), take(1)]), now)).toBeUndefined();
   },
 );
+
+it('a large value that evicts few others is applied in place', () => {
+  const member = createMember(10 * MANY);
+  member.apply(commandOf(range(20).map(() => pushLarge(49_900))));
+  expect(member.slices(commandOf([pushLarge(49_900)]), 1_000)).toBeUndefined();
+});
 
 it('a bulk write is applied in place, so that its map keeps its caches', () => {
   expect(createMember(MANY).slices(commandOf([putAll(MANY)]), 1_000)).toBeUndefined();

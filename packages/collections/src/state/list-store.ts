@@ -95,10 +95,13 @@ export class ListStore implements EntryStore {
   }
 
   estimateChanges(operation: StoreOperation, limits: Limits): number {
-    if ('value' in operation) return estimateEvictions(this, limits, operation.value.length);
-    if (!('values' in operation)) return 0;
-    const bytes = operation.values.reduce((sum, { length }) => sum + length, 0);
-    return Math.max(0, estimateEvictions(this, limits, bytes) - operation.values.length);
+    const values = 'values' in operation ? operation.values : 'value' in operation && [operation.value];
+    return values === false ? 0 : estimateEvictions(this, { values, limits, sizes: this.#sizes() });
+  }
+
+  /** An iteration of the elements would make the next write copy its page. */
+  *#sizes(): Generator<number, void, void> {
+    for (let index = 0; index < this.size; index++) yield sizeOfElement(this.at(index) as Element);
   }
 
   clone(): ListStore {

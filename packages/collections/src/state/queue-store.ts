@@ -132,7 +132,16 @@ export class QueueStore implements EntryStore {
 
   estimateChanges(operation: StoreOperation, limits: Limits): number {
     if ('count' in operation) return Math.min(operation.count, this.size);
-    return estimateEvictions(this, limits, 'value' in operation ? operation.value.length : 0);
+    const values = 'value' in operation ? [operation.value] : [];
+    return estimateEvictions(this, { values, limits, sizes: this.#sizes(limits) });
+  }
+
+  *#sizes(limits: Limits): Generator<number, void, void> {
+    for (const entry of this.#evictionOrder(limits)) yield keyBytes(placeOf(entry)) + entry.value.length;
+  }
+
+  #evictionOrder({ whenFull }: Limits): Generator<QueueEntry, undefined, void> {
+    return whenFull === 'evictMax' ? this.entriesFromMax() : this.entries();
   }
 
   clone(): QueueStore {
@@ -209,7 +218,7 @@ export class QueueStore implements EntryStore {
     const evicted: TakenEntry[] = [];
     const isFull = (): boolean => this.size > maxEntries || this.bytes > maxBytes;
     if (whenFull === 'reject' || !isFull()) return evicted;
-    for (const entry of whenFull === 'evictMax' ? this.entriesFromMax() : this.entries()) {
+    for (const entry of this.#evictionOrder(context.limits)) {
       evicted.push(this.#remove(entry, context));
       if (!isFull()) break;
       if (context.endsSlice()) yield;

@@ -1,6 +1,7 @@
 import type { Sliced } from '@mosaik/primitives';
 import type { EncodedEntry, StateChange } from './change.ts';
 import type { Limits, OperationResult, StoreOperation } from './command.ts';
+import { sliceRules } from './slice-rules.ts';
 import type { SortKey } from './sort-key.ts';
 
 /** Context of an operation. It is the same on all members. */
@@ -65,10 +66,31 @@ export interface EntryStore {
   restore(row: Row): void;
 }
 
-/** Estimates how many entries a store evicts when values of this size are added, assuming that its entries have equal sizes. */
-export function estimateEvictions({ size, bytes }: EntryStore, limits: Limits, addedBytes: number): number {
-  if (limits.whenFull === 'reject' || bytes === 0) return 0;
-  return Math.max(0, size - limits.maxEntries, ((bytes + addedBytes - limits.maxBytes) * size) / bytes);
+/** No entry of a list or a priority queue is smaller, because its key contains a number. */
+const ENTRY_BYTES_MIN = 8;
+
+interface Addition {
+  readonly values: readonly Uint8Array[];
+  readonly limits: Limits;
+  /** Yields the sizes of the entries in the order of their eviction. */
+  readonly sizes: Iterable<number>;
+}
+
+/**
+ * Estimates how many more entries a store evicts than are added. The result may stop at the limit for large commands. An average size would not
+ * do, because one large value may replace thousands of small ones.
+ */
+export function estimateEvictions({ size, bytes }: EntryStore, { values, limits, sizes }: Addition): number {
+  if (limits.whenFull === 'reject') return 0;
+  const byNumber = Math.max(0, size - limits.maxEntries);
+  let excessBytes = values.reduce((sum, { length }) => sum + length, bytes - limits.maxBytes);
+  if (excessBytes < ENTRY_BYTES_MIN * (sliceRules.minItems + values.length)) return byNumber;
+  let count = -values.length;
+  for (const entryBytes of sizes) {
+    excessBytes -= entryBytes;
+    if (++count >= sliceRules.minItems || excessBytes <= 0) break;
+  }
+  return Math.max(byNumber, count);
 }
 
 /** Yields the change of each entry that may differ between two states, or undefined. Undefined candidates stand for skipped entries. */

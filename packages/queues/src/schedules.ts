@@ -117,7 +117,7 @@ export class SchedulePlanner {
   async #plan(): Promise<void> {
     const { table, settings } = this.#writer.store as JobStore;
     const { nowMs } = table;
-    const unplanned = [...table.schedules()].filter(({ nextMs }) => nextMs === null);
+    const unplanned = table.unplanned();
     const older: JobOperation[] = [];
     const newest: JobOperation[] = [];
     // Thousands of schedules may be due together, and computing a time in a time zone takes 0.2 ms.

@@ -49,9 +49,8 @@ export class JobStore implements EntryStore {
 
   /** Differs after each effective `pause`, `resume`, `schedule` and `unschedule`. */
   get settings(): Uint8Array {
-    let lastAt = 0;
-    for (const { at } of this.table.schedules()) lastAt = Math.max(lastAt, at);
-    return new TextEncoder().encode(`${this.isPaused} ${this.table.scheduleCount} ${lastAt}`);
+    const { scheduleCount, lastScheduleAt } = this.table;
+    return new TextEncoder().encode(`${this.isPaused} ${scheduleCount} ${lastScheduleAt}`);
   }
 
   get(key: SortKey): Job | Worker | undefined {

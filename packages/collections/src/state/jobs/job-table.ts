@@ -45,6 +45,8 @@ export class JobTable {
   last = 0;
   /** Time of the last command. */
   nowMs = 0;
+  /** Caches {@link JobTable.lastScheduleAt}. */
+  #lastScheduleAt: number | undefined;
 
   constructor(
     slab: SlabAllocator = new SlabAllocator(),
@@ -78,6 +80,7 @@ export class JobTable {
     copy.completedBytes = this.completedBytes;
     copy.last = this.last;
     copy.nowMs = this.nowMs;
+    copy.#lastScheduleAt = this.#lastScheduleAt;
     return copy;
   }
 
@@ -92,6 +95,12 @@ export class JobTable {
 
   get scheduleCount(): number {
     return this.#content.schedules.size;
+  }
+
+  /** Log position of the newest schedule, or 0. */
+  get lastScheduleAt(): number {
+    this.#lastScheduleAt ??= this.#content.schedules.items().reduce((last, { at }) => Math.max(last, at), 0);
+    return this.#lastScheduleAt;
   }
 
   /** Number of jobs in a state. */
@@ -188,6 +197,16 @@ export class JobTable {
     return this.#content.scheduled.firstFrom({ nextMs: 0, id: '' } as Schedule);
   }
 
+  /** Returns the schedules whose next time is yet to be computed. */
+  unplanned(): Schedule[] {
+    const found: Schedule[] = [];
+    for (const schedule of this.#content.scheduled.items()) {
+      if (schedule.nextMs !== null) break;
+      found.push(schedule);
+    }
+    return found;
+  }
+
   /** Whether the next time of a schedule is yet to be computed. */
   get hasUnplanned(): boolean {
     return this.#content.scheduled.first()?.nextMs === null;
@@ -229,9 +248,12 @@ export class JobTable {
   }
 
   setSchedule(schedule: Schedule): void {
+    const isOlder = schedule.at < (this.schedule(schedule.id)?.at ?? 0);
+    const lastAt = isOlder ? undefined : this.#lastScheduleAt;
     this.deleteSchedule(schedule.id);
     this.#content.schedules.set(schedule);
     this.#content.scheduled.set(schedule);
+    this.#lastScheduleAt = lastAt === undefined ? undefined : Math.max(lastAt, schedule.at);
   }
 
   deleteSchedule(id: string): boolean {
@@ -239,6 +261,7 @@ export class JobTable {
     if (before === undefined) return false;
     this.#content.schedules.delete(before);
     this.#content.scheduled.delete(before);
+    this.#lastScheduleAt = undefined;
     return true;
   }
 

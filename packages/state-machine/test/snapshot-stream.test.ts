@@ -1,4 +1,5 @@
-import { equalBytes, freeMemory } from '@mosaik/primitives';
+import { equalBytes, freeMemory, systemRuntime } from '@mosaik/primitives';
+import { countPerTurn } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { StreamReader, writeStream } from '../src/applier/snapshot-stream.ts';
 
@@ -22,4 +23,14 @@ it('reads a header that is larger than the largest chunk of a state machine', as
   const reader = new StreamReader(freedAfterUse(writeStream(header, [], 100_000)));
   expect(equalBytes(await reader.header(), header)).toBe(true);
   expect(await Array.fromAsync(reader.chunks())).toEqual([]);
+});
+
+it('lets other events run between thousands of tiny chunks', async () => {
+  const read = countPerTurn(systemRuntime);
+  const tiny = Iterator.from(Array.from({ length: 10_000 })).map(() => {
+    read.count();
+    return Uint8Array.of(1);
+  });
+  await Array.fromAsync(writeStream(new Uint8Array(0), tiny, 256 * 1024, systemRuntime));
+  expect(read.max).toBeLessThan(5_000);
 });

@@ -345,7 +345,7 @@ export class MachineApplier<Command, Result, Query, Answer> implements Applier<R
 
   #snapshotOf(state: SnapshotChunks): AppliedSnapshot {
     invariant(!this.#isRestoring, 'the state cannot be captured while a snapshot is being restored');
-    const chunks = writeStream(this.#header(), state, this.#chunkBytes);
+    const chunks = writeStream(this.#header(), state, this.#chunkBytes, this.#runtime);
     return { position: this.#applied, chunks };
   }
 

@@ -18,6 +18,8 @@ const MACHINE_CHUNK_BYTES_MAX = 2 ** 31;
 const TRUSTED_BYTES_MAX = 16 * 1024 * 1024;
 /** Size of the chunks after which other events run. Restoring 256 KiB of a priority queue took up to 60 ms. */
 const TURN_BYTES = 32 * 1024;
+/** Number of a state machine's chunks after which other events run, however small they are. */
+const TURN_CHUNKS = 2_048;
 /** Maximum size of the header, in bytes. It contains the session table, whose size is limited. */
 const HEADER_BYTES_MAX = 2 ** 31;
 
@@ -30,12 +32,14 @@ const HEADER_BYTES_MAX = 2 ** 31;
  */
 const LENGTH_BYTES = 4;
 
-/** Writes a header and the chunks of a state machine as chunks of `chunkBytes`. The last one may be shorter. */
+/** Writes a header and the chunks of a state machine as chunks of `chunkBytes`. The last one may be shorter. With a runtime, other events run between many small ones. */
 export async function* writeStream(
   header: Uint8Array,
   chunks: SnapshotChunks,
   chunkBytes: number,
+  runtime?: Runtime,
 ): AsyncGenerator<Uint8Array, void, void> {
+  let count = 0;
   const splitter = new ChunkSplitter(chunkBytes);
   yield* splitter.push(lengthBytes(header.length));
   yield* splitter.push(header);
@@ -55,9 +59,11 @@ export async function* writeStream(
         `the machine returned a chunk of ${chunk.length} bytes: return several smaller ones`,
       );
     }
-    yield* splitter.push(lengthBytes(chunk.length + 1));
-    yield* splitter.push(chunk);
+    // `yield*` would wait for a promise even if no piece is full.
+    for (const part of [lengthBytes(chunk.length + 1), chunk])
+      for (const piece of splitter.push(part)) yield piece;
     chunks.freeChunk?.(chunk);
+    if (++count % TURN_CHUNKS === 0 && runtime !== undefined) await yieldNow(runtime, PACED);
   }
   yield* splitter.push(lengthBytes(0));
   yield* splitter.rest();

@@ -1,5 +1,6 @@
 import { type ByteSpan, InvalidArgumentError, requireSynchronous } from '@mosaik/primitives';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { decodeState } from './decode-state.ts';
 import { commandCodec, losslessCodec } from './default-codec.ts';
 import type {
   ApplyContext,
@@ -14,7 +15,6 @@ import type {
 } from './machine.ts';
 import { chunksOf, requireSnapshotFunction, stateFrom } from './own-snapshot.ts';
 import { StateCheck } from './state-check.ts';
-import { decodeState } from './state-pieces.ts';
 import {
   type AnyDefined,
   type DefinedMachine,

@@ -1,15 +1,11 @@
 import {
   cborEncoder,
-  DecodeError,
   type DecodeOptions,
-  decodeCbor,
   EncodeError,
-  emptyArray,
   freeMemory,
   itemsIn,
   RestorableParts,
 } from '@mosaik/primitives';
-import type { StateChunks } from './machine.ts';
 import { type Container, DEPTH_MAX, isContainer, PIECE_VALUES, ValueCounter } from './value-counter.ts';
 
 /** The decoder accepts everything that the encoder wrote, because the sizes of commands, results and snapshots are limited elsewhere. */
@@ -19,11 +15,15 @@ export const NO_LIMITS: DecodeOptions = {
   maxDepth: DEPTH_MAX,
 };
 /** The keys of a state come from commands, so one that had no snapshot would let any client stop all members. */
-const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
+export const STATE_LIMITS: DecodeOptions = { ...NO_LIMITS, allowsAnyKey: true };
 const { encode } = cborEncoder(STATE_LIMITS);
 
 /** Maximum size of the CBOR in a chunk, in bytes. A piece with a large string or byte array has several chunks. */
 const CHUNK_BYTES = 1024 * 1024;
+/** A key with fewer values counts as one. Changing this changes the snapshots, which members of different releases compare. */
+const SMALL_KEY_VALUES = 8;
+/** Size of the parts of a large typed array, in bytes. */
+const TYPED_PART_BYTES = 4 * CHUNK_BYTES;
 /** Smaller encodings may share their memory with others. */
 const FREED_BYTES_MIN = 1024;
 
@@ -33,22 +33,28 @@ const FREED_BYTES_MIN = 1024;
  *   [0, kind, key]   opens a container: 0 object, 1 array, 2 Map, 3 Set. `key` is its key in the container that is already open.
  *   [1, content]     adds content to the open container: a Map with keys and values, or an array of items
  *   [2]              closes the container
+ *   [3, empty, key, length]  adds a large typed array with zeros, which has the type of `empty`
+ *   [4, part, index]         copies a part into the last such array
  *
  * Each chunk of a piece starts with a byte: 1 if the next chunk continues the piece, otherwise 0. The CBOR of a state starts with neither.
  */
-const OPEN = 0;
-const ADD = 1;
-const CLOSE = 2;
-const PIECE_ENDS = 0;
-const PIECE_CONTINUES = 1;
+export const OPEN = 0;
+export const ADD = 1;
+export const CLOSE = 2;
+export const TYPED = 3;
+export const TYPED_PART = 4;
+export const PIECE_ENDS = 0;
+export const PIECE_CONTINUES = 1;
 
+/** Stands for all types of typed arrays, which have the same methods. */
+export type TypedArray = Uint8Array;
 type StateContent = Map<unknown, unknown> | unknown[];
-type StatePiece =
+export type StatePiece =
   | readonly [typeof OPEN, kind: number, key: unknown]
   | readonly [typeof ADD, content: StateContent]
-  | readonly [typeof CLOSE];
-
-const CREATE: readonly (() => Container)[] = [() => ({}), emptyArray, () => new Map(), () => new Set()];
+  | readonly [typeof CLOSE]
+  | readonly [typeof TYPED, empty: TypedArray, key: unknown, length: number]
+  | readonly [typeof TYPED_PART, part: TypedArray, index: number];
 
 /** The chunks of a piece. Each has its own memory. They do not depend on the state any more, but may be encoded only when they are read. */
 export interface CapturedPiece {
@@ -85,7 +91,7 @@ export function capturePieces(
   state: object,
   counter: ValueCounter = new ValueCounter(),
 ): Generator<CapturedPiece, void, void> {
-  return piecesOf(state as Container, { key: null, depth: 0, check: new RestorableParts(), counter });
+  return piecesOf(state, { key: null, depth: 0, check: new RestorableParts(), counter });
 }
 
 function encodedNow(piece: StatePiece, effort: number): CapturedPiece {
@@ -135,7 +141,7 @@ class PieceContent {
   }
 }
 
-function isMutable(value: unknown): boolean {
+function isMutable(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
@@ -150,7 +156,25 @@ interface ContainerPlace {
   readonly counter: ValueCounter;
 }
 
-function* piecesOf(container: Container, place: ContainerPlace): Generator<CapturedPiece, void, void> {
+function piecesOf(large: object, place: ContainerPlace): Generator<CapturedPiece, void, void> {
+  return isContainer(large) ? piecesOfContainer(large, place) : piecesOfTyped(large as TypedArray, place);
+}
+
+function* piecesOfTyped(
+  array: TypedArray,
+  { key, depth, check }: ContainerPlace,
+): Generator<CapturedPiece, void, void> {
+  assertRestorable(check.accepts(array, depth));
+  yield encodedNow([TYPED, array.subarray(0, 0), key, array.length], 0);
+  const length = TYPED_PART_BYTES / array.BYTES_PER_ELEMENT;
+  for (let index = 0; index < array.length; index += length)
+    yield encodedNow([TYPED_PART, array.subarray(index, index + length), index], 1);
+}
+
+function* piecesOfContainer(
+  container: Container,
+  place: ContainerPlace,
+): Generator<CapturedPiece, void, void> {
   const { key, depth, check, counter } = place;
   assertRestorable(check.acceptsContainer(container, depth));
   // Finding that an object is large has listed its keys, which may take as long as a full piece.
@@ -159,8 +183,9 @@ function* piecesOf(container: Container, place: ContainerPlace): Generator<Captu
   let left = PIECE_VALUES;
   for (const [at, item] of itemsOf(container, place)) {
     assertRestorable(check.accepts(at, depth + 1));
-    const after = counter.budgetAfter(item, left - 1);
-    if (after <= 0 && isContainer(item) && counter.isLarge(item)) {
+    const afterKey = counter.budgetAfter(at, left);
+    const after = counter.budgetAfter(item, afterKey > left - SMALL_KEY_VALUES ? left - 1 : afterKey);
+    if (after <= 0 && isMutable(item) && counter.isLarge(item)) {
       if (left < PIECE_VALUES) yield content.capture();
       yield* piecesOf(item, { ...place, key: at, depth: depth + 1 });
     } else {
@@ -212,83 +237,4 @@ function* otherItemsOf(
       yield [name, container[name]];
     }
   }
-}
-
-/**
- * Decodes the chunks of {@link encodeWhole} or {@link capturePieces}.
- *
- * @throws {DecodeError} when they are malformed.
- */
-export async function decodeState(chunks: StateChunks): Promise<object> {
-  let parts: Uint8Array[] = [];
-  let isWhole: boolean | undefined;
-  const builder = new Builder();
-  for await (const chunk of chunks) {
-    isWhole ??= chunk[0] !== PIECE_ENDS && chunk[0] !== PIECE_CONTINUES;
-    parts.push(chunk);
-    if (isWhole || chunk[0] === PIECE_CONTINUES) continue;
-    const piece = joined(parts.map((part) => part.subarray(1)));
-    builder.take(decodeCbor(piece, STATE_LIMITS) as StatePiece);
-    freeMemory(piece);
-    for (const part of parts) chunks.free?.(part);
-    parts = [];
-  }
-  return isWhole === false ? builder.finish() : (decodeCbor(joined(parts), STATE_LIMITS) as object);
-}
-
-/** Restores a state from its pieces. */
-class Builder {
-  #state: Container | undefined;
-  /** The containers that are open, from the outermost to the innermost. */
-  readonly #open: Container[] = [];
-
-  take(piece: StatePiece): void {
-    const innermost = this.#open.at(-1);
-    switch (piece[0]) {
-      case OPEN: {
-        const container = CREATE[piece[1]]?.();
-        if (container === undefined) throw malformed(`a container of kind ${piece[1]}`);
-        if (innermost !== undefined) put(innermost, piece[2], container);
-        this.#state ??= container;
-        this.#open.push(container);
-        break;
-      }
-      case ADD:
-        if (innermost === undefined) throw malformed('content without a container');
-        for (const [key, item] of piece[1].entries()) put(innermost, key, item);
-        break;
-      case CLOSE:
-        this.#open.pop();
-        break;
-      default:
-        throw malformed('an unknown piece');
-    }
-  }
-
-  finish(): object {
-    if (this.#state === undefined || this.#open.length > 0) throw malformed('it ends early');
-    return this.#state;
-  }
-}
-
-function put(container: Container, key: unknown, item: unknown): void {
-  if (container instanceof Map) container.set(key, item);
-  else if (container instanceof Set) container.add(item);
-  else if (Array.isArray(container)) container.push(item);
-  else if (key === '__proto__') throw malformed('an object with the key __proto__');
-  else container[key as string] = item;
-}
-
-function malformed(what: string): DecodeError {
-  return new DecodeError('malformed', `not the state of a machine: ${what}`);
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
-  }
-  return whole;
 }

@@ -2,9 +2,10 @@ import { encodeCanonical, systemRuntime } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { MachineApplier } from '../src/applier/machine-applier.ts';
+import { decodeState } from '../src/decode-state.ts';
 import { machine } from '../src/index.ts';
 import { StateCheck } from '../src/state-check.ts';
-import { capturePieces, decodeState, encodeWhole, LiveChunks } from '../src/state-pieces.ts';
+import { capturePieces, encodeWhole, LiveChunks } from '../src/state-pieces.ts';
 import { ValueCounter } from '../src/value-counter.ts';
 import { commandEntry, open, run } from './support.ts';
 
@@ -41,6 +42,45 @@ const Journal = machine({
 });
 
 describe('a large state', () => {
+  it.each([Uint8Array, Float64Array, BigInt64Array])(
+    'with a large %o is captured in small steps, and restored',
+    async (type) => {
+      const bytes = new Uint8Array(25_000_000);
+      for (let at = 0; at < bytes.length; at += 1_001) bytes[at] = at % 63;
+      const array = new type(bytes.buffer, 8);
+      const isSame = (restored: unknown): boolean =>
+        restored instanceof type && Buffer.compare(new Uint8Array(restored.buffer), bytes.subarray(8)) === 0;
+      const pieces = [
+        ...capturePieces(
+          new Map<unknown, unknown>([
+            ['before', 1],
+            ['array', array],
+            ['after', 2],
+          ]),
+        ),
+      ];
+      expect(Math.max(...pieces.map(({ chunks }) => [...chunks].length))).toBeLessThanOrEqual(5);
+      const state = (await decodeState(streamOf(new LiveChunks(pieces)))) as Map<unknown, unknown>;
+      expect([...state.keys()]).toEqual(['before', 'array', 'after']);
+      expect(isSame(state.get('array'))).toBe(true);
+      expect(isSame(await decodeState(streamOf(new LiveChunks(capturePieces(array)))))).toBe(true);
+    },
+  );
+
+  it('is rejected if it contains a large typed array twice, or a large Buffer', () => {
+    const array = new Uint8Array(25_000_000);
+    expect(() => [...capturePieces([array, array])]).toThrow('does not survive encoding');
+    expect(() => [...capturePieces([Buffer.from(array.buffer)])]).toThrow('does not survive encoding');
+  });
+
+  it('has as many pieces if its strings are the keys of a Map as if they are its values', () => {
+    const texts = Array.from({ length: 2_000 }, (_, index) => `${index}`.padEnd(4_000));
+    const piecesOf = (state: object): number => [...capturePieces(state)].length;
+    expect(piecesOf(new Map(texts.map((text, index) => [text, index])))).toBe(
+      piecesOf(new Map(texts.entries())),
+    );
+  });
+
   it('is restored from its pieces exactly', { tags: 'slow' }, async () => {
     const value = fc.anything({
       withMap: true,

@@ -1,7 +1,7 @@
 import { decodeCbor, encodeCbor } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
+import { decodeState } from '../src/decode-state.ts';
 import { StateCheck } from '../src/state-check.ts';
-import { decodeState } from '../src/state-pieces.ts';
 
 /** V8 hashes only the lowest 64 bits of a bigint. */
 const SUBNETS = Array.from({ length: 100 }, (_, index) => BigInt(index) << 64n);

@@ -51,6 +51,7 @@ export class Announcer {
   #changes: PromiseWithResolvers<void> | undefined;
   /** The same for the changes that are being signed. */
   #signing: Promise<void> | undefined;
+  /** Number of the changes since the last announcement. */
   #changeCount = 0;
   #isDeparting = false;
   #running: Promise<void> | undefined;
@@ -150,10 +151,12 @@ export class Announcer {
   async #announceWhileDirty(): Promise<void> {
     try {
       await Promise.resolve();
-      if (this.current.bytes.length > SMALL_BYTES) await this.#collect();
+      // A single change may be a refutation.
+      if (this.#changeCount > 1 && this.current.bytes.length > SMALL_BYTES) await this.#collect();
       while (this.#changes !== undefined && !this.#isDeparting && this.#restMs() <= 0) {
         const { promise, resolve } = this.#changes;
         this.#changes = undefined;
+        this.#changeCount = 0;
         this.#signing = promise;
         await this.#announce(false).finally(resolve);
       }

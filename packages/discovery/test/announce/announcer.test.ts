@@ -60,12 +60,6 @@ function turn(): Promise<void> {
   return new Promise((resolve) => systemRuntime.setTimer(1, resolve));
 }
 
-/** Ends this turn of the event loop, and waits for one without changes. */
-async function quietTurn(): Promise<void> {
-  await yieldNow(systemRuntime);
-  await yieldNow(systemRuntime);
-}
-
 let stage = new Stage();
 afterEach(async () => {
   expect(stage.errors).toEqual([]);
@@ -95,7 +89,7 @@ describe('an announcement', () => {
     { changes: 30, turnMs: 20, wanted: 6 },
     { changes: 30, turnMs: 0, wanted: 17 },
   ])(
-    'of a large entry that changes in $changes turns of $turnMs ms contains the first $wanted changes',
+    'of a large entry that changes twice in each of $changes turns of $turnMs ms contains the first $wanted turns',
     async ({ changes, turnMs, wanted }) => {
       stage.tags = Array.from({ length: 100 }, () => 'x'.repeat(128));
       await stage.announcer.begin();
@@ -103,10 +97,12 @@ describe('an announcement', () => {
       for (let change = 0; change < changes; change++) {
         stage.tags.push('new');
         stage.announcer.announce();
+        stage.announcer.announce();
         await yieldNow(systemRuntime);
         stage.nowMs += turnMs;
       }
-      await quietTurn();
+      await yieldNow(systemRuntime);
+      await yieldNow(systemRuntime);
       expect(stage.names[1]).toHaveLength(100 + wanted);
     },
   );
@@ -119,7 +115,7 @@ describe('an announcement', () => {
       for (let change = 0; change < 100; change++) {
         stage.nowMs += 50;
         stage.announcer.announce();
-        await quietTurn();
+        await yieldNow(systemRuntime);
       }
       return stage.published.reduce((sum, { bytes }) => sum + bytes.length, 0);
     };
@@ -134,12 +130,12 @@ describe('an announcement', () => {
     const waitAfter = async (otherChanges: number): Promise<number> => {
       stage.nowMs += 10_000;
       for (const timer of stage.timers.splice(0)) timer.fire();
-      await quietTurn();
+      await yieldNow(systemRuntime);
       stage.nowMs += 10_000;
       for (let change = 0; change < otherChanges; change++)
         stage.announcer.otherChanged(stage.announcer.current);
       stage.announcer.announce();
-      await quietTurn();
+      await yieldNow(systemRuntime);
       stage.announcer.announce();
       return stage.timers[0]?.delayMs ?? 0;
     };

@@ -179,6 +179,15 @@ it('a large value that evicts few others is applied in place', () => {
   expect(member.slices(commandOf([pushLarge(49_900)]), 1_000)).toBeUndefined();
 });
 
+it('a large value that replaces another one among small entries is applied in place', () => {
+  const member = createMember(10 * MANY);
+  const fill = [push(MANY), pushLarge(980_000), ...range(MANY).map(enqueue), enqueueLarge(MANY, 970_000)];
+  member.apply(commandOf(fill));
+  const replace = { in: 'list', type: 'replace', element: MANY, value: new Uint8Array(980_000) };
+  expect(member.slices(commandOf([replace]), 1_000)).toBeUndefined();
+  expect(member.slices(commandOf([enqueueLarge(MANY, 970_000)]), 1_000)).toBeUndefined();
+});
+
 it('a bulk write is applied in place, so that its map keeps its caches', () => {
   expect(createMember(MANY).slices(commandOf([putAll(MANY)]), 1_000)).toBeUndefined();
 });

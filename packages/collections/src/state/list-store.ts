@@ -96,11 +96,12 @@ export class ListStore implements EntryStore {
 
   estimateChanges(operation: StoreOperation, limits: Limits): number {
     const values = 'values' in operation ? operation.values : 'value' in operation && [operation.value];
-    return values === false ? 0 : estimateEvictions(this, { values, limits, sizes: this.#sizes() });
+    return values === false ? 0 : estimateEvictions(this, { values, limits, sizes: this.#sizes(operation) });
   }
 
   /** An iteration of the elements would make the next write copy its page. */
-  *#sizes(): Generator<number, void, void> {
+  *#sizes(operation: StoreOperation): Generator<number, void, void> {
+    if (operation.type === 'replace') yield this.#find(operation.element)?.value.length ?? 0;
     for (let index = 0; index < this.size; index++) yield sizeOfElement(this.at(index) as Element);
   }
 
@@ -237,6 +238,13 @@ export class ListStore implements EntryStore {
   }
 
   /** Returns the index of the referenced element, or -1 if it no longer exists. */
+  /** Like `#resolve`, but accepts any index. */
+  #find(element: ElementReference): Element | undefined {
+    return typeof element === 'string'
+      ? this.get(element)
+      : this.at(element < 0 ? this.size + element : element);
+  }
+
   #resolve(element: ElementReference): number {
     return typeof element === 'string' ? this.indexOf(element) : this.#indexFor(element, this.size - 1);
   }

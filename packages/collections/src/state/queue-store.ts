@@ -133,10 +133,12 @@ export class QueueStore implements EntryStore {
   estimateChanges(operation: StoreOperation, limits: Limits): number {
     if ('count' in operation) return Math.min(operation.count, this.size);
     const values = 'value' in operation ? [operation.value] : [];
-    return estimateEvictions(this, { values, limits, sizes: this.#sizes(limits) });
+    return estimateEvictions(this, { values, limits, sizes: this.#sizes(operation, limits) });
   }
 
-  *#sizes(limits: Limits): Generator<number, void, void> {
+  *#sizes(operation: StoreOperation, limits: Limits): Generator<number, void, void> {
+    const replaced = 'key' in operation ? this.get(operation.key) : undefined;
+    if (replaced !== undefined) yield replaced.value.length;
     for (const entry of this.#evictionOrder(limits)) yield keyBytes(placeOf(entry)) + entry.value.length;
   }
 

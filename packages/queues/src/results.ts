@@ -120,7 +120,11 @@ export class FinishedJobs {
     if (this.#listeners.size === 0) return;
     for (const event of events)
       if (event.type === 'change') this.#onChange(event.change);
-      else void this.#checkAll();
+      else if (event.type === 'replaced') void this.#checkAll();
+      // The current state may already contain later events, such as a new job with the id of a drained one.
+      else
+        for (const id of this.#listeners.keys())
+          if (event.removal.has?.(id) === true) this.#notify(id, undefined);
   }
 
   /** A job that has finished in a snapshot can be removed before `#checkAll` has read it. */

@@ -35,4 +35,6 @@ export interface Removal {
   /** Number of removed entries. */
   readonly count: number;
   changes(): Generator<StateChange, void, void>;
+  /** Whether the entry with a key is among them. Only job queues have this function. */
+  readonly has?: ((key: SortKey) => boolean) | undefined;
 }

@@ -286,10 +286,10 @@ export class GroupState {
           leaseEnded,
         });
       },
-      removed: (count, entries) => {
+      removed: (count, entries, has) => {
         if (count === 0) return;
         hasChanged = true;
-        const removal = this.#removalOf(name, count, entries);
+        const removal = { ...this.#removalOf(name, count, entries), has };
         changes.push(removal);
         if (operation.type === 'deleteRange') deleteRemovedLeases(this, removal);
       },

@@ -1,5 +1,5 @@
 import type { Sliced } from '@mosaik/primitives';
-import type { EncodedEntry, StateChange } from './change.ts';
+import type { EncodedEntry, Removal, StateChange } from './change.ts';
 import type { Limits, OperationResult, StoreOperation } from './command.ts';
 import { sliceRules } from './slice-rules.ts';
 import type { SortKey } from './sort-key.ts';
@@ -23,7 +23,7 @@ export interface OperationContext {
   endsSlice(): boolean;
   changed(change: EntryChange): void;
   /** Reports the removal of entries, which ends their leases. `changes` may be called later, and several times. */
-  removed(count: number, changes: () => Iterable<EntryChange | undefined>): void;
+  removed(count: number, changes: () => Iterable<EntryChange | undefined>, has?: Removal['has']): void;
 }
 
 /** How one entry differs between two states. */
@@ -72,7 +72,7 @@ const ENTRY_BYTES_MIN = 8;
 interface Addition {
   readonly values: readonly Uint8Array[];
   readonly limits: Limits;
-  /** Yields the sizes of the entries in the order of their eviction. */
+  /** Yields the size of an entry that is replaced, and then those of the entries in the order of their eviction. */
   readonly sizes: Iterable<number>;
 }
 

@@ -43,7 +43,10 @@ export class Assignments {
         // The job may be deleted or retried before its worker is notified.
         if (isJob(before) && before.worker !== null && isJob(after) && after.state === 'failed')
           this.#changed.get(before.worker)?.push(after);
-      } else for (const worker of this.#listeners.keys()) this.#changed.set(worker, undefined);
+      } else if (event.type === 'replaced') {
+        // The removal of a drain needs no notification, because it contains no job that a worker has.
+        for (const worker of this.#listeners.keys()) this.#changed.set(worker, undefined);
+      }
     }
   }
 

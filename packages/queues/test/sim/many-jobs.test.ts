@@ -2,7 +2,7 @@ import { space } from '@mosaik/collections';
 import { JobStore } from '@mosaik/collections/testing';
 import { expect, it, vi } from 'vitest';
 import { JobUnknownError, queue } from '../../src/index.ts';
-import { inWorld, onNode, startNode } from '../support/cluster.ts';
+import { inWorld, type Node, onNode, startNode } from '../support/cluster.ts';
 
 /** More jobs than two commands of `drain` or `retry` change. */
 const MANY = 2_500;
@@ -119,6 +119,56 @@ it('a transaction that drains thousands of jobs rejects their results, and repor
       if (change.type === 'deleted') unreported.delete(change.job.id);
       if (unreported.size === 0) break;
     }
+  }));
+
+/** Opens a space whose queue keeps no completed jobs, and has more delayed ones than a drain reports one by one. */
+async function withLargeBacklog({ collections }: Node) {
+  const tasks = queue<number, number>('tasks', { retention: { completed: { maxItems: 0 } } });
+  const shop = await collections.open(space('shop', { tasks }));
+  for (const prefix of ['a', 'b'])
+    await shop.tasks.addAll(JOBS.map(({ data }) => ({ data, id: `${prefix}${data}`, delayMs: 1e7 })));
+  return shop;
+}
+
+it('a job that completes in the same transaction as a large drain has its result', () =>
+  onNode(async (node) => {
+    const shop = await withLargeBacklog(node);
+    const result = (await shop.tasks.add(1)).result();
+    shop.tasks.work(async (job) => {
+      await shop.transact(({ tasks }) => {
+        tasks.drain();
+        tasks.complete(job, 42);
+      });
+      return 0;
+    });
+    expect(await result).toBe(42);
+  }));
+
+it('a handler is stopped if its job is cancelled and deleted in the same transaction as a large drain', () =>
+  onNode(async (node, world) => {
+    const shop = await withLargeBacklog(node);
+    const started = Promise.withResolvers<AbortSignal>();
+    shop.tasks.work((_, { signal }) => new Promise(() => started.resolve(signal)));
+    const { id } = await shop.tasks.add(1);
+    const signal = await started.promise;
+    await shop.transact(({ tasks }) => {
+      tasks.cancel(id);
+      tasks.delete(id);
+      tasks.drain();
+    });
+    await world.until(() => signal.aborted, { withinMs: 1_000 });
+  }));
+
+it('the result of a job in a large drain is not that of a later job with its id', () =>
+  onNode(async (node) => {
+    const shop = await withLargeBacklog(node);
+    const result = shop.tasks.result('a1').catch((error: Error) => error);
+    shop.tasks.work(({ data }) => data);
+    await shop.transact(({ tasks }) => {
+      tasks.drain();
+      tasks.add(7, { id: 'a1' });
+    });
+    expect(await result).toBeInstanceOf(JobUnknownError);
   }));
 
 it('a transaction that adds a job through the space itself fails, and adds none', () =>

@@ -145,9 +145,12 @@ export class JobChanges {
       keys.add(job.key);
       if (this.context.endsSlice()) yield;
     }
-    const count = before.size - this.table.size;
-    this.context.removed(count, () =>
-      drained().map((job) => ({ key: job.id, before: job, after: undefined })),
+    const after = this.table.clone();
+    const count = before.size - after.size;
+    this.context.removed(
+      count,
+      () => drained().map((job) => ({ key: job.id, before: job, after: undefined })),
+      (id) => before.job(id as string) !== undefined && after.job(id as string) === undefined,
     );
     for (const key of keys) {
       if (key !== null) yield* this.#unblockMany(key);

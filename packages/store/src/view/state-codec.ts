@@ -58,11 +58,13 @@ function removePrototypes(restored: unknown, initial: unknown): void {
   if (!hasFields(restored) || !hasFields(initial)) return;
   if (Object.getPrototypeOf(initial) === null && !Array.isArray(restored))
     Object.setPrototypeOf(restored, null);
-  for (const key of Object.keys(initial))
-    if (Object.hasOwn(restored, key)) removePrototypes(restored[key], initial[key]);
+  // `Object.keys` would create a string for each index of an array.
+  for (const key of Array.isArray(initial) ? initial.keys() : Object.keys(initial))
+    if (hasFields(initial[key]) && Object.hasOwn(restored, key))
+      removePrototypes(restored[key], initial[key]);
 }
 
-function hasFields(value: unknown): value is Record<string, unknown> {
+function hasFields(value: unknown): value is Record<string | number, unknown> {
   return (
     typeof value === 'object' && value !== null && !(value instanceof Uint8Array || value instanceof Map)
   );

@@ -88,6 +88,13 @@ it('the snapshot of a view restores objects without a prototype where the initia
   expect([counts.word, counts.constructor, totals.constructor]).toEqual([1, undefined, Object]);
 });
 
+it('the snapshot of a view restores objects without a prototype within arrays', () => {
+  const initial = () => ({ shards: [{}, Object.create(null)] });
+  const codec = canonicalCodec(initial);
+  const { shards } = runAtOnce(codec.decode(runAtOnce(codec.encode(initial()))));
+  expect(shards.map(Object.getPrototypeOf)).toEqual([Object.prototype, null]);
+});
+
 it.each([
   '\ud83d',
   { names: ['a\udc00b', '😀'.repeat(40).slice(0, -1)], 'half \ud83d': 1, 'half \ud83e': 2 },

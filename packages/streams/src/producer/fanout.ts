@@ -12,7 +12,7 @@ import {
 } from '@mosaik/primitives';
 import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
-import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
+import { type Block, BlockWriter } from '../wire/block.ts';
 import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
@@ -20,7 +20,7 @@ import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
 import { Backpressure } from './subscribers/backpressure.ts';
-import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
+import { DeliveryTracker, type UndeliveredData } from './subscribers/delivery-tracker.ts';
 import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
 import { Receivers } from './subscribers/receivers.ts';
@@ -39,7 +39,7 @@ interface FanoutOptions {
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
   /** Receives data that was handed to no connection. */
-  readonly onUndelivered: ((datum: BlockDatum) => void) | undefined;
+  readonly onUndelivered: ((data: UndeliveredData) => void) | undefined;
   /** Persists each block before it is sent. The sequence continues where the journal ends. */
   readonly journal: Journal | undefined;
   /** Called when `isHeld` has changed. */
@@ -56,6 +56,8 @@ interface FanoutOptions {
 export class Fanout {
   readonly #options: FanoutOptions;
   readonly deliveries: DeliveryTracker | undefined;
+  /** Total size of the blocks that were passed to the consumers. */
+  readonly dispatched = { bytes: 0 };
   readonly #runtime: Runtime;
   readonly #writer: BlockWriter;
   readonly #channels = new Set<Subscriber>();
@@ -325,6 +327,7 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
+    this.dispatched.bytes += block.bytes.length;
     this.#matches.distribute(block);
     const channels = this.#receivers.of(block);
     this.deliveries?.open(block, channels.length);

@@ -370,6 +370,7 @@ export class ProducerNode<In> {
       bounds: this.settings.bounds,
       egress: this.#egress,
       deliveries: fanout.deliveries,
+      dispatched: fanout.dispatched,
       account: this.#accounts.of(info.peer),
       epoch: this.epoch,
       next: this.next,

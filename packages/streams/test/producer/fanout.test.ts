@@ -55,6 +55,7 @@ function subscribe(
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },
     egress: undefined,
     deliveries: undefined,
+    dispatched: fanout.dispatched,
     account: new PeerAccounts(runtime).of(peer),
     epoch: '0123456789abcdef' as Epoch,
     next: fanout.next,

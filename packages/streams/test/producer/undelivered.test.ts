@@ -99,3 +99,33 @@ it('reports exactly the data that matches no criteria, in order, while consumers
     }
   });
 });
+
+it('reports the long queue of a lost consumer in order, over many turns of the event loop', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const Numbers = stream<number>('numbers');
+    const undelivered: number[] = [];
+    let countInFirstTurn = 0;
+    const producer = producerNode.streams.producer(Numbers, {
+      onUndelivered: (n) => {
+        if (undelivered.push(n) > 1) return;
+        producerNode.host.runtime.yieldTo(() => {
+          countInFirstTurn = undelivered.length;
+        });
+      },
+    });
+    consumerNode.streams.consumer(Numbers, { bufferBytes: 1 });
+    await producer.when().subscribed();
+    let next = 0;
+    while ((producer.consumers[0]?.stats.lagDatums ?? 0) < 30_000) {
+      await producer.sendMany(Array.from({ length: 10_000 }, () => next++));
+      await world.sleep(10);
+    }
+    consumerNode.host.crash();
+    await producer.when().subscribed().unmet();
+    await producer.close();
+    expect(undelivered.length).toBeGreaterThanOrEqual(30_000);
+    expect(undelivered.every((n, index) => n === next - undelivered.length + index)).toBe(true);
+    expect(countInFirstTurn).toBeLessThan(5_000);
+  });
+});

@@ -4,7 +4,7 @@ import { type Link, LinkEndedError } from '@mosaik/transport';
 import { describeStreamCode, StreamCode } from '../../codes.ts';
 import type { Selector } from '../../criteria/filter.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
-import type { Block } from '../../wire/block.ts';
+import { BLOCK_BYTES, type Block } from '../../wire/block.ts';
 import type { BlockCursor } from '../../wire/block-reader.ts';
 import { type Epoch, encodeAccepted, encodeFinished, type Sequence } from '../../wire/messages.ts';
 import { CriteriaWriter } from './criteria-writer.ts';
@@ -35,6 +35,8 @@ export interface SubscriberOptions {
   readonly bounds: SubscriberLimits;
   readonly egress: RateLimiter | undefined;
   readonly deliveries: DeliveryTracker | undefined;
+  /** Total size of the blocks of the producer so far. */
+  readonly dispatched: { readonly bytes: number };
   readonly account: PeerAccount;
   readonly epoch: Epoch;
   /** Sequence number at which the subscription begins. */
@@ -69,6 +71,8 @@ export class Subscriber implements LimitedSender {
   #hasBegun = false;
   /** Whether the last block contained data for this consumer. */
   #hasShare = true;
+  /** The value of `dispatched.bytes` at the last block that did. */
+  #matchedAtBytes = Number.NEGATIVE_INFINITY;
   readonly #onIdle = new Set<() => void>();
   /** All data below this sequence number was queued for this consumer. */
   #offeredTo: Sequence;
@@ -112,9 +116,13 @@ export class Subscriber implements LimitedSender {
     return this.#isOver || (this.#held === undefined && this.#queue.length === 0);
   }
 
-  /** Whether the consumer could receive more than the producer sends. False if its criteria matched nothing in the last block. */
+  /**
+   * Whether the consumer could receive more than the producer sends. False if its criteria matched nothing in as much data as fills a block. The
+   * last block alone does not show that, because it may have a single datum.
+   */
   get isStarving(): boolean {
-    return this.isIdle && this.#hasShare;
+    const unmatchedBytes = this.#options.dispatched.bytes - this.#matchedAtBytes;
+    return this.isIdle && (this.#hasShare || unmatchedBytes < BLOCK_BYTES);
   }
 
   /** Whether the last block had no data for this consumer, and it is done with all earlier ones. */
@@ -216,6 +224,7 @@ export class Subscriber implements LimitedSender {
     const own = this.#criteriaWriter === undefined ? shared : this.#criteriaWriter.seal(shared.next);
     this.#offeredTo = shared.next;
     this.#hasShare = own !== undefined && own.count > 0;
+    if (this.#hasShare) this.#matchedAtBytes = this.#options.dispatched.bytes;
     if (own === undefined) {
       if (this.isIdle) this.#release(shared.next);
       return;

@@ -3,14 +3,14 @@ import { expect, it } from 'vitest';
 import type { Schedule } from '../src/state/jobs/job.ts';
 import { JobTable } from '../src/state/jobs/job-table.ts';
 
-it('a queue knows its newest and its unplanned schedules after any changes', () => {
+it('a queue knows its newest and its unplanned schedules after any changes', async () => {
   const step = fc.record({
     id: fc.constantFrom('a', 'b', 'c'),
     at: fc.option(fc.nat(5)),
     nextMs: fc.option(fc.nat(5)),
     isRead: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'large' }), (steps) => {
       let table = new JobTable();
       for (const { id, at, nextMs, isRead } of steps) {

@@ -6,8 +6,8 @@ const Letters = stream<{ to: string; n: number }>('letters');
 
 it.each([2, 10, 100])(
   'a consumer whose criteria match one of %i datums is not held up by one that has stalled',
-  (every) =>
-    inWorld({ seed: 1 }, async (world) => {
+  async (every) => {
+    await inWorld({ seed: 1 }, async (world) => {
       const { source, stalled, reader } = await startNodes(world, 'source', 'stalled', 'reader');
       const producer = source.streams.producer(Letters, { bufferBytes: 2 ** 20 });
       stalled.streams.consumer(Letters, { criteria: { to: 'ann' }, bufferBytes: 1 });
@@ -23,5 +23,6 @@ it.each([2, 10, 100])(
         while (consumer.tryReceive() !== undefined);
       }
       expect(longestWaitMs).toBeLessThan(1_000);
-    }),
+    });
+  },
 );

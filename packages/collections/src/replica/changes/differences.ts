@@ -51,6 +51,10 @@ class Comparison {
       }
       yield index < this.#found.length ? this.#found[index++] : undefined;
     }
+    yield* this.#readUnshared();
+  }
+
+  *#readUnshared(): Differences {
     const rest = this.#rest;
     this.#rest = undefined;
     let skipped = rest === undefined ? SHARED_MAX : 0;

@@ -17,9 +17,7 @@ function partOf(from: number, sequences: readonly number[], next: number): Block
 function kept(): { readonly ledger: DeliveryTracker; readonly undelivered: number[] } {
   const undelivered: number[] = [];
   return {
-    ledger: new DeliveryTracker(({ datums }) => {
-      for (const { bytes, start } of datums) undelivered.push(bytes[start] as number);
-    }),
+    ledger: new DeliveryTracker(({ bytes, start }) => undelivered.push(bytes[start] as number)),
     undelivered,
   };
 }

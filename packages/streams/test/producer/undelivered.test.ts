@@ -100,32 +100,27 @@ it('reports exactly the data that matches no criteria, in order, while consumers
   });
 });
 
-it('reports the long queue of a lost consumer in order, over many turns of the event loop', async () => {
+it('lets onUndelivered send the long queue of a lost consumer again before the producer closes', async () => {
   await inWorld({ seed: 1 }, async (world) => {
-    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
-    const Numbers = stream<number>('numbers');
-    const undelivered: number[] = [];
-    let countInFirstTurn = 0;
-    const producer = producerNode.streams.producer(Numbers, {
-      onUndelivered: (n) => {
-        if (undelivered.push(n) > 1) return;
-        producerNode.host.runtime.yieldTo(() => {
-          countInFirstTurn = undelivered.length;
-        });
-      },
+    const { source, lost, spare } = await startNodes(world, 'source', 'lost', 'spare');
+    const Letters = stream<{ to: string }>('letters');
+    const sends: Promise<void>[] = [];
+    const producer: Producer<{ to: string }> = source.streams.producer(Letters, {
+      onUndelivered: () => void sends.push(producer.send({ to: 'spare' })),
     });
-    consumerNode.streams.consumer(Numbers, { bufferBytes: 1 });
-    await producer.when().subscribed();
-    let next = 0;
-    while ((producer.consumers[0]?.stats.lagDatums ?? 0) < 30_000) {
-      await producer.sendMany(Array.from({ length: 10_000 }, () => next++));
+    lost.streams.consumer(Letters, { criteria: { to: 'lost' }, bufferBytes: 1 });
+    const consumer = spare.streams.consumer(Letters, { criteria: { to: 'spare' } });
+    await producer.when().subscribed().minimumOf(2);
+    while (producer.consumers.every(({ stats }) => stats.lagDatums < 10_000)) {
+      await producer.sendMany(Array.from({ length: 5_000 }, () => ({ to: 'lost' })));
       await world.sleep(10);
     }
-    consumerNode.host.crash();
-    await producer.when().subscribed().unmet();
+    lost.host.crash();
+    await producer.when().subscribed().minimumOf(2).unmet();
+    await producer.flushed();
     await producer.close();
-    expect(undelivered.length).toBeGreaterThanOrEqual(30_000);
-    expect(undelivered.every((n, index) => n === next - undelivered.length + index)).toBe(true);
-    expect(countInFirstTurn).toBeLessThan(5_000);
+    await Promise.all(sends);
+    expect(sends.length).toBeGreaterThanOrEqual(10_000);
+    expect(consumer.stats.datums).toBe(sends.length);
   });
 });

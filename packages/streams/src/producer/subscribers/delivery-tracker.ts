@@ -11,23 +11,15 @@ interface TrackedBlock {
   holders: number;
 }
 
-/** The data of one block that was handed to no connection. */
-export interface UndeliveredData {
-  /** Size of the whole block, which is kept in memory until `datums` was read. */
-  readonly blockBytes: number;
-  /** Can be read once. A datum is valid until the next one is read. */
-  readonly datums: Iterable<BlockDatum>;
-}
-
 /**
  * Finds data that was handed to no connection, for `onUndelivered`. It keeps each block until all consumers are done with it, so it is
  * only created if `onUndelivered` is set.
  */
 export class DeliveryTracker {
-  readonly #onUndelivered: (data: UndeliveredData) => void;
+  readonly #onUndelivered: (datum: BlockDatum) => void;
   readonly #pages: TrackedBlock[] = [];
 
-  constructor(onUndelivered: (data: UndeliveredData) => void) {
+  constructor(onUndelivered: (datum: BlockDatum) => void) {
     this.#onUndelivered = onUndelivered;
   }
 
@@ -80,16 +72,11 @@ export class DeliveryTracker {
     return page !== undefined && page.block.next <= sequence;
   }
 
-  #settle(page: TrackedBlock): void {
-    if (page.isDelivered.includes(0))
-      this.#onUndelivered({ blockBytes: page.block.bytes.length, datums: undeliveredOf(page) });
-  }
-}
-
-function* undeliveredOf({ block, isDelivered }: TrackedBlock): Iterable<BlockDatum> {
-  const cursor = new BlockCursor(block);
-  for (let index = 0; index < block.count; index++) {
-    cursor.advance();
-    if (isDelivered[index] === 0) yield cursor;
+  #settle({ block, isDelivered }: TrackedBlock): void {
+    const cursor = new BlockCursor(block);
+    for (let index = 0; index < block.count; index++) {
+      cursor.advance();
+      if (isDelivered[index] === 0) this.#onUndelivered(cursor);
+    }
   }
 }

@@ -113,13 +113,18 @@ export class Announcer {
   /** Announces this node for the first time. */
   async begin(): Promise<void> {
     await this.#announce(false);
-    if (this.#changes !== undefined) this.announce();
+    this.#schedule();
   }
 
   /** Schedules the announcement of a new version. It includes all other changes of this turn of the event loop. */
   announce(): void {
     this.#changes ??= Promise.withResolvers();
     this.#changeCount++;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#changes === undefined) return;
     // Changes during the first announcement go into the second one: two simultaneous ones could arrive in either order.
     if (this.#current === undefined || this.#running !== undefined) return;
     if (this.#isDeparting || this.#options.scope.isClosing) return;
@@ -127,7 +132,7 @@ export class Announcer {
     if (restMs > 0) {
       this.#later ??= this.#options.scope.after(restMs, () => {
         this.#later = undefined;
-        this.announce();
+        this.#schedule();
       });
       return;
     }
@@ -164,7 +169,7 @@ export class Announcer {
       this.#signing = undefined;
       this.#running = undefined;
     }
-    if (this.#changes !== undefined) this.announce();
+    this.#schedule();
   }
 
   /** Waits for a turn without changes. A program that opens a thousand streams would otherwise make all nodes verify an entry for each slice of them. */

@@ -237,7 +237,6 @@ export class ListStore implements EntryStore {
     return dropped;
   }
 
-  /** Returns the index of the referenced element, or -1 if it no longer exists. */
   /** Like `#resolve`, but accepts any index. */
   #find(element: ElementReference): Element | undefined {
     return typeof element === 'string'
@@ -245,6 +244,7 @@ export class ListStore implements EntryStore {
       : this.at(element < 0 ? this.size + element : element);
   }
 
+  /** Returns the index of the referenced element, or -1 if it no longer exists. */
   #resolve(element: ElementReference): number {
     return typeof element === 'string' ? this.indexOf(element) : this.#indexFor(element, this.size - 1);
   }

@@ -58,9 +58,9 @@ describe('a large state', () => {
             ['after', 2],
           ]),
         ),
-      ];
-      expect(Math.max(...pieces.map(({ chunks }) => [...chunks].length))).toBeLessThanOrEqual(5);
-      const state = (await decodeState(streamOf(new LiveChunks(pieces)))) as Map<unknown, unknown>;
+      ].map(({ chunks }) => [...chunks]);
+      expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThanOrEqual(5);
+      const state = (await decodeState(streamOf(pieces.flat()))) as Map<unknown, unknown>;
       expect([...state.keys()]).toEqual(['before', 'array', 'after']);
       expect(isSame(state.get('array'))).toBe(true);
       expect(isSame(await decodeState(streamOf(new LiveChunks(capturePieces(array)))))).toBe(true);

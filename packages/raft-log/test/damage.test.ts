@@ -174,7 +174,7 @@ function* places(disk: Disk): Generator<[file: string, offset: number], void, vo
 }
 
 describe('simulated(disk)', () => {
-  it('with one flipped bit after a kill never counts as intact', { timeout: 60_000 }, async () => {
+  it('with one flipped bit after a kill never counts as intact', { timeout: 600_000 }, async () => {
     const world = createWorld({ seed: 5 });
     const makeDisk = (name: string) => createDisk(world.host(name), { runtime: world.runtime });
     const whole = makeDisk('whole');

@@ -47,6 +47,8 @@ import { STOPPED, whyView } from './why.ts';
 const COMPARE_EVERY_MS = 30_000;
 /** Time for which a restarted view waits for logs that no replica offers. A new view does not wait, because it would not know them without a snapshot. */
 const UNOFFERED_WAIT_MS = 30_000;
+/** The batches of records are small, because other events only run between them. */
+const BATCH_RECORDS = 16;
 
 interface ViewNodeOptions<State, Out> {
   readonly definition: StreamDefinition<never, Out>;
@@ -81,6 +83,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
   #making: Promise<void> | undefined;
   #isNextServed = false;
+  /** Whether the subscribers still have to be notified of a change. */
+  #isChangePending = false;
   /** The snapshot of the current state, if one exists. */
   #current: ViewSnapshot | undefined;
   failure: Error | undefined;
@@ -207,6 +211,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
     this.events.close();
+    this.#reportPendingChange();
     this.#versions.close();
   }
 
@@ -284,8 +289,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
-      // The batches are small, because other events only run between them.
-      for await (const run of replay.recordBatches({ signal, maxRecords: 16 }))
+      for await (const run of replay.recordBatches({ signal, maxRecords: BATCH_RECORDS }))
         if (!(await this.#takeAll(run, signal))) return;
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;
@@ -315,7 +319,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       } else if (!(await this.#takeOther(record, signal))) return false;
     }
     if (this.#isCaughtUp) this.#repair.received(records);
-    this.#changed();
+    if (records.length < BATCH_RECORDS) this.#changed();
+    else this.#changedWithBacklog();
     return true;
   }
 
@@ -388,7 +393,18 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     }
   }
 
+  /** Notifies the subscribers once for all batches of this turn. Otherwise a thousand of them would take most of the time of a backlog. */
+  #changedWithBacklog(): void {
+    if (!this.#isChangePending) this.#options.scope.runtime.yieldTo(() => this.#reportPendingChange());
+    this.#isChangePending = true;
+  }
+
+  #reportPendingChange(): void {
+    if (this.#isChangePending) this.#changed();
+  }
+
   #changed(): void {
+    this.#isChangePending = false;
     if (!this.#versions.isClosed) this.#versions.update((count) => count + 1);
   }
 }

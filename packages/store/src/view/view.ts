@@ -100,7 +100,7 @@ export interface View<State> extends AsyncDisposable {
   readonly offset: number;
   /** Position in each log up to which the state covers the data. Like the cursor of a replay, it drops the oldest ended logs. */
   readonly cursor: Cursor;
-  /** Returns the current state, and the new one after each batch of data. A slow reader skips to the newest. Throws when the view has failed. */
+  /** Returns the current state, and the new one after each batch of data, or after several that waited. A slow reader skips to the newest. Throws when the view has failed. */
   changes(options?: WaitOptions): AsyncGenerator<State, void, void>;
   /** Reports snapshots, missing data, failures and diverging states. */
   readonly events: EventStream<ViewEvent>;

@@ -78,6 +78,21 @@ it('a view that is closed by its apply, which then throws, does not store its pa
     expect([view.stats.applied, disk.snapshots.size]).toEqual([1, 0]);
   }));
 
+it('the changes of a view that is closed during a backlog end with its last state', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    await node.store.retain(Numbers, { storage: memory() });
+    await node.streams.producer(Numbers).sendMany(Array(100).fill(1));
+    const view = node.store.view(Numbers, {
+      ...sum,
+      apply(state, n) {
+        if (state === 20) void view.close();
+        return state + n;
+      },
+    });
+    expect((await Array.fromAsync(view.changes())).at(-1)).toBe(21);
+  }));
+
 it('return() ends the changes of a view while next() waits for one', () =>
   inWorld({ seed: 1 }, async (world) => {
     const { node } = await startNodes(world, 'node');

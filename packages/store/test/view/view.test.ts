@@ -84,6 +84,24 @@ describe('a view', () => {
     });
   });
 
+  it('notifies its subscribers once for many batches of a backlog, and after the last one', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { node } = await startNodes(world, 'node');
+      await node.store.retain(Deposits, { storage: memory() });
+      const view = node.store.view(Deposits, { ...balances, snapshotEvery: 100_000 });
+      await view.when().caughtUp();
+      const seen: number[] = [];
+      void (async () => {
+        for await (const state of view.changes()) seen.push(state['a0'] ?? 0);
+      })();
+      await node.streams.producer(Deposits).sendMany(Array(8_192).fill({ account: 'a0', amount: 1 }));
+      await view.when().reaches(8_192);
+      await world.sleep(1);
+      expect(seen.at(-1)).toBe(8_192);
+      expect(seen.length).toBeLessThan(32);
+    });
+  });
+
   it('adopts the newest snapshot of another node, and applies only later data', async () => {
     await inWorld({ seed: 2 }, async (world) => {
       const { producerNode, firstConsumerNode, secondConsumerNode } = await startNodes(

@@ -50,6 +50,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #mayHaveRun = false;
   /** Whether a link had no room for the request since the call last waited. */
   #lacksRoom = false;
+  /** Whether the call makes a poll, and has not sent it to any handler yet. */
+  #isPollUnsent = false;
   #attemptKind: number = Attempt.Ordinary;
   #hasResponse = false;
   #hasReadRequests = false;
@@ -110,13 +112,15 @@ export class PendingCall implements ResponseListener, WaitingCall {
     else if (!this.#waitsBehindOthers()) this.#next();
   }
 
-  tryAgain(isPoll = false): void {
+  tryAgain(isPoll = false): boolean {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
     this.#lacksRoom = false;
+    this.#isPollUnsent = isPoll;
     this.#attemptKind = isPoll ? Attempt.Poll : Attempt.Ordinary;
     this.#refusedBy = new Map(this.#unfit?.codes);
     this.#next();
+    return this.#attempt !== undefined;
   }
 
   /** Ends the call without reporting anything, because its result is not needed any more. */
@@ -269,6 +273,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;
     }
+    this.#isPollUnsent = false;
     this.#attempt = new OutgoingCall({
       multiplexer,
       functionId: route.functionId,
@@ -301,7 +306,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const stop = route.subscribe(() => {
       if (route.known() === 0) return;
       // Thousands of calls may have waited for the restart of the only handler.
-      if (route.wakes.spendItems() === undefined) return this.tryAgain();
+      if (route.wakes.spendItems() === undefined) return void this.tryAgain();
       stop();
       void route.wakes.admit().then(() => this.#stopWaiting === stop && !this.#isOver && this.tryAgain());
     });
@@ -322,7 +327,12 @@ export class PendingCall implements ResponseListener, WaitingCall {
     // A call that cannot use all handlers gets a line of its own, because it would block the others.
     const isAlone = this.#unfit !== undefined || this.#options.except !== undefined;
     const line = this.#lacksRoom ? lines.room(this.#requestBytes) : lines.capacity;
-    this.#stopWaiting = line.add(isAlone ? this : lineKey, this, this.#backoff.next());
+    const isBlocked = this.#isPollUnsent && !isAlone;
+    this.#stopWaiting = line.add(
+      isAlone ? this : lineKey,
+      this,
+      isBlocked ? undefined : this.#backoff.next(),
+    );
   }
 
   #mayAwaitChecks(): boolean {

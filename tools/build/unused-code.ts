@@ -166,11 +166,17 @@ const UNUSED: readonly UnusedCode[] = [
     reason: 'a browser tab shortens no addresses',
   },
   {
-    module: 'p-timeout/index.js',
-    replacement: `export class TimeoutError extends Error {}
-      export default () => { throw new Error('p-timeout is not bundled'); };`,
+    module: 'p-event/index.js',
+    replacement: `export function pEvent(target, name, { signal, rejectionEvents = ['error'] } = {}) {
+        const { promise, resolve, reject } = Promise.withResolvers();
+        const abort = () => reject(signal.reason);
+        const listeners = [[target, name, resolve], [signal, 'abort', abort], ...rejectionEvents.map((one) => [target, one, reject])];
+        if (signal?.aborted) abort();
+        for (const [source, event, listener] of listeners) source?.addEventListener(event, listener);
+        return promise.finally(() => listeners.forEach(([source, event, listener]) => source?.removeEventListener(event, listener)));
+      }`,
     onlyInBrowsers: true,
-    reason: 'libp2p limits its waits with signals',
+    reason: 'libp2p waits for single events, without filters and timeouts',
   },
   {
     module: 'weald/dist/src/browser.js',

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -49,4 +50,27 @@ it('fails when a library no longer contains a function to remove', () => {
   expect(() => removeUnused(walk, id, 'node')).toThrow(
     `${id} has changed: it does not contain walk, startWalk`,
   );
+});
+
+it('the replacement of p-event ends with its event, a rejecting one or its signal, and removes its listeners', async () => {
+  const code = removeUnused('', '/node_modules/p-event/index.js', 'browser') ?? '';
+  const { pEvent } = (await import(`data:text/javascript,${encodeURIComponent(code)}`)) as {
+    pEvent(target: EventTarget, name: string, options?: object): Promise<Event>;
+  };
+  const [target, aborted] = [new EventTarget(), new AbortController()];
+  const options = { signal: aborted.signal, rejectionEvents: ['close'] };
+  const [drained, closed] = [pEvent(target, 'drain', options), pEvent(target, 'idle', options)];
+  for (const name of ['drain', 'close']) target.dispatchEvent(new Event(name));
+  const waiting = pEvent(target, 'idle', options);
+  aborted.abort('stopped');
+  expect(await Promise.allSettled([drained, closed, waiting, pEvent(target, 'idle', options)])).toMatchObject(
+    [
+      { value: { type: 'drain' } },
+      { reason: { type: 'close' } },
+      { reason: 'stopped' },
+      { reason: 'stopped' },
+    ],
+  );
+  const remaining = ['drain', 'idle', 'close'].flatMap((name) => getEventListeners(target, name));
+  expect([...remaining, ...getEventListeners(aborted.signal, 'abort')]).toEqual([]);
 });

@@ -390,8 +390,8 @@ export class CollectionsReplica {
     this.#listeners.notifyTouched(this.#shown?.state);
   }
 
-  /** Makes all waits check their conditions again. */
-  notify(): void {
-    this.#listeners.notifyAll();
+  /** Makes all waits check their conditions again. With names, leaves out the waits for other collections. */
+  notify(names?: ReadonlySet<string>): void {
+    this.#listeners.notify(names);
   }
 }

@@ -332,13 +332,13 @@ export class GroupState {
   }
 
   #create(name: string, { kind, limits, lineage, epoch, from }: Creation, at: number): OperationResult {
-    // The lineage concerns all collections, and writes that wait for several new ones must keep their order.
-    this.touched = undefined;
     const existing = this.collections.get(name);
     if (existing !== undefined && existing.kind !== kind)
       throw new CommandRejectedError('other-kind', `the collection "${name}" is of another kind`);
     if (this.lineage === '' || epoch > this.epoch) {
       Object.assign(this, { lineage, lineageFrom: from ?? this.#before + 1, epoch });
+      // The lineage concerns all collections.
+      this.touched = undefined;
     }
     if (existing !== undefined) {
       if (limits.version <= existing.limits.version) return { changed: 0 };

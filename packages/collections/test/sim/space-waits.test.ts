@@ -58,6 +58,28 @@ describe('a write to a space', () => {
     }));
 });
 
+describe('a further handle of a space', () => {
+  it('creates a collection and closes without checking the waits of other collections', () =>
+    onNode(async ({ collections }) => {
+      const parts = partsOf(50, (name) => once(name));
+      const large = await collections.open(space('large', parts));
+      let count = 0;
+      const use = async () => (await collections.open(space('large', { one: map(`new${count++}`) }))).close();
+      const alone = await readsOf(use);
+      for (const name of Object.keys(parts)) large[name]!.value().catch(() => {});
+      expect(await readsOf(use)).toBe(alone);
+    }));
+
+  it('sends the writes that wait for its new collections in their order', () =>
+    onNode(async ({ collections }) => {
+      await collections.open(space('shop', { stock: Shop.parts.stock }));
+      const parts = { first: map<number>('first'), second: map<number>('second') };
+      const { first, second } = await collections.open(space('shop', parts), { waitForState: false });
+      await Promise.all([second.set('apple', 1), first.set('apple', 2)]);
+      expect(second.entry('apple')!.version < first.entry('apple')!.version).toBe(true);
+    }));
+});
+
 describe('a wait for one collection of a space', () => {
   it('ends with a transaction that writes to several collections', () =>
     onNode(async ({ collections }) => {

@@ -4,6 +4,7 @@ import { GroupState, type StoredCollection } from '../src/state/group-state.ts';
 import type { Lease } from '../src/state/lease.ts';
 import { captureState, restoreState } from '../src/state/snapshot.ts';
 import type { Row } from '../src/state/store.ts';
+import type { TableStore } from '../src/state/table-store.ts';
 
 const LIMITS = { maxEntries: 1_000_000, maxBytes: 2 ** 30, whenFull: 'reject', version: 1 } as const;
 const LONG = 'x'.repeat(20_000);
@@ -26,6 +27,12 @@ async function restored(state: GroupState): Promise<GroupState> {
 
 const times = <T>(length: number, create: (index: number) => T): T[] =>
   Array.from({ length }, (_, index) => create(index));
+
+it('a snapshot of a small table allocates only the memory for its entries', () => {
+  const { table } = stateWith('map', [['key', VALUE, 1, 'writer']]).collections.get('large')!
+    .store as TableStore;
+  expect([...table.records()].map(({ bytes }) => bytes.buffer.byteLength - bytes.length)).toEqual([0]);
+});
 
 it('a snapshot divides a list whose places are long', async () => {
   const rows = times(1_100, (index): Row => [[index + 1, ...times(1_000, () => 1)], 1, VALUE, 1, 'writer']);

@@ -72,8 +72,10 @@ export class Page {
   }
 
   /** Yields the records of several pages in blocks of similar size. Equal entries give equal blocks, however pages are divided. */
-  static *blocksOf(pages: Iterable<Page>): Generator<SnapshotRecords, void, void> {
-    let block = Memory.create(PAGE_BYTES);
+  static *blocksOf(pages: readonly Page[]): Generator<SnapshotRecords, void, void> {
+    // A space can contain thousands of small tables.
+    const totalBytes = pages.reduce((sum, page) => sum + page.#bytes, 0);
+    let block = Memory.create(Math.min(PAGE_BYTES, totalBytes));
     for (const page of pages) {
       let [from, end] = [0, block.end];
       for (let index = 0; index < page.#size; index++) {

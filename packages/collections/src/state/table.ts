@@ -126,7 +126,7 @@ export class Table {
 
   /** Yields all entries for a snapshot. Equal tables give equal records. */
   records(): Iterable<SnapshotRecords> {
-    return Page.blocksOf(this.#pages.values());
+    return Page.blocksOf([...this.#pages.values()]);
   }
 
   /**

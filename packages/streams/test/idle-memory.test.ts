@@ -39,6 +39,18 @@ describe('a block writer', () => {
     expect([block.first, ...new BlockCursor(block).take()]).toEqual([1, 7, 7, 7]);
   });
 
+  it('copies small blocks out of the slab that it has prepared for another large datum', () => {
+    const writer = new BlockWriter({ isLending: true });
+    const [, ...small] = [1_000_000, 200, 200].map((bytes) => {
+      writer.encode(writer.next, 'x'.repeat(bytes), cborCodec());
+      return writer.seal();
+    });
+    for (const { bytes, lease } of small) {
+      expect([bytes.buffer.byteLength, lease]).toEqual([bytes.length, undefined]);
+      expect(cborCodec().decode(new BlockCursor(scanBlock(bytes)).take())).toBe('x'.repeat(200));
+    }
+  });
+
   it.each([
     ['a large datum with repeated keys', Array.from({ length: 3_000 }, (_, price) => ({ price }))],
     ['keys that occur once', { text: 'x'.repeat(2_000) }],
@@ -70,8 +82,8 @@ it('a consumer that has read all data does not keep its last block in memory', a
   const source = new ProducerInbox('producer' as PeerId, 100_000, inbox.onReady);
   const block = new WeakRef(writeBlock(new BlockWriter(), 60_000).bytes);
   void source.put({ block: scanBlock(block.deref() as Uint8Array), epoch: 'epoch' as Epoch }, {});
-  expect([inbox.take()?.type, inbox.take()?.type]).toEqual(['datum', undefined]);
+  expect(inbox.take()?.type).toBe('datum');
   await collectGarbage();
   expect(block.deref()).toBeUndefined();
-  expect(inbox.place.sequence).toBe(0);
+  expect([inbox.place.sequence, inbox.take()]).toEqual([0, undefined]);
 });

@@ -102,10 +102,13 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     }
     this.left--;
     (this.source as ProducerInbox).queuedDatums--;
-    this.#cursor.advance();
-    this.#sequence = this.#cursor.sequence;
+    const cursor = this.#cursor;
+    cursor.advance();
+    this.#sequence = cursor.sequence;
+    // The next read may not follow for a long time.
+    if (cursor.isDone && this.#packed === undefined) this.#cursor = this.#block = undefined;
     if (this.#report !== undefined) this.#taken.set(this.#report, (this.#taken.get(this.#report) ?? 0) + 1);
-    return this.#cursor;
+    return cursor;
   }
 
   /** Reports that the data taken so far was processed. A read after the close reports nothing. */

@@ -91,6 +91,8 @@ const NO_SLAB = new Uint8Array(0);
 const LENT_BYTES_MIN = 64 * 1024;
 /** After larger data, the next datum gets a slab of its own size. Otherwise most of a slab would remain unused. */
 const SHARED_SLAB_BYTES_MAX = SLAB_BYTES / 2;
+/** Share of such a slab below which a block is copied out of it. */
+const COPIED_BELOW = 1 / 8;
 
 /** Maximum size of the fields before the first datum of a block, in bytes. */
 const HEAD_BYTES = 1 + 3 * VARINT_BYTES_MAX;
@@ -295,20 +297,24 @@ export class BlockWriter {
     const isTraced = this.#traces.bytes > 0;
     if (isTraced) this.#write(this.#traces.take());
     this.#writeDefinitions(isTraced ? TRACED : 0);
+    const view = this.#slab.subarray(this.#start, this.#end);
+    const isLargeSlab = this.#slab.length > SLAB_BYTES;
+    // A small block after a large datum would keep the whole slab in memory, and limits of memory count only the block.
+    const isCopied = isLargeSlab && COPIED_BELOW * this.#slab.length > view.length;
     const block: Block = {
-      bytes: this.#slab.subarray(this.#start, this.#end),
+      bytes: isCopied ? view.slice() : view,
       first: this.#first,
       next,
       count: this.#count,
       dataBytes: this.#dataBytes,
-      lease: this.#current?.lease,
+      lease: isCopied ? undefined : this.#current?.lease,
     };
     this.#lastBlockBytes = block.bytes.length;
     this.#start = this.#end;
     this.#count = 0;
     this.#dataBytes = 0;
     this.#copied = undefined;
-    const fillsLargeSlab = this.#slab.length > SLAB_BYTES && 2 * block.bytes.length > this.#slab.length;
+    const fillsLargeSlab = isLargeSlab && 2 * block.bytes.length > this.#slab.length;
     if (this.#large !== undefined) this.#setSlab(undefined);
     if (fillsLargeSlab) {
       // Receivers register in this task. A garbage collection before the next block would leave the lease open. The lost memory would then cause the next collection.

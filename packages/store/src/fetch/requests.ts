@@ -172,13 +172,13 @@ export async function receive(
   onPiece: (piece: ReplicaMessage) => Promise<boolean | undefined> | boolean | undefined,
 ): Promise<boolean> {
   using _listening = keepListening(signal);
-  for (let message = await link.receive({ signal }); message !== undefined; ) {
-    const piece = validator.take(message);
-    if (piece !== undefined) {
-      const isDone = onPiece(piece);
-      if ((isDone instanceof Promise ? await isDone : isDone) === true) return true;
-    }
-    message = await link.receive({ signal });
-  }
+  let isEnded = false;
+  // A variable of the loop would keep the last message in memory.
+  const take = (message: Uint8Array | undefined): ReturnType<typeof onPiece> => {
+    isEnded = message === undefined;
+    const piece = message && validator.take(message);
+    return piece && onPiece(piece);
+  };
+  while (!isEnded) if ((await link.receive({ signal }).then(take)) === true) return true;
   return false;
 }

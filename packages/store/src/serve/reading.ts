@@ -52,18 +52,25 @@ export async function serveReading(reading: Reading, signal: AbortSignal): Promi
   const pass = new Pass(reading, from);
   reading.onStart(() => pass.position);
   using _listening = keepListening(signal);
-  while (!signal.aborted) {
-    const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
-    if (!mayBuffer) await link.flushed({ signal });
-    await budget.admit();
-    if (signal.aborted) return;
-    const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
-    if ('first' in found) {
-      await pass.skip(found, reading.onDamaged, signal);
-      continue;
+  // A separate function, because its variables would keep the last blocks in memory while the log is idle.
+  const sendUntilEnd = async (): Promise<void> => {
+    while (!signal.aborted) {
+      const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
+      if (!mayBuffer) await link.flushed({ signal });
+      await budget.admit();
+      if (signal.aborted) return;
+      const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
+      if ('first' in found) {
+        await pass.skip(found, reading.onDamaged, signal);
+        continue;
+      }
+      await pass.send(found, signal);
+      if (found.length === 0 || pass.position >= log.extent.next) return;
     }
-    await pass.send(found, signal);
-    if (found.length === 0 || pass.position >= log.extent.next) await pass.wait(signal);
+  };
+  while (!signal.aborted) {
+    await sendUntilEnd();
+    if (!signal.aborted) await pass.wait(signal);
   }
 }
 

@@ -289,8 +289,11 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await using replay = this.#options.replay(from, unofferedWaitMs);
     this.#replay = replay;
     try {
-      for await (const run of replay.recordBatches({ signal, maxRecords: BATCH_RECORDS }))
+      for await (const run of replay.recordBatches({ signal, maxRecords: BATCH_RECORDS })) {
         if (!(await this.#takeAll(run, signal))) return;
+        // The loop would keep the data in memory until more arrives.
+        run.length = 0;
+      }
     } catch (error) {
       if (!(error instanceof LogReplacedError)) throw error;
       // The state keeps the data of a log that no longer exists. The end of the log may be missing in it, so a gap is reported.

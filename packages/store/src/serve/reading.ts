@@ -45,33 +45,30 @@ export interface Reading {
  * @throws {LogStorageError} when the log cannot be read.
  */
 export async function serveReading(reading: Reading, signal: AbortSignal): Promise<void> {
-  const { log, link, from, account, budget } = reading;
+  const { log, link, from } = reading;
   const { first, next } = log.extent;
   const confirmed = log.replication?.confirmed;
   await link.sendEncoded(encodeOpened({ first, next, confirmed }), { signal });
   const pass = new Pass(reading, from);
   reading.onStart(() => pass.position);
   using _listening = keepListening(signal);
-  // A separate function, because its variables would keep the last blocks in memory while the log is idle.
-  const sendUntilEnd = async (): Promise<void> => {
-    while (!signal.aborted) {
-      const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
-      if (!mayBuffer) await link.flushed({ signal });
-      await budget.admit();
-      if (signal.aborted) return;
-      const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
-      if ('first' in found) {
-        await pass.skip(found, reading.onDamaged, signal);
-        continue;
-      }
-      await pass.send(found, signal);
-      if (found.length === 0 || pass.position >= log.extent.next) return;
-    }
-  };
-  while (!signal.aborted) {
-    await sendUntilEnd();
-    if (!signal.aborted) await pass.wait(signal);
+  while (!signal.aborted) if (await sendNext(reading, pass, signal)) await pass.wait(signal);
+}
+
+/** Sends the next blocks, and returns whether the log has no further ones. A variable of the caller would keep them in memory while it waits. */
+async function sendNext(reading: Reading, pass: Pass, signal: AbortSignal): Promise<boolean> {
+  const { log, link, account, budget } = reading;
+  const mayBuffer = account.links <= BUFFERING_LINKS_MAX;
+  if (!mayBuffer) await link.flushed({ signal });
+  await budget.admit();
+  if (signal.aborted) return false;
+  const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
+  if ('first' in found) {
+    await pass.skip(found, reading.onDamaged, signal);
+    return false;
   }
+  await pass.send(found, signal);
+  return found.length === 0 || pass.position >= log.extent.next;
 }
 
 /** Returns the blocks from `position` on, or the damaged range if it begins there and a second read fails, too. */

@@ -2,7 +2,6 @@ import {
   Closable,
   type Condition,
   createEventStream,
-  createWatch,
   deriveId,
   type EventSource,
   mapGenerator,
@@ -12,7 +11,6 @@ import {
   type StoreId,
   toError,
   type WaitOptions,
-  type WatchSource,
   watchCondition,
 } from '@mosaik/primitives';
 import type { StreamDefinition, Why } from '@mosaik/streams';
@@ -40,6 +38,7 @@ import { SnapshotHistory } from './snapshot-history.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { SnapshotSlot } from './snapshot-slot.ts';
 import type { View, ViewEvent, ViewStats, ViewWhen } from './view.ts';
+import { ViewChanges } from './view-changes.ts';
 import { ViewPeers, type ViewPeersOptions } from './view-peers.ts';
 import { STOPPED, whyView } from './why.ts';
 
@@ -66,7 +65,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   readonly id: StoreId;
   readonly settings: ViewSettings<State, Out>;
   readonly events: EventSource<ViewEvent> = createEventStream<ViewEvent>();
-  readonly #versions: WatchSource<number> = createWatch(0);
+  readonly #changes: ViewChanges;
   readonly #options: ViewNodeOptions<State, Out>;
   readonly #slot: SnapshotSlot;
   readonly #history: SnapshotHistory;
@@ -83,8 +82,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   /** The snapshot that is being made. Invariant: the state and the positions do not change while it is set. */
   #making: Promise<void> | undefined;
   #isNextServed = false;
-  /** Whether the subscribers still have to be notified of a change. */
-  #isChangePending = false;
   /** The snapshot of the current state, if one exists. */
   #current: ViewSnapshot | undefined;
   failure: Error | undefined;
@@ -99,6 +96,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const key = deriveId(definition.id, 'saved view', settings.name);
     this.#slot = new SnapshotSlot({ ...settings, runtime: scope.runtime, log: options.context.log, key });
     this.#history = new SnapshotHistory(scope.runtime);
+    this.#changes = new ViewChanges(scope.runtime);
     this.#state = settings.initial();
     this.#schedule = new SnapshotSchedule(scope.runtime, settings.snapshotEvery);
     this.#peers = new ViewPeers({
@@ -153,7 +151,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
   }
 
   changes(options?: WaitOptions): AsyncGenerator<State, void, void> {
-    return mapGenerator(this.#versions.values(options), () => {
+    return mapGenerator(this.#changes.watch.values(options), () => {
       if (this.failure !== undefined) throw this.failure;
       return this.#state;
     });
@@ -163,7 +161,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     const { name } = this;
     const source = { closed: `the view ${name} is closed`, failure: () => this.failure };
     const conditionOf = (check: () => boolean, description: string): Condition =>
-      watchCondition({ ...source, watch: this.#versions, check, description });
+      watchCondition({ ...source, watch: this.#changes.watch, check, description });
     return {
       caughtUp: () => conditionOf(() => this.#isCaughtUp && !this.failure, `the view ${name} is caught up`),
       reaches: (place) => {
@@ -211,8 +209,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
     this.events.close();
-    this.#reportPendingChange();
-    this.#versions.close();
+    this.#changes.close();
   }
 
   async #run(signal: AbortSignal): Promise<void> {
@@ -237,7 +234,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       this.failure = toError(thrown);
       if (this.events.subscribers === 0) context.log.alert(STOPPED, this.name, this.failure.message);
       this.events.emit({ type: 'failed', error: this.failure });
-      this.#changed();
+      this.#changes.notify();
       throw thrown;
     }
   }
@@ -281,7 +278,7 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     this.#stats.restored = this.offset;
     if (from !== 'storage') this.#gaps.restored(before, this.#positions);
     this.events.emit({ type: 'restored', from, offset: this.offset });
-    this.#changed();
+    this.#changes.notify();
   }
 
   async #follow(unofferedWaitMs: number, signal: AbortSignal): Promise<void> {
@@ -321,10 +318,14 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
         if (this.#schedule.isDue(this.offset)) await this.#makeSnapshot();
       } else if (!(await this.#takeOther(record, signal))) return false;
     }
-    if (this.#isCaughtUp) this.#repair.received(records);
-    if (records.length < BATCH_RECORDS) this.#changed();
-    else this.#changedWithBacklog();
+    this.#afterBatch(records);
     return true;
+  }
+
+  #afterBatch(records: readonly ReplayRecord<Out>[]): void {
+    if (this.#isCaughtUp) this.#repair.received(records);
+    if (records.length < BATCH_RECORDS) this.#changes.notify();
+    else this.#changes.notifySoon();
   }
 
   async #takeOther(record: ReplayGap | CaughtUp, signal: AbortSignal): Promise<boolean> {
@@ -394,20 +395,5 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       const cursor: Cursor = { ...this.cursor, positions: new ViewPositions(positions).forCursor() };
       this.events.emit({ type: 'divergence', peer, other, cursor });
     }
-  }
-
-  /** Notifies the subscribers once for all batches of this turn. Otherwise a thousand of them would take most of the time of a backlog. */
-  #changedWithBacklog(): void {
-    if (!this.#isChangePending) this.#options.scope.runtime.yieldTo(() => this.#reportPendingChange());
-    this.#isChangePending = true;
-  }
-
-  #reportPendingChange(): void {
-    if (this.#isChangePending) this.#changed();
-  }
-
-  #changed(): void {
-    this.#isChangePending = false;
-    if (!this.#versions.isClosed) this.#versions.update((count) => count + 1);
   }
 }

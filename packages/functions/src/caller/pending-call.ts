@@ -16,7 +16,7 @@ import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { ErrorDetails, PendingCallOptions } from './call-contract.ts';
 import type { WaitingCall } from './call-lines.ts';
 import { describeHandlers, describeRefusal } from './route.ts';
-import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
+import { areFinal, isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
@@ -34,7 +34,8 @@ const NONE: ReadonlyMap<PeerId, number> = new Map();
 export class PendingCall implements ResponseListener, WaitingCall {
   readonly #options: PendingCallOptions<PendingCall>;
   readonly startedAtMs: number;
-  readonly #deadlineMs: number;
+  /** Size of the request, or 0 for a stream. */
+  readonly #requestBytes: number;
   /** The handlers that did not run the call, with the code of each refusal. */
   #refusedBy: ReadonlyMap<PeerId, number> = NONE;
   /** Reason of the last refusal. */
@@ -69,11 +70,11 @@ export class PendingCall implements ResponseListener, WaitingCall {
     // After a burst of calls, V8 would create the literal in its old generation, where it keeps the result. It never does so with a copy.
     this.#options = { ...options };
     this.startedAtMs = options.route.runtime.now();
-    this.#deadlineMs = this.startedAtMs + options.timeoutMs;
+    this.#requestBytes = typeof options.request === 'function' ? 0 : options.request.length;
   }
 
   get remainingMs(): number {
-    return Math.max(0, this.#deadlineMs - this.#options.route.runtime.now());
+    return Math.max(0, this.startedAtMs + this.timeoutMs - this.#options.route.runtime.now());
   }
 
   get timeoutMs(): number {
@@ -183,7 +184,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
         break;
       case FunctionCode.Interrupted:
         // The handler has the same deadline, so its signal may end the call just before the timer fires here.
-        if (this.#options.route.runtime.now() >= this.#deadlineMs - 1) this.#onTimeout();
+        if (this.remainingMs <= 1) this.#onTimeout();
         else this.onLost(message);
         break;
       default:
@@ -286,12 +287,6 @@ export class PendingCall implements ResponseListener, WaitingCall {
     });
   }
 
-  /** Size of the request, or 0 for a stream. */
-  get #requestBytes(): number {
-    const { request } = this.#options;
-    return typeof request === 'function' ? 0 : request.length;
-  }
-
   /** Puts a new call in a line if older ones wait there. */
   #waitsBehindOthers(): boolean {
     const { lines, lineKey } = this.#options.route;
@@ -316,7 +311,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
     const { runtime, lines, lineKey, hasUnchecked } = this.#options.route;
-    if (this.#isRefused && !(hasUnchecked() && this.#mayAwaitChecks())) {
+    if (areFinal(this.#refusedBy) && !(hasUnchecked() && this.#mayAwaitChecks())) {
       const discovered = this.#discovered;
       this.#discovered = undefined;
       if (discovered === undefined) this.#failAsRefused();
@@ -341,11 +336,6 @@ export class PendingCall implements ResponseListener, WaitingCall {
     return nowMs < this.#checksUntilMs;
   }
 
-  /** Whether all handlers that were asked would refuse the call again. */
-  get #isRefused(): boolean {
-    return this.#refusedBy.values().every((code) => code === FunctionCode.NotAllowed || isUnfit(code));
-  }
-
   #failAsRefused(): void {
     const { errorCode = 'ERR_CALL_REFUSED', reason } = this.#unfit ?? {};
     this.#fail(errorCode, `was refused: ${reason ?? describeRefusal(this.#refusedBy.size, this.#refusal)}`);
@@ -363,7 +353,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
-    const isRefused = this.#unfit !== undefined || (this.#refusedBy.size > 0 && this.#isRefused);
+    const isRefused = this.#unfit !== undefined || (this.#refusedBy.size > 0 && areFinal(this.#refusedBy));
     if (this.#attempt === undefined && isRefused) this.#failAsRefused();
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
     const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';

@@ -37,7 +37,7 @@ it('a large datum uses the slab that a small one has left almost empty', () => {
   const writer = new BlockWriter();
   const [, small, large] = [4 * SLAB_BYTES, 10, 4 * SLAB_BYTES].map((bytes, sequence) => {
     writer.encode(sequence, new Uint8Array(bytes), datumCodec);
-    return writer.seal().bytes.buffer;
+    return writer.seal().bytes;
   });
-  expect(large === small).toBe(true);
+  expect(large?.byteOffset).toBe(small?.length);
 });

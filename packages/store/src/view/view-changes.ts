@@ -1,9 +1,9 @@
-import { createWatch, type Runtime, type Watch } from '@mosaik/primitives';
+import { createWatch, type Runtime, type WatchSource } from '@mosaik/primitives';
 
 /** Notifies the subscribers and the waits of a view of its changes. */
 export class ViewChanges {
-  readonly #count = createWatch(0);
-  readonly watch: Watch<number> = this.#count;
+  /** Counts the notifications. */
+  readonly watch: WatchSource<number> = createWatch(0);
   readonly #runtime: Runtime;
   #isPending = false;
 
@@ -13,7 +13,7 @@ export class ViewChanges {
 
   notify(): void {
     this.#isPending = false;
-    if (!this.#count.isClosed) this.#count.update((count) => count + 1);
+    if (!this.watch.isClosed) this.watch.update((count) => count + 1);
   }
 
   /** Notifies once for all calls in this turn of the event loop. Otherwise a thousand subscribers would take most of the time of a backlog. */
@@ -24,7 +24,7 @@ export class ViewChanges {
 
   close(): void {
     this.#flush();
-    this.#count.close();
+    this.watch.close();
   }
 
   #flush(): void {

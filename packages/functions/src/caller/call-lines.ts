@@ -1,6 +1,5 @@
 import type { Runtime, Timer } from '@mosaik/primitives';
 import { SIZE_CLASSES, sizeClassOf } from '../link/sent-requests.ts';
-import { BlockedPolls } from './blocked-polls.ts';
 
 /** Part of its timeout for which a call waits in its order. */
 const IN_ORDER_SHARE = 0.25;
@@ -13,8 +12,8 @@ const POLLS_AFTER_MS = 1_000;
 export interface WaitingCall {
   readonly startedAtMs: number;
   readonly timeoutMs: number;
-  /** Leaves the line, and asks the handlers again. Returns whether a request was sent. See `Polls` for `isPoll`. */
-  tryAgain(isPoll?: boolean): boolean;
+  /** Leaves the line, and asks the handlers again. See `Polls` for `isPoll`. */
+  tryAgain(isPoll?: boolean): void;
 }
 
 /** A scheduled attempt. Each place has one, but the first call of the line makes it. */
@@ -50,19 +49,13 @@ interface Line {
 class CallLines {
   readonly #runtime: Runtime;
   readonly #lines = new Map<unknown, Line>();
-  readonly #blocked: BlockedPolls;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
-    this.#blocked = new BlockedPolls(runtime);
   }
 
-  /**
-   * Adds a refused call, and schedules an attempt. Returns a function that removes the call.
-   *
-   * @param delayMs undefined if the last attempt was a poll that could not be sent.
-   */
-  add(sharedKey: unknown, call: WaitingCall, delayMs: number | undefined): () => void {
+  /** Adds a refused call, and schedules an attempt. Returns a function that removes the call. */
+  add(sharedKey: unknown, call: WaitingCall, delayMs: number): () => void {
     const key = this.#canWait(call, call) ? sharedKey : call;
     const line = this.#lines.get(key) ?? {
       first: undefined,
@@ -72,14 +65,14 @@ class CallLines {
     };
     this.#lines.set(key, line);
     const place = insert(line, call);
-    const run = (): boolean => {
-      const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
-      swapAttempts(chosen, attempt.place);
-      return chosen.call.tryAgain(this.#runtime.now() - chosen.call.startedAtMs > POLLS_AFTER_MS);
+    const attempt: Attempt = {
+      place,
+      timer: this.#runtime.setTimer(delayMs, () => {
+        const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
+        swapAttempts(chosen, attempt.place);
+        chosen.call.tryAgain(this.#runtime.now() - chosen.call.startedAtMs > POLLS_AFTER_MS);
+      }),
     };
-    const timer =
-      delayMs === undefined ? this.#blocked.add(sharedKey, run) : this.#runtime.setTimer(delayMs, run);
-    const attempt: Attempt = { place, timer };
     place.attempt = attempt;
     return () => this.#remove(key, line, place);
   }

@@ -16,7 +16,7 @@ import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { ErrorDetails, PendingCallOptions } from './call-contract.ts';
 import type { WaitingCall } from './call-lines.ts';
 import { describeHandlers, describeRefusal } from './route.ts';
-import { areFinal, isUnfit, UnfitHandlers } from './unfit-handlers.ts';
+import { isUnfit, UnfitHandlers } from './unfit-handlers.ts';
 
 /** Delay between attempts while all handlers refuse a call for lack of capacity, or cannot be reached. */
 const RETRY = { baseMs: 20, maxMs: 1_000 } as const;
@@ -34,8 +34,7 @@ const NONE: ReadonlyMap<PeerId, number> = new Map();
 export class PendingCall implements ResponseListener, WaitingCall {
   readonly #options: PendingCallOptions<PendingCall>;
   readonly startedAtMs: number;
-  /** Size of the request, or 0 for a stream. */
-  readonly #requestBytes: number;
+  readonly #deadlineMs: number;
   /** The handlers that did not run the call, with the code of each refusal. */
   #refusedBy: ReadonlyMap<PeerId, number> = NONE;
   /** Reason of the last refusal. */
@@ -51,8 +50,6 @@ export class PendingCall implements ResponseListener, WaitingCall {
   #mayHaveRun = false;
   /** Whether a link had no room for the request since the call last waited. */
   #lacksRoom = false;
-  /** Whether the call makes a poll, and has not sent it to any handler yet. */
-  #isPollUnsent = false;
   #attemptKind: number = Attempt.Ordinary;
   #hasResponse = false;
   #hasReadRequests = false;
@@ -70,11 +67,11 @@ export class PendingCall implements ResponseListener, WaitingCall {
     // After a burst of calls, V8 would create the literal in its old generation, where it keeps the result. It never does so with a copy.
     this.#options = { ...options };
     this.startedAtMs = options.route.runtime.now();
-    this.#requestBytes = typeof options.request === 'function' ? 0 : options.request.length;
+    this.#deadlineMs = this.startedAtMs + options.timeoutMs;
   }
 
   get remainingMs(): number {
-    return Math.max(0, this.startedAtMs + this.timeoutMs - this.#options.route.runtime.now());
+    return Math.max(0, this.#deadlineMs - this.#options.route.runtime.now());
   }
 
   get timeoutMs(): number {
@@ -113,15 +110,13 @@ export class PendingCall implements ResponseListener, WaitingCall {
     else if (!this.#waitsBehindOthers()) this.#next();
   }
 
-  tryAgain(isPoll = false): boolean {
+  tryAgain(isPoll = false): void {
     this.#stopWaiting?.();
     this.#stopWaiting = undefined;
     this.#lacksRoom = false;
-    this.#isPollUnsent = isPoll;
     this.#attemptKind = isPoll ? Attempt.Poll : Attempt.Ordinary;
     this.#refusedBy = new Map(this.#unfit?.codes);
     this.#next();
-    return this.#attempt !== undefined;
   }
 
   /** Ends the call without reporting anything, because its result is not needed any more. */
@@ -184,7 +179,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
         break;
       case FunctionCode.Interrupted:
         // The handler has the same deadline, so its signal may end the call just before the timer fires here.
-        if (this.remainingMs <= 1) this.#onTimeout();
+        if (this.#options.route.runtime.now() >= this.#deadlineMs - 1) this.#onTimeout();
         else this.onLost(message);
         break;
       default:
@@ -274,7 +269,6 @@ export class PendingCall implements ResponseListener, WaitingCall {
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;
     }
-    this.#isPollUnsent = false;
     this.#attempt = new OutgoingCall({
       multiplexer,
       functionId: route.functionId,
@@ -285,6 +279,12 @@ export class PendingCall implements ResponseListener, WaitingCall {
       attempt: this.#attemptKind,
       listener: this,
     });
+  }
+
+  /** Size of the request, or 0 for a stream. */
+  get #requestBytes(): number {
+    const { request } = this.#options;
+    return typeof request === 'function' ? 0 : request.length;
   }
 
   /** Puts a new call in a line if older ones wait there. */
@@ -301,7 +301,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     const stop = route.subscribe(() => {
       if (route.known() === 0) return;
       // Thousands of calls may have waited for the restart of the only handler.
-      if (route.wakes.spendItems() === undefined) return void this.tryAgain();
+      if (route.wakes.spendItems() === undefined) return this.tryAgain();
       stop();
       void route.wakes.admit().then(() => this.#stopWaiting === stop && !this.#isOver && this.tryAgain());
     });
@@ -311,7 +311,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Tries all handlers again after a while, unless none of them accepts this call from the current entry of this node. */
   #onAllRefused(): void {
     const { runtime, lines, lineKey, hasUnchecked } = this.#options.route;
-    if (areFinal(this.#refusedBy) && !(hasUnchecked() && this.#mayAwaitChecks())) {
+    if (this.#isRefused && !(hasUnchecked() && this.#mayAwaitChecks())) {
       const discovered = this.#discovered;
       this.#discovered = undefined;
       if (discovered === undefined) this.#failAsRefused();
@@ -322,18 +322,18 @@ export class PendingCall implements ResponseListener, WaitingCall {
     // A call that cannot use all handlers gets a line of its own, because it would block the others.
     const isAlone = this.#unfit !== undefined || this.#options.except !== undefined;
     const line = this.#lacksRoom ? lines.room(this.#requestBytes) : lines.capacity;
-    const isBlocked = this.#isPollUnsent && !isAlone;
-    this.#stopWaiting = line.add(
-      isAlone ? this : lineKey,
-      this,
-      isBlocked ? undefined : this.#backoff.next(),
-    );
+    this.#stopWaiting = line.add(isAlone ? this : lineKey, this, this.#backoff.next());
   }
 
   #mayAwaitChecks(): boolean {
     const nowMs = this.#options.route.runtime.now();
     this.#checksUntilMs ??= nowMs + CHECKS_MS;
     return nowMs < this.#checksUntilMs;
+  }
+
+  /** Whether all handlers that were asked would refuse the call again. */
+  get #isRefused(): boolean {
+    return this.#refusedBy.values().every((code) => code === FunctionCode.NotAllowed || isUnfit(code));
   }
 
   #failAsRefused(): void {
@@ -353,7 +353,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
 
   #onTimeout(): void {
     const { route, timeoutMs } = this.#options;
-    const isRefused = this.#unfit !== undefined || (this.#refusedBy.size > 0 && areFinal(this.#refusedBy));
+    const isRefused = this.#unfit !== undefined || (this.#refusedBy.size > 0 && this.#isRefused);
     if (this.#attempt === undefined && isRefused) this.#failAsRefused();
     if (this.#attempt !== undefined) this.#report(FunctionCode.Timeout);
     const reason = this.#attempt === undefined ? `. ${describeHandlers(route)}` : '';

@@ -29,8 +29,3 @@ export class UnfitHandlers {
 export function isUnfit(code: number): boolean {
   return code === FunctionCode.Invalid || code === FunctionCode.Mismatch;
 }
-
-/** Whether all handlers that have refused a call with these codes would refuse it again. */
-export function areFinal(refusedBy: ReadonlyMap<PeerId, number>): boolean {
-  return refusedBy.values().every((code) => code === FunctionCode.NotAllowed || isUnfit(code));
-}

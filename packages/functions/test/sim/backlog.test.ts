@@ -26,27 +26,6 @@ describe('thousands of calls that wait at their caller', () => {
     });
   });
 
-  it.each([
-    { full: 'a handler', bytes: 1, maxQueued: 0 },
-    { full: 'a link', bytes: 32_768, maxQueued: 4_000 },
-  ])('make few attempts while $full is full, and all run afterwards', async ({ bytes, maxQueued }) => {
-    await inWorld({ seed: 1 }, async (world) => {
-      const { caller, server } = await startNodes(world, 'caller', 'server');
-      const Store = fn<Uint8Array, void>('store');
-      const gate = Promise.withResolvers<void>();
-      server.functions.handler(Store, () => gate.promise, { maxConcurrent: 1, maxQueued });
-      const store = caller.functions.caller(Store);
-      await store.when().available();
-      const calls = Promise.all(Array.from({ length: 3_000 }, () => store(new Uint8Array(bytes), LONG)));
-      await world.sleep(5_000);
-      using attempts = vi.spyOn(PendingCall.prototype, 'tryAgain');
-      await world.sleep(1_000);
-      expect(attempts.mock.calls.length).toBeLessThan(400);
-      gate.resolve();
-      await calls;
-    });
-  });
-
   it('go to their first handler over several turns of the event loop, in their order', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');
@@ -61,7 +40,7 @@ describe('thousands of calls that wait at their caller', () => {
         isPoll,
       ) {
         attempts.count();
-        return tryAgain.call(this, isPoll);
+        tryAgain.call(this, isPoll);
       });
       const received: number[] = [];
       server.functions.handler(Work, (index) => void received.push(index), { maxQueued: 4_000 });

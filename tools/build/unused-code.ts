@@ -167,7 +167,8 @@ const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'p-event/index.js',
-    replacement: `export function pEvent(target, name, { signal, rejectionEvents = ['error'] } = {}) {
+    replacement: `export function pEvent(target, name, { signal, rejectionEvents = ['error'], filter, timeout } = {}) {
+        if (filter ?? timeout) throw new Error('the filters and timeouts of p-event are not bundled');
         const { promise, resolve, reject } = Promise.withResolvers();
         const abort = () => reject(signal.reason);
         const listeners = [[target, name, resolve], [signal, 'abort', abort], ...rejectionEvents.map((one) => [target, one, reject])];

@@ -117,7 +117,8 @@ export class ChangeFeed {
     for (const topic of this.#changed) {
       const { unpublished: events, unpublishedBytes: bytes } = topic;
       const hasRemoval = events.some(({ type }) => type === 'removed');
-      const batch = { events, bytes, hasRemoval };
+      const hasStates = events.some(({ type }) => type === 'replaced');
+      const batch = { events, bytes, hasRemoval, hasStates };
       topic.unpublished = [];
       topic.unpublishedBytes = 0;
       for (const subscriber of topic.subscribers) subscriber.receive(batch);

@@ -36,6 +36,8 @@ interface EventBatch {
   readonly bytes: number;
   /** Whether an event is a removal, which stands for more changes than the backlog may have. */
   readonly hasRemoval: boolean;
+  /** Whether an event has replaced the state. It keeps two states of the whole group in memory. */
+  readonly hasStates: boolean;
 }
 
 interface ChangeSubscriptionOptions {
@@ -93,7 +95,7 @@ export class ChangeSubscription {
     if (changes !== undefined) {
       const own = changes.filter((change) => change.in === this.#name);
       const events = own.map((change) => ({ type: 'change', change }) as const);
-      if (events.length > 0) this.receive({ events, bytes: 0, hasRemoval: false });
+      if (events.length > 0) this.receive({ events, bytes: 0, hasRemoval: false, hasStates: false });
       this.#from = from;
       return;
     }
@@ -118,13 +120,17 @@ export class ChangeSubscription {
     this.#hasWaitedForOthers ||=
       this.#backlog > 0 && this.#waiting.length > 0 && this.#budget.pause === undefined;
     // A single large batch does not show that the subscriber is slow.
-    const isTooLarge = this.#backlogBytes > BACKLOG_BYTES_MAX;
+    const isTooLarge = this.#backlogBytes > BACKLOG_BYTES_MAX || (batch.hasStates && this.#hasQueuedStates);
     this.#received.push(batch);
     this.#backlog += batch.events.length;
     this.#backlogBytes += batch.bytes;
     const backlogMax = this.#hasWaitedForOthers ? DELAYED_BACKLOG_MAX : BACKLOG_MAX;
     if (batch.hasRemoval || isTooLarge || this.#backlog > backlogMax) this.#overflow = this.#copyOfState();
     this.#wake();
+  }
+
+  get #hasQueuedStates(): boolean {
+    return [...this.#received, ...this.#reading].some(({ hasStates }) => hasStates);
   }
 
   /** Returns the next item, or undefined when the subscription has ended. */

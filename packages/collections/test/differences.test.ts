@@ -1,7 +1,10 @@
+import { systemRuntime } from '@mosaik/primitives';
 import { expect, it, vi } from 'vitest';
+import { ChangeFeed } from '../src/replica/changes/change-feed.ts';
 import { differencesOf } from '../src/replica/changes/differences.ts';
 import type { CommandOperation } from '../src/state/command.ts';
 import { GroupState } from '../src/state/group-state.ts';
+import type { Row } from '../src/state/store.ts';
 import { TableStore } from '../src/state/table-store.ts';
 
 const keysUpTo = (length: number): number[] => Array.from({ length }, (_, key) => key);
@@ -47,4 +50,34 @@ it('subscribers that compare the same two states share one comparison', () => {
 it.each([32_767, 32_768, 32_769, 40_000])('each subscriber receives each of %i differences once', (count) => {
   const added = keysUpTo(count + 10).slice(10);
   expect(readTogether(stateOf(10), stateOf(count + 10))).toEqual([added, added, added]);
+});
+
+it('a stalled subscriber keeps the states of only two snapshots, and then receives the differences', async () => {
+  let state = stateOf(1);
+  const feed = new ChangeFeed(systemRuntime, () => state);
+  const subscription = feed.subscribe('map', { signals: [] });
+  for (let size = 2; size <= 10; size++) {
+    const before = state;
+    state = stateOf(size);
+    feed.push({ type: 'replaced', before, after: state.clone() });
+    feed.flush();
+  }
+  feed.close();
+  const items: unknown[] = [];
+  for (let item = await subscription.next(); item !== undefined; item = await subscription.next())
+    items.push(item.type === 'change' ? item.change.key : item.type);
+  expect(items).toEqual(['reset', 1, 'reset', 2, 'reset', 3, 4, 5, 6, 7, 8, 9]);
+});
+
+it('a migration divides many small collections into slices', () => {
+  const [small, state] = [stateOf(1).collections.get('map')!, new GroupState()];
+  for (const index of keysUpTo(1_000)) state.collections.set(`map ${index}`, { ...small });
+  const convert = vi.fn((row: Row) => row);
+  const conversions = new Map(state.collections.keys().map((name) => [name, convert]));
+  for (const _ of state.migrate(conversions, 2)) {
+    expect(convert.mock.calls.length).toBeLessThan(40);
+    convert.mockClear();
+  }
+  expect(convert.mock.calls.length).toBeLessThan(40);
+  expect(state.dataVersion).toBe(2);
 });

@@ -8,6 +8,13 @@ import { type EntryStore, type Row, VALUE_IN_ROW } from './store.ts';
 export const CONVERTED_PER_SLICE = 256;
 /** Size of a value that counts as one more entry. */
 const BYTES_PER_ENTRY = 256;
+/** Number of entries that take as long as beginning the conversion of a collection. */
+const ENTRIES_PER_COLLECTION = 8;
+
+/** Returns the number of small entries that take as long to convert as a store. */
+export function conversionCostOf({ size, bytes }: EntryStore): number {
+  return ENTRIES_PER_COLLECTION + size + bytes / BYTES_PER_ENTRY;
+}
 
 /** Converts a stored entry from version `from` to the next one. */
 export type Convert = (row: Row, from: number) => Row;

@@ -13,7 +13,7 @@ import {
   type OperationResult,
 } from './command.ts';
 import { holds } from './condition.ts';
-import { CONVERTED_PER_SLICE, type Conversions, convertedStore } from './conversion.ts';
+import { CONVERTED_PER_SLICE, type Conversions, conversionCostOf, convertedStore } from './conversion.ts';
 import { createStore } from './create-store.ts';
 import { LEASE_AGES, type Lease, type LeaseRow, leaseKey } from './lease.ts';
 import { grantLease, Leases } from './leases.ts';
@@ -134,11 +134,18 @@ export class GroupState {
   }
 
   *#convert(conversions: Conversions): Sliced<void> {
+    let inSlice = 0;
     for (const [name, collection] of this.collections) {
       if (!conversions.has(name) && name !== LEASE_AGES)
         throw new Error(`the space has a collection "${name}" that the definition of this node lacks`);
       const convert = conversions.get(name);
       if (convert === undefined) continue;
+      // Small collections end no slice themselves.
+      if (inSlice >= CONVERTED_PER_SLICE) {
+        inSlice = 0;
+        yield;
+      }
+      inSlice += conversionCostOf(collection.store);
       const { store, renamed } = yield* convertedStore(collection, convert, this.dataVersion);
       collection.store = store;
       yield* this.#renameLeases(name, renamed);

@@ -80,7 +80,7 @@ export class OwnEntry {
     requireRoom('the number of tags', this.#tags.size + fresh.length, ENTRY_LIMITS.ids);
     // A tag that is given by its id has no name.
     for (const text of fresh) this.#tags.set(tag(text), tag(text) === text ? undefined : text);
-    this.#requireFit('tags', () => this.removeTags(fresh));
+    this.#grow(fresh.length * ID_BYTES_MAX, 'tags', () => this.removeTags(fresh));
     return fresh.length > 0;
   }
 

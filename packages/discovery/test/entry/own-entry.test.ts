@@ -1,5 +1,5 @@
 import { InvalidArgumentError, streamId, tag, uniqueId } from '@mosaik/primitives';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ENTRY_LIMITS } from '../../src/entry/entry-codec.ts';
 import { OwnEntry } from '../../src/entry/own-entry.ts';
 import type { PeerEntry } from '../../src/entry/peer-entry.ts';
@@ -27,6 +27,13 @@ describe('tags', () => {
     expect(entry.removeTags(['a', 'c'])).toBe(true);
     expect(entry.removeTags(['a'])).toBe(false);
     expect((await asRead(entry)).tags).toEqual([tag('b')]);
+  });
+
+  it('are added one by one without encoding the entry each time', () => {
+    const entry = own();
+    using encodings = vi.spyOn(entry, 'buildDeparture');
+    for (let index = 0; index < 1_000; index++) entry.addTags([`tag ${index}`]);
+    expect(encodings.mock.calls.length).toBeLessThan(5);
   });
 
   it('have no name if they are given by id', async () => {

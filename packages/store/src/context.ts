@@ -1,9 +1,10 @@
 import type { Discovery, PeerInfo } from '@mosaik/discovery';
-import type { Log, PeerId, WatchSource } from '@mosaik/primitives';
+import type { Log, PeerId } from '@mosaik/primitives';
 import type { Streams } from '@mosaik/streams';
 import type { LimitedAlert } from './alerts.ts';
 import type { Reach } from './fetch/requests.ts';
 import type { StoreMetrics } from './metrics.ts';
+import type { RetainListeners } from './retain-listeners.ts';
 import type { TailBudget } from './serve/tail.ts';
 
 /** Dependencies shared by all parts of a node's store. */
@@ -11,8 +12,8 @@ export interface StoreContext {
   readonly reach: Reach;
   readonly discovery: Discovery;
   readonly streams: Streams;
-  /** Changes when this node has begun to retain a stream, which its catalog does not report. */
-  readonly retains: WatchSource<number>;
+  /** Reports the streams that this node retains, which its catalog does not. */
+  readonly retains: RetainListeners;
   readonly tails: TailBudget;
   readonly metrics: StoreMetrics;
   readonly log: Log;

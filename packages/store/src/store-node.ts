@@ -5,7 +5,6 @@ import {
   closingOnError,
   createLog,
   createScope,
-  createWatch,
   InvalidArgumentError,
   inTurns,
   type Log,
@@ -36,6 +35,7 @@ import { replaySettings } from './replay/settings.ts';
 import type { Retained, RetainOptions } from './retain/retained.ts';
 import { RetainedNode } from './retain/retained-node.ts';
 import { retainSettings } from './retain/settings.ts';
+import { RetainListeners } from './retain-listeners.ts';
 import { ALL_LINKS_MAX, LogServer } from './serve/server.ts';
 import { TailBudget } from './serve/tail.ts';
 import type { Store, StoreOptions, StoreStats } from './store.ts';
@@ -115,7 +115,7 @@ export class StoreNode extends Closable implements Store {
     });
     this.#context = {
       reach: this.#reachOver(links, log),
-      retains: createWatch(0),
+      retains: new RetainListeners(),
       tails: new TailBudget(),
       discovery,
       streams,
@@ -180,7 +180,7 @@ export class StoreNode extends Closable implements Store {
       context: this.#context,
       onClosing: () => {
         this.#retained.delete(id);
-        this.#evaluateReplays(id);
+        this.#context.retains.notify(id);
         this.#server.admitted.withdraw(retained);
       },
     });
@@ -194,8 +194,7 @@ export class StoreNode extends Closable implements Store {
       throw error;
     }
     this.#retained.set(id, retained);
-    this.#evaluateReplays(id);
-    this.#context.retains.update((count) => count + 1);
+    this.#context.retains.notify(id);
     return retained;
   }
 
@@ -234,6 +233,7 @@ export class StoreNode extends Closable implements Store {
       },
     });
     scope.onClose(observe((field) => replay.stat(field)));
+    scope.onClose(this.#context.retains.add(id, () => replay.replicas.evaluate()));
     const stopListening = onAbort(options.signal, () => void replay.close());
     this.#replays.add(replay as ReplayNode<unknown>);
     if (options.signal?.aborted === true) void replay.close();
@@ -371,11 +371,6 @@ export class StoreNode extends Closable implements Store {
       else this.#storages.set(storage, users);
       if (users === 0) await storage.release?.();
     };
-  }
-
-  /** Evaluates the replays of a stream on this node: the catalog does not report changes of the node itself. */
-  #evaluateReplays(id: StreamId): void {
-    for (const replay of this.#replays) if (replay.stream === id) replay.replicas.evaluate();
   }
 
   #lookUp(peer: PeerId): PeerInfo | undefined {

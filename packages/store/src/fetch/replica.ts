@@ -88,6 +88,7 @@ export class LogReplica {
   #done = 0;
   /** Whether the entry of this node has changed since the last attempt began, after a refusal. */
   #isRetryDue = false;
+  #isWatching = false;
 
   constructor(options: LogReplicaOptions) {
     this.#options = options;
@@ -145,13 +146,6 @@ export class LogReplica {
     this.#wanted++;
     this.#wake?.();
     return this.#wanted;
-  }
-
-  /** Asks again if the replica has refused this node. Call this when the entry of this node has changed. */
-  retryRefused(): void {
-    if (this.#state !== 'refused') return;
-    this.#isRetryDue = true;
-    this.refreshOffer();
   }
 
   /** Updates the catalog information of the replica. After a change, it may accept this node. A restarted replica is asked at once. */
@@ -255,7 +249,21 @@ export class LogReplica {
     if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';
     this.#error = error;
+    if (this.#state === 'refused') this.#watchOwnEntry();
     this.#answered(this.#wanted);
+  }
+
+  /** After a refusal, asks again when the entry of this node changes. It may have a new ticket, or a tag for which `acceptIf` looks. */
+  #watchOwnEntry(): void {
+    const { scope, discovery } = this.#options;
+    if (this.#isWatching || scope.isClosing) return;
+    this.#isWatching = true;
+    const retry = (): void => {
+      if (this.#state !== 'refused') return;
+      this.#isRetryDue = true;
+      this.refreshOffer();
+    };
+    scope.onClose(discovery.watchMe().subscribe(retry));
   }
 
   #countFailure(isSlow: boolean): void {

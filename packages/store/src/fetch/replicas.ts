@@ -79,12 +79,6 @@ export class Replicas {
     this.#tickets = options.discovery.checkTickets(options.ticketRules, () => this.evaluate());
     options.scope.onClose(() => this.#tickets[Symbol.dispose]());
     options.scope.onClose(options.discovery.watchPeers(options.store, () => this.evaluate()));
-    // This node may have a new ticket, or a tag for which `acceptIf` looks.
-    options.scope.onClose(
-      options.discovery.watchMe().subscribe(() => {
-        for (const replica of this.all) replica.retryRefused();
-      }),
-    );
     this.#evaluate();
   }
 

@@ -44,9 +44,8 @@ export class ViewPeers {
       isRetainedHere() || ids.some((id) => discovery.catalog.offering(id).length > 0);
     if (isKnown()) return;
     await waitFor<void>('waiting for a replica', signal, (resolve) => {
-      const stops = [discovery.watch(), retains].map((watch) =>
-        watch.subscribe(() => isKnown() && resolve()),
-      );
+      const check = (): void => void (isKnown() && resolve());
+      const stops = [retains.add(definition.id, check), ...ids.map((id) => discovery.watchPeers(id, check))];
       return () => {
         for (const stop of stops) stop();
       };

@@ -148,3 +148,21 @@ it('as many replays as a replica allows fit on a shared link, and leave room for
     }
   });
 });
+
+it('retaining a stream does not examine the replays and views of other streams', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { node } = await startNodes(world, 'node');
+    const options = { name: 'count', version: 1, initial: () => 0, apply: (total: number) => total + 1 };
+    using ownEntries = vi.spyOn(node.discovery.watchMe(), 'subscribe');
+    const [replay, view] = [node.store.replay(Numbers), node.store.view(Numbers, options)];
+    await world.sleep(10_000);
+    {
+      using streams = vi.spyOn(replay, 'stream', 'get');
+      using lookups = vi.spyOn(Object.getPrototypeOf(node.discovery.catalog), 'offering');
+      await node.store.retain(stream('other'), { storage: memory() });
+      await world.sleep(1_000);
+      expect([streams, lookups, ownEntries].map(({ mock }) => mock.calls.length)).toEqual([0, 0, 0]);
+    }
+    await node.store.retain(Numbers, { storage: memory() });
+    await Promise.all([takeToMark(replay), view.when().caughtUp()]);
+  }));

@@ -249,14 +249,14 @@ export class LogReplica {
     if (isOverloaded) this.#state = 'overloaded';
     else this.#state = cause === 'refused' ? 'refused' : 'unanswered';
     this.#error = error;
-    if (this.#state === 'refused') this.#watchOwnEntry();
+    this.#watchIfRefused();
     this.#answered(this.#wanted);
   }
 
   /** After a refusal, asks again when the entry of this node changes. It may have a new ticket, or a tag for which `acceptIf` looks. */
-  #watchOwnEntry(): void {
+  #watchIfRefused(): void {
     const { scope, discovery } = this.#options;
-    if (this.#isWatching || scope.isClosing) return;
+    if (this.#state !== 'refused' || this.#isWatching || scope.isClosing) return;
     this.#isWatching = true;
     const retry = (): void => {
       if (this.#state !== 'refused') return;

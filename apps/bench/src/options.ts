@@ -34,7 +34,7 @@ Options
   --json FILE   also write the results to FILE, as an array of { name, unit, ours, peer, peerName, ratio, runs }
   --compare     run the performance gate: measure a short selection, and fail if a ratio is worse than the recorded ones
                 by more than noise; npm run check -- --perf does the same
-  --record      measure this selection several times, and write the ratios to apps/bench/recorded.json
+  --record      measure this selection several times, and write the ratios for this processor to apps/bench/recorded
   --help        print this text
 
 Suites and their results

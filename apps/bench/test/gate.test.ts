@@ -100,17 +100,26 @@ describe('the records', () => {
     expect(ratios).toEqual({ a: [1, 1.235] });
   });
 
-  it('can be read back from their file, which names its format', () => {
+  it('are read from the file of the processor, or from the newest one, which must have the format', () => {
     const folder = mkdtempSync(join(tmpdir(), 'mosaik-gate-'));
     try {
-      const file = join(folder, 'recorded.json');
-      expect(() => readRecords(file)).toThrow(/does not exist/);
-      const records = recordsOf([resultsOf(['a', 1])], { recordedOn: '2026-01-01', setting, runs: 5 });
-      writeRecords(records, file);
-      expect(readRecords(file)).toEqual(records);
+      expect(() => readRecords('quiet', folder)).toThrow(/has no records/);
+      const record = (cpu: string, recordedOn: string) => {
+        const records = recordsOf([resultsOf(['a', 1])], {
+          recordedOn,
+          setting: { ...setting, cpu },
+          runs: 5,
+        });
+        writeRecords(records, folder);
+        return records;
+      };
+      record('quiet', '2026-01-01');
+      const [quiet, noisy] = [record('quiet', '2026-01-02'), record('Noisy(R) @ 2.00GHz', '2026-01-03')];
+      const read = ['quiet', noisy.setting.cpu, 'unknown'].map((cpu) => readRecords(cpu, folder));
+      expect(read).toEqual([quiet, noisy, noisy]);
       for (const bad of ['{}', '[]', '{"ratios":{"a":[]},"setting":{},"recordedOn":""}', 'null']) {
-        writeFileSync(file, bad);
-        expect(() => readRecords(file)).toThrow(/unknown format/);
+        writeFileSync(join(folder, 'quiet.json'), bad);
+        expect(() => readRecords('quiet', folder)).toThrow(/unknown format/);
       }
     } finally {
       rmSync(folder, { recursive: true });

@@ -45,7 +45,7 @@ export async function record(options: GateOptions): Promise<boolean> {
  * second time before they count. Returns whether the gate passes.
  */
 export async function runGate(options: GateOptions): Promise<boolean> {
-  const records = readRecords();
+  const records = readRecords(settingOf(options.peers).cpu);
   warnAboutSetting(options.peers, records);
   const first = await take(options, SELECTION);
   if (!isAll(first.failures)) return false;

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describePeers, type Peers } from '../peers/peers.ts';
 import type { Result } from '../result.ts';
@@ -12,7 +13,7 @@ export interface Setting {
   readonly peers: string;
 }
 
-/** Content of the committed file with the recorded ratios. */
+/** Content of a committed file with the recorded ratios of one processor. */
 export interface Records {
   /** Explains the file to its readers. */
   readonly about: string;
@@ -24,7 +25,7 @@ export interface Records {
   readonly ratios: Readonly<Record<string, readonly number[]>>;
 }
 
-const RECORDS_FILE = fileURLToPath(new URL('../../recorded.json', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../../recorded', import.meta.url));
 
 const ABOUT =
   'Ratios of mosaik to the other system, one for each session. The performance gate (npm run check -- --perf) compares with them. Written by npm run bench -- --record.';
@@ -48,13 +49,29 @@ export function recordsOf(
   return { about: ABOUT, ...about, ratios };
 }
 
-export function writeRecords(records: Records, file: string = RECORDS_FILE): void {
-  writeFileSync(file, `${JSON.stringify(records, null, 2)}\n`);
+/** Replaces the records of the same processor. Those of a noisy machine would otherwise loosen the limits of a quiet one. */
+export function writeRecords(records: Records, folder: string = FOLDER): void {
+  const name = records.setting.cpu
+    .toLowerCase()
+    .match(/[a-z\d]+/g)
+    ?.join('-');
+  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(records, null, 2)}\n`);
 }
 
-/** @throws {Error} when the file does not exist or has another format. */
-export function readRecords(file: string = RECORDS_FILE): Records {
-  if (!existsSync(file)) throw new Error(`${file} does not exist; create it with npm run bench -- --record`);
+/**
+ * Returns the records of a processor, or the newest ones if it has none.
+ *
+ * @throws {Error} when no records exist, or a file has another format.
+ */
+export function readRecords(cpu: string, folder: string = FOLDER): Records {
+  const all = readdirSync(folder).map((name) => readFile(join(folder, name)));
+  const newest = all.toSorted((a, b) => a.recordedOn.localeCompare(b.recordedOn)).at(-1);
+  if (newest === undefined)
+    throw new Error(`${folder} has no records; create them with npm run bench -- --record`);
+  return all.find(({ setting }) => setting.cpu === cpu) ?? newest;
+}
+
+function readFile(file: string): Records {
   const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
   if (!isRecords(parsed))
     throw new Error(`${file} has an unknown format; replace it with npm run bench -- --record`);

@@ -174,6 +174,7 @@ class GroupsNode implements Groups {
   readonly #handovers = new Semaphore(HANDOVERS_MAX);
   readonly #applying: TurnBudget;
   readonly #querying: TurnBudget;
+  readonly #startedAtMs: number;
   readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
@@ -183,6 +184,7 @@ class GroupsNode implements Groups {
     const { transport, discovery, tickMs = DEFAULT_TICK_MS } = options;
     requirePositive('tickMs', tickMs);
     this.#options = options;
+    this.#startedAtMs = transport.runtime.now();
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'groups',
@@ -270,6 +272,7 @@ class GroupsNode implements Groups {
       ticking: () => ticking,
       leaves: this.#leaves,
       handovers: this.#handovers,
+      startedAtMs: this.#startedAtMs,
       lastChunk: this.#lastChunk,
       applying: this.#applying,
       querying: this.#querying,

@@ -43,7 +43,7 @@ export function tickElection(s: State): void {
 
 /** Processes a tick in which no time has passed. A candidate that waits for its disk has not asked the voters yet. */
 export function hastenElection(s: State): void {
-  if (s.role === 'follower' || (s.role === 'candidate' && s.writes.isHardStateDurable)) tickElection(s);
+  if (s.role === 'candidate' ? s.writes.isHardStateDurable : s.role !== 'leader') tickElection(s);
 }
 
 /**

@@ -27,6 +27,7 @@ import { awaitsNewcomer, awaitsReconnect, reportKeptVote } from './leaving/hando
 import { campaignEarly, EarlyElection } from './liveness/early-election.ts';
 import { PartialPartition } from './liveness/partial-partition.ts';
 import { Quiescence } from './liveness/quiescence.ts';
+import { QuorumElection } from './liveness/quorum-election.ts';
 import type { MemberOptions } from './options.ts';
 import { mayJoinAgain, requireVersion } from './required-version.ts';
 import { Router } from './router.ts';
@@ -69,6 +70,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   #leaving: GracefulLeave | undefined;
   readonly #ticksPerMaintenance: number;
   readonly #earlyElection = new EarlyElection(this);
+  readonly #quorumElection = new QuorumElection(this);
   readonly #acknowledgements = new Acknowledgements(this);
   readonly #partition = new PartialPartition(this);
   readonly #hashes: StateHashes = createStateHashes(this);
@@ -192,6 +194,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.#maintenanceRuns++;
     if (this.peers.reviewQuorum(replica.status.configuration.configuration)) this.onStatusChanged();
     if (reviewDisk(this)) this.onStatusChanged();
+    this.#reviewElection();
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
     releaseLeavers(this, replica.status);
@@ -347,6 +350,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       this.#hashes.clear();
       this.lineages.begin();
       this.startup.begin();
+      this.#quorumElection.begin();
     };
     const damaged = this.damage.found;
     this.lineages.opened(await openIncarnation({ host: this, options: this.options, damaged, onBegun }));
@@ -356,7 +360,12 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   look(): void {
     requireVersion(this);
     if (this.state === 'running') this.lineages.found(this.current);
+    this.#reviewElection();
     this.changed();
+  }
+
+  #reviewElection(): void {
+    if (this.state === 'running' && !this.replacement.isRunning) this.#quorumElection.review();
   }
 
   #reported(bond: Bond): void {

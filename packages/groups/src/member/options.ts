@@ -40,6 +40,8 @@ export interface MemberOptions {
   readonly leaves: TurnBudget;
   /** Limits the voters on disk that leave at the same time. */
   readonly handovers: Semaphore;
+  /** Monotonic time at which the groups of the node were started, in ms. */
+  readonly startedAtMs: number;
   /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };
   /** Limits the entries that all groups of the node apply in one turn of the event loop. */
@@ -48,7 +50,7 @@ export interface MemberOptions {
   readonly querying: TurnBudget;
   /** Time since which another process runs with this node's key, by the monotonic clock. Undefined if there is none. */
   readonly identityConflictSinceMs: () => number | undefined;
-  readonly discovery: Pick<Discovery, 'catalog' | 'stats' | 'wallNow' | 'watch'>;
+  readonly discovery: Pick<Discovery, 'catalog' | 'pendingCatalog' | 'stats' | 'wallNow' | 'watch'>;
   /** Connects to the node at an address. */
   readonly connect: (address: string, options: ConnectOptions) => Promise<unknown>;
   /** Measured round trip to a connected peer, in ms. */

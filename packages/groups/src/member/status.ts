@@ -6,7 +6,8 @@ import { encodeStatus } from '../wire/status.ts';
 import type { MemberContext } from './context.ts';
 import type { LogIncarnation } from './incarnation/log-incarnation.ts';
 
-function endsOf({ works, opened }: LogIncarnation): readonly LogPosition[] {
+/** Returns the ends of the latest terms in a log. */
+export function endsOf({ works, opened }: LogIncarnation): readonly LogPosition[] {
   if (works === undefined) return [];
   return endsOfTerms(works.replica.status.lastIndex, (index) => opened.log.termAt(index));
 }

@@ -147,15 +147,20 @@ describe('an idle group with learners', () => {
       }),
   );
 
-  it.each([0, 1])('replaces voter %d in time to survive the next failure', (first) =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { leader, voters } = await startIdleGroup(world, 4);
-      voters[first]?.host.crash({ mode: 'powerLoss' });
-      await world.sleep(4_000);
-      voters[1 - first]?.host.crash({ mode: 'powerLoss' });
-      await world.sleep(10_000);
-      expect(leader.group.stats.role).toBe('leader');
-    }),
+  const cases = [1, 2, 3, 4].flatMap((seed) => [0, 1].map((first) => ({ seed, first })));
+
+  it.each(cases)(
+    'replaces voter $first in time to survive the next failure (seed $seed)',
+    ({ seed, first }) =>
+      inWorld({ seed }, async (world) => {
+        const { leader, voters } = await startIdleGroup(world, 4);
+        voters[first]?.host.crash({ mode: 'powerLoss' });
+        // It takes 2.8 to 4.2 s, depending on the phase of the probes.
+        await world.sleep(4_500);
+        voters[1 - first]?.host.crash({ mode: 'powerLoss' });
+        await world.sleep(10_000);
+        expect(leader.group.stats.role).toBe('leader');
+      }),
   );
 
   it('does not promote a learner that has failed unnoticed', () =>

@@ -158,14 +158,14 @@ export class LogIncarnation {
 
   /**
    * Starts an election without waiting for the election timeout, by advancing the core's timer. Used when there is certainly no leader: in
-   * a newly founded group, after the leader's process has ended, and after a split vote. This is safe, because members that still receive
+   * a group that has just got a quorum, after the leader's process has ended, and after a split vote. This is safe, because members that still receive
    * messages from a leader reject the pre-votes.
    */
   stopWaiting(): void {
     const ticksMax = 2 * ticksOf(this.#host.settings, this.electionTimeoutMs()) + 2;
     const replica = this.#works?.replica;
     const before = replica?.status.role;
-    if (before !== 'follower' && before !== 'candidate') return;
+    if (before === undefined || before === 'leader') return;
     for (let tick = 0; tick < ticksMax && replica?.status.role === before; tick++)
       replica.tick('hastenElection');
   }

@@ -40,8 +40,6 @@ const log = createLog('groups:member');
 const CARE_MS = 100;
 /** Number of these checks after which a leader reviews the voters even if no change was reported, for example to find silent ones. */
 const MAINTENANCE_RUNS_PER_REVIEW = 5;
-/** Time without ticks of a member that waits alone, in ms. Only a change of its own tickets does not end the pause. */
-const WAITING_PAUSE_MS = 500;
 
 /**
  * A node's membership in a group, behind the public handle. Only the member itself changes its state. It receives messages through bonds
@@ -70,7 +68,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   #leaving: GracefulLeave | undefined;
   readonly #ticksPerMaintenance: number;
   readonly #earlyElection = new EarlyElection(this);
-  readonly #quorumElection = new QuorumElection(this);
+  readonly #quorumElection = new QuorumElection(this, this.replacement);
   readonly #acknowledgements = new Acknowledgements(this);
   readonly #partition = new PartialPartition(this);
   readonly #hashes: StateHashes = createStateHashes(this);
@@ -165,8 +163,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     const incarnation = this.current;
     if (incarnation === undefined || this.replacement.isRunning) return;
     if (incarnation.works === undefined) {
-      this.lineages.found(incarnation);
-      if (this.lineages.isWaitingAlone) this.options.ticking()?.pause(WAITING_PAUSE_MS);
+      this.lineages.tick(incarnation);
       return;
     }
     this.#ticks++;
@@ -194,7 +191,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     this.#maintenanceRuns++;
     if (this.peers.reviewQuorum(replica.status.configuration.configuration)) this.onStatusChanged();
     if (reviewDisk(this)) this.onStatusChanged();
-    this.#reviewElection();
+    this.#quorumElection.review();
     if (!this.#needsReview && this.#maintenanceRuns % MAINTENANCE_RUNS_PER_REVIEW !== 0) return;
     this.#needsReview = this.isLeader && manager.review();
     releaseLeavers(this, replica.status);
@@ -257,7 +254,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   beforeOutput(): void {
     this.quiescence.wake();
     this.reads.flush();
-    if (this.isLeader) this.works?.manager.promoteThirdVoter();
+    if (this.isLeader) this.works?.manager.beforeOutput();
     if (this.works?.replica.backlog.review()) this.onStatusChanged();
   }
 
@@ -350,7 +347,6 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
       this.#hashes.clear();
       this.lineages.begin();
       this.startup.begin();
-      this.#quorumElection.begin();
     };
     const damaged = this.damage.found;
     this.lineages.opened(await openIncarnation({ host: this, options: this.options, damaged, onBegun }));
@@ -360,12 +356,8 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
   look(): void {
     requireVersion(this);
     if (this.state === 'running') this.lineages.found(this.current);
-    this.#reviewElection();
+    this.#quorumElection.review();
     this.changed();
-  }
-
-  #reviewElection(): void {
-    if (this.state === 'running' && !this.replacement.isRunning) this.#quorumElection.review();
   }
 
   #reported(bond: Bond): void {

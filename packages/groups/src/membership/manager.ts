@@ -46,6 +46,8 @@ export class MembershipManager {
   /** Monotonic time of the last transfer because of a partial partition, in ms. */
   #partitionTransferAtMs = Number.NEGATIVE_INFINITY;
   #admittedAtMs = Number.NEGATIVE_INFINITY;
+  /** A member that has connected before the first entry was committed. */
+  #earlyMember: MemberId | undefined;
 
   constructor(options: ManagerOptions) {
     this.#options = options;
@@ -103,12 +105,22 @@ export class MembershipManager {
     return false;
   }
 
+  /** Makes the changes that do not wait for the next review. The leader calls this before each output. */
+  beforeOutput(): void {
+    const early = this.#earlyMember;
+    if (early !== undefined && this.#options.replica.status.isEstablished) {
+      this.#earlyMember = undefined;
+      this.reported(early, { isFirst: false });
+    }
+    this.#promoteThirdVoter();
+  }
+
   /**
    * Promotes the third voter without waiting for the next review. Two voters do not survive a crash, and users expect three members to do
-   * so once the third one has joined. The leader calls this before each output, so the promotion is in its log before it acknowledges a
+   * so once the third one has joined. The promotion is in the leader's log before it acknowledges a
    * command that the new member sent after catching up.
    */
-  promoteThirdVoter(): void {
+  #promoteThirdVoter(): void {
     const { status } = this.#options.replica;
     const { configuration, isCommitted } = status.configuration;
     if (configuration.voters.length !== 2 || configuration.learners.length === 0) return;
@@ -120,10 +132,14 @@ export class MembershipManager {
   reported(id: MemberId, { isFirst }: { readonly isFirst: boolean }): void {
     const { replica, isOurs } = this.#options;
     const { status } = replica;
-    if (!status.isEstablished || !isOurs(id)) return;
+    if (!isOurs(id)) return;
     const { configuration, isCommitted } = status.configuration;
     if (configuration.voters.includes(id) || configuration.learners.includes(id)) {
-      if (isFirst) replica.reportReachable(id);
+      if (isFirst && status.isEstablished) replica.reportReachable(id);
+      return;
+    }
+    if (!status.isEstablished) {
+      if (status.commit === 0) this.#earlyMember = id;
       return;
     }
     // Each configuration lists all members, so those that follow closely are added together by the next review.

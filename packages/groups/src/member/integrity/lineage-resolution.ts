@@ -30,6 +30,8 @@ const UNESTABLISHED_WAIT_MS = 10_000;
 const EMPTY_WAIT_MS = 5_000;
 /** Age of a lineage up to which its first voters wait for the bootstrap member, if they are too few to found the group again, in ms. */
 const FOUNDER_WAIT_MS = 600_000;
+/** Time without ticks of a member that waits alone, in ms. Only a change of its own tickets does not end the pause. */
+const WAITING_PAUSE_MS = 500;
 
 interface LineageParts {
   /** The claim to the right to found the group. */
@@ -79,7 +81,7 @@ export class LineageResolution {
   }
 
   /** Whether the member has no bonds and has waited for a lineage for a while, for example because the other members refuse it. */
-  get isWaitingAlone(): boolean {
+  get #isWaitingAlone(): boolean {
     const isLate = this.#runtime.now() - this.#startedAtMs > UNCONFIRMED_WAIT_MS;
     return isLate && this.#decision?.kind === 'wait' && this.#member.peers.size === 0;
   }
@@ -97,6 +99,12 @@ export class LineageResolution {
     // The first status already shows whether this lineage can replace a newer one.
     if (works !== undefined)
       this.#member.peers.reviewQuorum(works.replica.status.configuration.configuration);
+  }
+
+  /** Processes a tick of an incarnation without a lineage. */
+  tick(incarnation: LogIncarnation): void {
+    this.found(incarnation);
+    if (this.#isWaitingAlone) this.#member.options.ticking()?.pause(WAITING_PAUSE_MS);
   }
 
   /** Decides whether an incarnation without a lineage founds the group, joins it or waits. */

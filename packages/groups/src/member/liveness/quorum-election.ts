@@ -3,6 +3,7 @@ import { incarnationOf } from '../../wire/member.ts';
 import type { MemberStatus } from '../../wire/status.ts';
 import type { MemberContext } from '../context.ts';
 import type { LogIncarnation } from '../incarnation/log-incarnation.ts';
+import type { LogReplacement } from '../integrity/log-replacement.ts';
 import { endsOf } from '../status.ts';
 
 /** Number of election timeouts after the start of a node in which running members may still connect to it. It is the longest regular wait. */
@@ -16,23 +17,21 @@ type Candidate = Pick<MemberStatus, 'member' | 'preference' | 'ends'>;
  */
 export class QuorumElection {
   readonly #member: MemberContext;
-  /** Whether the log was opened or the majority was missing since the last attempt, and no leader was known in the meantime. */
-  #isDue = false;
+  readonly #replacement: LogReplacement;
+  /** False from an election or a leader until the majority is missing again. */
+  #isDue = true;
 
-  constructor(member: MemberContext) {
+  constructor(member: MemberContext, replacement: LogReplacement) {
     this.#member = member;
-  }
-
-  /** Must be called when a log is opened. */
-  begin(): void {
-    this.#isDue = true;
+    this.#replacement = replacement;
   }
 
   /** Must be called after the status of another member was checked, and periodically. */
   review(): void {
-    const { incarnation, leader } = this.#member;
+    const { incarnation, leader, state } = this.#member;
     if (leader !== undefined) this.#isDue = false;
     if (leader !== undefined || incarnation?.works === undefined) return;
+    if (state !== 'running' || this.#replacement.isRunning) return;
     const { role, term, configuration } = incarnation.works.replica.status;
     const { voters } = configuration.configuration;
     const others = voters.filter((id) => this.#member.isOurs(id));

@@ -4,6 +4,7 @@ import type { Replica } from '../driver/replica.ts';
 import type { Peers } from '../member/peers.ts';
 import { incarnationOf } from '../wire/member.ts';
 import type { LeaderPlacement } from './leader-placement.ts';
+import { LeavingMembers } from './leaving-members.ts';
 import { type MembershipRules, type MemberView, planConfiguration } from './reconfiguration.ts';
 
 const log = createLog('groups:membership');
@@ -37,8 +38,7 @@ export class MembershipManager {
   readonly #options: ManagerOptions;
   /** Members of the configuration without a bond, and since when. */
   readonly #absentSinceMs = new Map<MemberId, number>();
-  /** Members that want to leave, and since when this member knows it. */
-  readonly #leavingSinceMs = new Map<MemberId, number>();
+  readonly #leavers: LeavingMembers;
   /** Followers that have sent nothing since the group last rested. */
   #unconfirmed = new Set<MemberId>();
   /** Index of the first entry after this leader began to leave. 0 while it stays. */
@@ -51,6 +51,7 @@ export class MembershipManager {
 
   constructor(options: ManagerOptions) {
     this.#options = options;
+    this.#leavers = new LeavingMembers(options);
   }
 
   /** Records the end of a rest, during which most of these followers were not watched. Each has to respond before a change relies on it. */
@@ -69,7 +70,7 @@ export class MembershipManager {
   /** Clears the times of absent and leaving members. Only a leader updates them, so call it when the leadership changes. */
   reset(): void {
     this.#absentSinceMs.clear();
-    this.#leavingSinceMs.clear();
+    this.#leavers.clear();
   }
 
   responded(id: MemberId): void {
@@ -143,7 +144,7 @@ export class MembershipManager {
       return;
     }
     // Each configuration lists all members, so those that follow closely are added together by the next review.
-    if (this.#hasJustAdmitted || !isCommitted || status.transferee !== undefined || this.#isToLeave(id))
+    if (this.#hasJustAdmitted || !isCommitted || status.transferee !== undefined || this.#leavers.has(id))
       return;
     this.#adjust(configuration);
   }
@@ -160,7 +161,7 @@ export class MembershipManager {
     if (status.role !== 'leader' || isPending || !this.#wantsToLead()) return false;
     if (this.#options.placement.isSurveying || this.#betterConnected() !== undefined) return false;
     this.#noteAbsence(configuration);
-    const isNothingToDo = this.#plan(configuration) === undefined && this.#leavingSinceMs.size === 0;
+    const isNothingToDo = this.#plan(configuration) === undefined && this.#leavers.size === 0;
     return isNothingToDo && [...this.#absentSinceMs.keys()].every((id) => this.isAway(id));
   }
 
@@ -186,7 +187,7 @@ export class MembershipManager {
 
   /** Whether a learner may become eligible to vote soon, or a member is about to leave. */
   #isExpecting({ voters, learners }: Configuration): boolean {
-    if (this.#leavingSinceMs.size > 0) return true;
+    if (this.#leavers.size > 0) return true;
     if (voters.length >= this.#options.rules.maxVoters) return false;
     return learners.some((id) => this.#options.peers.of(id)?.status.preference === 'normal');
   }
@@ -354,7 +355,7 @@ export class MembershipManager {
       isBonded,
       isReplaced: peers.isReplaced(id),
       // The delay applies to the removal of a voter. A learner that leaves must not be promoted in the meantime.
-      isLeaving: isVoter ? this.#mayGo(id) : this.#isToLeave(id) || hasLeft,
+      isLeaving: isVoter ? this.#leavers.mayGo(id) : this.#leavers.has(id) || hasLeft,
       isEphemeral,
       preference: bonded?.status.preference ?? 'normal',
       region: regionOf(peers.peerOf(id)),
@@ -368,54 +369,13 @@ export class MembershipManager {
     };
   }
 
-  /**
-   * Whether a leaving member can be removed. This requires current knowledge of which voters are reachable: all remaining voters have
-   * responded since this member learned of the departure, or had enough time to. Otherwise a voter that became silent just before would be
-   * counted, and without it the remaining voters might be no quorum.
-   */
-  #mayGo(id: MemberId): boolean {
-    const { runtime, rules, tickMs } = this.#options;
-    if (!this.#isToLeave(id)) {
-      this.#leavingSinceMs.delete(id);
-      return false;
-    }
-    const nowMs = runtime.now();
-    const sinceMs = this.#leavingSinceMs.get(id) ?? nowMs;
-    this.#leavingSinceMs.set(id, sinceMs);
-    const sinceTicks = (nowMs - sinceMs) / tickMs;
-    return sinceTicks > rules.respondedWithinTicks || sinceTicks >= this.#respondedWithinTicks();
-  }
-
-  /**
-   * Returns the maximum number of ticks since a remaining voter responded. One tick is added, because the last message may have arrived up
-   * to a tick earlier.
-   */
-  #respondedWithinTicks(): number {
-    const { self, replica } = this.#options;
-    const { configuration, followers } = replica.status;
-    const { voters } = configuration.configuration;
-    const silent = followers
-      .filter(({ id }) => id !== self && voters.includes(id) && !this.#isToLeave(id))
-      .map(({ silentTicks }) => silentTicks);
-    return 1 + Math.max(0, ...silent);
-  }
-
-  #isToLeave(id: MemberId): boolean {
-    return this.#options.peers.of(id)?.status.isLeaving === true;
-  }
-
-  /** A voter that has handed over its vote stays in the configuration as a learner, also after it has closed or restarted. */
-  #forgetEndedLeaves(): void {
-    for (const id of this.#leavingSinceMs.keys()) if (!this.#isToLeave(id)) this.#leavingSinceMs.delete(id);
-  }
-
   #noteAbsence({ voters, learners }: Configuration): void {
-    for (const since of [this.#leavingSinceMs, this.#absentSinceMs])
-      for (const id of since.keys()) if (![...voters, ...learners].includes(id)) since.delete(id);
-    this.#forgetEndedLeaves();
+    const members = [...voters, ...learners];
+    for (const id of this.#absentSinceMs.keys()) if (!members.includes(id)) this.#absentSinceMs.delete(id);
+    this.#leavers.forgetEnded(members);
     const { peers, isOurs, self, runtime } = this.#options;
     const nowMs = runtime.now();
-    for (const id of [...voters, ...learners]) {
+    for (const id of members) {
       const isHere = id === self || (peers.of(id) !== undefined && isOurs(id));
       if (isHere) this.#absentSinceMs.delete(id);
       else if (!this.#absentSinceMs.has(id)) this.#absentSinceMs.set(id, nowMs);

@@ -1,7 +1,9 @@
-import { invariant, type Scope, type Timer, yieldNow } from '@mosaik/primitives';
+import { invariant, type Scope, type Timer, type UniqueId, yieldNow } from '@mosaik/primitives';
 import { verificationsOf } from '../catalog/entry-validation.ts';
+import type { IdPrefixes } from '../entry/id-prefixes.ts';
 import { compareVersions, type EntryVersion, type PeerEntry, type SignedEntry } from '../entry/peer-entry.ts';
 import { type Sign, signEntry } from '../entry/signed-entry.ts';
+import { OfferHints } from './offer-hints.ts';
 
 /** Maximum size of an entry whose size does not delay its announcements. */
 const SMALL_BYTES = 4_096;
@@ -37,11 +39,14 @@ interface AnnouncerOptions {
   readonly build: (version: EntryVersion, isDeparted: boolean) => PeerEntry;
   /** Stores the new entry and sends it to all nodes. */
   readonly publish: (signed: SignedEntry) => Promise<void>;
+  /** Sends offers that the current entry lacks to the neighbours. */
+  readonly hint: (offers: IdPrefixes) => void;
 }
 
 /** Publishes this node's entry when it changes. Changes in one turn of the event loop are combined. */
 export class Announcer {
   readonly #options: AnnouncerOptions;
+  readonly #hints: OfferHints;
   #start: number;
   /** Monotonic time at which the clock of versions showed `#start`. */
   #startedAtMs: number;
@@ -69,6 +74,7 @@ export class Announcer {
   constructor(options: AnnouncerOptions) {
     const { runtime } = options.scope;
     this.#options = options;
+    this.#hints = new OfferHints(runtime, options.hint);
     // The wall clock is read only once, so later changes of it have no effect. `exceed` handles a clock that is behind.
     this.#start = Math.max(0, Math.floor(runtime.wallNow()));
     this.#startedAtMs = runtime.now();
@@ -118,6 +124,13 @@ export class Announcer {
 
   /** Schedules the announcement of a new version. It includes all other changes of this turn of the event loop. */
   announce(): void {
+    this.#hints.suspend();
+    this.announceOffers();
+  }
+
+  /** Like {@link Announcer.announce}, if only offers or holdings have changed. Neighbours receive an added offer even if that is delayed. */
+  announceOffers(added?: UniqueId): void {
+    if (added !== undefined) this.#hints.add(added);
     this.#changes ??= Promise.withResolvers();
     this.#changeCount++;
     this.#schedule();
@@ -130,6 +143,7 @@ export class Announcer {
     if (this.#isDeparting || this.#options.scope.isClosing) return;
     const restMs = this.#restMs();
     if (restMs > 0) {
+      queueMicrotask(() => this.#hints.flush());
       this.#later ??= this.#options.scope.after(restMs, () => {
         this.#later = undefined;
         this.#schedule();
@@ -200,6 +214,7 @@ export class Announcer {
   async #announce(isDeparted: boolean): Promise<void> {
     const { sign, build, publish } = this.#options;
     const version = { start: this.#start, update: this.nextMs() };
+    this.#hints.reset();
     this.#current = await signEntry(build(version, isDeparted), sign);
     const nowMs = this.#options.scope.runtime.now();
     const burstRate = Math.max(LARGE_BYTES_PER_MS, BURST_BYTES_PER_MS / (1 + this.#othersVerifications));

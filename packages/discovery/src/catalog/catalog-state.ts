@@ -1,4 +1,6 @@
 import { createWatch, invariant, type PeerId, type Watch, type WatchSource } from '@mosaik/primitives';
+import { ENTRY_LIMITS } from '../entry/entry-codec.ts';
+import { type IdPrefixes, PREFIX_BYTES, unionOf } from '../entry/id-prefixes.ts';
 import {
   compareVersions,
   type EntryVersion,
@@ -161,6 +163,16 @@ export class CatalogState {
     if (held !== undefined) this.#quota.remove(introductionOf(held));
     this.#quota.add(introductionOf(record));
     this.#store(record, isUpdates);
+    return held;
+  }
+
+  /** Adds offers to the entry of a peer, but not to its signed bytes. Returns the former record. */
+  addOffers(peer: PeerId, offers: IdPrefixes): PeerRecord | undefined {
+    const held = this.#records.get(peer);
+    if (held === undefined) return undefined;
+    const others = unionOf(held.entry.others, offers);
+    if (others.length > held.entry.others.length && others.length <= ENTRY_LIMITS.offers * PREFIX_BYTES)
+      this.#store({ ...held, entry: { ...held.entry, others } });
     return held;
   }
 

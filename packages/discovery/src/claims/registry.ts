@@ -63,7 +63,7 @@ export class ClaimRegistry {
       process: own.process,
       nextMs: () => announcer.nextMs(),
       own,
-      changed: () => announcer.announce(),
+      changed: () => announcer.announceOffers(),
     });
   }
 

@@ -16,7 +16,20 @@ export const NO_PREFIXES: IdPrefixes = new Uint8Array(0);
 
 /** Creates a set of ids. */
 export function prefixesOf(ids: Iterable<UniqueId>): IdPrefixes {
-  const numbers = new Float64Array(Array.from(ids, numberOf)).sort();
+  return pack(Array.from(ids, numberOf));
+}
+
+/** Creates the set of the ids that are in any of these sets. */
+export function unionOf(...sets: readonly IdPrefixes[]): IdPrefixes {
+  const numbers = new Set<number>();
+  for (const prefixes of sets)
+    for (let index = 0; index < prefixes.length / PREFIX_BYTES; index++)
+      numbers.add(numberAt(prefixes, index));
+  return pack(numbers);
+}
+
+function pack(unsorted: Iterable<number>): IdPrefixes {
+  const numbers = new Float64Array(unsorted).sort();
   const prefixes = new Uint8Array(numbers.length * PREFIX_BYTES);
   const view = new DataView(prefixes.buffer);
   numbers.forEach((number, index) => {

@@ -16,6 +16,9 @@ import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
  */
 const OLDEST = 1;
 const NEWEST = 2;
+/** Maximum number of further links to peers whose connections are in use, and the time for which they stay after a hint, in ms. */
+const USED_MAX = 16;
+const USED_MS = 10_000;
 /** Delay before the links follow a change of the connections. The side that has dialled a connection opens its link in this time. */
 const SETTLE_MS = 1_000;
 
@@ -67,6 +70,7 @@ interface BroadcastOptions {
   readonly onMessage: (content: Uint8Array, from: Sender) => boolean | Promise<boolean>;
   /** Called when this node has opened a link to a neighbour. Messages before that may have been lost. */
   readonly onLink: (peer: PeerId) => void;
+  readonly usedPeers: () => ReadonlySet<PeerId>;
 }
 
 /**
@@ -84,6 +88,7 @@ export class Broadcast {
   #seenBefore: ReadonlySet<number> = new Set();
   readonly #received: TokenBuckets<PeerId>;
   #isWaiting = false;
+  #includesUsedUntilMs = Number.NEGATIVE_INFINITY;
   readonly #budget: TurnBudget;
 
   constructor(options: BroadcastOptions) {
@@ -110,6 +115,14 @@ export class Broadcast {
   /** Sends a message to all nodes, as far as they can be reached now. */
   publish(content: Uint8Array): void {
     this.#forward(this.#create(content));
+  }
+
+  /** Also links peers whose connections are in use, for a while. They are the most likely users of new offers. */
+  includeUsedPeers(): void {
+    const nowMs = this.#options.scope.runtime.now();
+    const wasIncluded = nowMs < this.#includesUsedUntilMs;
+    this.#includesUsedUntilMs = nowMs + USED_MS;
+    if (!wasIncluded && !this.#options.scope.isClosing) this.#connect();
   }
 
   #create(content: Uint8Array): Uint8Array {
@@ -139,6 +152,11 @@ export class Broadcast {
     const { scope, transport } = this.#options;
     const all = [...transport.connections.value.values()];
     const chosen = new Set([...all.slice(0, OLDEST), ...all.slice(-NEWEST)]);
+    if (scope.runtime.now() < this.#includesUsedUntilMs) {
+      const used = this.#options.usedPeers();
+      for (const one of all.filter(({ peer }) => used.has(peer)).slice(-USED_MAX)) chosen.add(one);
+      this.#connectSoon();
+    }
     const settledMs = scope.runtime.now() - SETTLE_MS / 2;
     const linked = new Set([...this.#links].map(({ peer }) => peer));
     for (const { peer, direction, openedAtMs } of chosen) {

@@ -3,7 +3,8 @@ import type { Transport } from '@mosaik/transport';
 import { type EntryOutcome, isChange, quotaOf, verificationsOf } from '../catalog/entry-validation.ts';
 import type { PeerRecord } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
-import { compareVersions, type SignedEntry } from '../entry/peer-entry.ts';
+import type { IdPrefixes } from '../entry/id-prefixes.ts';
+import { compareVersions, type EntryVersion, type SignedEntry } from '../entry/peer-entry.ts';
 import { signatureKeyOf } from '../entry/signature-key.ts';
 import { Broadcast, type Sender } from './broadcast.ts';
 import { deltaOf, restore, restoredBytes } from './deltas.ts';
@@ -27,6 +28,10 @@ interface GossipOptions {
   /** Returns the record of a peer, or of this node. */
   readonly recordOf: (peer: PeerId) => PeerRecord | undefined;
   readonly onEntry: (bytes: Uint8Array, from: PeerId) => Promise<EntryOutcome>;
+  /** Called with offers of a neighbour that its entry in the catalog lacks. */
+  readonly onHint: (peer: PeerId, offers: IdPrefixes) => void;
+  /** Returns the peers whose connections are in use. */
+  readonly usedPeers: () => ReadonlySet<PeerId>;
   readonly onRumour: (rumour: Rumour) => RumourOutcome;
   /** Called with a revocation that has not been checked yet. Returns whether it is new. */
   readonly onRevocation: (revocation: Uint8Array) => Promise<boolean>;
@@ -65,6 +70,12 @@ export class Gossip {
     this.publish(delta === undefined ? { kind: 'entry', bytes } : { kind: 'delta', peer, version, delta });
   }
 
+  /** Sends offers of this node that its entry with this version lacks. Only neighbours receive them. */
+  hint(version: EntryVersion, offers: IdPrefixes): void {
+    this.#broadcast.includeUsedPeers();
+    this.publish({ kind: 'hint', version, offers });
+  }
+
   /** Records an entry that has arrived by other means. Its announcement is no longer new to this node, but may be to its neighbours. */
   receivedElsewhere(bytes: Uint8Array): void {
     setNewest(this.#unforwarded, signatureKeyOf(bytes), true, UNFORWARDED_MAX);
@@ -88,6 +99,12 @@ export class Gossip {
         const bytes = this.#options.recordOf(message.peer)?.signed;
         if (bytes !== undefined && this.#quota.take(from.peer, verificationsOf(bytes)))
           from.reply(encodeGossip({ kind: 'entry', bytes }));
+        return false;
+      }
+      case 'hint': {
+        const held = this.#options.recordOf(from.peer)?.entry.version;
+        if (held !== undefined && compareVersions(held, message.version) === 0 && this.#quota.take(from.peer))
+          this.#options.onHint(from.peer, message.offers);
         return false;
       }
       case 'rumour':

@@ -7,7 +7,9 @@ import {
   readId,
   readInteger,
 } from '@mosaik/primitives';
+import { HINTED_MAX } from '../announce/offer-hints.ts';
 import type { Rumour } from '../detector/contract.ts';
+import { type IdPrefixes, PREFIX_BYTES } from '../entry/id-prefixes.ts';
 import type { EntryVersion } from '../entry/peer-entry.ts';
 import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
 
@@ -20,12 +22,20 @@ export interface DeltaMessage {
   readonly delta: Uint8Array;
 }
 
-/** Messages that are sent to all nodes, except for `request`. */
+export interface HintMessage {
+  readonly kind: 'hint';
+  readonly version: EntryVersion;
+  readonly offers: IdPrefixes;
+}
+
+/** Messages that are sent to all nodes, except for `request` and `hint`. */
 export type GossipMessage =
   | { readonly kind: 'entry'; readonly bytes: Uint8Array }
   | DeltaMessage
   /** Asks the neighbour that has sent a delta for the whole entry. */
   | { readonly kind: 'request'; readonly peer: PeerId }
+  /** Offers of the sender that its entry with this version lacks. */
+  | HintMessage
   /** A claim that a peer does not answer. */
   | { readonly kind: 'rumour'; readonly rumour: Rumour }
   /** A signed statement that a membership pass is no longer valid. */
@@ -37,6 +47,7 @@ const DEAD = 3;
 const REVOCATION = 4;
 const DELTA = 5;
 const REQUEST = 6;
+const HINT = 7;
 
 const DECODE_OPTIONS = {
   maxBytes: MAX_ENTRY_BYTES + 64,
@@ -57,6 +68,8 @@ export function encodeGossip(message: GossipMessage): Uint8Array {
     }
     case 'request':
       return encodeCbor([REQUEST, idToBytes(message.peer)]);
+    case 'hint':
+      return encodeCbor([HINT, message.offers, message.version.start, message.version.update]);
     case 'rumour': {
       const { kind, peer, version, by } = message.rumour;
       const code = kind === 'dead' ? DEAD : SUSPECT;
@@ -86,6 +99,14 @@ export function decodeGossip(data: Uint8Array): GossipMessage {
       break;
     case REQUEST:
       return { kind: 'request', peer: readPeer(first) };
+    case HINT:
+      if (
+        first instanceof Uint8Array &&
+        first.length % PREFIX_BYTES === 0 &&
+        first.length <= HINTED_MAX * PREFIX_BYTES
+      )
+        return { kind: 'hint', version: readVersion(second, third), offers: first };
+      break;
     case SUSPECT:
     case DEAD: {
       const kind = code === DEAD ? 'dead' : 'suspect';

@@ -3,6 +3,7 @@ import type { Address, Transport } from '@mosaik/transport';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { peerInfo } from '../catalog/peer-info.ts';
 import type { PeerRecord } from '../catalog/record.ts';
+import type { IdPrefixes } from '../entry/id-prefixes.ts';
 import {
   compareVersions,
   type EntryVersion,
@@ -56,6 +57,11 @@ export class CatalogUpdates {
     }
     this.#changed(peer, () => state.put(signed, introducer));
     onEntry(signed.entry);
+  }
+
+  /** Adds offers to the entry of a peer until its next entry arrives. */
+  addOffers(peer: PeerId, offers: IdPrefixes): void {
+    this.#changed(peer, () => this.#options.state.addOffers(peer, offers));
   }
 
   /** Removes a peer that did not answer, unless the catalog has a newer entry of it. */

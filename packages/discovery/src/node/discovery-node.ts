@@ -193,13 +193,15 @@ export class DiscoveryNode extends Closable implements Discovery {
 
   advertise(given: Offer): Disposable {
     const offer = { ...given };
-    if (this.#parts.own.offer(offer)) this.#parts.announcer.announce();
+    // A hint cannot state that this node is an observer.
+    const hinted = 'isObserver' in offer && offer.isObserver ? undefined : offer.id;
+    if (this.#parts.own.offer(offer)) this.#parts.announcer.announceOffers(hinted);
     let isHeld = true;
     return {
       [Symbol.dispose]: () => {
         if (!isHeld) return;
         isHeld = false;
-        if (this.#parts.own.withdraw(offer.id)) this.#parts.announcer.announce();
+        if (this.#parts.own.withdraw(offer.id)) this.#parts.announcer.announceOffers();
       },
     };
   }

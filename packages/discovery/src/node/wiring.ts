@@ -212,6 +212,7 @@ export class DiscoveryWiring {
               rival: this.guard.rival,
             },
       publish: (signed) => this.#publish(signed),
+      hint: (offers) => this.gossip.hint(this.announcer.current.entry.version, offers),
     });
   }
 
@@ -286,6 +287,8 @@ export class DiscoveryWiring {
       onLink: (peer) => this.syncer.linked(peer),
       recordOf: (peer) => this.state.recordOf(peer),
       onEntry: (bytes, from) => this.validation.take(bytes, from),
+      onHint: (peer, offers) => this.updates.addOffers(peer, offers),
+      usedPeers: () => busyPeers(this.transport),
       onRumour: (rumour) => this.detector.receive(rumour),
       onRevocation: (revocation) => this.revocations.receive(revocation),
     });

@@ -34,6 +34,7 @@ class Stage {
     this.scope = createScope({ runtime, name: 'test', onError: (error) => void this.errors.push(error) });
     this.announcer = new Announcer({
       verificationsPerSecond: 200,
+      hint: () => {},
       scope: this.scope,
       sign: async (data) => {
         await this.signing;

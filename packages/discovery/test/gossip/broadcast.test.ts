@@ -29,6 +29,7 @@ function startStation(world: World, name: string): Station {
       scope: createScope({ runtime, name, onError }),
       transport,
       onLink: () => {},
+      usedPeers: () => new Set(),
       onMessage: ([first = 0]) => {
         station.received.push(first);
         return station.accepts;

@@ -22,6 +22,8 @@ it('each node receives a few of the rumours that all nodes start about one peer,
         onLink: () => {},
         recordOf: () => expect.unreachable(),
         onEntry: () => expect.unreachable(),
+        onHint: () => expect.unreachable(),
+        usedPeers: () => expect.unreachable(),
         onRevocation: () => expect.unreachable(),
         onRumour: (rumour) => {
           received.push(rumour);

@@ -21,6 +21,13 @@ const messages: fc.Arbitrary<GossipMessage> = fc.oneof(
     version: versions,
     delta: fc.uint8Array({ maxLength: 300 }),
   }),
+  fc.record({
+    kind: fc.constant('hint' as const),
+    version: versions,
+    offers: fc
+      .nat({ max: 256 })
+      .chain((count) => fc.uint8Array({ minLength: 5 * count, maxLength: 5 * count })),
+  }),
   fc.record({ kind: fc.constant('request' as const), peer: peers }),
   fc.record({
     kind: fc.constant('rumour' as const),
@@ -67,6 +74,8 @@ describe('a DecodeError is thrown for', () => {
     ['a kind as text', ['1', id]],
     ['an entry that is not bytes', [1, 'entry']],
     ['an entry that is missing', [1]],
+    ['a hint with a part of a prefix', [7, new Uint8Array(7), 1, 2]],
+    ['a hint with too many offers', [7, new Uint8Array(5 * 257), 1, 2]],
     ['an entry that is too large', [1, new Uint8Array(MAX_ENTRY_BYTES + 100)]],
     ['a rumour without a speaker', [2, id, 1, 2]],
     ['a rumour of a short id', [2, id.subarray(1), 1, 2, id]],

@@ -1,0 +1,47 @@
+import { type Runtime, TokenBuckets, type UniqueId } from '@mosaik/primitives';
+import { type IdPrefixes, prefixesOf } from '../entry/id-prefixes.ts';
+
+/** Maximum number of offers in a hint. A program that opens more at once waits for only one announcement. */
+export const HINTED_MAX = 256;
+/** Each hint changes the catalogs of the neighbours. The burst is for the start of a program. */
+const LIMITS = { perSecond: 10, burst: 4_096 };
+
+/**
+ * Sends new offers to the neighbours while the announcement for all nodes has to wait. A program that awaits a peer for each new stream or
+ * group would otherwise wait for each announcement. See decision 57.
+ */
+export class OfferHints {
+  readonly #send: (offers: IdPrefixes) => void;
+  readonly #limit: TokenBuckets<true>;
+  /** The offers since the last entry. Undefined after another change, such as a new tag, which peers must not receive later than an offer. */
+  #offers: UniqueId[] | undefined;
+  #sentCount = 0;
+
+  constructor(runtime: Runtime, send: (offers: IdPrefixes) => void) {
+    this.#send = send;
+    this.#limit = new TokenBuckets(runtime, LIMITS);
+  }
+
+  /** Must be called when an entry with all changes so far is made. */
+  reset(): void {
+    this.#offers = [];
+    this.#sentCount = 0;
+  }
+
+  /** Sends no hints until the next entry. */
+  suspend(): void {
+    this.#offers = undefined;
+  }
+
+  add(offer: UniqueId): void {
+    if ((this.#offers?.push(offer) ?? 0) > HINTED_MAX) this.suspend();
+  }
+
+  /** Sends all offers since the last entry if there are new ones, so that each hint makes up for lost ones. */
+  flush(): void {
+    const offers = this.#offers ?? [];
+    if (offers.length <= this.#sentCount || !this.#limit.take(true)) return;
+    this.#sentCount = offers.length;
+    this.#send(prefixesOf(offers));
+  }
+}

@@ -4,6 +4,7 @@ import { dashboardSuite } from './dashboard/suite.ts';
 import { discoverySuite } from './discovery/suite.ts';
 import { functionsSuite } from './functions/suite.ts';
 import { groupsSuite } from './groups/suite.ts';
+import { inOrderSuite } from './in-order/suite.ts';
 import { linkSuite } from './link/suite.ts';
 import { nodeSuite } from './node/suite.ts';
 import { pausesSuite } from './pauses/suite.ts';
@@ -28,6 +29,7 @@ export const suites: readonly Suite[] = [
   queuesSuite,
   storeSuite,
   pausesSuite,
+  inOrderSuite,
   saturationSuite,
   nodeSuite,
   tracingSuite,

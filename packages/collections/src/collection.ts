@@ -67,7 +67,8 @@ export type Notice =
   | { readonly type: 'reset'; readonly includesAll: boolean }
   /**
    * The log lineage of this node was discarded, because another group with the same key is older, or was recovered. The differences to the
-   * surviving state follow. Entries that this node had written and that the surviving state lacks are then written again.
+   * surviving state follow, or a `reset` with all entries if its data has another version. Entries that this node had written and that the
+   * surviving state lacks are then written again.
    */
   | { readonly type: 'reverted' }
   /** The schema of this node rejects the value of a change. */

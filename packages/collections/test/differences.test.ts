@@ -69,6 +69,18 @@ it('a stalled subscriber keeps the states of only two snapshots, and then receiv
   expect(items).toEqual(['reset', 1, 'reset', 2, 'reset', 3, 4, 5, 6, 7, 8, 9]);
 });
 
+it('a subscriber receives `reverted` before all entries if the surviving state has another data version', async () => {
+  const [before, after] = [stateOf(1), Object.assign(stateOf(2), { lineage: 'b', dataVersion: 2 })];
+  const feed = new ChangeFeed(systemRuntime, () => after);
+  const subscription = feed.subscribe('map', { signals: [] });
+  feed.push({ type: 'replaced', before, after });
+  feed.close();
+  const items: unknown[] = [];
+  for (let item = await subscription.next(); item !== undefined; item = await subscription.next())
+    items.push(item.type === 'change' ? item.change.key : item);
+  expect(items).toEqual([{ type: 'reverted' }, { type: 'reset', includesAll: true }, 0, 1]);
+});
+
 it('a migration divides many small collections into slices', () => {
   const [small, state] = [stateOf(1).collections.get('map')!, new GroupState()];
   for (const index of keysUpTo(1_000)) state.collections.set(`map ${index}`, { ...small });

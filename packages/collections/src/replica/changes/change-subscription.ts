@@ -262,8 +262,10 @@ export class ChangeSubscription {
     this.#from = undefined;
     // Values of different versions cannot be compared. Neither can the state of a subscriber that is ahead of this node.
     const before = !isAhead && states.before?.dataVersion === after.dataVersion ? states.before : undefined;
-    const isReverted = before !== undefined && before.lineage !== '' && before.lineage !== after.lineage;
-    yield isReverted ? { type: 'reverted' } : { type: 'reset', includesAll: before === undefined };
+    const { lineage = '' } = states.before ?? {};
+    const isReverted = lineage !== '' && lineage !== after.lineage;
+    if (isReverted) yield { type: 'reverted' };
+    if (!isReverted || before === undefined) yield { type: 'reset', includesAll: before === undefined };
     for (const change of differencesOf(this.#name, before === undefined ? { before, after } : states))
       yield change === undefined ? UNCHANGED : { type: 'change', change, seen: 0 };
   }

@@ -5,6 +5,8 @@ import { RUN_BYTES_MAX } from '../wire/trace-contexts.ts';
 const CRITERIA_MS_MAX = 10;
 /** Number of copied datums after which a block is full. The copies are made in one step, which takes up to 0.5 µs for each. */
 const COPIES_MAX = 32_768;
+/** The same number for the first block. It doubles after each block that reaches it, because copies are slow until V8 has compiled the code. */
+const COPIES_FIRST = 2_048;
 /** Size of a block that is not sent itself, but only divided among consumers with criteria. Each of hundreds then receives more than a few datums. */
 const DIVIDED_BYTES = 4 * BLOCK_BYTES;
 /** Number of blocks whose copies fit into the limit of one peer. Senders wait from half of that limit on, but only between blocks. */
@@ -26,6 +28,7 @@ export class BlockLimit {
   /** Size of the copies of the current block, for all consumers together. */
   #copiedBytes = 0;
   #copiedDatums = 0;
+  #copiedDatumsMax = COPIES_FIRST;
   /** Size of the copy of the current block, for each set of consumers with equal criteria. */
   readonly #copies = new Map<ReadonlySet<unknown>, number>();
   /** A copy must end like any other block. Otherwise a large datum at its end would exceed the maximum size of a message. */
@@ -70,13 +73,15 @@ export class BlockLimit {
       bytes >= this.#bytesMax ||
       this.#hasFullCopy ||
       this.#copiedBytes >= this.#copiedBytesMax ||
-      this.#copiedDatums >= COPIES_MAX ||
+      this.#copiedDatums >= this.#copiedDatumsMax ||
       this.criteriaMs >= CRITERIA_MS_MAX
     );
   }
 
   /** Begins the next block. */
   reset(): void {
+    if (this.#copiedDatums >= this.#copiedDatumsMax)
+      this.#copiedDatumsMax = Math.min(2 * this.#copiedDatumsMax, COPIES_MAX);
     this.#copiedBytes = 0;
     this.#copiedDatums = 0;
     // Clearing a map allocates memory, even if it is empty.

@@ -16,5 +16,12 @@ function datumsPerBlock(limit: BlockLimit, consumers: number): number {
 
 it('a block of small datums ends after a constant number of copies, however many consumers they match', () => {
   const limit = new BlockLimit({ copiedBytes: 1024 ** 3, hasJournal: false });
+  for (let block = 0; block < 4; block++) datumsPerBlock(limit, 16);
   expect([16, 512, 16].map((consumers) => datumsPerBlock(limit, consumers))).toEqual([2_048, 64, 2_048]);
+});
+
+it('the number of copies in a block doubles with each full block, up to its maximum', () => {
+  const limit = new BlockLimit({ copiedBytes: 1024 ** 3, hasJournal: false });
+  const blocks = Array.from({ length: 6 }, () => datumsPerBlock(limit, 16));
+  expect(blocks).toEqual([128, 256, 512, 1_024, 2_048, 2_048]);
 });

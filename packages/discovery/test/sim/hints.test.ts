@@ -71,7 +71,7 @@ it(
         const { nodes, server, user } = await start(world);
         const sinceMs = world.now;
         await offerInOrder(server, user, 1_000);
-        // With an announcement for each offer, it takes 160 s.
+        // With an announcement for each offer, it takes 174 s.
         expect(world.now - sinceMs).toBeLessThan(3_000);
         await world.sleep(1_000);
         expect(isConverged(nodes)).toBe(true);

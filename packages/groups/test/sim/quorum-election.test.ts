@@ -108,6 +108,14 @@ describe('groups that are joined one after the other need no election timeout', 
   );
 });
 
+it('members that connect during the first election do not wait for the next review of the leader', () =>
+  eachSeed({ count: 3 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      // Reviews are 100 ms apart.
+      expect(await slowestLaterGroupMs(await startMachines(world, 5, 3))).toBeLessThan(70);
+    }),
+  ));
+
 it('groups whose members have restarted get their leaders at once when the majority returns', () =>
   inWorld({ seed: 1 }, async (world) => {
     const machines = await startMachines(world, 2);

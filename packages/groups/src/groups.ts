@@ -174,7 +174,7 @@ class GroupsNode implements Groups {
   readonly #handovers = new Semaphore(HANDOVERS_MAX);
   readonly #applying: TurnBudget;
   readonly #querying: TurnBudget;
-  readonly #startedAtMs: number;
+  #firstJoinAtMs: number | undefined;
   readonly #lastChunk = { atMs: Number.NEGATIVE_INFINITY };
   /** Each promise resolves when the group is joined, or when joining has failed and its resources are released. */
   readonly #joining = new Map<GroupId, Promise<void>>();
@@ -184,7 +184,6 @@ class GroupsNode implements Groups {
     const { transport, discovery, tickMs = DEFAULT_TICK_MS } = options;
     requirePositive('tickMs', tickMs);
     this.#options = options;
-    this.#startedAtMs = transport.runtime.now();
     this.#scope = createScope({
       runtime: transport.runtime,
       name: 'groups',
@@ -250,6 +249,7 @@ class GroupsNode implements Groups {
       : undefined;
     const isAllowed = (check: TicketCheck): boolean =>
       !check.isNeeded || check.refusalOf(peerInfo(discovery.me, undefined)) === undefined;
+    this.#firstJoinAtMs ??= transport.runtime.now();
     let ticking: Ticking | undefined;
     const member = new Member({
       id,
@@ -272,7 +272,7 @@ class GroupsNode implements Groups {
       ticking: () => ticking,
       leaves: this.#leaves,
       handovers: this.#handovers,
-      startedAtMs: this.#startedAtMs,
+      firstJoinAtMs: this.#firstJoinAtMs,
       lastChunk: this.#lastChunk,
       applying: this.#applying,
       querying: this.#querying,

@@ -170,7 +170,7 @@ export class Member extends MemberContext implements BondedGroup, IncarnationHos
     const isMaintenanceDue = this.#ticks % this.#ticksPerMaintenance === 0;
     // Checked before the tick, whose output would wake the group again.
     if (isMaintenanceDue && this.quiescence.check()) return;
-    incarnation.works.replica.tick();
+    if (!this.#quorumElection.isDeferred()) incarnation.works.replica.tick();
     if (isMaintenanceDue) this.#maintain(incarnation, incarnation.works);
   }
 

@@ -40,8 +40,8 @@ export interface MemberOptions {
   readonly leaves: TurnBudget;
   /** Limits the voters on disk that leave at the same time. */
   readonly handovers: Semaphore;
-  /** Monotonic time at which the groups of the node were started, in ms. */
-  readonly startedAtMs: number;
+  /** Monotonic time at which the node began to join its first group, in ms. */
+  readonly firstJoinAtMs: number;
   /** Monotonic time at which any group of the node last received a chunk of a snapshot, in ms. */
   readonly lastChunk: { atMs: number };
   /** Limits the entries that all groups of the node apply in one turn of the event loop. */

@@ -6,8 +6,10 @@ import type { LogIncarnation } from '../incarnation/log-incarnation.ts';
 import type { LogReplacement } from '../integrity/log-replacement.ts';
 import { endsOf } from '../status.ts';
 
-/** Number of election timeouts after the start of a node in which running members may still connect to it. It is the longest regular wait. */
+/** Number of election timeouts after the first join of a node in which running members may still connect to it. It is the longest regular wait. */
 const START_TIMEOUTS = 2;
+/** Number of election timeouts for which the only voter lets members with a newer log elect a leader. They may need a second election. */
+const NEWER_LOG_TIMEOUTS = 6;
 
 type Candidate = Pick<MemberStatus, 'member' | 'preference' | 'ends'>;
 
@@ -20,6 +22,8 @@ export class QuorumElection {
   readonly #replacement: LogReplacement;
   /** False from an election or a leader until the majority is missing again. */
   #isDue = true;
+  /** Monotonic time since which this member, as the only voter, knows of a newer log, in ms. */
+  #outdatedSinceMs: number | undefined;
 
   constructor(member: MemberContext, replacement: LogReplacement) {
     this.#member = member;
@@ -38,10 +42,29 @@ export class QuorumElection {
     const hasMajority = voters.includes(incarnation.member) && others.length + 1 >= majority(voters.length);
     this.#isDue = role !== 'candidate' && (this.#isDue || !hasMajority);
     if (!this.#isDue || !hasMajority || !this.#isChosen(incarnation, others)) return;
-    // Before the first term, no log can be outdated.
-    if (term > 0 && !this.#knowsAllLogs) return;
+    // A stored lineage can be outdated even before its first term, because the others may have founded the group again.
+    const isFounding = term === 0 && incarnation.opened.lineage === undefined;
+    if (!isFounding && !this.#hasNewestLog(incarnation, voters.length === 1)) return;
     this.#isDue = false;
     incarnation.stopWaiting();
+  }
+
+  /**
+   * Whether the election timer must stand still, because this member is the only voter in its log and another member has a newer log. No vote
+   * would then stop an old copy. The wait is limited, because a learner can also have entries that the voter had not stored before a crash.
+   */
+  isDeferred(): boolean {
+    const { incarnation, leader, peers, runtime, settings } = this.#member;
+    if (leader !== undefined) this.#outdatedSinceMs = undefined;
+    if (leader !== undefined || incarnation?.works === undefined) return false;
+    const { voters } = incarnation.works.replica.status.configuration.configuration;
+    if (voters.length !== 1 || voters[0] !== incarnation.member) return false;
+    const own = endsOf(incarnation);
+    const isNewer = ({ member, ends }: MemberStatus): boolean =>
+      this.#member.isOurs(member) && compareLogs(ends, own) > 0;
+    if (!peers.writers().some(({ status }) => isNewer(status))) return false;
+    this.#outdatedSinceMs ??= runtime.now();
+    return runtime.now() - this.#outdatedSinceMs < NEWER_LOG_TIMEOUTS * settings.electionTimeoutMs;
   }
 
   #isChosen(incarnation: LogIncarnation, others: readonly MemberId[]): boolean {
@@ -51,17 +74,22 @@ export class QuorumElection {
   }
 
   /**
-   * Whether all running members have reported their logs, and none has another lineage. Their status would show that this log is an old copy,
-   * with which the member must not be elected.
+   * Whether all running members have reported their logs, and none has a newer one or another lineage. The member must not be elected with an
+   * old copy of its log before the others have detected that.
    */
-  get #knowsAllLogs(): boolean {
+  #hasNewestLog(incarnation: LogIncarnation, isOnlyVoter: boolean): boolean {
     const { id, options, settings, runtime, peers } = this.#member;
-    const isStarting = runtime.now() - options.startedAtMs < START_TIMEOUTS * settings.electionTimeoutMs;
-    if (isStarting || options.discovery.pendingCatalog !== undefined) return false;
-    const isCompatible = ({ lineage, member }: MemberStatus): boolean =>
-      lineage === undefined || this.#member.isOurs(member);
+    const { discovery, firstJoinAtMs } = options;
+    const isStarting = runtime.now() - firstJoinAtMs < START_TIMEOUTS * settings.electionTimeoutMs;
+    if (isStarting || discovery.pendingCatalog !== undefined) return false;
+    const expected = discovery.catalog.offering(id);
+    // The only voter needs no other member. A node with other logs on disk may be about to open this group, too.
+    if (isOnlyVoter) expected.push(...discovery.catalog.filter(({ heldOnDisk }) => heldOnDisk.length > 0));
+    const own = endsOf(incarnation);
+    const isCompatible = ({ lineage, member, ends }: MemberStatus): boolean =>
+      lineage === undefined || (this.#member.isOurs(member) && compareLogs(ends, own) <= 0);
     return (
-      options.discovery.catalog.offering(id).every(({ peer }) => peers.get(peer) !== undefined) &&
+      expected.every(({ peer }) => peers.get(peer) !== undefined) &&
       peers.writers().every(({ status }) => isCompatible(status))
     );
   }
@@ -76,10 +104,14 @@ function mayCampaign({ knowsVoters, preference, isLeaving, isDiskStalled }: Memb
  * incarnations decide a tie. By peer ids, one node would lead all groups.
  */
 function precedes(a: Candidate, b: Candidate): boolean {
-  const [endOfA, endOfB] = [a.ends.at(-1), b.ends.at(-1)];
   const order =
-    (endOfA?.term ?? 0) - (endOfB?.term ?? 0) ||
-    (endOfA?.index ?? 0) - (endOfB?.index ?? 0) ||
+    compareLogs(a.ends, b.ends) ||
     Number(b.preference === 'reluctant') - Number(a.preference === 'reluctant');
   return order === 0 ? incarnationOf(a.member) < incarnationOf(b.member) : order > 0;
+}
+
+/** Returns a positive number if the first log is newer (Raft §5.4.1). */
+function compareLogs(a: MemberStatus['ends'], b: MemberStatus['ends']): number {
+  const [endOfA, endOfB] = [a.at(-1), b.at(-1)];
+  return (endOfA?.term ?? 0) - (endOfB?.term ?? 0) || (endOfA?.index ?? 0) - (endOfB?.index ?? 0);
 }

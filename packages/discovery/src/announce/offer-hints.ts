@@ -4,7 +4,7 @@ import { type IdPrefixes, prefixesOf } from '../entry/id-prefixes.ts';
 /** Maximum number of offers in a hint. A program that opens more at once waits for only one announcement. */
 export const HINTED_MAX = 256;
 /** Each hint changes the catalogs of the neighbours. The burst is for the start of a program. */
-const LIMITS = { perSecond: 10, burst: 4_096 };
+export const HINT_LIMITS = { perSecond: 10, burst: 4_096 };
 
 /**
  * Sends new offers to the neighbours while the announcement for all nodes has to wait. A program that awaits a peer for each new stream or
@@ -19,7 +19,7 @@ export class OfferHints {
 
   constructor(runtime: Runtime, send: (offers: IdPrefixes) => void) {
     this.#send = send;
-    this.#limit = new TokenBuckets(runtime, LIMITS);
+    this.#limit = new TokenBuckets(runtime, HINT_LIMITS);
   }
 
   /** Must be called when an entry with all changes so far is made. */

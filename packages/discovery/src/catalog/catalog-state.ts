@@ -1,6 +1,12 @@
-import { createWatch, invariant, type PeerId, type Watch, type WatchSource } from '@mosaik/primitives';
-import { ENTRY_LIMITS } from '../entry/entry-codec.ts';
-import { type IdPrefixes, PREFIX_BYTES, unionOf } from '../entry/id-prefixes.ts';
+import {
+  createWatch,
+  equalBytes,
+  invariant,
+  type PeerId,
+  type Watch,
+  type WatchSource,
+} from '@mosaik/primitives';
+import { type IdPrefixes, withPrefixes } from '../entry/id-prefixes.ts';
 import {
   compareVersions,
   type EntryVersion,
@@ -166,13 +172,14 @@ export class CatalogState {
     return held;
   }
 
-  /** Adds offers to the entry of a peer, but not to its signed bytes. Returns the former record. */
-  addOffers(peer: PeerId, offers: IdPrefixes): PeerRecord | undefined {
+  /** Adds offers to the entry of a peer instead of those of its last hint. Returns the former record. */
+  setHint(peer: PeerId, offers: IdPrefixes): PeerRecord | undefined {
     const held = this.#records.get(peer);
     if (held === undefined) return undefined;
-    const others = unionOf(held.entry.others, offers);
-    if (others.length > held.entry.others.length && others.length <= ENTRY_LIMITS.offers * PREFIX_BYTES)
-      this.#store({ ...held, entry: { ...held.entry, others } });
+    const { entry, signedOthers = entry.others } = held;
+    const others = withPrefixes(signedOthers, offers);
+    if (!equalBytes(others, entry.others))
+      this.#store({ ...held, signedOthers, entry: { ...entry, others } });
     return held;
   }
 

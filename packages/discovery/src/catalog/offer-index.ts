@@ -17,8 +17,8 @@ export function offerIndexOf(page: RecordPage): OfferIndex {
 
 /** Returns everything that a peer offers, or undefined if its entry has only prefixes of some ids. */
 export function listedOffersOf(peer: PeerInfo): readonly OfferId[] | undefined {
-  const { streams, groups, stores, functions, others, listsAllOffers } = peer;
-  return others.length === 0 && listsAllOffers ? [...streams, ...groups, ...stores, ...functions] : undefined;
+  const { streams, groups, stores, functions, listsAllOffers } = peer;
+  return listsAllOffers ? [...streams, ...groups, ...stores, ...functions] : undefined;
 }
 
 /** The peers of one page of the catalog, by what they offer. */

@@ -152,7 +152,7 @@ class EntryInfo implements PeerInfo {
     if (!this.listsAllOffers)
       return listedIdsOf(this.#entry).has(id) || hasPrefix(others, id) || this.holds(id);
     const isListed = (ids: readonly UniqueId[]): boolean => ids.includes(id);
-    return [streams, groups, stores, functions].some(isListed) || hasPrefix(others, id) || this.holds(id);
+    return [streams, groups, stores, functions].some(isListed) || this.holds(id);
   }
 
   observes(group: GroupId): boolean {
@@ -160,8 +160,9 @@ class EntryInfo implements PeerInfo {
   }
 
   get listsAllOffers(): boolean {
-    const { streams, groups, stores, functions } = this.#entry;
-    return streams.length + groups.length + stores.length + functions.length < ENTRY_LIMITS.listedOffers;
+    const { streams, groups, stores, functions, others } = this.#entry;
+    const listed = streams.length + groups.length + stores.length + functions.length;
+    return listed < ENTRY_LIMITS.listedOffers && others.length === 0;
   }
 
   holds(key: UniqueId): boolean {

@@ -1,4 +1,5 @@
 import type { PeerId } from '@mosaik/primitives';
+import type { IdPrefixes } from '../entry/id-prefixes.ts';
 import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { SyncItem } from '../sync/source.ts';
 
@@ -6,6 +7,8 @@ import type { SyncItem } from '../sync/source.ts';
 export interface PeerRecord {
   readonly entry: PeerEntry;
   readonly signed: Uint8Array;
+  /** `entry.others` as the peer has signed it, if a hint has added to it. */
+  readonly signedOthers?: IdPrefixes;
   readonly item: SyncItem;
   /** The neighbour that sent the entry, or the peer itself, which is then known to have been connected. */
   readonly introducer: PeerId;

@@ -16,20 +16,7 @@ export const NO_PREFIXES: IdPrefixes = new Uint8Array(0);
 
 /** Creates a set of ids. */
 export function prefixesOf(ids: Iterable<UniqueId>): IdPrefixes {
-  return pack(Array.from(ids, numberOf));
-}
-
-/** Creates the set of the ids that are in any of these sets. */
-export function unionOf(...sets: readonly IdPrefixes[]): IdPrefixes {
-  const numbers = new Set<number>();
-  for (const prefixes of sets)
-    for (let index = 0; index < prefixes.length / PREFIX_BYTES; index++)
-      numbers.add(numberAt(prefixes, index));
-  return pack(numbers);
-}
-
-function pack(unsorted: Iterable<number>): IdPrefixes {
-  const numbers = new Float64Array(unsorted).sort();
+  const numbers = new Float64Array(Array.from(ids, numberOf)).sort();
   const prefixes = new Uint8Array(numbers.length * PREFIX_BYTES);
   const view = new DataView(prefixes.buffer);
   numbers.forEach((number, index) => {
@@ -69,18 +56,36 @@ export function listPrefixes(prefixes: IdPrefixes): string[] {
 export function hasPrefix(prefixes: IdPrefixes, id: UniqueId): boolean {
   if (prefixes.length === 0) return false;
   const wanted = numberOf(id);
+  return numberAt(prefixes, indexFor(prefixes, wanted)) === wanted;
+}
+
+/** Returns a set with a few further prefixes. */
+export function withPrefixes(prefixes: IdPrefixes, added: IdPrefixes): IdPrefixes {
+  const all = new Uint8Array(prefixes.length + added.length);
+  let copied = 0;
+  for (let at = 0; at < added.length; at += PREFIX_BYTES) {
+    const end = Math.max(copied, indexFor(prefixes, numberAt(added, at / PREFIX_BYTES)) * PREFIX_BYTES);
+    all.set(prefixes.subarray(copied, end), copied + at);
+    all.set(added.subarray(at, at + PREFIX_BYTES), end + at);
+    copied = end;
+  }
+  all.set(prefixes.subarray(copied), copied + added.length);
+  return all;
+}
+
+/** Returns the number of prefixes below `wanted`. */
+function indexFor(prefixes: IdPrefixes, wanted: number): number {
   let low = 0;
   let high = prefixes.length / PREFIX_BYTES;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const order = numberAt(prefixes, middle) - wanted;
-    if (order === 0) return true;
-    if (order < 0) low = middle + 1;
+    if (numberAt(prefixes, middle) < wanted) low = middle + 1;
     else high = middle;
   }
-  return false;
+  return low;
 }
 
+/** Returns `NaN` after the last prefix. */
 function numberAt(prefixes: IdPrefixes, index: number): number {
   let number = 0;
   for (let at = 0; at < PREFIX_BYTES; at++)

@@ -1,5 +1,6 @@
 import { DecodeError, type PeerId, type Scope, setNewest, TokenBuckets } from '@mosaik/primitives';
 import type { Transport } from '@mosaik/transport';
+import { HINT_LIMITS } from '../announce/offer-hints.ts';
 import { type EntryOutcome, isChange, quotaOf, verificationsOf } from '../catalog/entry-validation.ts';
 import type { PeerRecord } from '../catalog/record.ts';
 import type { Rumour, RumourOutcome } from '../detector/contract.ts';
@@ -44,12 +45,14 @@ export class Gossip {
   readonly #rumours: TokenBuckets<string>;
   /** Limits the entries that are restored or sent for each neighbour, because a small message causes each. */
   readonly #quota: TokenBuckets<PeerId>;
+  readonly #hints: TokenBuckets<PeerId>;
   readonly #unforwarded = new Map<string, true>();
 
   constructor(options: GossipOptions) {
     this.#options = options;
     this.#rumours = new TokenBuckets(options.scope.runtime, EQUAL_RUMOURS);
     this.#quota = quotaOf(options.scope.runtime, options.verificationsPerSecond);
+    this.#hints = new TokenBuckets(options.scope.runtime, HINT_LIMITS);
     const onMessage = (content: Uint8Array, from: Sender) => this.#receive(content, from);
     this.#broadcast = new Broadcast({ ...options, onMessage });
   }
@@ -103,7 +106,7 @@ export class Gossip {
       }
       case 'hint': {
         const held = this.#options.recordOf(from.peer)?.entry.version;
-        if (held !== undefined && compareVersions(held, message.version) === 0 && this.#quota.take(from.peer))
+        if (held !== undefined && compareVersions(held, message.version) === 0 && this.#hints.take(from.peer))
           this.#options.onHint(from.peer, message.offers);
         return false;
       }

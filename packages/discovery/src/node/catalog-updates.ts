@@ -59,9 +59,9 @@ export class CatalogUpdates {
     onEntry(signed.entry);
   }
 
-  /** Adds offers to the entry of a peer until its next entry arrives. */
-  addOffers(peer: PeerId, offers: IdPrefixes): void {
-    this.#changed(peer, () => this.#options.state.addOffers(peer, offers));
+  /** Adds offers to the entry of a peer until its next hint or entry arrives. */
+  setHint(peer: PeerId, offers: IdPrefixes): void {
+    this.#changed(peer, () => this.#options.state.setHint(peer, offers));
   }
 
   /** Removes a peer that did not answer, unless the catalog has a newer entry of it. */
@@ -92,7 +92,7 @@ export class CatalogUpdates {
     const { state, events, transport } = this.#options;
     const previous = change();
     const record = state.get(peer);
-    if (record === undefined) return;
+    if (record === undefined || record === previous) return;
     transport.setAddresses(peer, record.entry.addresses);
     const info = peerInfo(record.entry, record.rttMs);
     if (previous !== undefined) {

@@ -287,7 +287,7 @@ export class DiscoveryWiring {
       onLink: (peer) => this.syncer.linked(peer),
       recordOf: (peer) => this.state.recordOf(peer),
       onEntry: (bytes, from) => this.validation.take(bytes, from),
-      onHint: (peer, offers) => this.updates.addOffers(peer, offers),
+      onHint: (peer, offers) => this.updates.setHint(peer, offers),
       usedPeers: () => busyPeers(this.transport),
       onRumour: (rumour) => this.detector.receive(rumour),
       onRevocation: (revocation) => this.revocations.receive(revocation),

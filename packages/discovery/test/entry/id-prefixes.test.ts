@@ -2,7 +2,13 @@ import type { UniqueId } from '@mosaik/primitives';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { expect, it } from 'vitest';
-import { hasPrefix, listPrefixes, PREFIX_BYTES, prefixesOf } from '../../src/entry/id-prefixes.ts';
+import {
+  hasPrefix,
+  listPrefixes,
+  PREFIX_BYTES,
+  prefixesOf,
+  withPrefixes,
+} from '../../src/entry/id-prefixes.ts';
 
 const EDGES = ['0000000000', '00000000ff', '0000000100', '7fffffffff', '8000000000', 'ffffffffff'];
 const ids = [
@@ -12,6 +18,11 @@ const ids = [
 
 it('a set of prefixes holds the first bytes of its ids in ascending order', () => {
   expect(listPrefixes(prefixesOf(ids))).toEqual(ids.map((id) => id.slice(0, 2 * PREFIX_BYTES)).sort());
+});
+
+it.for([0, 1, 3, 100, 256])('%i added prefixes are sorted into a set', (count) => {
+  const all = withPrefixes(prefixesOf(ids.slice(count)), prefixesOf(ids.slice(0, count)));
+  expect(all).toEqual(prefixesOf(ids));
 });
 
 it.for([0, 1])('a set of prefixes with every second id from index %i on contains only those', (first) => {

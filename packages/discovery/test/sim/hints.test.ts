@@ -3,6 +3,9 @@ import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { protocol } from '@mosaik/transport';
 import { expect, it } from 'vitest';
+import { prefixesOf } from '../../src/entry/id-prefixes.ts';
+import { createBroadcast, gossipProtocol } from '../../src/gossip/broadcast.ts';
+import { encodeGossip } from '../../src/gossip/messages.ts';
 import { inWorld, isConverged, type Node, startCluster } from './cluster.ts';
 
 const usage = protocol({ name: 'test/usage', codec: bytesCodec });
@@ -119,5 +122,26 @@ it('no node learns an offer before a tag that was added earlier', async () => {
     const catalogs = others.map((node) => node.discovery.watch().until(() => knows(node, 'experiment')));
     for (const catalog of await Promise.all(catalogs))
       expect(catalog.get(server.discovery.me.peer)?.hasTag('canary')).toBe(true);
+  });
+});
+
+it('a hint replaces the previous one, and changes the catalog only if it differs', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const [receiver, sender] = (await startCluster(world, 2)) as [Node, Node];
+    await world.sleep(5_000);
+    const { peer, version } = sender.discovery.me;
+    const link = await sender.transport.open(receiver.discovery.me.peer, gossipProtocol);
+    const hint = async (name: string): Promise<void> => {
+      const content = encodeGossip({ kind: 'hint', version, offers: prefixesOf([idOf(name)]) });
+      await link.send(createBroadcast(world.runtime.randomBytes(8), content));
+      await world.sleep(20);
+    };
+    await hint('first');
+    await hint('second');
+    expect([knows(receiver, 'first'), knows(receiver, 'second')]).toEqual([false, true]);
+    expect(receiver.discovery.catalog.get(peer)?.listsAllOffers).toBe(false);
+    const { catalog } = receiver.discovery;
+    await hint('second');
+    expect(receiver.discovery.catalog).toBe(catalog);
   });
 });

@@ -46,7 +46,7 @@ export const nodePlaces: readonly string[] = [
   'packages/transport/src/libp2p/platform/node/',
   'packages/transport/src/libp2p/tls/',
   'packages/transport/src/libp2p/heap/',
-  'packages/discovery/src/finders/platform/node/',
+  'packages/discovery/src/platform/node/',
   'packages/groups/src/platform/node/',
   'packages/sqlite/src/',
   'packages/raft-log/src/sqlite/',

@@ -1,4 +1,5 @@
-import { applyDelta, createDelta, getDeltaTargetSize } from 'fossil-delta';
+import { applyDelta, getDeltaTargetSize } from 'fossil-delta';
+import { createDelta } from '#platform/create-delta';
 import { MAX_ENTRY_BYTES } from '../entry/signed-entry.ts';
 
 /** Maximum size of an entry that is always sent whole. One with a token is larger, and a renewal changes less than half of it. */
@@ -11,7 +12,7 @@ const WHOLE_BYTES = 512;
 export function deltaOf(previous: Uint8Array | undefined, next: Uint8Array): Uint8Array | undefined {
   if (previous === undefined || next.length <= WHOLE_BYTES) return undefined;
   const delta = createDelta(previous, next);
-  return delta.length <= next.length / 2 ? delta : undefined;
+  return delta !== undefined && delta.length <= next.length / 2 ? delta : undefined;
 }
 
 /** Returns the size of the entry that a delta claims to restore. Infinite if the delta is invalid, or if no entry is that large. */

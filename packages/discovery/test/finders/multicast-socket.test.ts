@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { expect, it, vi } from 'vitest';
-import { dropLargeMessages } from '../../src/finders/platform/node/multicast-socket.ts';
+import { dropLargeMessages } from '../../src/platform/node/multicast-socket.ts';
 
 it.each([
   ['65,535 answers', '00002f000000ffffff010200', 280, false],

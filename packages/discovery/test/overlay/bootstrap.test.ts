@@ -15,8 +15,8 @@ import {
   type Transport,
 } from '@mosaik/transport';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DialRetry } from '../../src/finders/platform/node/dial-retry.ts';
 import { Bootstrap } from '../../src/overlay/bootstrap.ts';
+import type { DialRetry } from '../../src/platform/node/dial-retry.ts';
 import { peerId } from '../support/entries.ts';
 
 const SELF = peerId('self');

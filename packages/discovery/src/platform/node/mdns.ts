@@ -8,8 +8,8 @@ import {
   type Watch,
 } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
-import type { Finder, FindOptions } from '../../finder.ts';
-import type { MulticastMessage, MulticastSocket, OpenSocket } from '../../multicast.ts';
+import type { Finder, FindOptions } from '../../finders/finder.ts';
+import type { MulticastMessage, MulticastSocket, OpenSocket } from '../../finders/multicast.ts';
 
 /** Nodes that start together wait up to this time, so that one query serves them all. */
 const QUERY_DELAY_MS = 100;

@@ -2,7 +2,7 @@ import { createSocket as createUdpSocket, type Socket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 import type { Address } from '@mosaik/transport';
 import createSocket from 'multicast-dns';
-import type { MulticastMessage, MulticastSocket } from '../../multicast.ts';
+import type { MulticastMessage, MulticastSocket } from '../../finders/multicast.ts';
 
 /** Prefix of an address in a TXT record, as in the specification of multicast DNS for libp2p. */
 const PREFIX = 'dnsaddr=';

@@ -254,8 +254,7 @@ export class ConsumerNode<Out> extends Reader<Out, DatumOrigin, Gap> implements 
 
   /** This node may have a new ticket, or a tag for which `acceptIf` looks. */
   #retryRefused(): void {
-    for (const subscription of this.#subscriptions.values())
-      if (subscription.lastCode === StreamCode.NotAllowed) subscription.retryOnce();
+    for (const subscription of this.#subscriptions.values()) subscription.retryIfRefused();
   }
 
   /**

@@ -85,7 +85,7 @@ export class Subscription {
   #endPause: (() => void) | undefined;
   /** The catalog entry in the last request. */
   #sentEntry: Uint8Array = new Uint8Array();
-  /** Whether the entry of this node has changed since the last attempt began, after a refusal. */
+  /** Whether the entry of this node has changed since the last attempt began. */
   #isRetryDue = false;
   #isInboxFull = false;
   #isReporting = false;
@@ -117,6 +117,10 @@ export class Subscription {
     return this.#lastCode;
   }
 
+  get #isRefused(): boolean {
+    return this.#lastCode === StreamCode.NotAllowed;
+  }
+
   get datums(): number {
     return this.#datums;
   }
@@ -138,10 +142,10 @@ export class Subscription {
     return { peer: this.info, state: this.#state, stats };
   }
 
-  /** Makes one attempt at once, and keeps the backoff. Call this when the entry of this node has changed after a refusal. */
-  retryOnce(): void {
+  /** Makes one attempt at once after a refusal, also after one that is still in transit. Call this when the entry of this node has changed. */
+  retryIfRefused(): void {
     this.#isRetryDue = true;
-    this.#endPause?.();
+    if (this.#isRefused) this.#endPause?.();
   }
 
   /** Updates the catalog information of the producer. A restarted producer is tried again at once. */
@@ -169,7 +173,7 @@ export class Subscription {
       await this.#attempt(signal);
       if (signal.aborted) return;
       this.#set('waiting');
-      if (!this.#isRetryDue) await this.#pause(signal);
+      if (!this.#isRetryDue || !this.#isRefused) await this.#pause(signal);
     }
   }
 
@@ -214,7 +218,6 @@ export class Subscription {
     position.begin(accepted);
     this.#failures = 0;
     this.#lastCode = undefined;
-    this.#isRetryDue = false;
     this.#refusals.reset();
     this.#liveSinceMs = scope.runtime.now();
     this.#set('live');
@@ -228,7 +231,7 @@ export class Subscription {
       throwIfAborted(signal, 'subscribing');
     }
     this.#link = link;
-    const entry = introductions.entryFor(link, this.#lastCode === StreamCode.NotAllowed);
+    const entry = introductions.entryFor(link, this.#isRefused);
     this.#sentEntry = entry;
     await link.sendEncoded(encodeSubscribe({ stream, criteria, share, entry }), { signal });
     const answer = await link.receive({ signal });
@@ -344,7 +347,7 @@ export class Subscription {
     this.#lastError = end === undefined ? error.message : describeEnd(end);
     const { introductions, slowsWhenRefused, discovery } = this.#options;
     if (isUnknownThere(error) && this.#link !== undefined) introductions.unknown(this.#link);
-    const isVerdict = this.#lastCode === StreamCode.NotAllowed && !isUnknownThere(error);
+    const isVerdict = this.#isRefused && !isUnknownThere(error);
     if (isVerdict) introductions.refused(this.info.peer, this.#sentEntry);
     if (isVerdict && slowsWhenRefused) this.#refusals.add(error, discovery);
     else this.#refusals.reset();

@@ -28,6 +28,22 @@ async function refused(
   return { ...nodes, producer, isAcceptedWithin };
 }
 
+it('a consumer whose tag returns while its refusal is in transit subscribes again at once', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { producerNode, consumerNode } = await startNodes(world, 'producerNode', 'consumerNode');
+    const producer = producerNode.streams.producer(Items, { acceptIf: (peer) => peer.hasTag('trusted') });
+    consumerNode.streams.consumer(Items);
+    await world.sleep(1_000);
+    for (let round = 0; round < 6; round++) {
+      const sinceMs = world.now;
+      consumerNode.discovery.addTags('trusted');
+      await producer.when().subscribed();
+      expect(world.now - sinceMs).toBeLessThan(50);
+      consumerNode.discovery.removeTags('trusted');
+      await producer.when().unsubscribed();
+    }
+  }));
+
 describe('a consumer that stays refused', () => {
   it('tries again about once a minute, without its catalog entry', () =>
     inWorld({ seed: 1 }, async (world) => {

@@ -233,7 +233,8 @@ export class DiscoveryWiring {
       events: this.events,
       transport: this.transport,
       runtime: this.transport.runtime,
-      onEntry: ({ peer, version }) => {
+      onEntry: ({ peer, version, process }) => {
+        this.bootstrap.onEntry(peer, process);
         this.detector.onEntry(peer, version);
         this.overlay.found(peer);
         this.overlay.wake();

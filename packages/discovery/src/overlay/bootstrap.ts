@@ -4,13 +4,13 @@ import {
   type PeerId,
   randomInt,
   type Scope,
-  setNewest,
   toError,
   withTimeout,
 } from '@mosaik/primitives';
 import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
 import type { Finder } from '../finders/finder.ts';
+import { BootstrapAnswers } from './bootstrap-answers.ts';
 import { BootstrapDials } from './bootstrap-dials.ts';
 import { type FoundNodes, findNodes } from './find-nodes.ts';
 
@@ -25,12 +25,6 @@ const MAX_DIAL_MS = 3_000;
 const MIN_DIAL_MS = 400;
 /** Time limit of every second dial of a node that cannot join, because its connection or its processor may be slow. */
 const SLOW_DIAL_MS = 10_000;
-/**
- * A connection that breaks within this time is considered unstable. The intervals between dials then grow, because another process may use
- * this node's key.
- */
-const STABLE_MS = 5_000;
-const MAX_RETRY_MS = 5_000;
 /** Maximum interval between dials of an address that refuses this node. Each of them costs the other node a handshake. */
 const MAX_REFUSED_MS = 5_000;
 /** Time after connecting within which the catalogs are compared. */
@@ -68,23 +62,11 @@ interface BootstrapOptions {
   readonly retry?: DialRetry;
 }
 
-/** Maximum number of stored answers from addresses that a host name no longer resolves to. */
-const OLD_ANSWERS_MAX = 1_024;
-
 /** Failed dials of an address since its last answer. */
 interface Failures {
   readonly count: number;
   /** Time before which the address is not dialled again. */
   readonly untilMs: number;
-}
-
-/** The last node that answered at an address. */
-interface Answer {
-  readonly peer: PeerId;
-  readonly dialMs: number;
-  readonly atMs: number;
-  /** Number of consecutive connections to this node that broke soon. */
-  readonly breaks: number;
 }
 
 /** Nodes behind a bootstrap address that contains a host name, or behind a finder. */
@@ -107,7 +89,7 @@ export class Bootstrap {
   readonly #lookups = new Map<Address, Lookup | undefined>();
   #looking: Promise<void> | undefined;
   readonly #startedAtMs: number;
-  readonly #answers = new Map<Address, Answer>();
+  readonly #answers = new BootstrapAnswers();
   /** Addresses whose node is still connected or in the catalog. */
   readonly #current = new Set<Address>();
   readonly #own = new Set<Address>();
@@ -262,6 +244,11 @@ export class Bootstrap {
     this.wake();
   }
 
+  /** Handles an entry of a peer, which may show that it has restarted. */
+  onEntry(peer: PeerId, process: number): void {
+    this.#answers.onEntry(peer, process);
+  }
+
   /** Dials the addresses at which no node is known, and repeats this until there are none. */
   wake(): void {
     const { scope, count } = this.#options;
@@ -303,10 +290,7 @@ export class Bootstrap {
     if (this.#lookups.has(address) && this.#lookups.get(address) === undefined) return false;
     if (this.isBackingOff(address) || this.#awaitsDial(address)) return false;
     const nowMs = this.#options.scope.runtime.now();
-    if (nowMs < (this.#pausedUntilMs.get(address) ?? 0)) return false;
-    const { atMs, breaks } = this.#answers.get(address) ?? { atMs: 0, breaks: 0 };
-    if (breaks === 0) return true;
-    return nowMs - atMs >= Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** breaks);
+    return nowMs >= (this.#pausedUntilMs.get(address) ?? 0) && !this.#answers.isUnstable(address, nowMs);
   }
 
   /** Whether an earlier dial is enough. A proxy may have accepted it for a node that is down, and that node must learn of the network when it starts. */
@@ -339,15 +323,7 @@ export class Bootstrap {
 
   #answered(address: Address, peer: PeerId, dialMs: number): void {
     const atMs = this.#options.scope.runtime.now();
-    const last = this.#answers.get(address);
-    const hasBroken = last?.peer === peer && atMs - last.atMs < STABLE_MS + MAX_RETRY_MS;
-    const breaks = hasBroken ? last.breaks + 1 : 0;
-    setNewest(
-      this.#answers,
-      address,
-      { peer, dialMs, atMs, breaks },
-      this.#addresses.length + OLD_ANSWERS_MAX,
-    );
+    this.#answers.add(address, { peer, dialMs, atMs }, this.#addresses.length);
     this.#current.add(address);
     this.#failures.delete(address);
     this.#problems.delete(address);

@@ -1,3 +1,4 @@
+import type { Storage } from '@mosaik/raft-log';
 import { simulated } from '@mosaik/raft-log/simulated';
 import { keyValue } from '@mosaik/state-machine';
 import { createDisk, type Disk, type World } from '@mosaik/testing';
@@ -33,8 +34,7 @@ export class Machine {
     this.#groups = createGroups(await startBase(this.host, this.#name === 'n0' ? [] : ['sim://n0']));
   }
 
-  join(key: string): Promise<Values> {
-    const storage = simulated(this.disks.get(key)!);
+  join(key: string, storage: Storage = simulated(this.disks.get(key)!)): Promise<Values> {
     const consensus = { founders: this.#founders };
     return this.#groups!.join({ key, machine: keyValue<number>(), storage, consensus });
   }

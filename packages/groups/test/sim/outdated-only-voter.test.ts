@@ -1,4 +1,5 @@
 import { setLogSink } from '@mosaik/primitives';
+import { memory } from '@mosaik/raft-log';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
@@ -95,6 +96,39 @@ it.each([
       expect(await keysOf(group)).toEqual(['latest', 'newer', 'old']);
     }),
 );
+
+it('an old copy of the only voter waits for an election timeout while nodes without the group run', () =>
+  withOldCopy(async ({ world, founder, others }) => {
+    await restart(others);
+    await founder.start();
+    await founder.join(OTHER_KEY);
+    await world.sleep(3_000);
+    const written = (await founder.join(KEY)).execute({ put: 'latest', value: 3 });
+    await world.sleep(100);
+    const running = await joinAll(others);
+    await written;
+    expect(await keysOf(running)).toEqual(['latest', 'newer', 'old']);
+  }));
+
+it('the only voter does not wait for a learner in memory that has entries which it lost with its power', () =>
+  eachSeed({ count: 6 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      const [voter, learner] = (await startMachines(world, 2, 1)) as [Machine, Machine];
+      const group = await voter.join(KEY);
+      await learner.join(KEY, memory());
+      await world.sleep(2_000);
+      const write = async (): Promise<void> => {
+        for (;;) await group.execute({ put: 'load', value: 1 });
+      };
+      for (let writers = 0; writers < 4; writers++) write().catch(() => {});
+      await world.sleep(100 + 10 * world.runtime.random());
+      voter.host.crash({ mode: 'powerLoss' });
+      await voter.start();
+      const sinceMs = world.now;
+      await (await voter.join(KEY)).execute({ put: 'next', value: 2 });
+      expect(world.now - sinceMs).toBeLessThan(2_000);
+    }),
+  ));
 
 it('a founder that lost power before its first term does not replace the group that was founded since', () =>
   inWorld({ seed: 1 }, async (world) => {

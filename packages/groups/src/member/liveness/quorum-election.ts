@@ -60,8 +60,9 @@ export class QuorumElection {
     const { voters } = incarnation.works.replica.status.configuration.configuration;
     if (voters.length !== 1 || voters[0] !== incarnation.member) return false;
     const own = endsOf(incarnation);
-    const isNewer = ({ member, ends }: MemberStatus): boolean =>
-      this.#member.isOurs(member) && compareLogs(ends, own) > 0;
+    // Members in memory have not restarted, so they report an old copy with their status. Observers elect no leader.
+    const isNewer = ({ member, ends, isEphemeral, preference }: MemberStatus): boolean =>
+      this.#member.isOurs(member) && !isEphemeral && preference !== 'observer' && compareLogs(ends, own) > 0;
     if (!peers.writers().some(({ status }) => isNewer(status))) return false;
     this.#outdatedSinceMs ??= runtime.now();
     return runtime.now() - this.#outdatedSinceMs < NEWER_LOG_TIMEOUTS * settings.electionTimeoutMs;
@@ -82,14 +83,13 @@ export class QuorumElection {
     const { discovery, firstJoinAtMs } = options;
     const isStarting = runtime.now() - firstJoinAtMs < START_TIMEOUTS * settings.electionTimeoutMs;
     if (isStarting || discovery.pendingCatalog !== undefined) return false;
-    const expected = discovery.catalog.offering(id);
-    // The only voter needs no other member. A node with other logs on disk may be about to open this group, too.
-    if (isOnlyVoter) expected.push(...discovery.catalog.filter(({ heldOnDisk }) => heldOnDisk.length > 0));
+    // The only voter needs no other member, and any node may be about to open a newer log.
+    if (isOnlyVoter && discovery.catalog.size > peers.size) return false;
     const own = endsOf(incarnation);
     const isCompatible = ({ lineage, member, ends }: MemberStatus): boolean =>
       lineage === undefined || (this.#member.isOurs(member) && compareLogs(ends, own) <= 0);
     return (
-      expected.every(({ peer }) => peers.get(peer) !== undefined) &&
+      discovery.catalog.offering(id).every(({ peer }) => peers.get(peer) !== undefined) &&
       peers.writers().every(({ status }) => isCompatible(status))
     );
   }

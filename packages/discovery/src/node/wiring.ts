@@ -233,8 +233,9 @@ export class DiscoveryWiring {
       events: this.events,
       transport: this.transport,
       runtime: this.transport.runtime,
-      onEntry: ({ peer, version, process }) => {
-        this.bootstrap.onEntry(peer, process);
+      onEntry: ({ peer, version, process, rival }) => {
+        // Two processes with one key take turns, which is no restart.
+        if (rival === undefined) this.bootstrap.onEntry(peer, process);
         this.detector.onEntry(peer, version);
         this.overlay.found(peer);
         this.overlay.wake();

@@ -1,3 +1,4 @@
+import { setLogSink } from '@mosaik/primitives';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { inWorld, isConverged, startNode } from './cluster.ts';
@@ -23,3 +24,20 @@ it.each(['closes', 'is killed'])(
       });
     }),
 );
+
+it('two bootstrap nodes with one key do not count as restarts, so the dials of their addresses slow down', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    setLogSink(() => {});
+    const secretKey = new Uint8Array(32).fill(7);
+    const bootstrap = ['sim://n0', 'sim://n1', 'sim://n2'];
+    const opened = new Set<string>();
+    for (let index = 0; index < 5; index++) {
+      const host = world.host(`n${index}`, index < 2 ? { secretKey } : {});
+      const { transport } = await startNode(host, { bootstrap });
+      transport.connections.subscribe((all) => {
+        for (const { peer, openedAtMs } of all.values()) opened.add(`${index} ${peer} ${openedAtMs}`);
+      });
+    }
+    await world.sleep(120_000);
+    expect(opened.size).toBeLessThan(500);
+  }));

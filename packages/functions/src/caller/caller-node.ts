@@ -135,7 +135,7 @@ export class CallerNode {
         : withTickets.filter((info) =>
             safeCall(scope, 'requireIf', { call: () => requireIf(info), otherwise: false }),
           );
-    this.record.retain(new Set(this.#known.map(({ peer }) => peer)));
+    this.record.retain(this.#known);
   }
 
   /** Makes a call with a single response. */

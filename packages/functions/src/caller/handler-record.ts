@@ -1,10 +1,11 @@
+import type { PeerInfo } from '@mosaik/discovery';
 import type { PeerId, Runtime } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 
 /** Time for which a handler is avoided after it has failed, refused a call, or could not be reached. */
 const AVOID_MS = 5_000;
-/** Time for which a handler without capacity is avoided. Short, because the calls of a busy handler end all the time. */
-const AVOID_FULL_MS = 50;
+/** The same for a handler without capacity, whose calls end all the time, and after a single error, which the request may have caused. */
+const AVOID_BRIEFLY_MS = 50;
 
 /** Number of full handlers that a call asks before it relies on the refusals of other calls. */
 const FULL_ASKED = 3;
@@ -20,6 +21,7 @@ interface HandlerFailure {
 export class HandlerRecord {
   readonly #runtime: Pick<Runtime, 'now'>;
   readonly #failures = new Map<PeerId, HandlerFailure>();
+  #processes = new Map<PeerId, number>();
 
   constructor(runtime: Pick<Runtime, 'now'>) {
     this.#runtime = runtime;
@@ -31,7 +33,8 @@ export class HandlerRecord {
       if (this.#failures.size > 0) this.#failures.delete(peer);
       return;
     }
-    const durationMs = code === FunctionCode.Overloaded ? AVOID_FULL_MS : AVOID_MS;
+    const isFirstError = code === FunctionCode.Failed && !this.#failures.has(peer);
+    const durationMs = code === FunctionCode.Overloaded || isFirstError ? AVOID_BRIEFLY_MS : AVOID_MS;
     this.#failures.set(peer, { code, reason, avoidedUntilMs: this.#runtime.now() + durationMs });
   }
 
@@ -66,8 +69,11 @@ export class HandlerRecord {
     return failure?.code === FunctionCode.NotAllowed ? failure.reason : undefined;
   }
 
-  /** Forgets handlers that are no longer known. */
-  retain(peers: ReadonlySet<PeerId>): void {
-    for (const peer of this.#failures.keys()) if (!peers.has(peer)) this.#failures.delete(peer);
+  /** Forgets handlers that are no longer known, or have restarted. */
+  retain(known: readonly PeerInfo[]): void {
+    const before = this.#processes;
+    this.#processes = new Map(known.map(({ peer, process }) => [peer, process]));
+    for (const peer of this.#failures.keys())
+      if (!before.has(peer) || before.get(peer) !== this.#processes.get(peer)) this.#failures.delete(peer);
   }
 }

@@ -1,0 +1,67 @@
+import { setLogSink } from '@mosaik/primitives';
+import type { World } from '@mosaik/testing';
+import { expect, it } from 'vitest';
+import { fn } from '../../src/index.ts';
+import { inWorld, type Node, startNode, startNodes } from '../support/cluster.ts';
+
+/** Returns the name of the host. The request is the name of the host that throws instead. */
+const Name = fn<string, string>('name');
+
+function serve(world: World, { functions, host }: Node): void {
+  functions.handler(Name, async (failing) => {
+    await world.sleep(5);
+    if (failing === host.name) throw new Error('planned failure');
+    return host.name;
+  });
+}
+
+async function start(world: World) {
+  setLogSink(() => {});
+  const { caller, steady, disturbed } = await startNodes(world, 'caller', 'steady', 'disturbed');
+  for (const node of [steady, disturbed]) serve(world, node);
+  await world.sleep(2_000);
+  const name = caller.functions.caller(Name);
+  /** Calls until the disturbed handler throws. */
+  const failOnce = async (): Promise<void> => {
+    const outcomes = await Promise.allSettled([name('disturbed'), name('disturbed')]);
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toHaveLength(1);
+    await world.sleep(100);
+  };
+  const usedHandlers = async (): Promise<string[]> => {
+    const names = await Promise.all(Array.from({ length: 10 }, () => name('')));
+    return [...new Set(names)].sort();
+  };
+  return { disturbed, failOnce, usedHandlers };
+}
+
+it('a handler keeps receiving calls after single errors', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { failOnce, usedHandlers } = await start(world);
+    for (let round = 0; round < 3; round++) {
+      await failOnce();
+      expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
+    }
+  }));
+
+it('a handler receives no calls for 5 s after two errors in a row', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { failOnce, usedHandlers } = await start(world);
+    await failOnce();
+    await failOnce();
+    await world.sleep(4_500);
+    expect(await usedHandlers()).toEqual(['steady']);
+    await world.sleep(500);
+    expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
+  }));
+
+it('an avoided handler receives calls again as soon as it has restarted', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { disturbed, failOnce, usedHandlers } = await start(world);
+    await failOnce();
+    await failOnce();
+    disturbed.host.crash({ mode: 'kill' });
+    disturbed.host.restart();
+    serve(world, await startNode(world, disturbed.host));
+    await world.sleep(500);
+    expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
+  }));

@@ -233,11 +233,10 @@ export class DiscoveryWiring {
       events: this.events,
       transport: this.transport,
       runtime: this.transport.runtime,
-      onEntry: ({ peer, version, process, rival }) => {
-        // Two processes with one key take turns, which is no restart.
-        if (rival === undefined) this.bootstrap.onEntry(peer, process);
-        this.detector.onEntry(peer, version);
-        this.overlay.found(peer);
+      onEntry: (entry) => {
+        this.bootstrap.onEntry(entry);
+        this.detector.onEntry(entry.peer, entry.version);
+        this.overlay.found(entry.peer);
         this.overlay.wake();
       },
       onGone: (peer, addresses, reason) => {

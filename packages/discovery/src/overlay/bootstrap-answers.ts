@@ -1,5 +1,6 @@
 import { type PeerId, setNewest } from '@mosaik/primitives';
 import type { Address } from '@mosaik/transport';
+import type { PeerEntry } from '../entry/peer-entry.ts';
 
 /**
  * A connection that breaks within this time is considered unstable. The intervals between dials then grow, because another process may use
@@ -24,16 +25,18 @@ interface Answer {
 
 /** Stores which node answered last at each bootstrap address, and whether the connections to it are stable. */
 export class BootstrapAnswers extends Map<Address, Answer> {
-  /** Records an answer at one of `count` current addresses. */
-  add(address: Address, answer: Pick<Answer, 'peer' | 'dialMs' | 'atMs'>, count: number): void {
+  /** Records an answer at one of `addressCount` current addresses. */
+  add(address: Address, answer: Pick<Answer, 'peer' | 'dialMs' | 'atMs'>, addressCount: number): void {
     const last = this.get(address);
     const hasBroken = last?.peer === answer.peer && answer.atMs - last.atMs < STABLE_MS + MAX_RETRY_MS;
     const breaks = hasBroken ? last.breaks + 1 : 0;
-    setNewest(this, address, { ...answer, breaks, process: last?.process }, count + OLD_ANSWERS_MAX);
+    setNewest(this, address, { ...answer, breaks, process: last?.process }, addressCount + OLD_ANSWERS_MAX);
   }
 
   /** Handles an entry of a peer. Connections that broke because it restarted do not delay the next dial. */
-  onEntry(peer: PeerId, process: number): void {
+  onEntry({ peer, process, rival }: PeerEntry): void {
+    // Two processes with one key take turns, which is no restart.
+    if (rival !== undefined) return;
     for (const [address, answer] of this)
       if (answer.peer === peer && answer.process !== process)
         this.set(address, { ...answer, process, breaks: 0 });

@@ -9,6 +9,7 @@ import {
 } from '@mosaik/primitives';
 import { type Address, NotAdmittedError, PeerUnreachableError, type Transport } from '@mosaik/transport';
 import { type DialRetry, dialRetry } from '#platform/dial-retry';
+import type { PeerEntry } from '../entry/peer-entry.ts';
 import type { Finder } from '../finders/finder.ts';
 import { BootstrapAnswers } from './bootstrap-answers.ts';
 import { BootstrapDials } from './bootstrap-dials.ts';
@@ -245,8 +246,8 @@ export class Bootstrap {
   }
 
   /** Handles an entry of a peer, which may show that it has restarted. */
-  onEntry(peer: PeerId, process: number): void {
-    this.#answers.onEntry(peer, process);
+  onEntry(entry: PeerEntry): void {
+    this.#answers.onEntry(entry);
   }
 
   /** Dials the addresses at which no node is known, and repeats this until there are none. */

@@ -4,7 +4,7 @@ import { FunctionCode } from '../codes.ts';
 
 /** Time for which a handler is avoided after it has failed, refused a call, or could not be reached. */
 const AVOID_MS = 5_000;
-/** The same for a handler without capacity, whose calls end all the time, and after a single error, which the request may have caused. */
+/** Time for which a handler is avoided if it is full, or after a single error. Its calls end all the time, and a request may have caused the error. */
 const AVOID_BRIEFLY_MS = 50;
 
 /** Number of full handlers that a call asks before it relies on the refusals of other calls. */

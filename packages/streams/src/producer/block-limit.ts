@@ -5,7 +5,7 @@ import { RUN_BYTES_MAX } from '../wire/trace-contexts.ts';
 const CRITERIA_MS_MAX = 10;
 /** Number of copied datums after which a block is full. The copies are made in one step, which takes up to 0.5 µs for each. */
 const COPIES_MAX = 32_768;
-/** The same number for the first block. It doubles after each block that reaches it, because copies are slow until V8 has compiled the code. */
+/** Number of copied datums after which the first block is full. It doubles with each full block, because copies are slow until V8 has compiled the code. */
 const COPIES_FIRST = 2_048;
 /** Size of a block that is not sent itself, but only divided among consumers with criteria. Each of hundreds then receives more than a few datums. */
 const DIVIDED_BYTES = 4 * BLOCK_BYTES;

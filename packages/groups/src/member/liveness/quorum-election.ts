@@ -16,6 +16,7 @@ type Candidate = Pick<MemberStatus, 'member' | 'preference' | 'ends'>;
 /**
  * Starts an election as soon as a member without a leader reaches a majority of the voters. A program that opens its groups one after the other
  * would otherwise wait for an election timeout in each, at each start. Members that have a leader ignore the pre-votes.
+ * Also delays the election of an only voter whose log may be an old copy.
  */
 export class QuorumElection {
   readonly #member: MemberContext;

@@ -1,6 +1,9 @@
+import { setLogSink } from '@mosaik/primitives';
+import { simulated } from '@mosaik/raft-log/simulated';
 import type { World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
+import { recoverGroup } from '../../src/recovery.ts';
 import { inWorld } from '../support/world.ts';
 import { KEYS, type Machine, startMachines } from './machines.ts';
 
@@ -29,19 +32,13 @@ describe('groups that are joined one after the other need no election timeout', 
     ),
   );
 
-  it.each([
-    { count: 1, running: 1 },
-    { count: 3, running: 3 },
-    { count: 3, running: 2 },
-    { count: 5, running: 5 },
-  ])('when $running of $count members have restarted', ({ count, running }) =>
+  it.each([1, 3, 5])('when all %d members have restarted', (count) =>
     eachSeed({ count: 3 }, (seed) =>
       inWorld({ seed }, async (world) => {
         const machines = await startMachines(world, count);
         await foundAndKill(world, machines);
-        const restarted = machines.slice(0, running);
-        for (const machine of restarted) await machine.start();
-        expect(await slowestLaterGroupMs(restarted)).toBeLessThan(ELECTION_TIMEOUT_MS / 2);
+        for (const machine of machines) await machine.start();
+        expect(await slowestLaterGroupMs(machines)).toBeLessThan(ELECTION_TIMEOUT_MS / 2);
       }),
     ),
   );
@@ -55,7 +52,7 @@ it('members that connect during the first election do not wait for the next revi
     }),
   ));
 
-it('groups whose members have restarted get their leaders at once when the majority returns', () =>
+it('groups whose members have restarted get their leaders at once when the last voter returns', () =>
   inWorld({ seed: 1 }, async (world) => {
     const machines = await startMachines(world, 2);
     await foundAndKill(world, machines);
@@ -69,3 +66,30 @@ it('groups whose members have restarted get their leaders at once when the major
     expect(Math.max(...timesMs)).toBeLessThan(ELECTION_TIMEOUT_MS / 2);
     expect(new Set(groups.map(({ stats }) => stats.leader)).size).toBe(2);
   }));
+
+it('an old majority loses no writes if the recovered member joins 100 ms after it', () =>
+  eachSeed({ count: 3 }, (seed) =>
+    inWorld({ seed }, async (world) => {
+      setLogSink(() => {});
+      const machines = await startMachines(world, 3);
+      await foundAndKill(world, machines);
+      const [first, key] = KEYS as [string, string];
+      for (const machine of machines) await machine.start();
+      await Promise.all(machines.map((machine) => machine.join(first)));
+      await world.sleep(3_000);
+      const [survivor, ...others] = machines;
+      const disk = survivor.disks.get(key)!;
+      const to = simulated(disk, { name: 'recovered' });
+      await recoverGroup({ from: simulated(disk), to, runtime: world.runtime });
+      const [old] = await Promise.all(others.map((machine) => machine.join(key)));
+      const isAcknowledged = old!.execute({ put: 'late', value: 1 }).then(
+        () => true,
+        () => false,
+      );
+      await world.sleep(100);
+      const recovered = await survivor.join(key, to);
+      await world.sleep(10_000);
+      const { result } = await recovered.query({ get: 'late' }, 'strong');
+      expect(await isAcknowledged).toBe(result.entries.length === 1);
+    }),
+  ));

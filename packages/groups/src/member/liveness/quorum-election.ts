@@ -14,14 +14,14 @@ const NEWER_LOG_TIMEOUTS = 6;
 type Candidate = Pick<MemberStatus, 'member' | 'preference' | 'ends'>;
 
 /**
- * Starts an election as soon as a member without a leader reaches a majority of the voters. A program that opens its groups one after the other
+ * Starts an election as soon as a member without a leader reaches the other voters. A program that opens its groups one after the other
  * would otherwise wait for an election timeout in each, at each start. Members that have a leader ignore the pre-votes.
  * Also delays the election of an only voter whose log may be an old copy.
  */
 export class QuorumElection {
   readonly #member: MemberContext;
   readonly #replacement: LogReplacement;
-  /** False from an election or a leader until the majority is missing again. */
+  /** False from an election or a leader until voters are missing again. */
   #isDue = true;
   /** Monotonic time since which this member, as the only voter, knows of a newer log, in ms. */
   #outdatedSinceMs: number | undefined;
@@ -40,11 +40,13 @@ export class QuorumElection {
     const { role, term, configuration } = incarnation.works.replica.status;
     const { voters } = configuration.configuration;
     const others = voters.filter((id) => this.#member.isOurs(id));
-    const hasMajority = voters.includes(incarnation.member) && others.length + 1 >= majority(voters.length);
-    this.#isDue = role !== 'candidate' && (this.#isDue || !hasMajority);
-    if (!this.#isDue || !hasMajority || !this.#isChosen(incarnation, others)) return;
     // A stored lineage can be outdated even before its first term, because the others may have founded the group again.
     const isFounding = term === 0 && incarnation.opened.lineage === undefined;
+    // A missing voter may be about to open a recovered log, or to report an old copy.
+    const needed = isFounding ? majority(voters.length) : voters.length;
+    const hasVoters = voters.includes(incarnation.member) && others.length + 1 >= needed;
+    this.#isDue = role !== 'candidate' && (this.#isDue || !hasVoters);
+    if (!this.#isDue || !hasVoters || !this.#isChosen(incarnation, others)) return;
     if (!isFounding && !this.#hasNewestLog(incarnation, voters.length === 1)) return;
     this.#isDue = false;
     incarnation.stopWaiting();

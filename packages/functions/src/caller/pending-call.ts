@@ -174,7 +174,8 @@ export class PendingCall implements ResponseListener, WaitingCall {
         this.#endWith(this.#options.route.restore(failure));
         break;
       case FunctionCode.Failed:
-        this.#report(code);
+        // The first response has cleared earlier errors, so a handler that always fails later would never have two in a row.
+        this.#report(this.#hasResponse ? FunctionCode.Interrupted : code);
         this.#fail('ERR_CALL_FAILED', `failed: ${message}`, { outcome: 'ran' });
         break;
       case FunctionCode.Interrupted:

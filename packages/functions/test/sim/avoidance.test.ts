@@ -65,3 +65,25 @@ it('an avoided handler receives calls again as soon as it has restarted', () =>
     await world.sleep(500);
     expect(await usedHandlers()).toEqual(['disturbed', 'steady']);
   }));
+
+it('a handler receives no calls for 5 s after an error within its stream of responses', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    setLogSink(() => {});
+    const Names = fn<null, string, 'response'>('names', { stream: 'response' });
+    const { caller, steady, broken } = await startNodes(world, 'caller', 'steady', 'broken');
+    for (const node of [steady, broken])
+      node.functions.handler(Names, async function* () {
+        yield node.host.name;
+        await world.sleep(5);
+        if (node === broken) throw new Error('planned failure');
+      });
+    await world.sleep(2_000);
+    const names = caller.functions.caller(Names);
+    let failures = 0;
+    for (let round = 0; round < 20; round++) {
+      const outcomes = await Promise.allSettled([Array.fromAsync(names(null)), Array.fromAsync(names(null))]);
+      failures += outcomes.filter(({ status }) => status === 'rejected').length;
+      await world.sleep(100);
+    }
+    expect(failures).toBe(1);
+  }));

@@ -136,6 +136,12 @@ export class Announcer {
     this.#schedule();
   }
 
+  /** Like {@link Announcer.announceOffers}, for an offer that was withdrawn. */
+  announceWithdrawal(offer: UniqueId): void {
+    this.#hints.remove(offer);
+    this.announceOffers();
+  }
+
   #schedule(): void {
     if (this.#changes === undefined) return;
     // Changes during the first announcement go into the second one: two simultaneous ones could arrive in either order.

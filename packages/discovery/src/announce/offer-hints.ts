@@ -15,7 +15,7 @@ export class OfferHints {
   readonly #limit: TokenBuckets<true>;
   /** The offers since the last entry. Undefined after another change, such as a new tag, which peers must not receive later than an offer. */
   #offers: UniqueId[] | undefined;
-  #sentCount = 0;
+  #hasChanged = false;
 
   constructor(runtime: Runtime, send: (offers: IdPrefixes) => void) {
     this.#send = send;
@@ -25,7 +25,7 @@ export class OfferHints {
   /** Must be called when an entry with all changes so far is made. */
   reset(): void {
     this.#offers = [];
-    this.#sentCount = 0;
+    this.#hasChanged = false;
   }
 
   /** Sends no hints until the next entry. */
@@ -34,14 +34,20 @@ export class OfferHints {
   }
 
   add(offer: UniqueId): void {
+    this.#hasChanged = true;
     if ((this.#offers?.push(offer) ?? 0) > HINTED_MAX) this.suspend();
   }
 
-  /** Sends all offers since the last entry if there are new ones, so that each hint makes up for lost ones. */
+  remove(offer: UniqueId): void {
+    if (this.#offers?.includes(offer) !== true) return;
+    this.#hasChanged = true;
+    this.#offers = this.#offers.filter((other) => other !== offer);
+  }
+
+  /** Sends all offers since the last entry if they have changed, so that each hint makes up for lost ones. */
   flush(): void {
-    const offers = this.#offers ?? [];
-    if (offers.length <= this.#sentCount || !this.#limit.take(true)) return;
-    this.#sentCount = offers.length;
-    this.#send(prefixesOf(offers));
+    if (this.#offers === undefined || !this.#hasChanged || !this.#limit.take(true)) return;
+    this.#hasChanged = false;
+    this.#send(prefixesOf(this.#offers));
   }
 }

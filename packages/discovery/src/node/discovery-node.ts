@@ -201,7 +201,7 @@ export class DiscoveryNode extends Closable implements Discovery {
       [Symbol.dispose]: () => {
         if (!isHeld) return;
         isHeld = false;
-        if (this.#parts.own.withdraw(offer.id)) this.#parts.announcer.announceOffers();
+        if (this.#parts.own.withdraw(offer.id)) this.#parts.announcer.announceWithdrawal(offer.id);
       },
     };
   }

@@ -112,6 +112,24 @@ it('an offer that is withdrawn after its hint disappears with the next entry', a
   });
 });
 
+it('a withdrawn offer is no longer hinted', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { nodes, server } = await start(world);
+    await delayAnnouncements(world, server);
+    const informed = (name: string): Node[] => nodes.filter((node) => knows(node, name));
+    const offered = offer(server, 'brief');
+    await world.until(() => informed('brief').length > 0, { withinMs: 20, everyMs: 1 });
+    offered[Symbol.dispose]();
+    await world.sleep(20);
+    expect(informed('brief')).toEqual([]);
+    offer(server, 'lasting');
+    await world.sleep(20);
+    expect(server.discovery.pendingAnnouncement).toBeDefined();
+    expect(informed('lasting')).not.toEqual([]);
+    expect(informed('brief')).toEqual([]);
+  });
+});
+
 it('no node learns an offer before a tag that was added earlier', async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { nodes, server } = await start(world);

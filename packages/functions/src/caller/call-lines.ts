@@ -1,5 +1,6 @@
 import type { Runtime, Timer } from '@mosaik/primitives';
 import { SIZE_CLASSES, sizeClassOf } from '../link/sent-requests.ts';
+import { type Aged, OldestFirst } from './oldest-first.ts';
 
 /** Part of its timeout for which a call waits in its order. */
 const IN_ORDER_SHARE = 0.25;
@@ -22,17 +23,13 @@ interface Attempt {
   place: Place;
 }
 
-interface Place {
+interface Place extends Aged {
   readonly call: WaitingCall;
-  previous: Place | undefined;
-  next: Place | undefined;
   attempt: Attempt | undefined;
 }
 
-/** A linked list in the order in which the calls have started. */
 interface Line {
-  first: Place | undefined;
-  last: Place | undefined;
+  readonly places: OldestFirst<Place>;
   /** Number of calls that have ended in this turn of the event loop, and that no new call has replaced. */
   freed: number;
   /** Number of calls that must end before the order applies again. */
@@ -58,8 +55,7 @@ class CallLines {
   add(sharedKey: unknown, call: WaitingCall, delayMs: number): () => void {
     const key = this.#canWait(call, call) ? sharedKey : call;
     const line = this.#lines.get(key) ?? {
-      first: undefined,
-      last: undefined,
+      places: new OldestFirst<Place>(),
       freed: 0,
       callsUntilOrdered: 0,
     };
@@ -104,13 +100,13 @@ class CallLines {
     line.callsUntilOrdered = Math.max(0, line.callsUntilOrdered + (wasWasted ? UNORDERED_PER_WASTED : -1));
     if (line.freed++ > 0) return;
     this.#runtime.yieldTo(() => {
-      for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.first?.call)?.call.tryAgain();
+      for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.places.first?.call)?.call.tryAgain();
     });
   }
 
   /** Returns the first place of a line, if its call and another one can both afford the wait. */
   #goesBefore(line: Line, other: WaitingCall | undefined): Place | undefined {
-    const { first } = line;
+    const { first } = line.places;
     if (first === undefined || other === undefined || line.callsUntilOrdered > 0) return undefined;
     return this.#canWait(first.call, first.call) && this.#canWait(other, first.call) ? first : undefined;
   }
@@ -120,10 +116,10 @@ class CallLines {
     return this.#runtime.now() - first.startedAtMs <= IN_ORDER_SHARE * timeoutMs;
   }
 
-  #remove(key: unknown, line: Line, { previous, next, attempt }: Place): void {
-    attempt?.timer.cancel();
-    link(line, previous, next);
-    if (line.first === undefined) this.#lines.delete(key);
+  #remove(key: unknown, line: Line, place: Place): void {
+    place.attempt?.timer.cancel();
+    line.places.delete(place);
+    if (line.places.size === 0) this.#lines.delete(key);
   }
 }
 
@@ -140,28 +136,10 @@ export function createLines(runtime: Runtime): NodeLines {
   return { capacity: new CallLines(runtime), room: (bytes) => bySize[sizeClassOf(bytes)] as CallLines };
 }
 
-/** Searches from both ends, because new calls belong at the end, and those that were refused again near the start. */
-function insert(line: Line, call: WaitingCall): Place {
-  let { first: front, last: back } = line;
-  const isLater = (place: Place | undefined): boolean =>
-    place !== undefined && place.call.startedAtMs > call.startedAtMs;
-  while (isLater(back) && !isLater(front)) {
-    front = front?.next;
-    back = back?.previous;
-  }
-  const previous = isLater(back) ? front?.previous : back;
-  const next = previous === undefined ? line.first : previous.next;
-  const place: Place = { call, previous, next, attempt: undefined };
-  link(line, previous, place);
-  link(line, place, next);
+function insert({ places }: Line, call: WaitingCall): Place {
+  const place: Place = { call, startedAtMs: call.startedAtMs, sequence: 0, index: 0, attempt: undefined };
+  places.add(place);
   return place;
-}
-
-function link(line: Line, previous: Place | undefined, next: Place | undefined): void {
-  if (previous === undefined) line.first = next;
-  else previous.next = next;
-  if (next === undefined) line.last = previous;
-  else next.previous = previous;
 }
 
 function swapAttempts(one: Place, other: Place): void {

@@ -75,7 +75,7 @@ export class IncomingCall extends CallSide {
 
   /** Ends the call without a result, or without further responses. */
   fail(failure: CallFailure): void {
-    this.#stream?.abort(new ClosedError(`the call has failed: ${failure.message}`));
+    this.#stream?.abort(() => new ClosedError(`the call has failed: ${failure.message}`));
     this.finishWith(encodeFailure(this.id, failure));
   }
 
@@ -143,7 +143,7 @@ export class IncomingCall extends CallSide {
 
   lose(reason: string): void {
     if (this.isOver) return;
-    this.#stream?.abort(new ClosedError(reason));
+    this.#stream?.abort(() => new ClosedError(reason));
     this.end();
     this.#listener.onCancelled(this, reason);
   }
@@ -151,6 +151,6 @@ export class IncomingCall extends CallSide {
   protected override end(): void {
     super.end();
     this.#countRequest(-this.#requestBytes);
-    this.#stream?.fail(new ClosedError('the call has ended'));
+    this.#stream?.fail(() => new ClosedError('the call has ended'));
   }
 }

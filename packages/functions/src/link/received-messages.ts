@@ -1,13 +1,16 @@
 import { IndexedQueue, type TimeSlices } from '@mosaik/primitives';
 import { keptChunk } from '@mosaik/transport/link';
 
+/** A function creates the error only if it is read. Errors took most of the time of a refused call. */
+type StreamError = Error | Promise<Error> | (() => Error);
+
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
   readonly #slices: TimeSlices;
   readonly #messages = new IndexedQueue<Uint8Array>();
   readonly #time = { ms: 0 };
   #isEnded = false;
-  #error: Error | Promise<Error> | undefined;
+  #error: StreamError | undefined;
   #wake: (() => void) | undefined;
 
   constructor(slices: TimeSlices) {
@@ -28,13 +31,13 @@ export class ReceivedMessages {
   };
 
   /** Ends the stream with an error, unless it is complete. */
-  readonly fail = (error: Error | Promise<Error>): void => {
+  readonly fail = (error: StreamError): void => {
     this.#error ??= error;
     this.#wake?.();
   };
 
   /** Drops the unread messages, and ends the stream with an error unless all were read. */
-  abort(error: Error): void {
+  abort(error: StreamError): void {
     if (this.#messages.drain().length > 0) this.#isEnded = false;
     this.fail(error);
   }
@@ -45,6 +48,7 @@ export class ReceivedMessages {
     if (pause !== undefined) await pause;
     while (this.#messages.length === 0) {
       if (this.#isEnded) return undefined;
+      if (typeof this.#error === 'function') this.#error = this.#error();
       if (this.#error !== undefined) throw await this.#error;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;

@@ -8,6 +8,10 @@ const IN_ORDER_SHARE = 0.25;
 const UNORDERED_PER_WASTED = 16;
 /** Age from which the scheduled attempts of a call are limited as polls. Old calls would otherwise use up the limit before a short timeout. */
 const POLLS_AFTER_MS = 1_000;
+/** Number of calls from which a line spreads its scheduled attempts. They would otherwise take the time that the running calls need. */
+const LONG_LINE = 2_048;
+/** Time over which the attempts are spread, for each further call and in total, in ms. */
+const SPREAD = { perCallMs: 0.25, maxMs: 5_000 } as const;
 
 /** A call that no handler has room for. */
 export interface WaitingCall {
@@ -63,7 +67,7 @@ class CallLines {
     const place = insert(line, call);
     const attempt: Attempt = {
       place,
-      timer: this.#runtime.setTimer(delayMs, () => {
+      timer: this.#runtime.setTimer(delayMs + this.#extraDelayMs(line, call), () => {
         const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
         swapAttempts(chosen, attempt.place);
         chosen.call.tryAgain(this.#runtime.now() - chosen.call.startedAtMs > POLLS_AFTER_MS);
@@ -102,6 +106,16 @@ class CallLines {
     this.#runtime.yieldTo(() => {
       for (; line.freed > 0; line.freed--) this.#goesBefore(line, line.places.first?.call)?.call.tryAgain();
     });
+  }
+
+  /** Returns a random delay for a long line. It ends before the call has to make its own attempts. */
+  #extraDelayMs(line: Line, call: WaitingCall): number {
+    const first = line.places.size > LONG_LINE ? this.#goesBefore(line, call) : undefined;
+    if (first === undefined) return 0;
+    const timeoutMs = Math.min(call.timeoutMs, first.call.timeoutMs);
+    const inOrderMs = first.startedAtMs + IN_ORDER_SHARE * timeoutMs - this.#runtime.now();
+    const spreadMs = Math.min(SPREAD.perCallMs * (line.places.size - LONG_LINE), SPREAD.maxMs, inOrderMs);
+    return this.#runtime.random() * Math.max(0, spreadMs);
   }
 
   /** Returns the first place of a line, if its call and another one can both afford the wait. */

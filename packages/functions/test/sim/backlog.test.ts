@@ -26,6 +26,27 @@ describe('thousands of calls that wait at their caller', () => {
     });
   });
 
+  it('make a limited number of attempts, and do not delay those of a call with a short timeout', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      server.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 1, maxQueued: 0 });
+      const work = caller.functions.caller(Work);
+      const backlog = new AbortController();
+      const options = { ...LONG, signal: backlog.signal };
+      const calls = Promise.allSettled(Array.from({ length: 20_000 }, () => work(500, options)));
+      await world.sleep(2_000);
+      using attempts = vi.spyOn(PendingCall.prototype, 'tryAgain');
+      await world.sleep(1_000);
+      // Without the spreading, each call makes two attempts in a second.
+      expect(attempts.mock.calls.length).toBeLessThan(10_000);
+      const isShort = (call: unknown): boolean => (call as PendingCall).timeoutMs === 400;
+      await Promise.allSettled([work(0, { timeoutMs: 400 })]);
+      expect(attempts.mock.contexts.filter(isShort).length).toBeGreaterThan(2);
+      backlog.abort();
+      await calls;
+    });
+  });
+
   it('go to their first handler over several turns of the event loop, in their order', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');

@@ -13,8 +13,11 @@ const PEERS = [
 const rateNames = PEERS.map(({ suffix }) => `${RATE}${suffix}`);
 const timeNames = PEERS.flatMap(({ suffix }) => roundTripNames('functions', suffix));
 
+const BACKLOG = 'functions/backlog-80000';
+
 const CALLS = 150_000;
 const IN_FLIGHT = 1_000;
+const BACKLOG_CALLS = 80_000;
 const ROUND_TRIPS = 5_000;
 /** Number of calls until V8 has compiled all code. */
 const WARM_UP = 20_000;
@@ -22,7 +25,8 @@ const WARM_UP = 20_000;
 export const functionsSuite: Suite = {
   name: 'functions',
   about: 'calls between two processes, compared with NATS request/reply',
-  results: [...rateNames, ...timeNames],
+  results: [...rateNames, ...timeNames, BACKLOG],
+  extras: [BACKLOG],
   async run(context) {
     const { nats } = context.peers;
     await using stack = new AsyncDisposableStack();
@@ -38,6 +42,7 @@ export const functionsSuite: Suite = {
     }
     await context.measure(rateNames, () => rates(context, callers));
     await context.measure(timeNames, () => roundTrips(context, callers));
+    await context.measure([BACKLOG], () => backlog(context, callers[0] as Child));
   },
 };
 
@@ -64,6 +69,18 @@ async function rates(context: SuiteContext, callers: Callers): Promise<Result[]>
   return PEERS.map(({ peerName, suffix }, index) =>
     resultOf({ name: `${RATE}${suffix}`, unit: 'calls/s', peerName }, pairsWith(rounds, index)),
   );
+}
+
+/** Starts far more calls at once than the handler accepts, and compares that with a program that limits them itself. */
+async function backlog(context: SuiteContext, caller: Child): Promise<Result[]> {
+  context.progress(`${BACKLOG}: calls that take 20 ms, all at once`);
+  const rounds = await takeTurns([BACKLOG_CALLS, IN_FLIGHT], {
+    runs: context.runs,
+    take: (inFlight) => caller.request('slowCalls', BACKLOG_CALLS, inFlight) as Promise<number>,
+    warmUp: () => caller.request('slowCalls', WARM_UP, IN_FLIGHT),
+  });
+  const about = { name: BACKLOG, unit: 's', peerName: `${IN_FLIGHT} at the same time`, isTime: true };
+  return [resultOf(about, pairsWith(rounds, 0))];
 }
 
 async function roundTrips(context: SuiteContext, callers: Callers): Promise<Result[]> {

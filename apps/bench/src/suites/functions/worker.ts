@@ -1,4 +1,5 @@
 /** A process that calls or handles a function: `worker.ts SYSTEM caller|handler ADDRESS`. It returns each datum to the caller. */
+import { setTimeout } from 'node:timers/promises';
 import { createFunctions, fn } from '@mosaik/functions';
 import { connect } from '@nats-io/transport-node';
 import { reportReady } from '../../child.ts';
@@ -10,16 +11,21 @@ interface Worker {
   readonly address: string;
   /** Makes a call. Missing in a handler. */
   readonly call?: (datum: Datum) => Promise<Datum>;
+  /** Makes a call that lasts for a time in ms. Only a caller of mosaik has it. */
+  readonly wait?: (durationMs: number) => Promise<void>;
 }
 
 const Echo = fn<Datum, Datum>('bench.echo');
+const Wait = fn<number, void>('bench.wait');
+const WAIT_MS = 20;
 const SUBJECT = 'bench.echo';
 
 async function startMosaik(role: string, bootstrap: string): Promise<Worker> {
   const { address, transport, discovery } = await startMosaikNode({ bootstrap });
   const functions = createFunctions({ transport, discovery });
-  if (role === 'caller') return { address, call: functions.caller(Echo) };
+  if (role === 'caller') return { address, call: functions.caller(Echo), wait: functions.caller(Wait) };
   functions.handler(Echo, (datum) => datum);
+  functions.handler(Wait, (durationMs) => setTimeout(durationMs));
   return { address };
 }
 
@@ -41,11 +47,12 @@ async function startNats(role: string, address: string): Promise<Worker> {
 }
 
 const [system, role = '', from = ''] = process.argv.slice(2);
-const { address, call } = await (system === 'mosaik' ? startMosaik : startNats)(role, from);
+const { address, call, wait } = await (system === 'mosaik' ? startMosaik : startNats)(role, from);
 const { create } = payloads['75B'];
 const callOnce = (index: number): Promise<unknown> =>
   call?.(create(index)) ?? Promise.reject(new Error('a handler makes no calls'));
 reportReady(address, {
   calls: (count, inFlight) => pipelined(count, inFlight, callOnce),
+  slowCalls: (count, inFlight) => pipelined(count, inFlight, async () => await wait?.(WAIT_MS)),
   roundTrips: (count) => oneByOne(count, callOnce),
 });

@@ -24,6 +24,8 @@ export interface WaitingCall {
 /** A scheduled attempt. Each place has one, but the first call of the line makes it. */
 interface Attempt {
   readonly timer: Timer;
+  /** Part of its delay that is due to a long line, in ms. */
+  readonly extraMs: number;
   place: Place;
 }
 
@@ -65,9 +67,11 @@ class CallLines {
     };
     this.#lines.set(key, line);
     const place = insert(line, call);
+    const extraMs = this.#extraDelayMs(line, call);
     const attempt: Attempt = {
       place,
-      timer: this.#runtime.setTimer(delayMs + this.#extraDelayMs(line, call), () => {
+      extraMs,
+      timer: this.#runtime.setTimer(delayMs + extraMs, () => {
         const chosen = this.#goesBefore(line, attempt.place.call) ?? attempt.place;
         swapAttempts(chosen, attempt.place);
         chosen.call.tryAgain(this.#runtime.now() - chosen.call.startedAtMs > POLLS_AFTER_MS);
@@ -122,6 +126,8 @@ class CallLines {
   #goesBefore(line: Line, other: WaitingCall | undefined): Place | undefined {
     const { first } = line.places;
     if (first === undefined || other === undefined || line.callsUntilOrdered > 0) return undefined;
+    // The other call would take over this attempt.
+    if ((first.attempt?.extraMs ?? 0) > IN_ORDER_SHARE * other.timeoutMs) return undefined;
     return this.#canWait(first.call, first.call) && this.#canWait(other, first.call) ? first : undefined;
   }
 

@@ -47,6 +47,28 @@ describe('thousands of calls that wait at their caller', () => {
     });
   });
 
+  it('do not make calls with a short timeout miss a handler that has become idle', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      server.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 50, maxQueued: 0 });
+      const work = caller.functions.caller(Work);
+      await work.when().available();
+      const backlog = new AbortController();
+      const options = { ...LONG, signal: backlog.signal };
+      const batches: Promise<unknown>[] = [];
+      while (batches.length < 160) {
+        batches.push(Promise.allSettled(Array.from({ length: 100 }, () => work(700, options))));
+        await world.sleep(1);
+      }
+      await world.sleep(300);
+      const short = Promise.allSettled(Array.from({ length: 50 }, () => work(1, { timeoutMs: 2_000 })));
+      await world.sleep(100);
+      backlog.abort();
+      expect((await short).filter(({ status }) => status === 'rejected')).toHaveLength(0);
+      await Promise.all(batches);
+    });
+  });
+
   it('go to their first handler over several turns of the event loop, in their order', async () => {
     await inWorld({ seed: 1 }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');

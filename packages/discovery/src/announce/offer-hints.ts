@@ -15,7 +15,9 @@ export class OfferHints {
   readonly #limit: TokenBuckets<true>;
   /** The offers since the last entry. Undefined after another change, such as a new tag, which peers must not receive later than an offer. */
   #offers: UniqueId[] | undefined;
-  #hasChanged = false;
+  /** Number of offers since the last entry, including withdrawn ones. */
+  #addedCount = 0;
+  #sentCount = 0;
 
   constructor(runtime: Runtime, send: (offers: IdPrefixes) => void) {
     this.#send = send;
@@ -25,7 +27,8 @@ export class OfferHints {
   /** Must be called when an entry with all changes so far is made. */
   reset(): void {
     this.#offers = [];
-    this.#hasChanged = false;
+    this.#addedCount = 0;
+    this.#sentCount = 0;
   }
 
   /** Sends no hints until the next entry. */
@@ -34,20 +37,19 @@ export class OfferHints {
   }
 
   add(offer: UniqueId): void {
-    this.#hasChanged = true;
-    if ((this.#offers?.push(offer) ?? 0) > HINTED_MAX) this.suspend();
+    this.#offers?.push(offer);
+    if (++this.#addedCount > HINTED_MAX) this.suspend();
   }
 
+  /** Omits an offer from further hints. It causes no hint itself, because short-lived offers would use up the limit. */
   remove(offer: UniqueId): void {
-    if (this.#offers?.includes(offer) !== true) return;
-    this.#hasChanged = true;
-    this.#offers = this.#offers.filter((other) => other !== offer);
+    this.#offers = this.#offers?.filter((other) => other !== offer);
   }
 
-  /** Sends all offers since the last entry if they have changed, so that each hint makes up for lost ones. */
+  /** Sends all offers since the last entry if there are new ones, so that each hint makes up for lost ones. */
   flush(): void {
-    if (this.#offers === undefined || !this.#hasChanged || !this.#limit.take(true)) return;
-    this.#hasChanged = false;
+    if (this.#offers === undefined || this.#sentCount === this.#addedCount || !this.#limit.take(true)) return;
+    this.#sentCount = this.#addedCount;
     this.#send(prefixesOf(this.#offers));
   }
 }

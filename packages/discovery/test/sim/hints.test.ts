@@ -120,13 +120,27 @@ it('a withdrawn offer is no longer hinted', async () => {
     const offered = offer(server, 'brief');
     await world.until(() => informed('brief').length > 0, { withinMs: 20, everyMs: 1 });
     offered[Symbol.dispose]();
-    await world.sleep(20);
-    expect(informed('brief')).toEqual([]);
     offer(server, 'lasting');
     await world.sleep(20);
     expect(server.discovery.pendingAnnouncement).toBeDefined();
     expect(informed('lasting')).not.toEqual([]);
     expect(informed('brief')).toEqual([]);
+  });
+});
+
+it('thousands of short-lived offers do not use up the hints for later ones', async () => {
+  await inWorld({ seed: 1 }, async (world) => {
+    const { server, user } = await start(world);
+    await delayAnnouncements(world, server);
+    for (let index = 0; index < 2_500; index++) {
+      const offered = offer(server, `brief ${index}`);
+      await world.sleep(1);
+      offered[Symbol.dispose]();
+      await world.sleep(1);
+    }
+    const sinceMs = world.now;
+    await offerInOrder(server, user, 200);
+    expect(world.now - sinceMs).toBeLessThan(2_000);
   });
 });
 

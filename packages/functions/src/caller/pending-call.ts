@@ -11,7 +11,7 @@ import {
 } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallError, type CallErrorCode } from '../errors.ts';
-import { Attempt, type CallFailure, needsConfirmation } from '../link/frame.ts';
+import { Attempt, type CallFailure } from '../link/frame.ts';
 import { OutgoingCall, type ResponseListener } from '../link/outgoing-call.ts';
 import type { ErrorDetails, PendingCallOptions } from './call-contract.ts';
 import type { WaitingCall } from './call-lines.ts';
@@ -134,6 +134,10 @@ export class PendingCall implements ResponseListener, WaitingCall {
   /** Reports that a response of a stream was read. */
   consumed(payload: Uint8Array): void {
     this.#attempt?.consumed(payload);
+  }
+
+  onConfirmed(): void {
+    this.#options.route.onFreed(this.#requestBytes, false);
   }
 
   onAccepted(attempt: OutgoingCall): void {
@@ -262,10 +266,7 @@ export class PendingCall implements ResponseListener, WaitingCall {
     this.#handler = handler;
     const multiplexer = route.linkTo(handler.peer);
     const hasRoom = multiplexer.sent.hasRoom(route.functionId, this.#requestBytes);
-    if (
-      !hasRoom ||
-      (needsConfirmation(this.#attemptKind) && !multiplexer.pollsOf(route.functionId).hasRoom)
-    ) {
+    if (!hasRoom || !multiplexer.mayAttempt(route.functionId, this.#attemptKind)) {
       this.#lacksRoom ||= !hasRoom;
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;

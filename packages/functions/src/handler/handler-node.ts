@@ -18,7 +18,7 @@ import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
 import { type AnyDefinition, isStreamed } from '../definition.ts';
 import { FunctionError } from '../errors.ts';
-import { Attempt, ERROR_BYTES_MAX, needsConfirmation } from '../link/frame.ts';
+import { Attempt, ERROR_BYTES_MAX } from '../link/frame.ts';
 import type { IncomingCall } from '../link/incoming-call.ts';
 import type { FunctionMetrics } from '../metrics.ts';
 import { CallQueue } from './call-queue.ts';
@@ -127,7 +127,7 @@ export class HandlerNode extends Closable implements Handler {
       this.#calls.set(received.incoming, call);
       if (this.#mayRun(received.peer)) this.#start(call);
       else this.#enqueue(call);
-      if (needsConfirmation(received.attempt)) received.incoming.confirm();
+      received.incoming.confirm(received.attempt);
     }
   }
 

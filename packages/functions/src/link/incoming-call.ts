@@ -1,9 +1,18 @@
 import { ClosedError, DecodeError, type FunctionId } from '@mosaik/primitives';
 import { FunctionCode } from '../codes.ts';
 import { CallSide } from './call-side.ts';
-import { type CallFailure, encodeFailure, encodeFrame, Flag, type Frame, Kind } from './frame.ts';
+import {
+  type CallFailure,
+  encodeFailure,
+  encodeFrame,
+  Flag,
+  type Frame,
+  Kind,
+  needsConfirmation,
+} from './frame.ts';
 import type { Multiplexer } from './multiplexer.ts';
 import { ReceivedMessages } from './received-messages.ts';
+import { CONFIRMED_ABOVE } from './unconfirmed-calls.ts';
 import { REQUEST_BYTES_MAX, WINDOW_BYTES } from './window.ts';
 
 /** Receives the events of a call at its handler. */
@@ -45,8 +54,9 @@ export class IncomingCall extends CallSide {
     } else this.#receivePart(part, flags);
   }
 
-  /** Tells the caller that the call runs or waits here, unless it has been refused. */
-  confirm(): void {
+  /** Tells the caller that the call runs or waits here, if the caller needs that and the call has not been refused. */
+  confirm(attempt: number | undefined): void {
+    if (!needsConfirmation(attempt) && this.multiplexer.size <= CONFIRMED_ABOVE) return;
     this.#owesConfirmation = true;
     this.multiplexer.enqueue(this);
   }

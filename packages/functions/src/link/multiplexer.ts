@@ -11,11 +11,12 @@ import {
 import { CloseCode, describeLinkEnd, type Link, LinkEndedError } from '@mosaik/transport';
 import type { CallBudgets } from '../budgets.ts';
 import { FunctionCode } from '../codes.ts';
-import { decodeFrame, type Frame, PART_BYTES_MAX, PART_BYTES_MIN } from './frame.ts';
+import { decodeFrame, type Frame, needsConfirmation, PART_BYTES_MAX, PART_BYTES_MIN } from './frame.ts';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 import { LargeMessages } from './large-messages.ts';
 import { Polls } from './polls.ts';
 import { SentRequests } from './sent-requests.ts';
+import { UnconfirmedCalls } from './unconfirmed-calls.ts';
 
 /** Numbers of received frames in a run. */
 const RUN_MIN = 4;
@@ -50,6 +51,7 @@ export class Multiplexer {
   /** Total size of the received requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
   readonly sent: SentRequests = new SentRequests();
+  readonly unconfirmed: UnconfirmedCalls = new UnconfirmedCalls();
   /** Monotonic time by which the current frame had arrived. */
   receivedAtMs = 0;
   readonly budgets: CallBudgets;
@@ -97,6 +99,11 @@ export class Multiplexer {
     const polls = this.#polls.get(id) ?? new Polls(this.#runtime);
     this.#polls.set(id, polls);
     return polls;
+  }
+
+  /** Whether a caller may begin an attempt of a function. See `Attempt`. */
+  mayAttempt(id: FunctionId, attempt: number): boolean {
+    return this.unconfirmed.hasRoom(id) && (!needsConfirmation(attempt) || this.pollsOf(id).hasRoom);
   }
 
   /** Reports that the handler has sent the last response of a call. */

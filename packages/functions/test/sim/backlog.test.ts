@@ -109,6 +109,34 @@ describe('thousands of calls that wait at their caller', () => {
   });
 });
 
+describe('a burst of 12,000 calls', () => {
+  it('loses at most 4,096 at a handler that has just lost power', async () => {
+    await inWorld({ seed: 1 }, async (world) => {
+      const { caller, failing, steady } = await startNodes(world, 'caller', 'failing', 'steady');
+      for (const { functions } of [failing, steady]) functions.handler(Work, (ms) => world.sleep(ms));
+      const work = caller.functions.caller(Work);
+      await work.when().available().minimumOf(2);
+      await Promise.all([work(1), work(1)]);
+      failing.host.crash({ mode: 'powerLoss' });
+      const calls = await Promise.allSettled(Array.from({ length: 12_000 }, () => work(100)));
+      expect(calls.filter(({ status }) => status === 'rejected')).toHaveLength(4_096);
+    });
+  });
+
+  it('fills a distant handler with a large capacity within a few round trips', async () => {
+    await inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      const handler = server.functions.handler(Work, (ms) => world.sleep(ms), { maxConcurrent: 20_000 });
+      const work = caller.functions.caller(Work);
+      await work(1);
+      const calls = Promise.all(Array.from({ length: 12_000 }, () => work(5_000)));
+      await world.sleep(400);
+      expect(handler.stats.running).toBe(12_000);
+      await calls;
+    });
+  });
+});
+
 describe('calls in a slow queue', () => {
   it('move to a handler that starts later, and each runs once', async () => {
     await inWorld({ seed: 1 }, async (world) => {

@@ -128,7 +128,7 @@ it('a withdrawn offer is no longer hinted', async () => {
   });
 });
 
-it('thousands of short-lived offers do not use up the hints for later ones', async () => {
+it('thousands of short-lived offers do not use up the hints for later ones', { tags: 'slow' }, async () => {
   await inWorld({ seed: 1 }, async (world) => {
     const { server, user } = await start(world);
     await delayAnnouncements(world, server);

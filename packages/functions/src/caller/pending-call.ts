@@ -136,10 +136,6 @@ export class PendingCall implements ResponseListener, WaitingCall {
     this.#attempt?.consumed(payload);
   }
 
-  onConfirmed(): void {
-    this.#options.route.onFreed(this.#requestBytes, false);
-  }
-
   onAccepted(attempt: OutgoingCall): void {
     const { request } = this.#options;
     if (this.#isOver || typeof request !== 'function') return;
@@ -266,7 +262,9 @@ export class PendingCall implements ResponseListener, WaitingCall {
     this.#handler = handler;
     const multiplexer = route.linkTo(handler.peer);
     const hasRoom = multiplexer.sent.hasRoom(route.functionId, this.#requestBytes);
-    if (!hasRoom || !multiplexer.mayAttempt(route.functionId, this.#attemptKind)) {
+    // A failed handler would otherwise collect all calls that the others refuse.
+    const mayQueue = this.#refusedBy === NONE || route.known() === 1;
+    if (!hasRoom || !multiplexer.mayAttempt(route.functionId, this.#attemptKind, { mayQueue })) {
       this.#lacksRoom ||= !hasRoom;
       this.#tryAnother(FunctionCode.Overloaded, 'this node has sent too many requests');
       return;

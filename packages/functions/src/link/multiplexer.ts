@@ -51,7 +51,6 @@ export class Multiplexer {
   /** Total size of the received requests, complete or not, whose calls have not ended. */
   requestBytes = 0;
   readonly sent: SentRequests = new SentRequests();
-  readonly unconfirmed: UnconfirmedCalls = new UnconfirmedCalls();
   /** Monotonic time by which the current frame had arrived. */
   receivedAtMs = 0;
   readonly budgets: CallBudgets;
@@ -64,6 +63,7 @@ export class Multiplexer {
   readonly #ready = new FunctionTurns<LinkCall>();
   readonly #large = new LargeMessages<LinkCall>();
   readonly #polls = new Map<FunctionId, Polls>();
+  readonly #unconfirmed = new Map<FunctionId, UnconfirmedCalls>();
   #link: Link<Uint8Array> | undefined;
   /** Whether the link is full. */
   #isFull = false;
@@ -101,9 +101,15 @@ export class Multiplexer {
     return polls;
   }
 
-  /** Whether a caller may begin an attempt of a function. See `Attempt`. */
-  mayAttempt(id: FunctionId, attempt: number): boolean {
-    return this.unconfirmed.hasRoom(id) && (!needsConfirmation(attempt) || this.pollsOf(id).hasRoom);
+  unconfirmedOf(id: FunctionId): UnconfirmedCalls {
+    if (!this.#unconfirmed.has(id)) this.#unconfirmed.set(id, new UnconfirmedCalls());
+    return this.#unconfirmed.get(id) as UnconfirmedCalls;
+  }
+
+  /** Whether a call may make an attempt. Without `mayQueue`, it must not have to wait behind unconfirmed calls. */
+  mayAttempt(id: FunctionId, attempt: number, { mayQueue }: { readonly mayQueue: boolean }): boolean {
+    if (needsConfirmation(attempt) && !this.pollsOf(id).hasRoom) return false;
+    return mayQueue || !this.unconfirmedOf(id).isFull;
   }
 
   /** Reports that the handler has sent the last response of a call. */

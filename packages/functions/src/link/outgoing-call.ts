@@ -14,14 +14,12 @@ import {
 } from './frame.ts';
 import type { Multiplexer } from './multiplexer.ts';
 import type { Polls } from './polls.ts';
-import { CONFIRMED_ABOVE } from './unconfirmed-calls.ts';
+import type { UnconfirmedCalls } from './unconfirmed-calls.ts';
 
 /** Receives the events of a call at its caller. */
 export interface ResponseListener {
   /** Time until the deadline of the call, in ms. */
   readonly remainingMs: number;
-  /** The link has room for a further call, because a handler with thousands of calls has confirmed this one. */
-  onConfirmed(): void;
   /** The handler runs the call and accepts its stream of requests. */
   onAccepted(call: OutgoingCall): void;
   /** A response arrived. The payload is undefined if the handler only reported the end of its responses. */
@@ -51,11 +49,12 @@ interface OutgoingCallOptions {
 export class OutgoingCall extends CallSide {
   readonly #options: OutgoingCallOptions;
   #hasBegun = false;
-  #isUnconfirmed = true;
   #isAccepted = false;
   #isCancelPending = false;
   /** The limit for which a poll counts until the handler has accepted or refused it. */
   #polls: Polls | undefined;
+  /** The same for the limit of all attempts. */
+  #unconfirmed: UnconfirmedCalls | undefined;
 
   constructor(options: OutgoingCallOptions) {
     const { multiplexer, functionId, request, attempt } = options;
@@ -64,9 +63,15 @@ export class OutgoingCall extends CallSide {
     this.#options = { ...options };
     this.#polls = needsConfirmation(attempt) ? multiplexer.pollsOf(functionId) : undefined;
     this.#polls?.begin();
-    multiplexer.unconfirmed.count(functionId, 1);
     multiplexer.sent.count(functionId, request?.length ?? 0);
-    if (request === undefined) multiplexer.enqueue(this);
+    this.#unconfirmed = multiplexer.unconfirmedOf(functionId);
+    this.#unconfirmed.add(this);
+  }
+
+  /** Called by `UnconfirmedCalls`. */
+  begin(): void {
+    const { request } = this.#options;
+    if (request === undefined) this.multiplexer.enqueue(this);
     else this.send(request, true);
   }
 
@@ -107,9 +112,7 @@ export class OutgoingCall extends CallSide {
 
   override receive(frame: Frame): void {
     const { kind, flags, body } = frame;
-    const freesRoom =
-      this.#isUnconfirmed && this.#polls === undefined && this.multiplexer.size > CONFIRMED_ABOVE;
-    if (kind !== Kind.End) this.#onAnswered(true);
+    if (kind !== Kind.End) this.#leaveLimits(true);
     if (kind === Kind.Data) this.#receivePart(flags, body);
     else if (kind === Kind.End) {
       const failure = decodeFailure(body);
@@ -117,7 +120,6 @@ export class OutgoingCall extends CallSide {
       this.#options.listener.onFailure(failure);
     } else {
       super.receive(frame);
-      if (freesRoom) this.#options.listener.onConfirmed();
       if (kind !== Kind.Credit || this.#isAccepted) return;
       this.#isAccepted = true;
       this.#options.listener.onAccepted(this);
@@ -142,16 +144,15 @@ export class OutgoingCall extends CallSide {
     else this.#options.listener.onLost(reason);
   }
 
-  #onAnswered(wasAccepted: boolean): void {
-    if (!this.#isUnconfirmed) return;
-    this.#isUnconfirmed = false;
-    this.multiplexer.unconfirmed.count(this.functionId, -1);
+  #leaveLimits(wasAccepted: boolean): void {
     this.#polls?.end(wasAccepted);
     this.#polls = undefined;
+    this.#unconfirmed?.delete(this);
+    this.#unconfirmed = undefined;
   }
 
   protected override end(): void {
-    this.#onAnswered(false);
+    this.#leaveLimits(false);
     if (!this.isOver) this.multiplexer.sent.count(this.functionId, -(this.#options.request?.length ?? 0));
     super.end();
   }

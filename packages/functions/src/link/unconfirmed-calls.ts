@@ -1,22 +1,58 @@
-import type { FunctionId } from '@mosaik/primitives';
-
 /** Number of calls on a link above which a handler confirms each further one. A handler with default options accepts fewer. */
 export const CONFIRMED_ABOVE = 2_048;
 /** Limit for the calls of a function. The part above {@link CONFIRMED_ABOVE} is free again after a round trip. */
 const UNCONFIRMED_MAX = 2 * CONFIRMED_ABOVE;
 
+interface LimitedCall {
+  /** Starts to send the call. */
+  begin(): void;
+}
+
 /**
- * Counts the calls on a link for which the handler has sent nothing yet. A handler that has failed refuses no call. Without a limit, it would
- * receive a whole backlog, and all of these calls would end with an unknown outcome.
+ * Limits the calls of a function on a link for which the handler has sent nothing yet. Further ones wait in their order. A handler that has failed
+ * refuses no call. Without a limit, it would receive a whole backlog, and all of these calls would end with an unknown outcome.
  */
 export class UnconfirmedCalls {
-  readonly #counts = new Map<FunctionId, number>();
+  #count = 0;
+  readonly #waiting = new Set<LimitedCall>();
+  /** Stays at the first waiting call. A new iterator would have to skip all deleted ones. */
+  #next = this.#waiting.values();
+  #isScheduled = false;
 
-  hasRoom(id: FunctionId): boolean {
-    return (this.#counts.get(id) ?? 0) < UNCONFIRMED_MAX;
+  get isFull(): boolean {
+    return this.#count >= UNCONFIRMED_MAX || this.#waiting.size > 0;
   }
 
-  count(id: FunctionId, change: 1 | -1): void {
-    this.#counts.set(id, (this.#counts.get(id) ?? 0) + change);
+  /** Begins a call, at once or when there is room. */
+  add(call: LimitedCall): void {
+    if (!this.isFull) {
+      this.#begin(call);
+      return;
+    }
+    if (this.#waiting.size === 0) this.#next = this.#waiting.values();
+    this.#waiting.add(call);
+  }
+
+  /** Must be called once for each call, when the handler has sent a frame for it or it has ended. */
+  delete(call: LimitedCall): void {
+    if (this.#waiting.size === 0 || !this.#waiting.delete(call)) this.#count--;
+    if (this.#waiting.size === 0 || this.#isScheduled) return;
+    this.#isScheduled = true;
+    // Not at once, because the same signal may be about to abort the waiting calls.
+    queueMicrotask(() => this.#beginWaiting());
+  }
+
+  #beginWaiting(): void {
+    this.#isScheduled = false;
+    while (this.#waiting.size > 0 && this.#count < UNCONFIRMED_MAX) {
+      const call = this.#next.next().value as LimitedCall;
+      this.#waiting.delete(call);
+      this.#begin(call);
+    }
+  }
+
+  #begin(call: LimitedCall): void {
+    this.#count++;
+    call.begin();
   }
 }

@@ -27,13 +27,7 @@ const ignored = (): void => {};
 
 /** Creates a call on a link that is not open yet. */
 function callWith(request: Uint8Array | undefined): OutgoingCall {
-  const events = {
-    onConfirmed: ignored,
-    onAccepted: ignored,
-    onResponse: ignored,
-    onFailure: ignored,
-    onLost: ignored,
-  };
+  const events = { onAccepted: ignored, onResponse: ignored, onFailure: ignored, onLost: ignored };
   return new OutgoingCall({
     multiplexer: new Multiplexer(systemRuntime, createBudgets(systemRuntime), () => undefined),
     functionId: fn('upload').id,

@@ -123,6 +123,39 @@ describe('a burst of 12,000 calls', () => {
     });
   });
 
+  it('keeps its order, also between two callers of the node', async () => {
+    await inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      const received: number[] = [];
+      server.functions.handler(Work, (index) => void received.push(index), { maxQueued: 20_000 });
+      const work = caller.functions.caller(Work);
+      const other = caller.functions.caller(Work, { requireIf: () => true });
+      await work.when().available();
+      const sent = Array.from({ length: 12_000 }, (_, index) => index);
+      await Promise.all(sent.map((index) => (index === 6_000 ? other : work)(index)));
+      expect(received).toEqual(sent);
+    });
+  });
+
+  it('sends none of its waiting calls when it is aborted', async () => {
+    await inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
+      const { caller, server } = await startNodes(world, 'caller', 'server');
+      let runs = 0;
+      server.functions.handler(Work, () => void runs++);
+      const work = caller.functions.caller(Work);
+      await work(0);
+      const burst = new AbortController();
+      const calls = Promise.allSettled(
+        Array.from({ length: 12_000 }, () => work(0, { signal: burst.signal })),
+      );
+      await world.sleep(10);
+      burst.abort();
+      await calls;
+      await world.sleep(1_000);
+      expect(runs).toBeLessThanOrEqual(1 + 4_096);
+    });
+  });
+
   it('fills a distant handler with a large capacity within a few round trips', async () => {
     await inWorld({ seed: 1, network: { latencyMs: 25 } }, async (world) => {
       const { caller, server } = await startNodes(world, 'caller', 'server');

@@ -62,12 +62,14 @@ async function sendNext(reading: Reading, pass: Pass, signal: AbortSignal): Prom
   if (!mayBuffer) await link.flushed({ signal });
   await budget.admit();
   if (signal.aborted) return false;
+  // Retention may pass all blocks of a slow read. Without them, a reader at the start of a busy log would never receive data.
+  const { first } = log.extent;
   const found = await readBlocks(log, pass.position, mayBuffer ? READ_BYTES : UNBUFFERED_READ_BYTES);
   if ('first' in found) {
     await pass.skip(found, reading.onDamaged, signal);
     return false;
   }
-  await pass.send(found, signal);
+  await pass.send(found, first, signal);
   return found.length === 0 || pass.position >= log.extent.next;
 }
 
@@ -130,13 +132,13 @@ class Pass {
     return this.#position;
   }
 
-  async send(blocks: readonly RetainedBlock[], signal: AbortSignal): Promise<void> {
+  /** @param retainedFrom the first offset of the log when the blocks were requested. A block may begin earlier. */
+  async send(blocks: readonly RetainedBlock[], retainedFrom: Sequence, signal: AbortSignal): Promise<void> {
     const { log, link, onSent, budget } = this.#reading;
     let count = 0;
     for (const block of blocks) {
       if (++count % BLOCKS_PER_ITEM === 0) await budget.admit();
-      // Data that retention has removed in the meantime is not sent, even if its block still exists.
-      const begin = Math.max(block.first, log.extent.first);
+      const begin = Math.max(block.first, retainedFrom);
       if (begin >= block.next) continue;
       log.failedReads.succeeded(block);
       void budget.spendItems(block.bytes.length / BYTES_PER_ITEM);

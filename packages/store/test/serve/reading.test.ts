@@ -30,3 +30,26 @@ it('lets other events run while it sends thousands of small blocks of one read',
   await served;
   expect(sent).toBe(BLOCKS);
 });
+
+it('sends the blocks of a read if retention removes them while it is running', async () => {
+  const extent = { first: 0, next: 1_000 };
+  const ending = new AbortController();
+  const sent: number[] = [];
+  const read = async () => {
+    const { first } = extent;
+    extent.first += 10;
+    if (extent.first === 30) ending.abort();
+    return [{ first, next: first + 1, timeMs: 0, bytes: new Uint8Array(16) }];
+  };
+  const reading = {
+    log: { extent, read, failedReads: { succeeded() {} } },
+    link: { sendEncoded: async () => {}, trySendEncoded: () => true },
+    from: 0 as Sequence,
+    account: { links: 1 },
+    budget: new TurnBudget(systemRuntime, ITEMS_PER_TURN),
+    onStart: () => {},
+    onSent: ({ first }: { first: number }) => sent.push(first),
+  };
+  await serveReading(reading as unknown as Reading, ending.signal);
+  expect(sent).toEqual([0, 10, 20]);
+});

@@ -53,7 +53,7 @@ export class OutgoingCall extends CallSide {
   #isCancelPending = false;
   /** The limit for which a poll counts until the handler has accepted or refused it. */
   #polls: Polls | undefined;
-  /** The same for the limit of all attempts. */
+  /** The limit for which any attempt counts until the handler has sent a frame for it. */
   #unconfirmed: UnconfirmedCalls | undefined;
 
   constructor(options: OutgoingCallOptions) {
@@ -68,7 +68,7 @@ export class OutgoingCall extends CallSide {
     this.#unconfirmed.add(this);
   }
 
-  /** Called by `UnconfirmedCalls`. */
+  /** Starts to send the call, when its link has room for a further unconfirmed one. */
   begin(): void {
     const { request } = this.#options;
     if (request === undefined) this.multiplexer.enqueue(this);

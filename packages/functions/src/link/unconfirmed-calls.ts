@@ -25,17 +25,15 @@ export class UnconfirmedCalls {
 
   /** Begins a call, at once or when there is room. */
   add(call: LimitedCall): void {
-    if (!this.isFull) {
-      this.#begin(call);
-      return;
-    }
-    if (this.#waiting.size === 0) this.#next = this.#waiting.values();
-    this.#waiting.add(call);
+    if (this.isFull) this.#waiting.add(call);
+    else this.#begin(call);
   }
 
   /** Must be called once for each call, when the handler has sent a frame for it or it has ended. */
   delete(call: LimitedCall): void {
     if (this.#waiting.size === 0 || !this.#waiting.delete(call)) this.#count--;
+    // An iterator that does not advance keeps deleted calls in memory.
+    else if (this.#waiting.size === 0) this.#next = this.#waiting.values();
     if (this.#waiting.size === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
     // Not at once, because the same signal may be about to abort the waiting calls.

@@ -31,7 +31,7 @@ export class UnconfirmedCalls {
 
   /** Must be called once for each call, when the handler has sent a frame for it or it has ended. */
   delete(call: LimitedCall): void {
-    if (this.#waiting.size === 0 || !this.#waiting.delete(call)) this.#count--;
+    if (!this.#waiting.delete(call)) this.#count--;
     // An iterator that does not advance keeps deleted calls in memory.
     else if (this.#waiting.size === 0) this.#next = this.#waiting.values();
     if (this.#waiting.size === 0 || this.#isScheduled) return;

@@ -16,6 +16,10 @@ export class FunctionTurns<Call extends OfFunction> {
   /** The functions in the order of their turns. Each has at least one call. */
   readonly #functions = new Map<FunctionId, Backlog<Call>>();
 
+  get isEmpty(): boolean {
+    return this.#functions.size === 0;
+  }
+
   /** Adds a call behind the others of its function, unless it is in the queue. */
   add(call: Call): void {
     const calls = this.#functions.get(call.functionId)?.calls ?? new Set();
@@ -23,9 +27,12 @@ export class FunctionTurns<Call extends OfFunction> {
     calls.add(call);
   }
 
-  delete(call: Call): void {
+  /** Returns whether the call was in the queue. */
+  delete(call: Call): boolean {
     const calls = this.#functions.get(call.functionId)?.calls;
-    if (calls?.delete(call) === true && calls.size === 0) this.#functions.delete(call.functionId);
+    if (calls?.delete(call) !== true) return false;
+    if (calls.size === 0) this.#functions.delete(call.functionId);
+    return true;
   }
 
   /** Removes and returns the first call of the function whose turn it is. */

@@ -1,9 +1,11 @@
+import { FunctionTurns, type OfFunction } from './function-turns.ts';
+
 /** Number of calls on a link above which a handler confirms each further one. A handler with default options accepts fewer. */
 export const CONFIRMED_ABOVE = 2_048;
 /** Limit for the calls of a function. The part above {@link CONFIRMED_ABOVE} is free again after a round trip. */
 const UNCONFIRMED_MAX = 2 * CONFIRMED_ABOVE;
 
-interface LimitedCall {
+interface LimitedCall extends OfFunction {
   /** Starts to send the call. */
   begin(): void;
 }
@@ -14,13 +16,11 @@ interface LimitedCall {
  */
 export class UnconfirmedCalls {
   #count = 0;
-  readonly #waiting = new Set<LimitedCall>();
-  /** Stays at the first waiting call. A new iterator would have to skip all deleted ones. */
-  #next = this.#waiting.values();
+  readonly #waiting = new FunctionTurns<LimitedCall>();
   #isScheduled = false;
 
   get isFull(): boolean {
-    return this.#count >= UNCONFIRMED_MAX || this.#waiting.size > 0;
+    return this.#count >= UNCONFIRMED_MAX || !this.#waiting.isEmpty;
   }
 
   /** Begins a call, at once or when there is room. */
@@ -32,9 +32,7 @@ export class UnconfirmedCalls {
   /** Must be called once for each call, when the handler has sent a frame for it or it has ended. */
   delete(call: LimitedCall): void {
     if (!this.#waiting.delete(call)) this.#count--;
-    // An iterator that does not advance keeps deleted calls in memory.
-    else if (this.#waiting.size === 0) this.#next = this.#waiting.values();
-    if (this.#waiting.size === 0 || this.#isScheduled) return;
+    if (this.#waiting.isEmpty || this.#isScheduled) return;
     this.#isScheduled = true;
     // Not at once, because the same signal may be about to abort the waiting calls.
     queueMicrotask(() => this.#beginWaiting());
@@ -42,11 +40,8 @@ export class UnconfirmedCalls {
 
   #beginWaiting(): void {
     this.#isScheduled = false;
-    while (this.#waiting.size > 0 && this.#count < UNCONFIRMED_MAX) {
-      const call = this.#next.next().value as LimitedCall;
-      this.#waiting.delete(call);
-      this.#begin(call);
-    }
+    while (!this.#waiting.isEmpty && this.#count < UNCONFIRMED_MAX)
+      this.#begin(this.#waiting.take() as LimitedCall);
   }
 
   #begin(call: LimitedCall): void {

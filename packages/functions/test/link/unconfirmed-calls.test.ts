@@ -2,10 +2,12 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemRuntime, yieldNow } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
+import { fn } from '../../src/index.ts';
 import { UnconfirmedCalls } from '../../src/link/unconfirmed-calls.ts';
 
 function addAndAbort(unconfirmed: UnconfirmedCalls): WeakRef<object>[] {
-  const calls = Array.from({ length: 10_000 }, () => ({ begin() {} }));
+  const functionId = fn('work').id;
+  const calls = Array.from({ length: 10_000 }, () => ({ functionId, begin() {} }));
   for (const call of calls) unconfirmed.add(call);
   for (const call of calls) unconfirmed.delete(call);
   return calls.map((call) => new WeakRef(call));

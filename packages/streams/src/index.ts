@@ -50,8 +50,9 @@ export { createLoopback, type Loopback, type LoopbackOptions } from './shared-li
 export type { ChannelState, ChannelStats, ChannelView } from './stats.ts';
 export type { Streams, StreamsOptions } from './streams.ts';
 export type { Why } from './why.ts';
-export { type Block, type BlockDatum, BlockWriter, type BlockWriterOptions } from './wire/block.ts';
+export type { Block, BlockDatum } from './wire/block.ts';
 export { BlockCursor, scanBlock } from './wire/block-reader.ts';
+export { BlockWriter, type BlockWriterOptions } from './wire/block-writer.ts';
 export type { Epoch, Sequence } from './wire/messages.ts';
 
 /** Creates the streams of a node, on top of its transport and its catalog. */

@@ -4,8 +4,9 @@ import { runInNewContext } from 'node:vm';
 import { cborCodec, type PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { ConsumerInbox, ProducerInbox } from '../src/consumer/inbox.ts';
-import { type Block, BlockWriter } from '../src/wire/block.ts';
+import type { Block } from '../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../src/wire/block-reader.ts';
+import { BlockWriter } from '../src/wire/block-writer.ts';
 import type { Epoch } from '../src/wire/messages.ts';
 
 setFlagsFromString('--expose-gc');

@@ -1,6 +1,6 @@
 import { abortable, type Codec, DecodeError, toError } from '@mosaik/primitives';
 import { DatumRefusedError, SendManyError } from '../errors.ts';
-import type { BlockWriter } from '../wire/block.ts';
+import type { BlockWriter } from '../wire/block-writer.ts';
 
 /** The progress of a call of `sendMany`. */
 export class Batch<In> {

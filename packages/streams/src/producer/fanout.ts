@@ -12,29 +12,29 @@ import {
 } from '@mosaik/primitives';
 import { StreamCode } from '../codes.ts';
 import { CriteriaIndex } from '../criteria/criteria-index.ts';
-import { type Block, type BlockDatum, BlockWriter } from '../wire/block.ts';
+import type { Block, BlockDatum } from '../wire/block.ts';
+import { BlockWriter } from '../wire/block-writer.ts';
 import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
+import { OpenBlock } from './open-block.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
 import { Backpressure } from './subscribers/backpressure.ts';
+import type { Congestion } from './subscribers/congestion.ts';
 import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
 import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
 import { Receivers } from './subscribers/receivers.ts';
 import type { Subscriber } from './subscribers/subscriber.ts';
 
-/**
- * With more consumers, sending a block takes too long to estimate the end of the turn from the time, so it is detected exactly. Otherwise each
- * datum of a busy sender would get a block of its own, and the event loop would not continue for seconds.
- */
-const FEW_CONSUMERS = 4;
-
 interface FanoutOptions {
   readonly scope: Scope;
   readonly seals: SealScheduler;
+  readonly congestion: Congestion;
+  /** See `SendBudget.pauseOf`. */
+  readonly pause: () => Promise<void> | undefined;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
@@ -65,6 +65,7 @@ export class Fanout {
   readonly #receivers = new Receivers(this.#channels);
   readonly #matches = new Matches(this.#receivers);
   readonly #limit: BlockLimit;
+  readonly #openBlock: OpenBlock;
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
   #next: Sequence;
@@ -74,13 +75,8 @@ export class Fanout {
   #hasSeveralPeers: boolean | undefined;
   #isHeld = false;
   #isReadingDatum = false;
-  #isSealPending = false;
   #isDispatching = false;
   #isAssessmentDue = false;
-  /** Pending while senders wait for the next turn of the event loop, so that the network can make progress. */
-  #turn: Promise<void> | undefined;
-  /** The current turn began by resuming senders that waited after a full block. More data will follow their first datum. */
-  #isBulk = false;
 
   constructor(options: FanoutOptions) {
     const { scope, disconnectLagging, journal, onUndelivered, onJournalFailed } = options;
@@ -93,6 +89,14 @@ export class Fanout {
     this.#dispatchedTo = this.#next;
     const hasJournal = journal !== undefined;
     this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
+    this.#openBlock = new OpenBlock({
+      runtime: scope.runtime,
+      seals: options.seals,
+      consumers: this.#channels,
+      shouldWait: () => this.#shouldCollect(),
+      pause: options.pause,
+      seal: () => this.seal(),
+    });
     this.#criteria = new CriteriaIndex({
       runtime: scope.runtime,
       onMatch: (sequence, channels) => {
@@ -143,7 +147,7 @@ export class Fanout {
 
   /** Pending from a full block until the next turn of the event loop. */
   get nextTurn(): Promise<void> | undefined {
-    return this.#turn;
+    return this.#openBlock.nextTurn;
   }
 
   /** Sets whether senders wait for room. A slow consumer is only charged for a wait while this is true. */
@@ -176,18 +180,16 @@ export class Fanout {
     }
   }
 
-  /**
-   * Completes the addition of a datum. Callers that can wait should await the returned promise: with a journal it resolves when the
-   * datum is persisted, and after a full block in the next turn of the event loop, so that the network can make progress.
-   */
+  /** Completes the addition of a datum. With a journal, returns a promise that resolves when the datum is persisted. */
   taken(datum: unknown): Promise<void> | undefined {
     const sequence = this.#next++;
     const persisted = this.#journalWriter?.current;
     const { hasCriteria } = this;
     if (hasCriteria) this.#select(sequence, datum);
-    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull) this.#sealFull();
-    else if (!this.#isSealPending) this.#scheduleSeal();
-    return persisted ?? this.#turn;
+    if (hasCriteria ? this.#limit.isReached(this.#writer.bytes) : this.#writer.isFull)
+      this.#openBlock.filled();
+    else this.#openBlock.added();
+    return persisted;
   }
 
   /** See {@link Batch.fill}. Adds nothing if criteria or a trace need work for each datum. */
@@ -197,7 +199,7 @@ export class Fanout {
     const bytes = batch.fill(this.#writer, codec, count);
     this.#isReadingDatum = false;
     this.#next = this.#writer.next;
-    if (this.#writer.isFull) this.#sealFull();
+    if (this.#writer.isFull) this.#openBlock.filled();
     return bytes;
   }
 
@@ -257,6 +259,7 @@ export class Fanout {
 
   /** Call this when the queue of a consumer has reached or left one of its limits, or has become empty. */
   queueChanged(channel: Subscriber): void {
+    if (channel.isIdle) this.#openBlock.drained();
     if (this.#isDispatching) this.#isAssessmentDue ||= channel.isFull;
     else this.#backpressure.changed(channel);
   }
@@ -264,7 +267,7 @@ export class Fanout {
   /** Closes the current block and passes it to the journal, or to the consumers if there is none. */
   seal(): void {
     if (this.#writer.isEmpty) return;
-    const block: Block = this.#writer.seal();
+    const block: Block = this.#options.congestion.isHigh ? this.#writer.sealCompact() : this.#writer.seal();
     const { copiedBytes } = this.#limit;
     this.#limit.reset();
     if (this.#journalWriter === undefined) this.#dispatch(block);
@@ -350,36 +353,10 @@ export class Fanout {
     if (isDue) this.#backpressure.assess();
   }
 
-  #scheduleSeal(): void {
-    this.#isSealPending = true;
-    const { seals } = this.#options;
-    if (this.#isBulk || seals.isBusy) this.#sealAfterTurn();
-    else seals.soon(() => this.#sealFirst());
-  }
-
-  #sealAfterTurn(): void {
-    this.#options.seals.afterTurn(() => {
-      this.#isSealPending = false;
-      this.#isBulk = false;
-      this.seal();
-    });
-  }
-
-  #sealFirst(): void {
-    if (this.#channels.size > FEW_CONSUMERS) this.#sealAfterTurn();
-    else this.#isSealPending = false;
-    this.seal();
-  }
-
-  #sealFull(): void {
-    this.seal();
-    this.#turn ??= new Promise((resolve) =>
-      this.#runtime.yieldTo(() => {
-        this.#turn = undefined;
-        this.#isBulk = true;
-        resolve();
-      }),
-    );
+  /** Whether a block that is not full should collect more data. This is Nagle's algorithm (RFC 896), for a congested node only. */
+  #shouldCollect(): boolean {
+    if (!this.#options.congestion.isHigh || this.#journalWriter !== undefined) return false;
+    return this.#channels.size > 0 && this.#channels.values().every(({ isIdle }) => !isIdle);
   }
 
   #updateHeld(): void {

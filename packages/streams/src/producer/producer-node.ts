@@ -35,6 +35,7 @@ import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './shares/share-member.ts';
 import { Shares } from './shares/shares.ts';
 import { Capacity, type SubscriptionRefusal, type SubscriptionRequest } from './subscribers/capacity.ts';
+import type { Congestion } from './subscribers/congestion.ts';
 import { PeerAccounts } from './subscribers/peer-accounts.ts';
 import { RateLimiter } from './subscribers/rate-limiter.ts';
 import { Rejections } from './subscribers/rejections.ts';
@@ -52,6 +53,7 @@ interface ProducerNodeOptions<In> {
   /** Shared by all producers of the node. */
   readonly sends: SendBudget;
   readonly seals: SealScheduler;
+  readonly congestion: Congestion;
   readonly shareSlices: TimeSlices;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
@@ -66,14 +68,9 @@ export class ProducerNode<In> {
   /** Rules for the tickets of consumers. */
   readonly ticketRules: readonly TicketRules[];
   readonly when: When;
+  readonly #options: ProducerNodeOptions<In>;
   readonly #scope: Scope;
-  readonly #discovery: Discovery;
-  readonly #lookUp: (peer: PeerId) => PeerInfo | undefined;
-  readonly #metrics: ProducerMetrics;
   readonly #sends: SendBudget;
-  readonly #seals: SealScheduler;
-  readonly #shareSlices: TimeSlices;
-  readonly #loopback: () => Loopback;
   readonly #tickets: TicketCheck;
   readonly #onPeerChange = (): void => this.#reviewConsumers('changed');
   #fanout: Fanout;
@@ -96,17 +93,12 @@ export class ProducerNode<In> {
   #droppedTooSlow = 0;
 
   constructor(options: ProducerNodeOptions<In>) {
-    const { definition, settings, scope, discovery, lookUp, metrics, sends, loopback } = options;
+    const { definition, settings, scope, discovery, metrics, sends } = options;
     this.definition = definition;
     this.settings = settings;
+    this.#options = options;
     this.#scope = scope;
-    this.#discovery = discovery;
-    this.#lookUp = lookUp;
-    this.#metrics = metrics;
     this.#sends = sends;
-    this.#seals = options.seals;
-    this.#shareSlices = options.shareSlices;
-    this.#loopback = loopback;
     this.ticketRules = [...definition.consumersNeed, ...settings.ticketRules];
     this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers('all'));
     scope.onClose(() => this.#tickets[Symbol.dispose]());
@@ -138,7 +130,7 @@ export class ProducerNode<In> {
   }
 
   get isolation(): string | undefined {
-    return explainIsolation(this.#discovery.stats);
+    return explainIsolation(this.#options.discovery.stats);
   }
 
   get isClosed(): boolean {
@@ -199,7 +191,7 @@ export class ProducerNode<In> {
     this.refused.delete(request.info.peer);
     this.#capacity.addConsumer(request);
     const { share, link, info } = request;
-    void link.ended.then(this.#discovery.watchPeers(info.peer, this.#onPeerChange));
+    void link.ended.then(this.#options.discovery.watchPeers(info.peer, this.#onPeerChange));
     if (share === undefined) this.#open(request);
     else this.#shares.join({ ...request, share });
     return undefined;
@@ -234,7 +226,9 @@ export class ProducerNode<In> {
 
   #newFanout(journal: Journal | undefined): Fanout {
     return new Fanout({
-      seals: this.#seals,
+      seals: this.#options.seals,
+      congestion: this.#options.congestion,
+      pause: () => this.#sends.pauseOf(this, true),
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
       copiedBytes: this.settings.bounds.copiedBytes,
@@ -251,9 +245,9 @@ export class ProducerNode<In> {
       name: this.definition.name,
       scope: this.#scope,
       epoch: this.#epoch,
-      slices: this.#shareSlices,
+      slices: this.#options.shareSlices,
       subscribe: (candidate, stalledMs) => {
-        const { outbound, inbound } = this.#loopback();
+        const { outbound, inbound } = this.#options.loopback();
         this.#open({ ...candidate, link: inbound }, stalledMs);
         return { source: outbound, first: this.next, sentMessages: () => inbound.stats.sentMessages };
       },
@@ -263,9 +257,10 @@ export class ProducerNode<In> {
 
   #target(): SendTarget<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
+    const nextTurn = (): Promise<void> | undefined => this.#fanout.nextTurn ?? this.#sends.pauseOf(this);
     const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
-      const nextTurn = this.#count(1, bytes);
-      return this.#fanout.taken(datum) ?? nextTurn;
+      this.#count(1, bytes);
+      return this.#fanout.taken(datum) ?? nextTurn();
     };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
@@ -274,7 +269,7 @@ export class ProducerNode<In> {
       isOver,
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
-      nextTurn: () => this.#fanout.nextTurn ?? this.#sends.pause,
+      nextTurn,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
@@ -291,16 +286,16 @@ export class ProducerNode<In> {
           this.definition.codec,
           Math.min(count, this.#sends.untilClock),
         );
-        void this.#count(batch.accepted - accepted, bytes);
+        this.#count(batch.accepted - accepted, bytes);
       },
       setWanted: (isWanted) => this.#fanout.setWanted(isWanted),
     };
   }
 
-  #count(datums: number, bytes: number): Promise<void> | undefined {
+  #count(datums: number, bytes: number): void {
     this.#taken += datums;
     this.#takenBytes += bytes;
-    return this.#sends.spendDatums(datums, bytes);
+    void this.#sends.spendDatums(datums, bytes);
   }
 
   #obstacle<T>(datum: T): (MosaikError & { readonly datum: T }) | undefined {
@@ -332,7 +327,7 @@ export class ProducerNode<In> {
     let isChanged = false;
     for (const channel of this.consumers) {
       // A consumer may be missing from the catalog for a while. Its tickets expire nevertheless.
-      const info = this.#lookUp(channel.info.peer) ?? channel.info;
+      const info = this.#options.lookUp(channel.info.peer) ?? channel.info;
       const isNew = !isSame(info, channel.info);
       channel.info = info;
       isChanged ||= isNew;
@@ -366,8 +361,9 @@ export class ProducerNode<In> {
       ...request,
       runtime: this.#scope.runtime,
       shareStalledMs,
-      isLocal: info.peer === this.#discovery.me.peer,
+      isLocal: info.peer === this.#options.discovery.me.peer,
       bounds: this.settings.bounds,
+      congestion: this.#options.congestion,
       egress: this.#egress,
       deliveries: fanout.deliveries,
       dispatched: fanout.dispatched,
@@ -375,7 +371,7 @@ export class ProducerNode<In> {
       epoch: this.epoch,
       next: this.next,
       onQueueChange: () => fanout.queueChanged(channel),
-      onSent: (datums, bytes) => this.#metrics.sent(datums, bytes),
+      onSent: (datums, bytes) => this.#options.metrics.sent(datums, bytes),
     });
     fanout.add(channel);
     void link.ended.then(() => this.#remove(channel, fanout));
@@ -388,7 +384,7 @@ export class ProducerNode<In> {
 
   #onTooSlow(): void {
     this.#droppedTooSlow++;
-    this.#metrics.tooSlow();
+    this.#options.metrics.tooSlow();
     this.#changed();
   }
 

@@ -15,7 +15,7 @@ import {
 } from '@mosaik/primitives';
 import type { StreamDefinition } from '../definition.ts';
 import { FullError, UnsentError } from '../errors.ts';
-import { checkDatumSize, encodeApart } from '../wire/block.ts';
+import { checkDatumSize, encodeApart } from '../wire/block-writer.ts';
 import { Batch, refused } from './batch.ts';
 
 /** Returned for all data that was accepted immediately, so that a datum costs no promise of its own. */

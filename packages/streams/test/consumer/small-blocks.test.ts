@@ -1,7 +1,7 @@
 import type { PeerId } from '@mosaik/primitives';
 import { describe, expect, it } from 'vitest';
 import { ConsumerInbox, type DatumOrigin, ProducerInbox } from '../../src/consumer/inbox.ts';
-import { BlockWriter } from '../../src/wire/block.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 import type { Epoch } from '../../src/wire/messages.ts';
 import { range } from '../support/traffic.ts';
 

@@ -1,8 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CriteriaWriter } from '../../src/producer/subscribers/criteria-writer.ts';
-import { type Block, BlockWriter } from '../../src/wire/block.ts';
+import type { Block } from '../../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../../src/wire/block-reader.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 
 /** Even data matches the criteria, in runs that fill blocks. */
 const runs = fc.array(fc.array(fc.nat({ max: 255 }), { minLength: 1, maxLength: 20 }), { maxLength: 20 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DeliveryTracker } from '../../src/producer/subscribers/delivery-tracker.ts';
-import { type Block, BlockWriter } from '../../src/wire/block.ts';
+import type { Block } from '../../src/wire/block.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 
 function blockOf(first: number, next: number): Block {
   const writer = new BlockWriter();

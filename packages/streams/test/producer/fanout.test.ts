@@ -4,6 +4,7 @@ import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
 import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
+import { Congestion } from '../../src/producer/subscribers/congestion.ts';
 import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
 import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
@@ -22,6 +23,8 @@ function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): F
   return new Fanout({
     scope,
     seals,
+    congestion: new Congestion(new Set()),
+    pause: () => undefined,
     disconnectLagging: true,
     copiedBytes: 1e6,
     onUndelivered: undefined,
@@ -53,6 +56,7 @@ function subscribe(
     info: { peer } as never,
     selector,
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },
+    congestion: new Congestion(new Set()),
     egress: undefined,
     deliveries: undefined,
     dispatched: fanout.dispatched,

@@ -4,7 +4,7 @@ import type { World } from '@mosaik/testing';
 import { CloseCode, type Link, type LinkEnd } from '@mosaik/transport';
 import { describe, expect, it } from 'vitest';
 import { type Producer, StreamCode, stream } from '../../src/index.ts';
-import { BlockWriter } from '../../src/wire/block.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 import {
   type Epoch,
   encodeAccepted,

@@ -1,9 +1,18 @@
-import { ITEMS_PER_TURN, type Runtime } from '@mosaik/primitives';
+import { ITEMS_PER_TURN, type Runtime, yieldNow } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
-import { type Epoch, ProducerClosedError, stream } from '../../src/index.ts';
+import {
+  type Epoch,
+  type Producer,
+  ProducerClosedError,
+  type ProducerOptions,
+  stream,
+} from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
-import { gapsOf, type Item, numbersOf, range, readAll } from '../support/traffic.ts';
+import { flood, gapsOf, type Item, numbersOf, range, readAll } from '../support/traffic.ts';
 
+const ONLINE: ProducerOptions<Item> = { onlineWhen: (subscribed) => subscribed.minimumOf(0) };
+const sentBy = (producers: readonly Producer<Item>[]): number =>
+  producers.reduce((sum, { stats }) => sum + stats.datums, 0);
 const definitions = range(0, ITEMS_PER_TURN + 8).map((index) => stream<Item>(`customer.${index}`));
 
 it('a node closes many streams over several turns, rejects new data at once, and delivers accepted data', () =>
@@ -88,6 +97,45 @@ it('many producers that send without pause let other events run after 4,096 datu
     );
     // Each producer may exceed the limit by the datum with which it learns of it.
     expect(Math.max(...counts)).toBeLessThanOrEqual(4_096 + producers.length);
+  }));
+
+it.each([1_000, 65_000])(
+  'many producers with datums of %i bytes take turns, with about 1 MiB in each turn',
+  (bytes) =>
+    inWorld({ seed: 1 }, async (world) => {
+      const { streams, host } = (await startNodes(world, 'node')).node;
+      const producers = range(0, 2_000).map((index) => streams.producer(stream<Item>(`${index}`), ONLINE));
+      const { counts, count } = turnCounter(host.runtime);
+      const weight = new Uint8Array(bytes);
+      await Promise.all(
+        producers.map(async (producer) => {
+          // All loops begin in the same turn.
+          for (const n of [0, 1]) await producer.send({ n, weight });
+          for (const n of [2, 3]) {
+            count();
+            await producer.send({ n, weight });
+          }
+        }),
+      );
+      expect(Math.max(...counts) * bytes).toBeLessThan(1_500_000);
+    }).then(() => {}),
+);
+
+it('a producer that sends from a timer does not wait for the turns of busy ones', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { streams, host } = (await startNodes(world, 'node')).node;
+    const [quiet, ...busy] = range(0, 500).map((index) => streams.producer(stream<Item>(`${index}`), ONLINE));
+    const flows = busy.map((producer) => flood(producer));
+    const waits: number[] = [];
+    for (const n of range(0, 10)) {
+      await yieldNow(host.runtime);
+      const before = sentBy(busy);
+      await quiet?.send({ n });
+      waits.push(sentBy(busy) - before);
+    }
+    await Promise.all(flows.map((flow) => flow.stop()));
+    // A round of the busy ones has 30,000 datums.
+    expect(Math.max(...waits)).toBeLessThan(2_000);
   }));
 
 it.each(['send', 'sendMany'])(

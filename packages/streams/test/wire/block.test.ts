@@ -4,8 +4,9 @@ import { releaseBuffer } from '@mosaik/transport/link';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { datumCodec, datumDecoder } from '../../src/definition.ts';
-import { BLOCK_BYTES, type Block, BlockWriter } from '../../src/wire/block.ts';
+import { BLOCK_BYTES, type Block } from '../../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../../src/wire/block-reader.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 
 type Place = readonly [sequence: number, datum: number[]];
 
@@ -150,6 +151,22 @@ describe('encoding data in a block', () => {
       expect(shared.every(isGone)).toBe(true);
     }
     expect(lent.filter(isGone).every(({ bytes }) => slabs.includes(bytes.buffer))).toBe(true);
+  });
+
+  it('gives compact blocks memory of their own, which is freed when they were returned', async () => {
+    const writer = new BlockWriter({ isLending: true });
+    const blocks = [1, 2, 3].map((sequence) => {
+      writer.encode(sequence, new Uint8Array(62_000).fill(sequence), inPlace);
+      const block = writer.sealCompact();
+      block.lease?.give(block.bytes.length);
+      return block.bytes;
+    });
+    await Promise.resolve();
+    expect(blocks.map((bytes) => [bytes[100], bytes.buffer.byteLength])).toEqual(
+      blocks.map(({ length }, index) => [index + 1, length]),
+    );
+    for (const bytes of blocks) releaseBuffer(bytes);
+    expect(blocks.map(({ length }) => length)).toEqual([0, 0, 0]);
   });
 
   it('adds nothing if the codec throws, and continues', () => {

@@ -1,7 +1,7 @@
 import { cborCodec } from '@mosaik/primitives';
 import { expect, it } from 'vitest';
-import { BlockWriter, encodeApart } from '../../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../../src/wire/block-reader.ts';
+import { BlockWriter, encodeApart } from '../../src/wire/block-writer.ts';
 
 const codec = cborCodec<{ n: number; body: Uint8Array }>();
 const BYTES = 300_000;

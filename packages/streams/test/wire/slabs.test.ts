@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { datumCodec } from '../../src/definition.ts';
-import { BlockWriter } from '../../src/wire/block.ts';
+import { BlockWriter } from '../../src/wire/block-writer.ts';
 import { returnSlab, SLAB_BYTES, takeSlab } from '../../src/wire/slabs.ts';
 
 it('returned slabs are reused, and former views of them are empty', () => {

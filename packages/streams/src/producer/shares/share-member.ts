@@ -3,7 +3,8 @@ import type { Runtime } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { describeStreamCode, type StreamCode } from '../../codes.ts';
 import { type ChannelView, channelStats } from '../../stats.ts';
-import type { Block, BlockWriter, CopiedDatum } from '../../wire/block.ts';
+import type { Block, CopiedDatum } from '../../wire/block.ts';
+import type { BlockWriter } from '../../wire/block-writer.ts';
 import { encodeFinished, type Sequence } from '../../wire/messages.ts';
 import { BatchSize } from './batch-size.ts';
 

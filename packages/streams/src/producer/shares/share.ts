@@ -11,8 +11,8 @@ import {
 } from '@mosaik/primitives';
 import { type Link, type LinkEnd, LinkEndedError } from '@mosaik/transport';
 import { StreamCode } from '../../codes.ts';
-import { BlockWriter } from '../../wire/block.ts';
 import { BlockCursor, scanBlock } from '../../wire/block-reader.ts';
+import { BlockWriter } from '../../wire/block-writer.ts';
 import {
   decodeFinished,
   decodeProcessed,

@@ -1,5 +1,6 @@
-import { type Block, BlockWriter, type BlockWriterOptions } from '../../wire/block.ts';
+import type { Block } from '../../wire/block.ts';
 import type { BlockCursor } from '../../wire/block-reader.ts';
+import { BlockWriter, type BlockWriterOptions } from '../../wire/block-writer.ts';
 import type { Sequence } from '../../wire/messages.ts';
 
 /** After this many datums that did not match, the consumer receives an empty block with the producer's current position. */

@@ -36,6 +36,16 @@ reportReady(address, {
     for (let sent = 0; sent < count; sent++)
       await (producers[sent % producers.length] as Producer<Datum>).send(payloads['75B'].create(sent));
   },
+  /** Sends datums of 1 kB, with a loop for each stream. */
+  async flood(count = 0) {
+    let left = count;
+    const datum = payloads['1KiB'].create(0);
+    await Promise.all(
+      producers.map(async (producer) => {
+        while (left-- > 0) await producer.send(datum);
+      }),
+    );
+  },
   /** Resolves when this number of further datums has arrived. */
   async receive(count = 0) {
     for (const consumer of consumers.splice(0)) void read(consumer);

@@ -17,6 +17,7 @@ export const manyGrowth: Growth = {
     { title: 'ms until all are subscribed', nameOf },
     { title: 'µs of CPU per stream, both nodes', nameOf: (streams) => `${nameOf(streams)}-cpu` },
     { title: 'datums/s over all', nameOf: (streams) => `${nameOf(streams)}-rate` },
+    { title: 'datums/s of 1 KiB, a loop for each', nameOf: (streams) => `${nameOf(streams)}-flood` },
   ],
 };
 
@@ -28,6 +29,7 @@ interface Figures {
   readonly elapsedMs: number;
   readonly cpuMicros: number;
   readonly perSecond: number;
+  readonly floodPerSecond: number;
 }
 
 /** Measures how long it takes until many new streams between two nodes are subscribed, and their rate, compared with the smallest number. */
@@ -56,6 +58,10 @@ function resultsOf(streams: number, runs: readonly Figures[], fewest: readonly F
       { peerName: about.peerName, name: `${nameOf(streams)}-rate`, unit: 'datums/s' },
       beside('perSecond'),
     ),
+    resultOf(
+      { peerName: about.peerName, name: `${nameOf(streams)}-flood`, unit: 'datums/s' },
+      beside('floodPerSecond'),
+    ),
   ];
 }
 
@@ -72,11 +78,11 @@ async function subscribeAll(streams: number): Promise<Figures> {
   await Promise.all(nodes.map((node) => node.request('subscribe', streams)));
   const elapsedMs = performance.now() - startedAt;
   const cpuMicros = (((await cpuSeconds()) - before) * 1_000_000) / streams;
-  const rate = async (): Promise<number> => {
+  const rate = async (method: 'send' | 'flood'): Promise<number> => {
     const sentAt = performance.now();
-    await Promise.all([consumer.request('receive', DATUMS), producer.request('send', DATUMS)]);
+    await Promise.all([consumer.request('receive', DATUMS), producer.request(method, DATUMS)]);
     return (DATUMS * 1_000) / (performance.now() - sentAt);
   };
-  await rate();
-  return { elapsedMs, cpuMicros, perSecond: await rate() };
+  await rate('send');
+  return { elapsedMs, cpuMicros, perSecond: await rate('send'), floodPerSecond: await rate('flood') };
 }

@@ -22,6 +22,7 @@ import { Introductions } from './consumer/introductions.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import { requireStream, type StreamDefinition } from './definition.ts';
 import { consumerMetrics, producerMetrics } from './metrics.ts';
+import type { Congestion } from './producer/congestion.ts';
 import { ProducerHandle } from './producer/handle.ts';
 import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
@@ -30,15 +31,12 @@ import { SealScheduler } from './producer/seal-scheduler.ts';
 import { SendBudget } from './producer/send-budget.ts';
 import { type ProducerSettings, producerSettings } from './producer/settings.ts';
 import { createAdmission } from './producer/subscribers/admission.ts';
-import { Congestion } from './producer/subscribers/congestion.ts';
 import { LinkPool } from './shared-link/link-pool.ts';
 import type { Streams, StreamsOptions } from './streams.ts';
 import { streamProtocol } from './wire/protocol.ts';
 
 /** Limits the time in which the shares of a node unpack and distribute data in a turn. */
 const SHARE_SLICE = { ms: 10, resumed: 256, renewsAtOnce: true };
-/** Size of each buffer between a producer and a share. Further data waits in the queue of the producer, where it is counted. */
-const SHARE_BUFFER_BYTES = 64 * 1024;
 
 /** A producer and its handles. */
 interface Produced {
@@ -62,7 +60,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #introductions: Introductions;
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
-  readonly #waitingProducers = new Set<Congestion>();
+  readonly #congested = new Set<Congestion>();
   readonly #evaluations: TurnBudget;
   /** A program may close thousands of producers at once. */
   readonly #closes: TurnBudget;
@@ -221,9 +219,9 @@ export class StreamsNode extends Closable implements Streams {
           metrics: producerMetrics(transport.metrics, definition.name),
           sends: this.#sends,
           seals: this.#seals,
-          congestion: new Congestion(this.#waitingProducers),
+          congested: this.#congested,
           shareSlices: this.#shareSlices,
-          loopback: () => this.#links.loopback(SHARE_BUFFER_BYTES),
+          loopback: () => this.#links.loopback(),
         }),
     );
     const { id, name } = definition;

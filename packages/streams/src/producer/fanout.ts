@@ -17,12 +17,13 @@ import { BlockWriter } from '../wire/block-writer.ts';
 import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
+import { Congestion } from './congestion.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import { OpenBlock } from './open-block.ts';
 import type { SealScheduler } from './seal-scheduler.ts';
+import type { SendBudget } from './send-budget.ts';
 import { Backpressure } from './subscribers/backpressure.ts';
-import type { Congestion } from './subscribers/congestion.ts';
 import { DeliveryTracker } from './subscribers/delivery-tracker.ts';
 import { Matches } from './subscribers/matches.ts';
 import { hasOthers } from './subscribers/peer-accounts.ts';
@@ -32,9 +33,9 @@ import type { Subscriber } from './subscribers/subscriber.ts';
 interface FanoutOptions {
   readonly scope: Scope;
   readonly seals: SealScheduler;
-  readonly congestion: Congestion;
-  /** See `SendBudget.pauseOf`. */
-  readonly pause: () => Promise<void> | undefined;
+  /** The congested producers of the node. */
+  readonly congested: Set<Congestion>;
+  readonly sends: SendBudget;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
   readonly copiedBytes: number;
@@ -66,6 +67,7 @@ export class Fanout {
   readonly #matches = new Matches(this.#receivers);
   readonly #limit: BlockLimit;
   readonly #openBlock: OpenBlock;
+  readonly #congestion: Congestion;
   readonly #backpressure: Backpressure;
   readonly #journalWriter: JournalWriter | undefined;
   #next: Sequence;
@@ -89,12 +91,12 @@ export class Fanout {
     this.#dispatchedTo = this.#next;
     const hasJournal = journal !== undefined;
     this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
+    this.#congestion = new Congestion({ scope, channels: this.#channels, congested: options.congested });
     this.#openBlock = new OpenBlock({
       runtime: scope.runtime,
       seals: options.seals,
       consumers: this.#channels,
-      shouldWait: () => this.#shouldCollect(),
-      pause: options.pause,
+      pause: () => options.sends.pauseOf(this, true),
       seal: () => this.seal(),
     });
     this.#criteria = new CriteriaIndex({
@@ -145,9 +147,9 @@ export class Fanout {
     return this.#criteria.size > 0;
   }
 
-  /** Pending from a full block until the next turn of the event loop. */
+  /** Pending while the connections are congested, or when the producer or its node has accepted enough data in this turn of the event loop. */
   get nextTurn(): Promise<void> | undefined {
-    return this.#openBlock.nextTurn;
+    return this.#congestion.pause ?? this.#openBlock.nextTurn ?? this.#options.sends.pauseOf(this);
   }
 
   /** Sets whether senders wait for room. A slow consumer is only charged for a wait while this is true. */
@@ -254,12 +256,12 @@ export class Fanout {
   #channelsChanged(): void {
     this.#hasSeveralPeers = undefined;
     this.#receivers.changed();
+    this.#congestion.end();
     this.#limit.setConsumers({ all: this.#channels.size, withCriteria: this.#criteria.size });
   }
 
   /** Call this when the queue of a consumer has reached or left one of its limits, or has become empty. */
   queueChanged(channel: Subscriber): void {
-    if (channel.isIdle) this.#openBlock.drained();
     if (this.#isDispatching) this.#isAssessmentDue ||= channel.isFull;
     else this.#backpressure.changed(channel);
   }
@@ -267,7 +269,8 @@ export class Fanout {
   /** Closes the current block and passes it to the journal, or to the consumers if there is none. */
   seal(): void {
     if (this.#writer.isEmpty) return;
-    const block: Block = this.#options.congestion.isHigh ? this.#writer.sealCompact() : this.#writer.seal();
+    const isCrowded = this.#congestion.isWidespread || this.#options.sends.isCrowded;
+    const block = isCrowded && this.#writer.isFull ? this.#writer.sealCompact() : this.#writer.seal();
     const { copiedBytes } = this.#limit;
     this.#limit.reset();
     if (this.#journalWriter === undefined) this.#dispatch(block);
@@ -299,6 +302,7 @@ export class Fanout {
   async finish(withinMs: number, turn?: Promise<void>): Promise<readonly Subscriber[]> {
     if (this.#isReadingDatum) await Promise.resolve();
     this.seal();
+    this.#congestion.end();
     await this.#settled(withinMs);
     await turn;
     const channels = [...this.#channels];
@@ -330,7 +334,8 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
-    this.dispatched.bytes += block.bytes.length;
+    const bytes = block.bytes.length;
+    this.dispatched.bytes += bytes;
     this.#matches.distribute(block);
     const channels = this.#receivers.of(block);
     this.deliveries?.open(block, channels.length);
@@ -348,15 +353,10 @@ export class Fanout {
       block.lease?.returned(block.bytes.length);
       this.#isDispatching = false;
     }
+    this.#congestion.queued(bytes);
     const isDue = this.#isAssessmentDue || this.#backpressure.hasFull;
     this.#isAssessmentDue = false;
     if (isDue) this.#backpressure.assess();
-  }
-
-  /** Whether a block that is not full should collect more data. This is Nagle's algorithm (RFC 896), for a congested node only. */
-  #shouldCollect(): boolean {
-    if (!this.#options.congestion.isHigh || this.#journalWriter !== undefined) return false;
-    return this.#channels.size > 0 && this.#channels.values().every(({ isIdle }) => !isIdle);
   }
 
   #updateHeld(): void {

@@ -11,8 +11,6 @@ interface OpenBlockOptions {
   readonly runtime: Runtime;
   readonly seals: SealScheduler;
   readonly consumers: { readonly size: number };
-  /** Whether the block should collect more data, because it could not be sent now. */
-  readonly shouldWait: () => boolean;
   /** See `SendBudget.pauseOf`. */
   readonly pause: () => Promise<void> | undefined;
   /** Closes the block, if it has data, and passes it on. */
@@ -22,7 +20,7 @@ interface OpenBlockOptions {
 /** Decides when a producer seals the block to which it adds data. */
 export class OpenBlock {
   readonly #options: OpenBlockOptions;
-  #sealing: 'none' | 'scheduled' | 'deferred' = 'none';
+  #isSealPending = false;
   #turn: Promise<void> | undefined;
   /** The current turn began by resuming senders that waited after a full block. More data will follow their first datum. */
   #isBulk = false;
@@ -38,7 +36,11 @@ export class OpenBlock {
 
   /** Call this after adding data that has not filled the block. */
   added(): void {
-    if (this.#sealing === 'none') this.#schedule();
+    if (this.#isSealPending) return;
+    this.#isSealPending = true;
+    const { seals } = this.#options;
+    if (this.#isBulk || seals.isBusy) this.#sealAfterTurn();
+    else seals.soon(() => this.#sealFirst());
   }
 
   /** Call this after adding data that has filled the block. */
@@ -53,36 +55,17 @@ export class OpenBlock {
     );
   }
 
-  /** Call this when the queue of a consumer has become empty. */
-  drained(): void {
-    if (this.#sealing === 'deferred') this.#schedule();
-  }
-
-  #schedule(): void {
-    this.#sealing = 'scheduled';
-    const { seals } = this.#options;
-    if (this.#isBulk || seals.isBusy) this.#sealAfterTurn();
-    else seals.soon(() => this.#sealFirst());
-  }
-
   #sealAfterTurn(): void {
     this.#options.seals.afterTurn(() => {
+      this.#isSealPending = false;
       this.#isBulk = false;
-      this.#sealOrDefer();
+      this.#options.seal();
     });
   }
 
   #sealFirst(): void {
-    if (this.#options.consumers.size <= FEW_CONSUMERS) {
-      this.#sealOrDefer();
-      return;
-    }
-    this.#sealAfterTurn();
+    if (this.#options.consumers.size > FEW_CONSUMERS) this.#sealAfterTurn();
+    else this.#isSealPending = false;
     this.#options.seal();
-  }
-
-  #sealOrDefer(): void {
-    this.#sealing = this.#options.shouldWait() ? 'deferred' : 'none';
-    if (this.#sealing === 'none') this.#options.seal();
   }
 }

@@ -24,6 +24,7 @@ import type { ProducerMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
+import type { Congestion } from './congestion.ts';
 import { Fanout } from './fanout.ts';
 import { FINISH_MS, finishOrAlert } from './finish.ts';
 import type { Journal } from './journal.ts';
@@ -35,7 +36,6 @@ import type { ProducerSettings } from './settings.ts';
 import type { ShareMember } from './shares/share-member.ts';
 import { Shares } from './shares/shares.ts';
 import { Capacity, type SubscriptionRefusal, type SubscriptionRequest } from './subscribers/capacity.ts';
-import type { Congestion } from './subscribers/congestion.ts';
 import { PeerAccounts } from './subscribers/peer-accounts.ts';
 import { RateLimiter } from './subscribers/rate-limiter.ts';
 import { Rejections } from './subscribers/rejections.ts';
@@ -53,7 +53,7 @@ interface ProducerNodeOptions<In> {
   /** Shared by all producers of the node. */
   readonly sends: SendBudget;
   readonly seals: SealScheduler;
-  readonly congestion: Congestion;
+  readonly congested: Set<Congestion>;
   readonly shareSlices: TimeSlices;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
@@ -227,8 +227,8 @@ export class ProducerNode<In> {
   #newFanout(journal: Journal | undefined): Fanout {
     return new Fanout({
       seals: this.#options.seals,
-      congestion: this.#options.congestion,
-      pause: () => this.#sends.pauseOf(this, true),
+      congested: this.#options.congested,
+      sends: this.#sends,
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
       copiedBytes: this.settings.bounds.copiedBytes,
@@ -257,10 +257,9 @@ export class ProducerNode<In> {
 
   #target(): SendTarget<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
-    const nextTurn = (): Promise<void> | undefined => this.#fanout.nextTurn ?? this.#sends.pauseOf(this);
     const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
       this.#count(1, bytes);
-      return this.#fanout.taken(datum) ?? nextTurn();
+      return this.#fanout.taken(datum) ?? this.#fanout.nextTurn;
     };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
@@ -269,7 +268,7 @@ export class ProducerNode<In> {
       isOver,
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
-      nextTurn,
+      nextTurn: () => this.#fanout.nextTurn,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;
@@ -363,7 +362,6 @@ export class ProducerNode<In> {
       shareStalledMs,
       isLocal: info.peer === this.#options.discovery.me.peer,
       bounds: this.settings.bounds,
-      congestion: this.#options.congestion,
       egress: this.#egress,
       deliveries: fanout.deliveries,
       dispatched: fanout.dispatched,

@@ -20,7 +20,7 @@ export interface ProducerOptions<In> {
   readonly maxConsumers?: number | undefined;
   /** Maximum rate at which data is sent, in bytes per second, to all consumers together. They take turns. Default: no limit. */
   readonly maxEgressBytesPerSecond?: number | undefined;
-  /** Size of the queue for each consumer, in bytes. Data that is queued for several consumers is held in memory once, apart from about 0.5 MiB for each share that lags. Default 8 MiB. */
+  /** Size of the queue for each consumer, in bytes. Data that is queued for several consumers is held in memory once, apart from about 2 MiB for each share that lags. Default 8 MiB. */
   readonly bufferBytes?: number | undefined;
   /**
    * Disconnects a consumer with `TooSlow` when its queue is full, so that it does not slow down the others. It subscribes again and

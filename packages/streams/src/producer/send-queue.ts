@@ -42,7 +42,7 @@ export interface SendTarget<In> {
   readonly isReadingDatum: () => boolean;
   /** Whether the promises that `put` and `taken` return wait for a journal, which may take long. */
   readonly hasJournal: () => boolean;
-  /** Pending while enough data was accepted in this turn of the event loop. */
+  /** Pending while enough data was accepted in this turn of the event loop, or while the connections are congested. */
   readonly nextTurn: () => Promise<void> | undefined;
   /** Adds an encoded datum, with the trace context in which it was sent. Callers that can wait should await the returned promise. */
   readonly put: (encoded: Uint8Array, datum: In, trace: Uint8Array | undefined) => Promise<void> | undefined;
@@ -111,7 +111,7 @@ export class SendQueue<In> {
     }
     // The last datum may have used up the turn.
     const nextTurn = this.#target.nextTurn();
-    if (nextTurn !== undefined) await nextTurn;
+    if (nextTurn !== undefined) await untilAborted(nextTurn, options.signal);
   }
 
   trySend(datum: In): void {
@@ -209,7 +209,8 @@ export class SendQueue<In> {
     } finally {
       this.#isInBatch = false;
     }
-    return nextTurn() ?? TAKEN;
+    const pause = nextTurn();
+    return pause === undefined ? TAKEN : untilAborted(pause, batch.signal);
   }
 
   #room(batch: Batch<In>): Promise<void> {
@@ -246,11 +247,11 @@ export class SendQueue<In> {
   /** Waits for the journal until the signal is aborted. Without a journal, an accepted datum was sent, and no abort is reported. */
   #persisted(taken: Promise<void> | undefined, options: WaitOptions | undefined): Promise<void> {
     if (taken === undefined) return TAKEN;
-    if (!this.#target.hasJournal()) return taken;
+    if (!this.#target.hasJournal()) return untilAborted(taken, options?.signal);
     const stored = abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
     // A journal in memory stores data within the same turn. A loop of sends would then never let other events run.
     const nextTurn = this.#target.nextTurn();
-    return nextTurn === undefined ? stored : stored.then(() => nextTurn);
+    return nextTurn === undefined ? stored : stored.then(() => untilAborted(nextTurn, options?.signal));
   }
 
   /** Validates, encodes and adds a datum. Only call it while data can be accepted. */
@@ -292,6 +293,11 @@ export class SendQueue<In> {
       throw refused(datum, thrown);
     }
   }
+}
+
+/** Waits for the end of a pause. An abort only shortens it, because the data was accepted. */
+function untilAborted(pause: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  return signal === undefined ? pause : abortable(pause, 'sending to a stream', { signal }).catch(() => {});
 }
 
 function tooManyWaiting<T>(datum: T): UnsentError<T> {

@@ -102,11 +102,11 @@ export class LinkPool {
     return link;
   }
 
-  /** Creates both ends of a link within this node. Neither is served. See `LoopbackOptions.bufferBytes`. */
-  loopback(bufferBytes?: number): Loopback {
+  /** Creates both ends of a link within this node. Neither is served. */
+  loopback(): Loopback {
     const { transport, protocol } = this.#options;
     const { runtime, local } = transport;
-    return createLoopback({ peer: local.peerId, network: local.network, runtime, protocol, bufferBytes });
+    return createLoopback({ peer: local.peerId, network: local.network, runtime, protocol });
   }
 
   /** Returns an object that identifies the shared link of which an outbound link is a part, if there is one. */

@@ -13,8 +13,6 @@ export interface LoopbackOptions<M> {
   readonly runtime: Runtime;
   /** The protocol of the link. */
   readonly protocol: Protocol<M>;
-  /** Size of the send buffer, the receive buffer and the window, in bytes. Default: the buffers of the protocol, and a window of 1 MiB. */
-  readonly bufferBytes?: number | undefined;
 }
 
 /** Both ends of a link from this node to itself. */
@@ -28,18 +26,9 @@ export interface Loopback<M = Uint8Array> {
  * that build on streams use it for the same purpose.
  */
 export function createLoopback<M>(options: LoopbackOptions<M>): Loopback<M> {
-  const { peer, network, runtime, bufferBytes } = options;
-  const buffers =
-    bufferBytes === undefined ? {} : { sendBufferBytes: bufferBytes, receiveBufferBytes: bufferBytes };
-  const protocol = { ...options.protocol, ...buffers };
-  const windowBytes = bufferBytes ?? 1024 * 1024;
+  const { peer, network, runtime, protocol } = options;
   const channels: SubChannel[] = [];
-  const windows = new FlowControl({
-    runtime,
-    rttMs: () => 0,
-    minWindowBytes: windowBytes,
-    sharedBytes: windowBytes,
-  });
+  const windows = new FlowControl({ runtime, rttMs: () => 0, minWindowBytes: 1024 * 1024 });
   const channel: ChannelFactory = (events) => {
     const created = new SubChannel({
       id: 0,

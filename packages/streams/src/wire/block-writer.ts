@@ -275,8 +275,8 @@ export class BlockWriter {
   }
 
   /**
-   * Like {@link BlockWriter.seal}, for a block that will wait. It gets memory of its own size, and its slab is reused at once. Otherwise each of a thousand
-   * writers would keep two slabs in memory.
+   * Like {@link BlockWriter.seal}, for one of many busy writers. The block gets memory of its own size, and the slab goes to the next writer.
+   * Otherwise each of them would keep up to two slabs in memory.
    */
   sealCompact(): Block {
     const block = this.seal();

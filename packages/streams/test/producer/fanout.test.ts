@@ -3,8 +3,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { type Selector, selectorOf } from '../../src/criteria/filter.ts';
 import { Fanout } from '../../src/producer/fanout.ts';
 import { SealScheduler } from '../../src/producer/seal-scheduler.ts';
+import { SendBudget } from '../../src/producer/send-budget.ts';
 import { Backpressure } from '../../src/producer/subscribers/backpressure.ts';
-import { Congestion } from '../../src/producer/subscribers/congestion.ts';
 import { PeerAccounts } from '../../src/producer/subscribers/peer-accounts.ts';
 import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
 import { createLoopback } from '../../src/shared-link/loopback.ts';
@@ -23,8 +23,8 @@ function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): F
   return new Fanout({
     scope,
     seals,
-    congestion: new Congestion(new Set()),
-    pause: () => undefined,
+    congested: new Set(),
+    sends: new SendBudget(scope.runtime),
     disconnectLagging: true,
     copiedBytes: 1e6,
     onUndelivered: undefined,
@@ -56,7 +56,6 @@ function subscribe(
     info: { peer } as never,
     selector,
     bounds: { bytes: 1e6, softBytes: 1e6, copiedBytes: 1e6 },
-    congestion: new Congestion(new Set()),
     egress: undefined,
     deliveries: undefined,
     dispatched: fanout.dispatched,

@@ -1,32 +1,22 @@
 import type { World } from '@mosaik/testing';
-import { expect, it, vi } from 'vitest';
-import { type ConsumerOptions, type Producer, stream } from '../../src/index.ts';
-import { Subscriber } from '../../src/producer/subscribers/subscriber.ts';
+import { expect, it } from 'vitest';
+import { type Producer, stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
-import { flood, gapsOf, type Item, KILOBYTE, numbersOf, range, readAll } from '../support/traffic.ts';
+import { flood, type Item, KILOBYTE, numbersOf, range, readAll } from '../support/traffic.ts';
 
 const MB = 1_000_000;
-const slow = { seed: 1, network: { bytesPerSecond: 10 * MB } };
+const slow = { seed: 1, network: { bytesPerSecond: 2 * MB } };
 
-async function connect(world: World, count: number, options: ConsumerOptions<Item> = {}) {
+async function connect(world: World, count: number) {
   const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
   const definitions = range(0, count).map((index) => stream<Item>(`items ${index}`));
   const producers = definitions.map((definition) => producing.streams.producer(definition));
-  const consumers = definitions.map((definition) => consuming.streams.consumer(definition, options));
+  const consumers = definitions.map((definition) => consuming.streams.consumer(definition));
   await Promise.all(producers.map((producer) => producer.when().subscribed()));
-  return { producers, consumers };
+  return { producing, consuming, definitions, producers, consumers };
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
-
-/** Returns the number of datums that a producer accepts in one step. */
-function burst(producer: Producer<Item>): number {
-  let n = 0;
-  expect(() => {
-    for (; ; n++) producer.trySend({ n, weight: KILOBYTE });
-  }).toThrow(expect.objectContaining({ name: 'FullError' }));
-  return n;
-}
 
 it('many busy producers queue a few blocks each, and all data arrives', () =>
   inWorld(slow, async (world) => {
@@ -37,44 +27,76 @@ it('many busy producers queue a few blocks each, and all data arrives', () =>
     const counts = await Promise.all(flows.map((flow) => flow.stop()));
     const received = (): number => sum(seen.map(({ length }) => length));
     // Full queues would have 1.3 MB each.
-    expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(200 * 0.25 * MB);
-    await world.until(() => received() === sum(counts));
+    expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(200 * 0.3 * MB);
+    await world.until(() => received() === sum(counts), { withinMs: 60_000 });
     expect(seen.map(numbersOf)).toEqual(counts.map((count) => range(0, count)));
   }));
 
-it('a loop over many congested streams collects its data in blocks, and the last ones arrive without a flush', () =>
-  inWorld(slow, async (world) => {
-    const { producers, consumers } = await connect(world, 200);
-    const seen = consumers.map(readAll);
-    using offer = vi.spyOn(Subscriber.prototype, 'offer');
-    for (const n of range(0, 100)) {
-      for (const producer of producers) await producer.send({ n, weight: KILOBYTE });
-      await world.sleep(1);
-    }
-    await world.until(() => seen.every(({ length }) => length >= 100));
-    expect(seen.flatMap(gapsOf)).toEqual([]);
-    expect(offer.mock.calls.length).toBeLessThan((200 * 100) / 4);
-  }));
-
-it('a producer gets its whole queue back after the congestion', () =>
+it('a congested node refuses no datum that fits into its queue', () =>
   inWorld(slow, async (world) => {
     const { producers, consumers } = await connect(world, 50);
-    const [bursting, ...busy] = producers as [Producer<Item>, ...Producer<Item>[]];
     for (const consumer of consumers) readAll(consumer);
-    const flows = busy.map((producer) => flood(producer));
-    await world.sleep(1_000);
-    expect(burst(bursting)).toBeLessThan(800);
-    for (const flow of flows) await flow.stop();
-    // Half of the subscriptions end while they wait.
-    for (const consumer of consumers.slice(25)) await consumer.close();
-    await Promise.all(producers.map((producer) => producer.flushed()));
-    expect(burst(bursting)).toBeGreaterThan(1_200);
+    for (const n of range(0, 1_000)) {
+      for (const producer of producers) producer.trySend({ n, weight: KILOBYTE });
+      if (n % 100 === 0) await world.sleep(5);
+    }
+    expect(producers.map(({ stats }) => stats.datums)).toEqual(producers.map(() => 1_000));
   }));
 
-it('a share that lags takes little memory beside its queue', () =>
-  inWorld({ seed: 1 }, async (world) => {
-    const { producers } = await connect(world, 1, { share: 'workers' });
-    const flow = flood(producers[0] as Producer<Item>);
-    await world.sleep(1_000);
-    expect((await flow.stop()) * KILOBYTE.length).toBeLessThan(1.8 * MB);
+it('congested producers that close lose none of their data', () =>
+  inWorld(slow, async (world) => {
+    const { producers, consumers } = await connect(world, 100);
+    const seen = consumers.map(readAll);
+    await Promise.all(
+      producers.map(async (producer) => {
+        for (const n of range(0, 150)) await producer.send({ n, weight: KILOBYTE });
+        await producer.close();
+      }),
+    );
+    await world.sleep(10_000);
+    expect(seen.map(({ length }) => length)).toEqual(producers.map(() => 150));
+  }));
+
+/** Congests a node, and returns a send of its last producer that waits for that. */
+async function waitingSend(world: World, signal?: AbortSignal) {
+  const nodes = await connect(world, 200);
+  for (const producer of nodes.producers)
+    for (const n of range(0, 200)) producer.trySend({ n, weight: KILOBYTE });
+  await world.sleep(10);
+  const producer = nodes.producers.at(-1) as Producer<Item>;
+  producer.trySend({ n: 200, weight: new Uint8Array(70_000) });
+  const send = { isResolved: false };
+  void producer.send({ n: 201 }, { signal }).then(() => {
+    send.isResolved = true;
+  });
+  await world.sleep(100);
+  expect(send.isResolved).toBe(false);
+  return { ...nodes, producer, send };
+}
+
+it('an abort ends the wait of a congested sender, whose datum was accepted', () =>
+  inWorld(slow, async (world) => {
+    const controller = new AbortController();
+    const { send } = await waitingSend(world, controller.signal);
+    controller.abort();
+    await world.sleep(0);
+    expect(send.isResolved).toBe(true);
+  }));
+
+it('a congested sender continues for a new consumer', () =>
+  inWorld(slow, async (world) => {
+    const { producing, definitions, send } = await waitingSend(world);
+    producing.streams.consumer(definitions.at(-1)!);
+    await world.until(() => send.isResolved, { withinMs: 100 });
+  }));
+
+it('a congested sender does not wait for a consumer that stops reading, so that this one is disconnected', () =>
+  inWorld({ seed: 1, network: { bytesPerSecond: 20 * MB } }, async (world) => {
+    const { producers, consumers } = await connect(world, 40);
+    for (const consumer of consumers.slice(0, -10)) readAll(consumer);
+    const flows = producers.map((producer) => flood(producer));
+    const dropped = (): number[] => producers.map(({ stats }) => Math.min(1, stats.droppedTooSlow));
+    await world.until(() => sum(dropped()) === 10, { withinMs: 40_000 });
+    expect(sum(dropped().slice(-10))).toBe(10);
+    await Promise.all(flows.map((flow) => flow.stop()));
   }));

@@ -48,10 +48,7 @@ it.each([
   'subscriptions that wait for their turn on a slow connection are not dropped: $streams streams with $consumers consumers',
   async ({ streams, consumers }) => {
     await inWorld({ seed: 1, network: { bytesPerSecond: 100_000 } }, async (world) => {
-      const producing = await startNode(world.host('producing'));
-      // Links of the transport would stall, because a simulated connection has no send window in which they could wait for their turn.
-      const bootstrap = [addressOf(producing.host)];
-      const consuming = await startNode(world.host('consuming'), { bootstrap, ownLinksPerPeer: 0 });
+      const { producing, consuming } = await startNodes(world, 'producing', 'consuming');
       const definitions = Array.from({ length: streams }, (_, index) => stream<Item>(`items ${index}`));
       const producers = definitions.map((definition) => producing.streams.producer(definition, options));
       for (const definition of definitions) consumeOn(consuming, consumers, definition);

@@ -7,7 +7,6 @@ import { type ChannelView, channelStats } from '../../stats.ts';
 import { BLOCK_BYTES, type Block } from '../../wire/block.ts';
 import type { BlockCursor } from '../../wire/block-reader.ts';
 import { type Epoch, encodeAccepted, encodeFinished, type Sequence } from '../../wire/messages.ts';
-import type { Congestion } from './congestion.ts';
 import { CriteriaWriter } from './criteria-writer.ts';
 import type { DeliveryTracker } from './delivery-tracker.ts';
 import type { PeerAccount } from './peer-accounts.ts';
@@ -34,7 +33,6 @@ export interface SubscriberOptions {
   readonly isLocal?: boolean;
   readonly selector: Selector | undefined;
   readonly bounds: SubscriberLimits;
-  readonly congestion: Congestion;
   readonly egress: RateLimiter | undefined;
   readonly deliveries: DeliveryTracker | undefined;
   /** Total size of the blocks of the producer so far. */
@@ -63,8 +61,6 @@ export class Subscriber implements LimitedSender {
   #held: Block | undefined;
   /** Size of this block. Its `bytes` may be empty as soon as the link has accepted them. */
   #heldBytes = 0;
-  /** The soft limit when the last block was queued. It must not change unnoticed. */
-  #softBytes = Number.POSITIVE_INFINITY;
   #isWaitingForLink = false;
   #isWaitingForEgress = false;
   #hasTurn = false;
@@ -140,7 +136,8 @@ export class Subscriber implements LimitedSender {
 
   /** Whether the queue has reached its soft limit, so that senders should wait. */
   get isFull(): boolean {
-    return this.queuedBytes >= this.#softBytes || this.#copiedBytes >= this.#options.bounds.copiedBytes / 2;
+    const { softBytes, copiedBytes } = this.#options.bounds;
+    return this.queuedBytes >= softBytes || this.#copiedBytes >= copiedBytes / 2;
   }
 
   /** Whether the queue has reached its hard limit. A single block does not count, because one datum may exceed the limit. */
@@ -235,7 +232,6 @@ export class Subscriber implements LimitedSender {
     // For a shared block the lease was taken by the caller.
     if (own !== shared) own.lease?.give(own.bytes.length);
     this.#queue.tryPush(own);
-    this.#softBytes = this.#options.congestion.limit(this.#options.bounds.softBytes);
     if (this.#criteriaWriter !== undefined) this.account.copiedBytes += own.bytes.length;
     this.#queuedDatums += own.count;
     this.#pump();
@@ -352,13 +348,12 @@ export class Subscriber implements LimitedSender {
       return false;
     }
     this.#isWaitingForLink = true;
-    const wait = this.#options.congestion.send(this.link, block.bytes);
-    if (wait === undefined) {
+    if (this.link.trySendEncoded(block.bytes)) {
       this.#isWaitingForLink = false;
       this.#left(block);
       return true;
     }
-    wait.then(
+    this.link.sendEncoded(block.bytes).then(
       () => {
         this.#isWaitingForLink = false;
         if (this.#isOver) return;

@@ -22,7 +22,6 @@ import { Introductions } from './consumer/introductions.ts';
 import { consumerSettings } from './consumer/settings.ts';
 import { requireStream, type StreamDefinition } from './definition.ts';
 import { consumerMetrics, producerMetrics } from './metrics.ts';
-import type { Congestion } from './producer/congestion.ts';
 import { ProducerHandle } from './producer/handle.ts';
 import type { Journal } from './producer/journal.ts';
 import type { Producer, ProducerOptions } from './producer/producer.ts';
@@ -60,7 +59,7 @@ export class StreamsNode extends Closable implements Streams {
   readonly #introductions: Introductions;
   readonly #sends: SendBudget;
   readonly #seals: SealScheduler;
-  readonly #congested = new Set<Congestion>();
+  readonly #backlog = { bytes: 0 };
   readonly #evaluations: TurnBudget;
   /** A program may close thousands of producers at once. */
   readonly #closes: TurnBudget;
@@ -219,7 +218,7 @@ export class StreamsNode extends Closable implements Streams {
           metrics: producerMetrics(transport.metrics, definition.name),
           sends: this.#sends,
           seals: this.#seals,
-          congested: this.#congested,
+          backlog: this.#backlog,
           shareSlices: this.#shareSlices,
           loopback: () => this.#links.loopback(),
         }),

@@ -2,21 +2,25 @@ import type { Scope, Timer } from '@mosaik/primitives';
 import type { Link } from '@mosaik/transport';
 import { BLOCK_BYTES } from '../wire/block.ts';
 
-/** Number of congested producers that may fill their queues. Those of 32 take about 40 MiB. */
-const FILLING_MAX = 32;
+/** Size of the backlog of a node from which senders wait. A smaller one is needed to bridge short stalls of a peer. */
+const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 /** Interval of the check whether the links still wait for their turn, in ms. One that waits for its consumer instead reports no change. */
 const RECHECK_MS = 1_000;
 
+/** The data that all congested producers of a node have queued. */
+export interface Backlog {
+  bytes: number;
+}
+
 interface CongestionOptions {
   readonly scope: Scope;
-  readonly channels: ReadonlySet<{ readonly link: Link<Uint8Array> }>;
-  /** The congested producers of the node. */
-  readonly congested: Set<Congestion>;
+  readonly channels: ReadonlySet<{ readonly link: Link<Uint8Array>; readonly queuedBytes: number }>;
+  readonly backlog: Backlog;
 }
 
 /**
- * A producer is congested while the links of all its consumers wait for their turn on a connection. If many producers of a node are, their senders wait
- * long before the queues are full. Accepting data is faster than sending it, so a thousand would otherwise queue gigabytes, and deliver little until then.
+ * A producer is congested while the links of all its consumers wait for their turn on a connection. If its node has a large backlog, senders then wait long
+ * before the queues are full. Accepting data is faster than sending it, so a thousand producers would otherwise queue gigabytes, and deliver little until then.
  *
  * Only the promise of a send is delayed. No datum is refused, and no consumer is disconnected for it.
  */
@@ -24,37 +28,48 @@ export class Congestion {
   readonly #options: CongestionOptions;
   /** The links whose flush will end the congestion. */
   readonly #watched = new WeakSet<Link<Uint8Array>>();
-  #current:
-    | { readonly ended: PromiseWithResolvers<void>; readonly recheck: Timer; bytes: number }
-    | undefined;
-  /** Pending while senders should wait. */
-  pause: Promise<void> | undefined;
+  /** Set while the producer is congested. */
+  #recheck: Timer | undefined;
+  /** Its part of the backlog, as of its last block. */
+  #bytes = 0;
+  #pause: PromiseWithResolvers<void> | undefined;
 
   constructor(options: CongestionOptions) {
     this.#options = options;
   }
 
-  /** Whether many producers of the node are congested. */
-  get isWidespread(): boolean {
-    return this.#options.congested.size > FILLING_MAX;
+  /** Pending while senders should wait. */
+  get pause(): Promise<void> | undefined {
+    return this.#pause?.promise;
   }
 
-  /** Call this when a block of this size was queued for the consumers. */
-  queued(bytes: number): void {
-    const current = this.#current ?? (this.#allWait() ? this.#begin() : undefined);
-    if (current === undefined) return;
-    current.bytes += bytes;
-    if (current.bytes >= BLOCK_BYTES && this.isWidespread) this.pause = current.ended.promise;
+  /** Whether the backlog of the node has reached half of its limit. */
+  get isWidespread(): boolean {
+    return this.#options.backlog.bytes >= BACKLOG_BYTES_MAX / 2;
+  }
+
+  /** Call this when a block was queued for the consumers. */
+  queued(): void {
+    if (this.#recheck === undefined && !this.#begin()) return;
+    // The queues share their blocks, so one of them stands for all.
+    const [first] = this.#options.channels;
+    this.#setBytes(first === undefined ? 0 : first.queuedBytes + first.link.stats.unsentBytes);
+    if (this.#bytes >= BLOCK_BYTES && this.#options.backlog.bytes >= BACKLOG_BYTES_MAX)
+      this.#pause ??= Promise.withResolvers();
   }
 
   /** Lets senders continue. Call this when the consumers change. */
   end(): void {
-    if (this.#current === undefined) return;
-    this.#current.recheck.cancel();
-    this.#current.ended.resolve();
-    this.#current = undefined;
-    this.pause = undefined;
-    this.#options.congested.delete(this);
+    this.#recheck?.cancel();
+    this.#recheck = undefined;
+    this.#pause?.resolve();
+    this.#pause = undefined;
+    this.#setBytes(0);
+  }
+
+  #setBytes(bytes: number): void {
+    this.#options.backlog.bytes += bytes - this.#bytes;
+    this.#bytes = bytes;
   }
 
   #allWait(): boolean {
@@ -63,15 +78,15 @@ export class Congestion {
     return channels.size > 0;
   }
 
-  #begin(): { bytes: number; readonly ended: PromiseWithResolvers<void> } {
-    const { scope, channels, congested } = this.#options;
+  /** Returns whether a congestion has begun. */
+  #begin(): boolean {
+    if (!this.#allWait()) return false;
+    const { scope, channels } = this.#options;
     for (const { link } of channels) if (!this.#watched.has(link)) void this.#watch(link);
-    const recheck = scope.every(RECHECK_MS, () => {
+    this.#recheck = scope.every(RECHECK_MS, () => {
       if (!this.#allWait()) this.end();
     });
-    congested.add(this);
-    this.#current = { ended: Promise.withResolvers(), recheck, bytes: 0 };
-    return this.#current;
+    return true;
   }
 
   async #watch(link: Link<Uint8Array>): Promise<void> {

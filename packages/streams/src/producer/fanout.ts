@@ -17,7 +17,7 @@ import { BlockWriter } from '../wire/block-writer.ts';
 import type { Sequence } from '../wire/messages.ts';
 import type { Batch } from './batch.ts';
 import { BlockLimit } from './block-limit.ts';
-import { Congestion } from './congestion.ts';
+import { type Backlog, Congestion } from './congestion.ts';
 import type { Journal } from './journal.ts';
 import { JournalWriter } from './journal-writer.ts';
 import { OpenBlock } from './open-block.ts';
@@ -33,8 +33,7 @@ import type { Subscriber } from './subscribers/subscriber.ts';
 interface FanoutOptions {
   readonly scope: Scope;
   readonly seals: SealScheduler;
-  /** The congested producers of the node. */
-  readonly congested: Set<Congestion>;
+  readonly backlog: Backlog;
   readonly sends: SendBudget;
   readonly disconnectLagging: boolean;
   /** Limit for the copies that are queued for the consumers with criteria of one peer, in bytes. */
@@ -91,7 +90,7 @@ export class Fanout {
     this.#dispatchedTo = this.#next;
     const hasJournal = journal !== undefined;
     this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
-    this.#congestion = new Congestion({ scope, channels: this.#channels, congested: options.congested });
+    this.#congestion = new Congestion({ scope, channels: this.#channels, backlog: options.backlog });
     this.#openBlock = new OpenBlock({
       runtime: scope.runtime,
       seals: options.seals,
@@ -147,9 +146,14 @@ export class Fanout {
     return this.#criteria.size > 0;
   }
 
-  /** Pending while the connections are congested, or when the producer or its node has accepted enough data in this turn of the event loop. */
+  /** Pending when the producer or its node has accepted enough data in this turn of the event loop. */
   get nextTurn(): Promise<void> | undefined {
-    return this.#congestion.pause ?? this.#openBlock.nextTurn ?? this.#options.sends.pauseOf(this);
+    return this.#openBlock.nextTurn ?? this.#options.sends.pauseOf(this);
+  }
+
+  /** Like {@link Fanout.nextTurn}, but also pending while the connections are congested. */
+  get pause(): Promise<void> | undefined {
+    return this.#congestion.pause ?? this.nextTurn;
   }
 
   /** Sets whether senders wait for room. A slow consumer is only charged for a wait while this is true. */
@@ -334,8 +338,7 @@ export class Fanout {
 
   #dispatch(block: Block): void {
     this.#dispatchedTo = block.next;
-    const bytes = block.bytes.length;
-    this.dispatched.bytes += bytes;
+    this.dispatched.bytes += block.bytes.length;
     this.#matches.distribute(block);
     const channels = this.#receivers.of(block);
     this.deliveries?.open(block, channels.length);
@@ -353,7 +356,7 @@ export class Fanout {
       block.lease?.returned(block.bytes.length);
       this.#isDispatching = false;
     }
-    this.#congestion.queued(bytes);
+    this.#congestion.queued();
     const isDue = this.#isAssessmentDue || this.#backpressure.hasFull;
     this.#isAssessmentDue = false;
     if (isDue) this.#backpressure.assess();

@@ -24,7 +24,7 @@ import type { ProducerMetrics } from '../metrics.ts';
 import { safeCall } from '../safe-callback.ts';
 import type { Loopback } from '../shared-link/loopback.ts';
 import { type Epoch, freshEpoch } from '../wire/messages.ts';
-import type { Congestion } from './congestion.ts';
+import type { Backlog } from './congestion.ts';
 import { Fanout } from './fanout.ts';
 import { FINISH_MS, finishOrAlert } from './finish.ts';
 import type { Journal } from './journal.ts';
@@ -53,7 +53,7 @@ interface ProducerNodeOptions<In> {
   /** Shared by all producers of the node. */
   readonly sends: SendBudget;
   readonly seals: SealScheduler;
-  readonly congested: Set<Congestion>;
+  readonly backlog: Backlog;
   readonly shareSlices: TimeSlices;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
@@ -227,7 +227,7 @@ export class ProducerNode<In> {
   #newFanout(journal: Journal | undefined): Fanout {
     return new Fanout({
       seals: this.#options.seals,
-      congested: this.#options.congested,
+      backlog: this.#options.backlog,
       sends: this.#sends,
       scope: this.#scope,
       disconnectLagging: this.settings.disconnectLagging,
@@ -259,7 +259,7 @@ export class ProducerNode<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
     const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
       this.#count(1, bytes);
-      return this.#fanout.taken(datum) ?? this.#fanout.nextTurn;
+      return this.#fanout.taken(datum) ?? this.#fanout.pause;
     };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
@@ -269,6 +269,7 @@ export class ProducerNode<In> {
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
       nextTurn: () => this.#fanout.nextTurn,
+      pause: () => this.#fanout.pause,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;

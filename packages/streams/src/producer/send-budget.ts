@@ -92,7 +92,8 @@ export class SendBudget extends TurnBudget {
   async #resume(): Promise<void> {
     this.#isResuming = true;
     for (const [producer, { resolve }] of this.#busy) {
-      while (this.pause !== undefined) await this.pause;
+      // Not a loop: other senders could use up each new budget first.
+      if (this.pause !== undefined) await this.pause;
       this.#busy.delete(producer);
       resolve();
       this.#idleMicrotasks = 0;

@@ -42,8 +42,10 @@ export interface SendTarget<In> {
   readonly isReadingDatum: () => boolean;
   /** Whether the promises that `put` and `taken` return wait for a journal, which may take long. */
   readonly hasJournal: () => boolean;
-  /** Pending while enough data was accepted in this turn of the event loop, or while the connections are congested. */
+  /** Pending while enough data was accepted in this turn of the event loop. */
   readonly nextTurn: () => Promise<void> | undefined;
+  /** Pending while a call whose data was accepted should not resolve. This includes `nextTurn`. */
+  readonly pause: () => Promise<void> | undefined;
   /** Adds an encoded datum, with the trace context in which it was sent. Callers that can wait should await the returned promise. */
   readonly put: (encoded: Uint8Array, datum: In, trace: Uint8Array | undefined) => Promise<void> | undefined;
   /** Encodes a datum directly into the current block and returns its length in bytes. Throws what the codec throws. */
@@ -60,6 +62,13 @@ interface AdmittedDatum {
   readonly taken: Promise<void> | undefined;
 }
 
+/** A wait for a pause or a signal. */
+interface AbortablePause {
+  readonly pause: Promise<void>;
+  readonly signal: AbortSignal;
+  readonly ended: Promise<void>;
+}
+
 /** Validates and encodes data. Sends that find no room wait in the order of the calls. */
 export class SendQueue<In> {
   readonly #runtime: Runtime;
@@ -73,6 +82,8 @@ export class SendQueue<In> {
   #isInBatch = false;
   /** Size of the last datum that had to wait. Successive data often has about the same size. */
   #lastBytes = 0;
+  /** The sends of a burst share it, because a wait takes several times as long as a send. */
+  #lastWait: AbortablePause | undefined;
 
   constructor(runtime: Runtime, definition: StreamDefinition<In, unknown>, target: SendTarget<In>) {
     this.#runtime = runtime;
@@ -110,8 +121,8 @@ export class SendQueue<In> {
       await rejectPaced(this.#runtime, error);
     }
     // The last datum may have used up the turn.
-    const nextTurn = this.#target.nextTurn();
-    if (nextTurn !== undefined) await untilAborted(nextTurn, options.signal);
+    const pause = this.#target.pause();
+    if (pause !== undefined) await this.#untilAborted(pause, options.signal);
   }
 
   trySend(datum: In): void {
@@ -210,7 +221,7 @@ export class SendQueue<In> {
       this.#isInBatch = false;
     }
     const pause = nextTurn();
-    return pause === undefined ? TAKEN : untilAborted(pause, batch.signal);
+    return pause === undefined ? TAKEN : this.#untilAborted(pause, batch.signal);
   }
 
   #room(batch: Batch<In>): Promise<void> {
@@ -247,11 +258,21 @@ export class SendQueue<In> {
   /** Waits for the journal until the signal is aborted. Without a journal, an accepted datum was sent, and no abort is reported. */
   #persisted(taken: Promise<void> | undefined, options: WaitOptions | undefined): Promise<void> {
     if (taken === undefined) return TAKEN;
-    if (!this.#target.hasJournal()) return untilAborted(taken, options?.signal);
+    if (!this.#target.hasJournal()) return this.#untilAborted(taken, options?.signal);
     const stored = abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
     // A journal in memory stores data within the same turn. A loop of sends would then never let other events run.
-    const nextTurn = this.#target.nextTurn();
-    return nextTurn === undefined ? stored : stored.then(() => untilAborted(nextTurn, options?.signal));
+    const pause = this.#target.pause();
+    return pause === undefined ? stored : stored.then(() => this.#untilAborted(pause, options?.signal));
+  }
+
+  /** Waits for the end of a pause. An abort only shortens it, because the data was accepted. */
+  #untilAborted(pause: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+    if (signal === undefined) return pause;
+    const last = this.#lastWait;
+    if (last?.pause === pause && last.signal === signal) return last.ended;
+    const ended = abortable(pause, 'sending to a stream', { signal }).catch(() => {});
+    this.#lastWait = { pause, signal, ended };
+    return ended;
   }
 
   /** Validates, encodes and adds a datum. Only call it while data can be accepted. */
@@ -293,11 +314,6 @@ export class SendQueue<In> {
       throw refused(datum, thrown);
     }
   }
-}
-
-/** Waits for the end of a pause. An abort only shortens it, because the data was accepted. */
-function untilAborted(pause: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  return signal === undefined ? pause : abortable(pause, 'sending to a stream', { signal }).catch(() => {});
 }
 
 function tooManyWaiting<T>(datum: T): UnsentError<T> {

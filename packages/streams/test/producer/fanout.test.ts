@@ -23,7 +23,7 @@ function createFanout(scope: Scope, seals = new SealScheduler(scope.runtime)): F
   return new Fanout({
     scope,
     seals,
-    congested: new Set(),
+    backlog: { bytes: 0 },
     sends: new SendBudget(scope.runtime),
     disconnectLagging: true,
     copiedBytes: 1e6,

@@ -26,8 +26,8 @@ it('many busy producers queue a few blocks each, and all data arrives', () =>
     await world.sleep(2_000);
     const counts = await Promise.all(flows.map((flow) => flow.stop()));
     const received = (): number => sum(seen.map(({ length }) => length));
-    // Full queues would have 1.3 MB each.
-    expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(200 * 0.3 * MB);
+    // Full queues would have 270 MB.
+    expect((sum(counts) - received()) * KILOBYTE.length).toBeLessThan(120 * MB);
     await world.until(() => received() === sum(counts), { withinMs: 60_000 });
     expect(seen.map(numbersOf)).toEqual(counts.map((count) => range(0, count)));
   }));
@@ -61,7 +61,7 @@ it('congested producers that close lose none of their data', () =>
 async function waitingSend(world: World, signal?: AbortSignal) {
   const nodes = await connect(world, 200);
   for (const producer of nodes.producers)
-    for (const n of range(0, 200)) producer.trySend({ n, weight: KILOBYTE });
+    for (const n of range(0, 500)) producer.trySend({ n, weight: KILOBYTE });
   await world.sleep(10);
   const producer = nodes.producers.at(-1) as Producer<Item>;
   producer.trySend({ n: 200, weight: new Uint8Array(70_000) });
@@ -73,6 +73,27 @@ async function waitingSend(world: World, signal?: AbortSignal) {
   expect(send.isResolved).toBe(false);
   return { ...nodes, producer, send };
 }
+
+it('a loop over many streams does not wait for a frozen peer while the backlog is small', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const { consuming, producers, consumers } = await connect(world, 50);
+    for (const consumer of consumers) readAll(consumer);
+    consuming.host.stall(2_000);
+    const startMs = world.now;
+    for (const n of range(0, 80))
+      for (const producer of producers) await producer.send({ n, weight: new Uint8Array(10_000) });
+    expect(world.now - startMs).toBeLessThan(500);
+  }));
+
+it('a congested sendMany accepts all of its data before it waits', () =>
+  inWorld(slow, async (world) => {
+    const { producer } = await waitingSend(world);
+    const before = producer.stats.datums;
+    const sent = producer.sendMany(range(0, 300).map((n) => ({ n, weight: KILOBYTE })));
+    expect(await Promise.race([sent, world.sleep(100).then(() => 'waiting')])).toBe('waiting');
+    producer.trySend({ n: 0 });
+    expect(producer.stats.datums - before).toBe(301);
+  }));
 
 it('an abort ends the wait of a congested sender, whose datum was accepted', () =>
   inWorld(slow, async (world) => {

@@ -4,7 +4,7 @@ import { BLOCK_BYTES } from '../wire/block.ts';
 
 /** Size of the backlog of a node from which senders wait. A smaller one is needed to bridge short stalls of a peer. */
 const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
-/** Interval of the check whether the links still wait for their turn, in ms. One that waits for its consumer instead reports no change. */
+/** Interval in which the links of a congested producer are checked, in ms. They report nothing but a flush. */
 const RECHECK_MS = 1_000;
 
 /** The data that all congested producers of a node have queued. */
@@ -12,9 +12,16 @@ export interface Backlog {
   bytes: number;
 }
 
+interface CongestedChannel {
+  readonly link: Link<Uint8Array>;
+  readonly queuedBytes: number;
+}
+
 interface CongestionOptions {
   readonly scope: Scope;
-  readonly channels: ReadonlySet<{ readonly link: Link<Uint8Array>; readonly queuedBytes: number }>;
+  readonly channels: ReadonlySet<CongestedChannel>;
+  /** Total size of the blocks of the producer so far. */
+  readonly dispatched: { readonly bytes: number };
   readonly backlog: Backlog;
 }
 
@@ -33,6 +40,8 @@ export class Congestion {
   /** Its part of the backlog, as of its last block. */
   #bytes = 0;
   #pause: PromiseWithResolvers<void> | undefined;
+  /** The value of `dispatched.bytes` when the pause began. */
+  #pausedAtBytes = 0;
 
   constructor(options: CongestionOptions) {
     this.#options = options;
@@ -53,17 +62,18 @@ export class Congestion {
     if (this.#recheck === undefined && !this.#begin()) return;
     // The queues share their blocks, so one of them stands for all.
     const [first] = this.#options.channels;
-    this.#setBytes(first === undefined ? 0 : first.queuedBytes + first.link.stats.unsentBytes);
-    if (this.#bytes >= BLOCK_BYTES && this.#options.backlog.bytes >= BACKLOG_BYTES_MAX)
-      this.#pause ??= Promise.withResolvers();
+    this.#setBytes(first === undefined ? 0 : unsentBytes(first));
+    const { backlog, dispatched } = this.#options;
+    if (this.#pause !== undefined || this.#bytes < BLOCK_BYTES || backlog.bytes < BACKLOG_BYTES_MAX) return;
+    this.#pause = Promise.withResolvers();
+    this.#pausedAtBytes = dispatched.bytes;
   }
 
   /** Lets senders continue. Call this when the consumers change. */
   end(): void {
     this.#recheck?.cancel();
     this.#recheck = undefined;
-    this.#pause?.resolve();
-    this.#pause = undefined;
+    this.#resume();
     this.#setBytes(0);
   }
 
@@ -83,10 +93,21 @@ export class Congestion {
     if (!this.#allWait()) return false;
     const { scope, channels } = this.#options;
     for (const { link } of channels) if (!this.#watched.has(link)) void this.#watch(link);
-    this.#recheck = scope.every(RECHECK_MS, () => {
-      if (!this.#allWait()) this.end();
-    });
+    this.#recheck = scope.every(RECHECK_MS, () => this.#check());
     return true;
+  }
+
+  /** A link is never flushed while it waits for its consumer, or while other senders keep adding data. Senders do not wait for that later data. */
+  #check(): void {
+    const { channels, dispatched } = this.#options;
+    const laterBytes = dispatched.bytes - this.#pausedAtBytes;
+    if (!this.#allWait()) this.end();
+    else if (channels.values().some((channel) => unsentBytes(channel) < laterBytes)) this.#resume();
+  }
+
+  #resume(): void {
+    this.#pause?.resolve();
+    this.#pause = undefined;
   }
 
   async #watch(link: Link<Uint8Array>): Promise<void> {
@@ -96,4 +117,8 @@ export class Congestion {
     this.#watched.delete(link);
     this.end();
   }
+}
+
+function unsentBytes({ link, queuedBytes }: CongestedChannel): number {
+  return queuedBytes + link.stats.unsentBytes;
 }

@@ -90,7 +90,13 @@ export class Fanout {
     this.#dispatchedTo = this.#next;
     const hasJournal = journal !== undefined;
     this.#limit = new BlockLimit({ copiedBytes: options.copiedBytes, hasJournal });
-    this.#congestion = new Congestion({ scope, channels: this.#channels, backlog: options.backlog });
+    const { dispatched } = this;
+    this.#congestion = new Congestion({
+      scope,
+      channels: this.#channels,
+      dispatched,
+      backlog: options.backlog,
+    });
     this.#openBlock = new OpenBlock({
       runtime: scope.runtime,
       seals: options.seals,

@@ -95,6 +95,21 @@ it('a congested sendMany accepts all of its data before it waits', () =>
     expect(producer.stats.datums - before).toBe(301);
   }));
 
+it('a congested sender continues although other senders keep the queue from becoming empty', () =>
+  inWorld(slow, async (world) => {
+    const { producing, consumers, producer, send } = await waitingSend(world);
+    for (const consumer of consumers) readAll(consumer);
+    const feed = (): void => {
+      if (send.isResolved) return;
+      // Faster than the connection, as long as there is room.
+      if ((producer.consumers[0]?.stats.lagBytes ?? 0) < 0.5 * MB)
+        void producer.send({ n: 0, weight: new Uint8Array(60_000) });
+      producing.host.runtime.setTimer(20, feed);
+    };
+    feed();
+    await world.until(() => send.isResolved, { withinMs: 90_000 });
+  }));
+
 it('an abort ends the wait of a congested sender, whose datum was accepted', () =>
   inWorld(slow, async (world) => {
     const controller = new AbortController();

@@ -157,9 +157,9 @@ export class Fanout {
     return this.#openBlock.nextTurn ?? this.#options.sends.pauseOf(this);
   }
 
-  /** Like {@link Fanout.nextTurn}, but also pending while the connections are congested. */
-  get pause(): Promise<void> | undefined {
-    return this.#congestion.pause ?? this.nextTurn;
+  /** Pending while senders should wait for the connections. */
+  get congestion(): Promise<void> | undefined {
+    return this.#congestion.pause;
   }
 
   /** Sets whether senders wait for room. A slow consumer is only charged for a wait while this is true. */

@@ -259,7 +259,7 @@ export class ProducerNode<In> {
     const isOver = (): boolean => this.#isClosed || this.#failure !== undefined;
     const taken = (datum: unknown, bytes: number): Promise<void> | undefined => {
       this.#count(1, bytes);
-      return this.#fanout.taken(datum) ?? this.#fanout.pause;
+      return this.#fanout.taken(datum) ?? this.#fanout.congestion ?? this.#fanout.nextTurn;
     };
     // Functions instead of getters, with which each access to the object would be slow.
     return {
@@ -269,7 +269,7 @@ export class ProducerNode<In> {
       isReadingDatum: () => this.#fanout.isReadingDatum,
       hasJournal: () => this.journal !== undefined,
       nextTurn: () => this.#fanout.nextTurn,
-      pause: () => this.#fanout.pause,
+      congestion: () => this.#fanout.congestion,
       put: (encoded, datum, trace) => {
         // The sender may have changed the datum while it waited. Only the default codec is known to restore it exactly.
         const isRestored = this.#fanout.hasCriteria && this.definition.codec === datumCodec;

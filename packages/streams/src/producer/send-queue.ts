@@ -44,8 +44,8 @@ export interface SendTarget<In> {
   readonly hasJournal: () => boolean;
   /** Pending while enough data was accepted in this turn of the event loop. */
   readonly nextTurn: () => Promise<void> | undefined;
-  /** Pending while a call whose data was accepted should not resolve. This includes `nextTurn`. */
-  readonly pause: () => Promise<void> | undefined;
+  /** Pending while calls whose data was accepted should wait for the connections. */
+  readonly congestion: () => Promise<void> | undefined;
   /** Adds an encoded datum, with the trace context in which it was sent. Callers that can wait should await the returned promise. */
   readonly put: (encoded: Uint8Array, datum: In, trace: Uint8Array | undefined) => Promise<void> | undefined;
   /** Encodes a datum directly into the current block and returns its length in bytes. Throws what the codec throws. */
@@ -110,6 +110,8 @@ export class SendQueue<In> {
 
   async sendMany(datums: readonly In[], options: WaitOptions): Promise<void> {
     const batch = new Batch(datums, options.signal);
+    // Only earlier data counts. Otherwise a loop that sends an array to each of many streams would use one of them at a time.
+    const congestion = this.#target.congestion();
     await this.#takeAll(batch).catch((thrown) => {
       batch.failure ??= toError(thrown);
     });
@@ -121,8 +123,8 @@ export class SendQueue<In> {
       await rejectPaced(this.#runtime, error);
     }
     // The last datum may have used up the turn.
-    const pause = this.#target.pause();
-    if (pause !== undefined) await this.#untilAborted(pause, options.signal);
+    for (const pause of [this.#target.nextTurn(), congestion])
+      if (pause !== undefined) await this.#untilAborted(pause, options.signal);
   }
 
   trySend(datum: In): void {
@@ -261,7 +263,7 @@ export class SendQueue<In> {
     if (!this.#target.hasJournal()) return this.#untilAborted(taken, options?.signal);
     const stored = abortable(taken, 'waiting until a datum is stored, which may still happen,', options);
     // A journal in memory stores data within the same turn. A loop of sends would then never let other events run.
-    const pause = this.#target.pause();
+    const pause = this.#target.congestion() ?? this.#target.nextTurn();
     return pause === undefined ? stored : stored.then(() => this.#untilAborted(pause, options?.signal));
   }
 

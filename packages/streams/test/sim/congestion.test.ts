@@ -95,6 +95,18 @@ it('a congested sendMany accepts all of its data before it waits', () =>
     expect(producer.stats.datums - before).toBe(301);
   }));
 
+it('sendMany does not wait for a congestion that its own data causes', () =>
+  inWorld(slow, async (world) => {
+    const { producing, consuming } = await waitingSend(world);
+    const Late = stream<Item>('late');
+    const producer = producing.streams.producer(Late);
+    readAll(consuming.streams.consumer(Late));
+    await producer.when().subscribed();
+    const items = range(0, 300).map((n) => ({ n, weight: KILOBYTE }));
+    const send = () => Promise.race([producer.sendMany(items), world.sleep(100).then(() => 'waiting')]);
+    expect([await send(), await send()]).toEqual([undefined, 'waiting']);
+  }));
+
 it('a congested sender continues although other senders keep the queue from becoming empty', () =>
   inWorld(slow, async (world) => {
     const { producing, consumers, producer, send } = await waitingSend(world);

@@ -53,7 +53,7 @@ export class Congestion {
   }
 
   /** Whether the backlog of the node has reached half of its limit. */
-  get isWidespread(): boolean {
+  get hasLargeBacklog(): boolean {
     return this.#options.backlog.bytes >= BACKLOG_BYTES_MAX / 2;
   }
 

@@ -279,8 +279,8 @@ export class Fanout {
   /** Closes the current block and passes it to the journal, or to the consumers if there is none. */
   seal(): void {
     if (this.#writer.isEmpty) return;
-    const isCrowded = this.#congestion.isWidespread || this.#options.sends.isCrowded;
-    const block = isCrowded && this.#writer.isFull ? this.#writer.sealCompact() : this.#writer.seal();
+    const savesMemory = this.#congestion.hasLargeBacklog || this.#options.sends.hasManyWaiting;
+    const block = savesMemory && this.#writer.isFull ? this.#writer.sealCompact() : this.#writer.seal();
     const { copiedBytes } = this.#limit;
     this.#limit.reset();
     if (this.#journalWriter === undefined) this.#dispatch(block);

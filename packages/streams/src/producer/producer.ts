@@ -69,6 +69,7 @@ export interface Producer<In> extends AsyncDisposable {
   /**
    * Sends a datum to all consumers whose criteria match. Waits until the producer is online and the queues to the consumers have room.
    * Data is sent in the order of the calls. If the stream is retained, the call also waits until the datum is stored.
+   * If this node has queued 64 MiB for saturated connections, the call may also wait for these after the datum was accepted. An abort only ends that wait.
    *
    * @throws {DatumRefusedError} when the schema rejects the datum, or it cannot be encoded.
    * @throws {ProducerClosedError} when the producer is closed, or is closed while this call waits. The error carries the datum.

@@ -17,7 +17,7 @@ const IDLE_MICROTASKS = 4;
 /** Producers that send within this number of microtasks after the start of a pause have helped to cause it. */
 const NEW_PAUSE_MICROTASKS = 16;
 /** With more busy producers, the garbage collector tends to free their slabs between their turns. */
-const CROWD = 32;
+const FEW_PRODUCERS = 32;
 
 /** Limits the time that the producers of a node, and the application that creates their data, take in a turn of the event loop. */
 export class SendBudget extends TurnBudget {
@@ -45,8 +45,8 @@ export class SendBudget extends TurnBudget {
   }
 
   /** Whether many producers wait for their part of a turn. */
-  get isCrowded(): boolean {
-    return this.#busy.size > CROWD;
+  get hasManyWaiting(): boolean {
+    return this.#busy.size > FEW_PRODUCERS;
   }
 
   /** Counts datums with their encoded size, and returns {@link TurnBudget.pause}. */

@@ -99,7 +99,7 @@ export class Replication {
     const count = (run: StoredRun): void => {
       mirror = { ...run, machine: this.#options.machineOf(peer), link: number };
       this.#mirrors.set(peer, mirror);
-      this.#update(log);
+      this.update(log);
     };
     // A mirror reports again only when its log grows, which may wait for this confirmation.
     const countAgain = (): void => {
@@ -120,11 +120,12 @@ export class Replication {
       }
     } finally {
       unwatch?.();
-      if (this.#mirrors.get(peer) === mirror && this.#mirrors.delete(peer)) this.#update(log);
+      if (this.#mirrors.get(peer) === mirror && this.#mirrors.delete(peer)) this.update(log);
     }
   }
 
-  #update(log: ReplicatedLog): void {
+  /** Resolves the sends that no longer have to wait. Retention calls it, too, because a mirror does not report data that it has missed. */
+  update(log: ReplicatedLog): void {
     const { scope } = this.#options;
     const { first, next } = log.extent;
     // Retention has emptied the log, so no newer data can confirm the waiting sends.

@@ -49,7 +49,9 @@ export class Trimmer {
   /** Removes the data now. */
   async trim(): Promise<void> {
     const below = await this.#below();
-    if (below > this.#log.storage.extent.first) await this.#log.storage.trim(below);
+    if (below <= this.#log.storage.extent.first) return;
+    await this.#log.storage.trim(below);
+    this.#log.replication?.update(this.#log);
   }
 
   async #run(signal: AbortSignal): Promise<void> {

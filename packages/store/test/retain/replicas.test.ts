@@ -3,6 +3,7 @@ import { type Producer, stream } from '@mosaik/streams';
 import type { World } from '@mosaik/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { memory, type Retained } from '../../src/index.ts';
+import { ServedLog } from '../../src/serve/served-log.ts';
 import { LogDisk } from '../simulated-disk.ts';
 import { startBusyNode } from '../support/busy-node.ts';
 import { inWorld, type Node, range, restart, startNode, startNodes } from '../support/cluster.ts';
@@ -308,6 +309,27 @@ describe('retain with replicas', () => {
       expect(retained.logs[0]?.extent.first).toBe(1);
       expect(await isPending(world, sent)).toBe(true);
       await mirrorOn(mirroring);
+      expect(await isPending(world, sent)).toBe(false);
+    });
+  });
+
+  it('ends the wait for a datum that expires while a connected mirror reads it', async () => {
+    await inWorld({ seed: 9 }, async (world) => {
+      const { read } = ServedLog.prototype;
+      using _slow = vi.spyOn(ServedLog.prototype, 'read').mockImplementation(async function (
+        this: ServedLog,
+        ...range
+      ) {
+        if (this.isOwn) await world.sleep(5_000);
+        return read.apply(this, range);
+      });
+      const { producing, mirroring } = await startNodes(world, 'producing', 'mirroring');
+      const storage = new LogDisk().mount(producing.host.runtime);
+      await producing.store.retain(Numbers, { storage, replicas: 2, retention: { maxAgeMs: 10_000 } });
+      const sent = producing.streams.producer(Numbers).send(1);
+      await world.sleep(8_000);
+      await mirrorOn(mirroring);
+      await world.sleep(60_000);
       expect(await isPending(world, sent)).toBe(false);
     });
   });

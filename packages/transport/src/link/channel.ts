@@ -1,4 +1,6 @@
+import { reuseMemory } from '@mosaik/primitives';
 import { concatBytes } from '@noble/hashes/utils.js';
+import { HEADER_BYTES } from './frame.ts';
 
 /**
  * Events that a channel reports to its link. They are not emitted during a call of the link, with two exceptions: `data` during
@@ -8,7 +10,7 @@ export interface ChannelEvents {
   /**
    * Bytes arrived, in order. The link copies what it keeps, so the channel can reuse their memory.
    *
-   * @param isStable promises that the memory is never written again. The link then keeps views of it.
+   * @param isStable hands the memory over to the link, which then keeps views of it. The channel must not use it again.
    */
   data(chunk: Uint8Array, isStable?: boolean): void;
   /** The channel has room again after {@link Channel.write} returned false. */
@@ -59,6 +61,22 @@ const COPIED_PART = 8;
 /** Prepares received bytes for a queue. A small chunk is copied, because a view would keep all of its memory. */
 export function keptChunk(chunk: Uint8Array): Uint8Array {
   return chunk.length < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
+}
+
+/** Size from which a message is worth a new `ArrayBuffer`. */
+const RENEWED_BYTES_MIN = 8 * 1024;
+
+/**
+ * Moves a received message that has waited in a queue to a new `ArrayBuffer`, without a copy. Use only the result afterwards. Messages that
+ * are small or share their memory stay unchanged.
+ *
+ * The old buffer has survived scavenges, so only a full garbage collection would free its memory. The next scavenge frees the new one.
+ */
+export function renewedMessage(message: Uint8Array): Uint8Array {
+  if (message.length < RENEWED_BYTES_MIN) return message;
+  const { length, byteOffset, buffer } = message;
+  const isAlone = byteOffset === HEADER_BYTES && buffer.byteLength === byteOffset + length;
+  return isAlone ? reuseMemory(message).subarray(HEADER_BYTES) : message;
 }
 
 /** Number of queued chunks from which on small ones are joined, and the maximum size of a joined one. */

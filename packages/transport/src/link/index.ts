@@ -19,6 +19,7 @@ export {
   type ChannelFactory,
   joinLastChunks,
   keptChunk,
+  renewedMessage,
 } from './channel.ts';
 export { lengthOf, splitAt } from './chunks.ts';
 export { type CreateLinkOptions, createLink } from './create-link.ts';

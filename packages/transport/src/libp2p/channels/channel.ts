@@ -1,4 +1,5 @@
 import type { Stream, StreamCloseEvent } from '@libp2p/interface';
+import { freeMemory } from '@mosaik/primitives';
 import type { FlowControl } from '../../adapter/flow-control.ts';
 import type { Channel, ChannelEnd, ChannelEvents, ChannelFactory } from '../../link/channel.ts';
 import { lengthOf, splitAt } from '../../link/chunks.ts';
@@ -79,7 +80,11 @@ class StreamChannel implements Channel, WaitingSender {
     this.setIdle(false);
     stream.onBytes = (bytes) => this.#onBytes(bytes);
     stream.addEventListener('message', ({ data }) => {
-      for (const bytes of data instanceof Uint8Array ? [data] : data) this.#onBytes(bytes);
+      for (const bytes of data instanceof Uint8Array ? [data] : data) {
+        this.#onBytes(bytes);
+        // The muxer has copied data that had to wait. It is old by now, so only a full garbage collection would free it.
+        if (bytes.length > SMALL_BYTES && bytes.length === bytes.buffer.byteLength) freeMemory(bytes);
+      }
     });
     stream.addEventListener('drain', () => queueMicrotask(() => this.#guard(() => this.#onDrain())));
     // After the last data, a pause has no effect on the sender. It would only delay the confirmation of the end.

@@ -1,5 +1,5 @@
 /** Number of deletions after which an empty map is replaced. */
-const DELETIONS_MIN = 1_024;
+const DELETIONS_MIN = 16;
 
 /**
  * A `Map` that lives long, for entries that do not, such as pending calls.

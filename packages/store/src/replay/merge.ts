@@ -1,5 +1,5 @@
 import { invariant, type PeerId, type WaitOptions } from '@mosaik/primitives';
-import { BlockCursor, type Epoch, FairQueue, type Sequence, SourceQueue } from '@mosaik/streams';
+import { type BlockCursor, type Epoch, FairQueue, type Sequence, SourceQueue } from '@mosaik/streams';
 import type { Sink } from '../fetch/sink.ts';
 import type { LogIdentity, RetainedBlock } from '../log/log-storage.ts';
 import type { CursorPosition } from './cursor.ts';
@@ -204,7 +204,7 @@ export class Merge extends FairQueue<MergeItem, LogQueue> {
       return this.#mark();
     }
     source.isOver = false;
-    this.#cursor = item.cursor ?? new BlockCursor(item.block);
+    this.#cursor = item.cursor ?? this.cursorOf(item.block);
     source.lastMs = item.block.timeMs;
     this.#item = item;
     return undefined;

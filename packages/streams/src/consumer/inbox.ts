@@ -1,8 +1,7 @@
 import { invariant, type PeerId, type WaitOptions } from '@mosaik/primitives';
-import { renewedMessage } from '@mosaik/transport/link';
 import { FairQueue, SourceQueue } from '../reading/fair-queue.ts';
 import type { Block } from '../wire/block.ts';
-import { BlockCursor } from '../wire/block-reader.ts';
+import type { BlockCursor } from '../wire/block-reader.ts';
 import type { Epoch, Sequence } from '../wire/messages.ts';
 import type { Gap } from './consumer.ts';
 import { packBlock, unpackBlock } from './packed-blocks.ts';
@@ -166,15 +165,11 @@ export class ConsumerInbox extends FairQueue<InboxItem, ProducerInbox> {
     return { block, epoch: this.#epoch as Epoch, packed };
   }
 
-  #cursorOf({ bytes, count }: Block): BlockCursor {
-    return new BlockCursor({ bytes: this.source?.isEmpty ? bytes : renewedMessage(bytes), count });
-  }
-
   #enter(item: InboxItem): void {
     this.#gaps = 'gaps' in item ? item.gaps : [];
     this.#gapsTaken = 0;
     this.#block = 'block' in item ? item.block : undefined;
-    this.#cursor = 'block' in item ? (item.cursor ?? this.#cursorOf(item.block)) : undefined;
+    this.#cursor = 'block' in item ? (item.cursor ?? this.cursorOf(item.block)) : undefined;
     this.#packed = 'block' in item ? item.packed : undefined;
     this.#report = 'block' in item ? item.report : undefined;
     if ('block' in item) this.#epoch = item.epoch;

@@ -1,4 +1,7 @@
 import { IndexedQueue, Queue, type QueueBounds, type WaitOptions } from '@mosaik/primitives';
+import { renewedMessage } from '@mosaik/transport/link';
+import type { Block } from '../wire/block.ts';
+import { BlockCursor } from '../wire/block-reader.ts';
 
 interface SourceQueueOptions<Item extends {}> extends QueueBounds<Item> {
   /** Called when the source has received an item. */
@@ -96,6 +99,11 @@ export abstract class FairQueue<Item extends {}, Source extends SourceQueue<Item
       this.left = DATUMS_PER_TURN;
     }
     return item;
+  }
+
+  /** Begins to read a received block of the last item. Its `bytes` must not be used afterwards. */
+  protected cursorOf({ bytes, count }: Pick<Block, 'bytes' | 'count'>): BlockCursor {
+    return new BlockCursor({ bytes: this.source?.isEmpty ? bytes : renewedMessage(bytes), count });
   }
 
   /** Whether the source has used its turn and another one waits. Without another one, the source begins its next turn. */

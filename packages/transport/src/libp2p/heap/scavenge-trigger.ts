@@ -6,9 +6,12 @@ const MIB = 1024 * 1024;
 const CHECK_BYTES_MIN = MIB / 4;
 /** A check visits each page of the heap, and takes 0.07 ms with 400 MB. The traffic between two is at least this part of the heap's size. */
 const CHECK_HEAP_SHARE = 1 / 256;
+const CHECK_BYTES_MAX = 2 * MIB;
 /** Growth of all buffers at which they are collected. V8 starts a full collection at 8 MiB or more, and at a tenth of a large heap. */
 const GROWTH_BYTES_MIN = 4 * MIB;
 const GROWTH_HEAP_SHARE = 1 / 20;
+/** V8 never lets buffers grow by more than 64 MiB, and may count freed ones until the next scavenge. */
+const GROWTH_BYTES_MAX = 12 * MIB;
 /** A single buffer of this size starts a full collection anyway. */
 const HUGE_BYTES = 8 * MIB;
 /** Size of a heap from which a forced full collection is worse than a late scavenge. */
@@ -48,14 +51,19 @@ export class ScavengeTrigger {
 
   #check(): void {
     const { objectBytes, bufferBytes } = this.#heap.sizes();
-    this.#bytesUntilCheck = Math.max(CHECK_BYTES_MIN, CHECK_HEAP_SHARE * objectBytes);
+    this.#bytesUntilCheck = clamp(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MIN, CHECK_BYTES_MAX);
     const hasHugeBuffer = bufferBytes - this.#bufferBytes >= HUGE_BYTES + this.#bytesUntilCheck;
     this.#bufferBytes = bufferBytes;
     if (hasHugeBuffer || bufferBytes < this.#baseBytes) this.#baseBytes = bufferBytes;
-    if (bufferBytes - this.#baseBytes < Math.max(GROWTH_BYTES_MIN, GROWTH_HEAP_SHARE * objectBytes)) return;
+    const growthBytes = clamp(GROWTH_HEAP_SHARE * objectBytes, GROWTH_BYTES_MIN, GROWTH_BYTES_MAX);
+    if (bufferBytes - this.#baseBytes < growthBytes) return;
     this.#heap.scavenge();
     this.#baseBytes = bufferBytes;
   }
+}
+
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(Math.max(value, min), max);
 }
 
 const marking = new MarkingMonitor();
@@ -66,6 +74,7 @@ let isScheduled = false;
 export const v8Heap: Heap = {
   sizes() {
     const statistics = process.getBuiltinModule('node:v8').getHeapStatistics();
+    marking.recordBuffers(statistics.external_memory);
     return { objectBytes: statistics.used_heap_size, bufferBytes: statistics.external_memory };
   },
   scavenge() {
@@ -80,7 +89,7 @@ export const v8Heap: Heap = {
 function scavengeUnlessMarking(): void {
   isScheduled = false;
   collect ??= collectorOfNewContext() ?? exposeCollector();
-  if (!marking.mayBeMarking()) collect?.({ type: 'minor' });
+  if (!marking.mayBeMarking(v8Heap.sizes().bufferBytes)) collect?.({ type: 'minor' });
 }
 
 function collectorOfNewContext(): NodeJS.GCFunction | undefined {

@@ -56,6 +56,10 @@ describe('the trigger for scavenges', () => {
     expect(receive({}).peakBytes).toBeLessThanOrEqual(10 * MIB);
   });
 
+  it('has the buffers of a huge heap collected long before they grow by the 64 MiB that V8 allows', () => {
+    expect(receive({ objectBytes: 4096 * MIB }).peakBytes).toBeLessThanOrEqual(20 * MIB);
+  });
+
   it.each([
     ['the buffers are freed without it', { freedBy: 'program' }],
     ['each message causes a full collection', { messageBytes: 10 * MIB }],
@@ -65,7 +69,7 @@ describe('the trigger for scavenges', () => {
 
   it.each([
     [0, 50],
-    [1024 * MIB, 4],
+    [1024 * MIB, 16],
   ])(
     'with a heap of %i bytes, runs at most %i scavenges if the program keeps all buffers',
     (objectBytes, max) => {
@@ -90,12 +94,18 @@ describe('the trigger for scavenges', () => {
     expect(await collectionsAfter(`${before} await startMarking();`)).toEqual([]);
   });
 
+  it('does not force V8 to finish a full collection that a buffer has begun just before the scavenge', async () => {
+    const steps = `await scavenge(); gc(); await scavenge();
+      setImmediate(() => { globalThis.buffers = [new Uint8Array(70_000_000), new Uint8Array(500_000)]; });`;
+    expect(await collectionsAfter(steps)).toEqual(['IncrementalMarking']);
+  });
+
   it('runs scavenges in a large heap again when the full collection has ended', async () => {
     expect(await collectionsAfter('await scavenge(); await startMarking(); gc();')).toContain('Scavenge');
   });
 
   it('checks a large heap less often', () => {
-    expect(receive({ objectBytes: 2048 * MIB }).checks).toBeLessThan(receive({}).checks / 20);
+    expect(receive({ objectBytes: 2048 * MIB }).checks).toBeLessThan(receive({}).checks / 7);
   });
 
   it.each([

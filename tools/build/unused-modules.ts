@@ -221,6 +221,12 @@ export const UNUSED: readonly UnusedCode[] = [
     reason: 'mosaik uses its own connections',
   },
   {
+    module: '@libp2p/utils/dist/src/abstract-message-stream.js',
+    names: ['onRemoteCloseRead'],
+    onlyInBrowsers: true,
+    reason: 'Yamux cannot close only the reading side of a stream',
+  },
+  {
     module: 'libp2p/dist/src/components.js',
     names: ['checkServiceDependencies'],
     onlyInBrowsers: true,
@@ -229,7 +235,10 @@ export const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/registrar.js',
-    names: ['register', 'unregister', 'use', 'unuse', '_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
+    names: [
+      ...['register', 'unregister', 'getTopologies', 'use', 'unuse'],
+      ...['_onDisconnect', '_onPeerUpdate', '_onPeerIdentify'],
+    ],
     onlyInBrowsers: true,
     isCalled: true,
     reason: 'mosaik registers no topologies and no middleware',
@@ -269,7 +278,14 @@ export const UNUSED: readonly UnusedCode[] = [
   },
   {
     module: 'libp2p/dist/src/transport-manager.js',
-    names: ['remove', 'removeAll', 'unlisten', 'closeListener', 'ipv6Unsupported'],
+    names: [
+      'remove',
+      'removeAll',
+      'unlisten',
+      'closeListener',
+      'ipv6Unsupported',
+      'listenTransportForMultiaddr',
+    ],
     // A tab listens on no IP addresses, and tolerates no failure.
     pattern:
       /^ {8}if \(this\.(ipv6Unsupported|faultTolerance).*?^ {8}\}|, you may need to remove.*?NO_FATAL/gms,

@@ -60,6 +60,10 @@ export class InFlightSet<T> implements Iterable<T> {
     return this.#items.size;
   }
 
+  has(item: T): boolean {
+    return this.#items.has(item);
+  }
+
   add(item: T): void {
     this.#items.set(item, item);
   }

@@ -170,6 +170,7 @@ export class CallerNode {
   }
 
   #begin(payload: Uint8Array | RequestSender, call: CallStart & { readonly output: SingleResponse }): void {
+    if (typeof payload !== 'function') call.output.request = payload;
     if (typeof payload === 'function' || this.#hedgeDelay === undefined)
       call.output.call = this.#start(payload, call);
     else this.#startHedged(payload, call, this.#hedgeDelay);

@@ -1,4 +1,6 @@
+import { freeMemory } from '@mosaik/primitives';
 import type { CallError } from '../errors.ts';
+import { PART_BYTES_MAX } from '../link/frame.ts';
 import type { CallOutput } from './call-contract.ts';
 import type { PendingCall } from './pending-call.ts';
 
@@ -6,6 +8,8 @@ import type { PendingCall } from './pending-call.ts';
 export class SingleResponse implements CallOutput {
   /** The call, which is cancelled if further responses follow. */
   call: PendingCall | undefined;
+  /** The encoded request. No attempt needs it after the response, so a large one is freed then. */
+  request: Uint8Array | undefined;
   readonly #decode: (response: Uint8Array) => unknown;
   readonly #resolve: (response: unknown) => void;
   readonly #reject: (error: unknown) => void;
@@ -23,6 +27,7 @@ export class SingleResponse implements CallOutput {
   onResponse(response: Uint8Array | undefined, isLast: boolean): void {
     // Only a faulty handler sends further responses.
     if (!isLast) this.call?.cancel();
+    if (this.request !== undefined && this.request.length > PART_BYTES_MAX) freeMemory(this.request);
     try {
       this.#resolve(this.#decode(response as Uint8Array));
     } catch (thrown) {

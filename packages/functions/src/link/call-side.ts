@@ -1,5 +1,15 @@
-import { DecodeError, type FunctionId, invariant } from '@mosaik/primitives';
-import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
+import { DecodeError, type FunctionId, freeMemory, invariant } from '@mosaik/primitives';
+import { freeWhenSent } from '@mosaik/transport';
+import {
+  decodeCredit,
+  encodeCredit,
+  encodeFrame,
+  Flag,
+  type Frame,
+  Kind,
+  PART_BYTES_MAX,
+  PART_BYTES_MIN,
+} from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
 import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
@@ -12,6 +22,8 @@ interface CallSideOptions {
   readonly multiplexer: Multiplexer;
   /** Size of the streamed messages that the other side accepts at first. */
   readonly credit: number;
+  /** Whether another attempt may send the same message. Otherwise the memory of a large one is freed when it was sent. */
+  readonly isRepeatable?: boolean;
 }
 
 /**
@@ -42,15 +54,17 @@ export abstract class CallSide implements LinkCall {
   /** Size of the messages that were read and that the other side does not know about yet. */
   #readBytes = 0;
   #isOver = false;
+  readonly #isRepeatable: boolean;
   #wake: (() => void) | undefined;
   /** Source of the messages of this side. */
   #source: AnyIterator | undefined;
 
-  constructor({ id, functionId, multiplexer, credit }: CallSideOptions) {
+  constructor({ id, functionId, multiplexer, credit, isRepeatable = false }: CallSideOptions) {
     this.id = id;
     this.functionId = functionId;
     this.multiplexer = multiplexer;
     this.#credit = credit;
+    this.#isRepeatable = isRepeatable;
     multiplexer.add(this);
   }
 
@@ -142,16 +156,24 @@ export abstract class CallSide implements LinkCall {
     const end = start + (isLarge ? this.multiplexer.partBytes : PART_BYTES_MAX);
     if (end < message.length) {
       this.#sentBytes = end;
-      return this.encodePart(Flag.Continued, message.subarray(start, end));
+      return this.#largePart(Flag.Continued, message.subarray(start, end));
     }
     if (isLarge) this.multiplexer.endLarge(this);
     this.#message = undefined;
     this.#sentBytes = 0;
     this.#resume();
-    return this.encodePart(
-      this.#isLastMessage ? Flag.Last : 0,
-      start === 0 ? message : message.subarray(start),
-    );
+    const flags = this.#isLastMessage ? Flag.Last : 0;
+    if (!isLarge) return this.encodePart(flags, message);
+    const frame = this.#largePart(flags, message.subarray(start));
+    if (!this.#isRepeatable) freeMemory(message);
+    return frame;
+  }
+
+  /** Encodes a part of a large message. Such frames would otherwise cause frequent garbage collections. */
+  #largePart(flags: number, part: Uint8Array): Uint8Array {
+    const frame = this.encodePart(flags, part);
+    if (part.length > 2 * PART_BYTES_MIN) freeWhenSent(frame);
+    return frame;
   }
 
   /** Returns the last frame once, after all messages. */

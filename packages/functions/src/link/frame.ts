@@ -60,7 +60,8 @@ export function needsConfirmation(attempt: number | undefined): boolean {
 }
 
 const KIND_BITS = 0x07;
-const HEAD_BYTES = 5;
+/** Size of a frame without its body. */
+export const HEAD_BYTES = 5;
 const ID_BYTES = 32;
 /** Id of the function, remaining time and reason for the attempt. */
 const CALL_HEAD_BYTES = ID_BYTES + 5;

@@ -1,3 +1,4 @@
+import { InFlightSet } from '@mosaik/primitives';
 import { FunctionTurns, type OfFunction } from './function-turns.ts';
 
 /** Size up to which a message does not wait for much larger ones. */
@@ -6,7 +7,7 @@ const MEDIUM_BYTES_MAX = 256 * 1024;
 const SENDING_MAX = 4;
 
 interface SizeClass<Call extends OfFunction> {
-  readonly sending: Set<Call>;
+  readonly sending: InFlightSet<Call>;
   readonly waiting: FunctionTurns<Call>;
 }
 
@@ -15,8 +16,8 @@ interface SizeClass<Call extends OfFunction> {
  * be complete at about the same time: on an overloaded link, after every call has timed out.
  */
 export class LargeMessages<Call extends OfFunction> {
-  readonly #medium: SizeClass<Call> = { sending: new Set(), waiting: new FunctionTurns() };
-  readonly #large: SizeClass<Call> = { sending: new Set(), waiting: new FunctionTurns() };
+  readonly #medium: SizeClass<Call> = { sending: new InFlightSet(), waiting: new FunctionTurns() };
+  readonly #large: SizeClass<Call> = { sending: new InFlightSet(), waiting: new FunctionTurns() };
 
   /** Returns whether a call may send its message now. Otherwise {@link LargeMessages.end} returns it later. */
   begin(call: Call, bytes: number): boolean {
@@ -36,7 +37,8 @@ function replace<Call extends OfFunction>(
   call: Call,
 ): Call | undefined {
   waiting.delete(call);
-  if (!sending.delete(call)) return undefined;
+  if (!sending.has(call)) return undefined;
+  sending.delete(call);
   const next = waiting.take();
   if (next === undefined) return undefined;
   waiting.endTurn(next);

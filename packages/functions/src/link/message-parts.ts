@@ -1,6 +1,6 @@
-import { DecodeError } from '@mosaik/primitives';
-import { keptChunk } from '@mosaik/transport/link';
-import { Flag, PART_BYTES_MIN } from './frame.ts';
+import { DecodeError, freeMemory } from '@mosaik/primitives';
+import { hasOwnBuffer, keptChunk } from '@mosaik/transport/link';
+import { Flag, HEAD_BYTES, PART_BYTES_MIN } from './frame.ts';
 
 /** Maximum size of a message, in bytes. */
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
@@ -11,7 +11,7 @@ export class IncomingParts {
   #bytes = 0;
 
   /**
-   * Adds a part. Returns the message when it is complete.
+   * Adds a part, which must not be used afterwards. Returns the message when it is complete.
    *
    * @throws {DecodeError} when the message is too large, or a part before the last one is too small. Many small parts would use more memory than
    *   their size.
@@ -40,6 +40,7 @@ export class IncomingParts {
     for (const part of this.#parts) {
       message.set(part, offset);
       offset += part.length;
+      if (hasOwnBuffer(part, HEAD_BYTES)) freeMemory(part);
     }
     this.drop();
     return message;

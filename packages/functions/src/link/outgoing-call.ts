@@ -58,7 +58,13 @@ export class OutgoingCall extends CallSide {
 
   constructor(options: OutgoingCallOptions) {
     const { multiplexer, functionId, request, attempt } = options;
-    super({ id: multiplexer.nextId(), functionId, multiplexer, credit: 0 });
+    super({
+      id: multiplexer.nextId(),
+      functionId,
+      multiplexer,
+      credit: 0,
+      isRepeatable: request !== undefined,
+    });
     // A copy, for the same reason as in `PendingCall`.
     this.#options = { ...options };
     this.#polls = needsConfirmation(attempt) ? multiplexer.pollsOf(functionId) : undefined;

@@ -63,8 +63,19 @@ export function keptChunk(chunk: Uint8Array): Uint8Array {
   return chunk.length < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
 }
 
-/** Size from which a message is worth a new `ArrayBuffer`. */
-const RENEWED_BYTES_MIN = 8 * 1024;
+/** Size from which it pays to move or free the memory of a message. */
+const OWN_BUFFER_BYTES_MIN = 8 * 1024;
+
+/**
+ * Whether a received message is large and alone in its buffer, so that its reader may free the memory.
+ *
+ * @param skipped number of bytes at the start of the message that `bytes` omits.
+ */
+export function hasOwnBuffer(bytes: Uint8Array, skipped = 0): boolean {
+  const { length, byteOffset } = bytes;
+  const isFirst = length >= OWN_BUFFER_BYTES_MIN && byteOffset === HEADER_BYTES + skipped;
+  return isFirst && byteOffset + length === bytes.buffer.byteLength;
+}
 
 /**
  * Moves a received message that has waited in a queue to a new `ArrayBuffer`, without a copy. Use only the result afterwards. Messages that
@@ -73,10 +84,7 @@ const RENEWED_BYTES_MIN = 8 * 1024;
  * The old buffer has survived scavenges, so only a full garbage collection would free its memory. The next scavenge frees the new one.
  */
 export function renewedMessage(message: Uint8Array): Uint8Array {
-  if (message.length < RENEWED_BYTES_MIN) return message;
-  const { length, byteOffset, buffer } = message;
-  const isAlone = byteOffset === HEADER_BYTES && buffer.byteLength === byteOffset + length;
-  return isAlone ? reuseMemory(message).subarray(HEADER_BYTES) : message;
+  return hasOwnBuffer(message) ? reuseMemory(message).subarray(HEADER_BYTES) : message;
 }
 
 /** Number of queued chunks from which on small ones are joined, and the maximum size of a joined one. */

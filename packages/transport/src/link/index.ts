@@ -17,6 +17,7 @@ export {
   type ChannelEnd,
   type ChannelEvents,
   type ChannelFactory,
+  hasOwnBuffer,
   joinLastChunks,
   keptChunk,
   renewedMessage,

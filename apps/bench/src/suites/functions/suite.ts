@@ -14,10 +14,13 @@ const rateNames = PEERS.map(({ suffix }) => `${RATE}${suffix}`);
 const timeNames = PEERS.flatMap(({ suffix }) => roundTripNames('functions', suffix));
 
 const BACKLOG = 'functions/backlog-80000';
+const LARGE = 'functions/calls-1MiB';
 
 const CALLS = 150_000;
 const IN_FLIGHT = 1_000;
 const BACKLOG_CALLS = 80_000;
+const LARGE_CALLS = 400;
+const LARGE_IN_FLIGHT = 4;
 const ROUND_TRIPS = 5_000;
 /** Number of calls until V8 has compiled all code. */
 const WARM_UP = 20_000;
@@ -25,8 +28,8 @@ const WARM_UP = 20_000;
 export const functionsSuite: Suite = {
   name: 'functions',
   about: 'calls between two processes, compared with NATS request/reply',
-  results: [...rateNames, ...timeNames, BACKLOG],
-  extras: [BACKLOG],
+  results: [...rateNames, ...timeNames, LARGE, BACKLOG],
+  extras: [LARGE, BACKLOG],
   async run(context) {
     const { nats } = context.peers;
     await using stack = new AsyncDisposableStack();
@@ -42,6 +45,7 @@ export const functionsSuite: Suite = {
     }
     await context.measure(rateNames, () => rates(context, callers));
     await context.measure(timeNames, () => roundTrips(context, callers));
+    await context.measure([LARGE], () => largeCalls(context, callers.slice(0, 2)));
     await context.measure([BACKLOG], () => backlog(context, callers[0] as Child));
   },
 };
@@ -69,6 +73,14 @@ async function rates(context: SuiteContext, callers: Callers): Promise<Result[]>
   return PEERS.map(({ peerName, suffix }, index) =>
     resultOf({ name: `${RATE}${suffix}`, unit: 'calls/s', peerName }, pairsWith(rounds, index)),
   );
+}
+
+async function largeCalls(context: SuiteContext, callers: Callers): Promise<Result[]> {
+  context.progress(`${LARGE}: large requests and responses, ${LARGE_IN_FLIGHT} at the same time`);
+  const take = async (caller: Child): Promise<number> =>
+    LARGE_CALLS / ((await caller.request('largeCalls', LARGE_CALLS, LARGE_IN_FLIGHT)) as number);
+  const rounds = await takeTurns(callers, { runs: context.runs, take, warmUp: take });
+  return [resultOf({ name: LARGE, unit: 'calls/s', peerName: PEERS[0].peerName }, pairsWith(rounds, 0))];
 }
 
 /** Starts far more calls at once than the handler accepts, and compares that with a program that limits them itself. */

@@ -5,7 +5,7 @@ import { connect } from '@nats-io/transport-node';
 import { reportReady } from '../../child.ts';
 import { oneByOne, pipelined } from '../../in-flight.ts';
 import { startMosaikNode } from '../../mosaik-node.ts';
-import { type Datum, datumCodec, payloads } from '../streams/payload.ts';
+import { type Datum, datumCodec, type Payload, payloads } from '../streams/payload.ts';
 
 interface Worker {
   readonly address: string;
@@ -48,11 +48,14 @@ async function startNats(role: string, address: string): Promise<Worker> {
 
 const [system, role = '', from = ''] = process.argv.slice(2);
 const { address, call, wait } = await (system === 'mosaik' ? startMosaik : startNats)(role, from);
-const { create } = payloads['75B'];
-const callOnce = (index: number): Promise<unknown> =>
-  call?.(create(index)) ?? Promise.reject(new Error('a handler makes no calls'));
+const callWith =
+  ({ create }: Payload) =>
+  (index: number): Promise<unknown> =>
+    call?.(create(index)) ?? Promise.reject(new Error('a handler makes no calls'));
+const callOnce = callWith(payloads['75B']);
 reportReady(address, {
   calls: (count, inFlight) => pipelined(count, inFlight, callOnce),
+  largeCalls: (count, inFlight) => pipelined(count, inFlight, callWith(payloads['1MiB'])),
   slowCalls: (count, inFlight) => pipelined(count, inFlight, async () => await wait?.(WAIT_MS)),
   roundTrips: (count) => oneByOne(count, callOnce),
 });

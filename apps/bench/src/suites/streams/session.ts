@@ -19,6 +19,8 @@ export interface Session extends AsyncDisposable {
   warmUp(): Promise<void>;
   /** Adds consumers until there are `consumers`, which must be a multiple of `processes`. Default: up to 16 processes. */
   grow(consumers: number, processes?: number): Promise<void>;
+  /** Lets each consumer keep a number of small objects, which take about 130 bytes each. */
+  fillHeaps(objects: number): Promise<void>;
   /** Returns the CPU time of all processes since they started, in seconds. */
   cpu(): Promise<Cpu>;
 }
@@ -105,6 +107,8 @@ export async function openSession(contender: Contender, workload: Workload): Pro
       perProcess += more;
       await Promise.all(producers.map((child) => child.request('connected', count)));
     },
+    fillHeaps: async (objects) =>
+      void (await Promise.all(consumers.map((child) => child.request('fillHeap', objects)))),
     cpu: async () => ({ producers: await cpuOf(producers), consumers: await cpuOf(consumers) }),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };

@@ -6,6 +6,7 @@ import { arraysNames, measureArrays } from './arrays.ts';
 import { crowdNames, measureCrowds } from './crowds.ts';
 import { consumersGrowth, measureGrowth } from './growth.ts';
 import { laggingNames, measureLagging } from './lagging.ts';
+import { LARGE_HEAP_NAME, measureLargeHeap } from './large-heap.ts';
 import { manyGrowth, manyNames, measureMany } from './many.ts';
 import { costOfRun, openRoundTrips, openSession, type Workload } from './session.ts';
 import { type Contender, openAll } from './stage.ts';
@@ -106,6 +107,7 @@ export const streamsSuite: Suite = {
     ...roundTripsNames,
     ...laggingNames,
     CPU_NAME,
+    LARGE_HEAP_NAME,
     ...crowdNames,
     ...growthNames,
     ...manyNames,
@@ -116,6 +118,7 @@ export const streamsSuite: Suite = {
     ...roundTripNamesOf(bare),
     ...laggingNames.filter((name) => name.startsWith('streams/stopped') || name.startsWith('streams/beside')),
     CPU_NAME,
+    LARGE_HEAP_NAME,
     ...crowdNames,
     ...growthNames,
     ...manyNames,
@@ -135,6 +138,7 @@ export const streamsSuite: Suite = {
     for (const workload of workloads)
       await context.measure(namesOf(workload), () => throughput(context, workload, present));
     await context.measure([CPU_NAME], () => cpuTime(context));
+    await context.measure([LARGE_HEAP_NAME], () => measureLargeHeap(context, ours));
     await measureArrays(context, server?.url);
     await context.measure(roundTripsNames, () => roundTrips(context, present));
     await context.measure(laggingNames, () => measureLagging(context, ours, present(nats)));

@@ -43,6 +43,14 @@ const roles: Record<Role, (system: Partial<System>, options: PartyOptions) => Pr
   },
 };
 
+const kept: object[][] = [];
+
+/** Keeps small objects, as the cache of an application does. */
+function fillHeap(objects: number): void {
+  for (let count = 0; count < objects; count += 1_000)
+    kept.push(Array.from({ length: 1_000 }, (_, index) => ({ name: `key ${count + index}`, list: [index] })));
+}
+
 const [name, role, payload, ...addresses] = process.argv.slice(2) as [
   SystemName,
   Role,
@@ -54,5 +62,6 @@ if (opened === undefined) throw new Error(`${name} has no ${role}`);
 const { party, requests } = opened;
 reportReady(party.address, {
   ...requests,
+  fillHeap: async (objects) => fillHeap(objects),
   connected: async (others) => void (await party.connected(others)),
 });

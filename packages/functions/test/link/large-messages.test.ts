@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { createBudgets } from '../../src/budgets.ts';
 import { SingleResponse } from '../../src/caller/single-response.ts';
 import { fn } from '../../src/index.ts';
-import { decodeCall, decodeFrame, Flag, NOTHING } from '../../src/link/frame.ts';
+import { decodeCall, decodeFrame, Flag, type Frame, NOTHING } from '../../src/link/frame.ts';
 import { IncomingCall } from '../../src/link/incoming-call.ts';
 import { IncomingParts } from '../../src/link/message-parts.ts';
 import { Multiplexer } from '../../src/link/multiplexer.ts';
@@ -15,7 +15,7 @@ const createMultiplexer = () => new Multiplexer(systemRuntime, createBudgets(sys
 const createMessage = () => new Uint8Array(BYTES).fill(7);
 
 function framesOf(call: IncomingCall | OutgoingCall) {
-  const frames = [];
+  const frames: Frame[] = [];
   for (let frame = call.next(); frame !== undefined; frame = call.next()) frames.push(decodeFrame(frame));
   return frames;
 }

@@ -3,12 +3,12 @@ import { type Consumer, createStreams, type Streams, stream } from '@mosaik/stre
 import { startMosaikNode } from '../../mosaik-node.ts';
 import { countArrivals } from './arrivals.ts';
 import { flowOf } from './flow.ts';
-import { arraysFor, type Datum, datumCodec, payloads } from './payload.ts';
+import { arraysFor, type Datum, payloads } from './payload.ts';
 import type { PartyOptions, System } from './system.ts';
 
-const Datums = stream<Datum>('bench.datums', { codec: datumCodec });
-const There = stream<Datum>('bench.there', { codec: datumCodec });
-const Back = stream<Datum>('bench.back', { codec: datumCodec });
+const Datums = stream<Datum>('bench.datums');
+const There = stream<Datum>('bench.there');
+const Back = stream<Datum>('bench.back');
 /** Like the peers, the producer waits for slow consumers instead of disconnecting them, so that all data arrives. */
 const PACED = { disconnectLagging: false } as const;
 

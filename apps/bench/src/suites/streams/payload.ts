@@ -22,7 +22,7 @@ const FILLED_BYTES = 23;
 /** Number of bytes by which CBOR extends the length of a body from 64 KiB on. */
 const LONG_LENGTH_BYTES = 2;
 
-/** Codec for mosaik and the peers. */
+/** Codec for the peers. mosaik uses its default codec, which also copies the byte arrays of small datums. */
 export const datumCodec: Codec<Datum> = cborCodec<Datum>({ copyBytes: false });
 
 /** Creates a datum that resembles a trade on an exchange. */

@@ -83,6 +83,7 @@ export {
 export {
   AbortedError,
   ClosedError,
+  cborCodec,
   InvalidArgumentError,
   MosaikError,
   type PeerId,

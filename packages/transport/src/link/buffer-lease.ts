@@ -48,6 +48,8 @@ export function leaseBuffer(memory: Uint8Array, onEnd: () => void): BufferLease 
 
 /** Frees the memory of a message when it has been sent. Pass it to only one link, and do not use any part of its buffer afterwards. */
 export function freeWhenSent(message: Uint8Array): void {
+  // A browser returns no memory, and the lease would keep it until a full garbage collection.
+  if (!('process' in globalThis)) return;
   const lease = leaseBuffer(message, () => freeMemory(message));
   lease.give(message.length);
   lease.close();

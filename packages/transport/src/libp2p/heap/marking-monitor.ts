@@ -45,7 +45,10 @@ export class MarkingMonitor {
     const { constants } = process.getBuiltinModule('node:perf_hooks');
     for (const collection of collections) {
       const { kind } = (collection as unknown as { readonly detail: { readonly kind: number } }).detail;
-      if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) this.#lowestBytes = Number.POSITIVE_INFINITY;
+      if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) {
+        this.#lowestBytes = Number.POSITIVE_INFINITY;
+        this.#growthBytes = 0;
+      }
       if (kind !== constants.NODE_PERFORMANCE_GC_WEAKCB)
         this.#mayBeMarking = kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
     }

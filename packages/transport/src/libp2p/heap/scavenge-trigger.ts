@@ -10,8 +10,12 @@ const CHECK_BYTES_MAX = 2 * MIB;
 /** Growth of all buffers at which they are collected. V8 starts a full collection at 8 MiB or more, and at a tenth of a large heap. */
 const GROWTH_BYTES_MIN = 4 * MIB;
 const GROWTH_HEAP_SHARE = 1 / 20;
-/** V8 never lets buffers grow by more than 64 MiB, and may count freed ones until the next scavenge. */
-const GROWTH_BYTES_MAX = 12 * MIB;
+/** From this size on, that share is too close to the 64 MiB that V8 allows in any heap. A flag removes this limit. */
+const HUGE_HEAP_BYTES = process.execArgv.some((flag) => /^--external.memory.accounted/.test(flag))
+  ? Number.POSITIVE_INFINITY
+  : 640 * MIB;
+/** The growth in such a heap. A full collection takes about a second there, so most of the limit is left for backlogs and bursts. */
+const HUGE_HEAP_GROWTH_BYTES = 12 * MIB;
 /** A single buffer of this size starts a full collection anyway. */
 const HUGE_BYTES = 8 * MIB;
 /** Size of a heap from which a forced full collection is worse than a late scavenge. */
@@ -51,19 +55,19 @@ export class ScavengeTrigger {
 
   #check(): void {
     const { objectBytes, bufferBytes } = this.#heap.sizes();
-    this.#bytesUntilCheck = clamp(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MIN, CHECK_BYTES_MAX);
+    this.#bytesUntilCheck = Math.max(
+      CHECK_BYTES_MIN,
+      Math.min(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MAX),
+    );
     const hasHugeBuffer = bufferBytes - this.#bufferBytes >= HUGE_BYTES + this.#bytesUntilCheck;
     this.#bufferBytes = bufferBytes;
     if (hasHugeBuffer || bufferBytes < this.#baseBytes) this.#baseBytes = bufferBytes;
-    const growthBytes = clamp(GROWTH_HEAP_SHARE * objectBytes, GROWTH_BYTES_MIN, GROWTH_BYTES_MAX);
-    if (bufferBytes - this.#baseBytes < growthBytes) return;
+    const growthBytes =
+      objectBytes < HUGE_HEAP_BYTES ? GROWTH_HEAP_SHARE * objectBytes : HUGE_HEAP_GROWTH_BYTES;
+    if (bufferBytes - this.#baseBytes < Math.max(GROWTH_BYTES_MIN, growthBytes)) return;
     this.#heap.scavenge();
     this.#baseBytes = bufferBytes;
   }
-}
-
-function clamp(value: number, min: number, max: number): number {
-  return Math.min(Math.max(value, min), max);
 }
 
 const marking = new MarkingMonitor();

@@ -69,6 +69,7 @@ describe('the trigger for scavenges', () => {
 
   it.each([
     [0, 50],
+    [600 * MIB, 6],
     [1024 * MIB, 16],
   ])(
     'with a heap of %i bytes, runs at most %i scavenges if the program keeps all buffers',

@@ -1,4 +1,4 @@
-/** Number of deletions after which an empty map is replaced. */
+/** Number of deletions after which an empty map is replaced. Old tables keep that many entries, which may hold large messages. */
 const DELETIONS_MIN = 16;
 
 /**

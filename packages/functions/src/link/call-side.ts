@@ -1,18 +1,12 @@
 import { DecodeError, type FunctionId, freeMemory, invariant } from '@mosaik/primitives';
 import { freeWhenSent } from '@mosaik/transport';
-import {
-  decodeCredit,
-  encodeCredit,
-  encodeFrame,
-  Flag,
-  type Frame,
-  Kind,
-  PART_BYTES_MAX,
-  PART_BYTES_MIN,
-} from './frame.ts';
+import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
 import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
+
+/** Size of a part above which its frame is freed when it was sent. A link copies smaller ones. */
+const FREED_BYTES_MIN = 8 * 1024;
 
 type AnyIterator = AsyncIterator<unknown> | Iterator<unknown>;
 
@@ -156,7 +150,7 @@ export abstract class CallSide implements LinkCall {
     const end = start + (isLarge ? this.multiplexer.partBytes : PART_BYTES_MAX);
     if (end < message.length) {
       this.#sentBytes = end;
-      return this.#largePart(Flag.Continued, message.subarray(start, end));
+      return this.#encodeLargePart(Flag.Continued, message.subarray(start, end));
     }
     if (isLarge) this.multiplexer.endLarge(this);
     this.#message = undefined;
@@ -164,15 +158,15 @@ export abstract class CallSide implements LinkCall {
     this.#resume();
     const flags = this.#isLastMessage ? Flag.Last : 0;
     if (!isLarge) return this.encodePart(flags, message);
-    const frame = this.#largePart(flags, message.subarray(start));
+    const frame = this.#encodeLargePart(flags, message.subarray(start));
     if (!this.#isRepeatable) freeMemory(message);
     return frame;
   }
 
-  /** Encodes a part of a large message. Such frames would otherwise cause frequent garbage collections. */
-  #largePart(flags: number, part: Uint8Array): Uint8Array {
+  /** Encodes a part of a large message, in a frame that is freed when it was sent. */
+  #encodeLargePart(flags: number, part: Uint8Array): Uint8Array {
     const frame = this.encodePart(flags, part);
-    if (part.length > 2 * PART_BYTES_MIN) freeWhenSent(frame);
+    if (part.length > FREED_BYTES_MIN) freeWhenSent(frame);
     return frame;
   }
 

@@ -17,7 +17,7 @@ const HUGE_HEAP_BYTES = process.execArgv.some((flag) => /^--external.memory.acco
 /** The growth in such a heap. A full collection takes about a second there, so most of the limit is left for backlogs and bursts. */
 const HUGE_HEAP_GROWTH_BYTES = 12 * MIB;
 /** A single buffer of this size starts a full collection anyway. */
-const HUGE_BYTES = 8 * MIB;
+const HUGE_BUFFER_BYTES = 8 * MIB;
 /** Size of a heap from which a forced full collection is worse than a late scavenge. */
 const LARGE_HEAP_BYTES = 32 * MIB;
 
@@ -59,7 +59,7 @@ export class ScavengeTrigger {
       CHECK_BYTES_MIN,
       Math.min(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MAX),
     );
-    const hasHugeBuffer = bufferBytes - this.#bufferBytes >= HUGE_BYTES + this.#bytesUntilCheck;
+    const hasHugeBuffer = bufferBytes - this.#bufferBytes >= HUGE_BUFFER_BYTES + this.#bytesUntilCheck;
     this.#bufferBytes = bufferBytes;
     if (hasHugeBuffer || bufferBytes < this.#baseBytes) this.#baseBytes = bufferBytes;
     const growthBytes =

@@ -2,7 +2,7 @@ import { encodeCbor } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
-import type { SnapshotRecords, StoredEntry } from '../src/state/records.ts';
+import type { Memory, SnapshotRecords, StoredEntry } from '../src/state/records.ts';
 import { compareKeys, type SortKey } from '../src/state/sort-key.ts';
 import { type Range, Table } from '../src/state/table.ts';
 
@@ -228,4 +228,38 @@ it.for([24, 64, 1_000])('stores a key that is a list with a string of %d charact
   const key = [1, 'k'.repeat(length)];
   table.put(key, { value: new Uint8Array(0), at: 1, by: 'me' });
   expect([...table.entries()].map(([stored]) => stored)).toEqual([key]);
+});
+
+/** Writes values of one size to the keys below `count`, in a scattered order. Returns the memories that hold them afterwards. */
+function writeAll(table: Table, count: number, size: number): Set<Memory> {
+  const keys = Array.from({ length: count }, (_, place) => (place * 7_919) % count);
+  for (const key of keys) table.put(key, { value: new Uint8Array(size), at: 1, by: 'me' });
+  return new Set(keys.map((key) => (table.find(key) as StoredEntry).memory));
+}
+
+function bytesOf(memories: ReadonlySet<Memory>): number {
+  return memories.values().reduce((sum, { bytes }) => sum + bytes.length, 0);
+}
+
+it('allocates only the size of a large value that is overwritten again', () => {
+  const table = Table.create();
+  for (let round = 0; round < 4; round++) writeAll(table, 100, 8_000);
+  const neighbour = table.find(51) as StoredEntry;
+  const { after } = table.put(50, { value: new Uint8Array(8_000), at: 2, by: 'me' });
+  expect((after as StoredEntry).memory.bytes.length).toBeLessThan(8_100);
+  expect(table.find(51)?.memory).toBe(neighbour.memory);
+});
+
+it('limits the number of pages that large values get for themselves', () => {
+  const table = Table.create();
+  for (let round = 0; round < 2; round++) writeAll(table, 12_000, 3_100);
+  expect(writeAll(table, 12_000, 3_100).size).toBeLessThan(8_500);
+});
+
+it('frees the pages of large values that are replaced by small ones', () => {
+  const table = Table.create();
+  for (let round = 0; round < 4; round++) writeAll(table, 1_000, 8_000);
+  const memories = writeAll(table, 1_000, 10);
+  expect(bytesOf(memories)).toBeLessThan(100_000);
+  expect(memories.size).toBeLessThan(500);
 });

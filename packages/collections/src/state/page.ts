@@ -249,6 +249,13 @@ export class Page {
     return [[lower, upper], added];
   }
 
+  /** Like {@link Page.addToOthers}, but the entry gets a page of its own. No page has spare memory, and some may be empty. */
+  addApart(index: number, key: SortKey, entry: EncodedEntry): [pages: readonly Page[], added: StoredEntry] {
+    const own = this.#part(index, index, recordBytes(key, entry), 0);
+    const others = this.size === 0 ? [] : [this.#part(0, index, 0), this.#part(index, this.size, 0)];
+    return [[own, ...others], own.#addToRoom(0, key, entry)];
+  }
+
   /** Returns a page with the same entries, and with room for more bytes. */
   #withRoom(room: number): Page {
     if (this.#bytes < this.memory.end) return this.#part(0, this.size, room);

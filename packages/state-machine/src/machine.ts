@@ -157,6 +157,11 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   readonly upgrade?: VersionUpgrade<Command, Query> | undefined;
   /** Codecs for commands, results, queries and answers. */
   readonly codecs: MachineCodecs<Command, Result, Query, Answer>;
+  /**
+   * Returns a result of `apply` in a form that is only encoded if needed, or undefined to encode it at once. It is meant for results with
+   * large parts that never change.
+   */
+  deferResult?(result: Result): EncodedResult<Result> | undefined;
   /** Whether members with this machine should become leader. Default `normal`. */
   readonly leadership?: LeadershipPreference | undefined;
   /**

@@ -9,6 +9,7 @@ import { type Codec, cborCodec, runAtOnce, type Sliced } from '@mosaik/primitive
 import type { Removal, StateChange } from './change.ts';
 import { type Command, type CommandResult, commandCodec, resultCodec } from './command.ts';
 import { type Conversions, hasValues } from './conversion.ts';
+import { deferResult } from './deferred-result.ts';
 import { GroupState, type OnChange } from './group-state.ts';
 import { applyToDraft, isLarge } from './large-commands.ts';
 import { captureState, restoreState } from './snapshot.ts';
@@ -118,13 +119,15 @@ function resultCodecOf(dataVersion: number): Codec<CommandResult> {
 /** The state machine of a group of collections. */
 export function collectionsMachine(options: MachineOptions): CollectionsMachine {
   const { kind, isObserver, onCreated, version = 1, conversions } = options;
+  const codecs = version === 1 ? CODECS : { ...CODECS, result: resultCodecOf(version) };
   return {
     version,
     upgrade: conversions && version > 1 ? upgradeTo({ ...options, version }, conversions) : undefined,
     // Stored commands must keep their effect, including tokens. A new signature is a new group, and `version` belongs to the definition.
     signature: `mosaik.collections.${kind}/${kind === 'queue' || kind === 'space' ? 7 : 4}`,
     leadership: isObserver ? 'observer' : 'normal',
-    codecs: version === 1 ? CODECS : { ...CODECS, result: resultCodecOf(version) },
+    codecs,
+    deferResult: (result) => deferResult(result, codecs.result),
     create(use) {
       const instance = new CollectionsInstance(version);
       if (use !== 'temporary') onCreated(instance);

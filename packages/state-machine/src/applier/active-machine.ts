@@ -173,7 +173,7 @@ export class ActiveMachine {
     return {
       definition,
       instance,
-      runner: new CommandRunner({ instance, codecs: definition.codecs, guard }),
+      runner: new CommandRunner({ instance, definition, guard }),
     };
   }
 }

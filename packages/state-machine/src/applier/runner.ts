@@ -14,7 +14,13 @@ import { encodeResult } from '../default-codec.ts';
 import type { EncodedCommands } from '../encoded-commands.ts';
 import { CommandMalformedError, NondeterminismError, StateNotRestorableError } from '../errors.ts';
 import type { DeterminismGuard } from '../guard.ts';
-import type { ApplyContext, EncodedResult, MachineCodecs, MachineInstance } from '../machine.ts';
+import type {
+  ApplyContext,
+  EncodedResult,
+  MachineCodecs,
+  MachineInstance,
+  StateMachine,
+} from '../machine.ts';
 import { encodeError } from './error-codec.ts';
 import { randomAt } from './random.ts';
 import type { SettledRun } from './session.ts';
@@ -38,16 +44,18 @@ export interface ApplyPlace {
 /** Applies commands to a state machine under the guard. Catches their errors. */
 export class CommandRunner<Command, Result, Query, Answer> {
   readonly #instance: MachineInstance<Command, Result, Query, Answer>;
+  readonly #definition: StateMachine<Command, Result, Query, Answer>;
   readonly #codecs: Pick<MachineCodecs<Command, Result, Query, Answer>, 'command' | 'result'>;
   readonly #guard: DeterminismGuard;
 
   constructor(options: {
     readonly instance: MachineInstance<Command, Result, Query, Answer>;
-    readonly codecs: MachineCodecs<Command, Result, Query, Answer>;
+    readonly definition: StateMachine<Command, Result, Query, Answer>;
     readonly guard: DeterminismGuard;
   }) {
     this.#instance = options.instance;
-    const { command, result } = options.codecs;
+    this.#definition = options.definition;
+    const { command, result } = options.definition.codecs;
     this.#codecs = { command: copyingCodec(command), result: copyingCodec(result) };
     this.#guard = options.guard;
   }
@@ -144,7 +152,7 @@ export class CommandRunner<Command, Result, Query, Answer> {
   /** Encodes the result before the next command can change data to which it refers. If that fails, the command fails on all members. */
   #encode(result: Result): StoredResult {
     requireAtOnce(result);
-    return encodeResult(result, this.#codecs.result);
+    return this.#definition.deferResult?.(result) ?? encodeResult(result, this.#codecs.result);
   }
 }
 

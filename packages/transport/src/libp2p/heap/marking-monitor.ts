@@ -1,4 +1,5 @@
 import type { PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
+import { HeapGrowth } from './heap-growth.ts';
 
 /** Growth of all buffers since a full collection at which V8 starts the next one, within the allocation that exceeds it. */
 const GROWTH_BYTES_MAX = 64 * 1024 * 1024;
@@ -13,6 +14,7 @@ const MARGIN_BYTES = 8 * 1024 * 1024;
  * synchronous, but keeps recording after `stop`, which leaks memory.
  */
 export class MarkingMonitor {
+  readonly #heapGrowth = new HeapGrowth();
   #observer: PerformanceObserver | undefined;
   #mayBeMarking = true;
   /** Lowest size of all buffers since the last full collection. */
@@ -23,6 +25,8 @@ export class MarkingMonitor {
   /** Records the current size of all buffers. */
   recordBuffers(bytes: number): void {
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    // Huge buffers cause full collections without a scavenge.
+    if (bytes - this.#lowestBytes >= MARGIN_BYTES) this.#observe();
   }
 
   /**
@@ -30,15 +34,19 @@ export class MarkingMonitor {
    * have reached V8's limit since the last call, because the report about that comes a turn later.
    */
   mayBeMarking(bufferBytes: number): boolean {
+    this.#record(this.#observe().takeRecords());
+    const wasBeyondLimit = this.#growthBytes > GROWTH_BYTES_MAX + MARGIN_BYTES;
+    this.#growthBytes = bufferBytes - this.#lowestBytes;
+    return this.#mayBeMarking || (!wasBeyondLimit && this.#growthBytes > GROWTH_BYTES_MAX - MARGIN_BYTES);
+  }
+
+  #observe(): PerformanceObserver {
     if (this.#observer === undefined) {
       const hooks = process.getBuiltinModule('node:perf_hooks');
       this.#observer = new hooks.PerformanceObserver((list) => this.#record(list.getEntries()));
       this.#observer.observe({ type: 'gc' });
     }
-    this.#record(this.#observer.takeRecords());
-    const wasBeyondLimit = this.#growthBytes > GROWTH_BYTES_MAX + MARGIN_BYTES;
-    this.#growthBytes = bufferBytes - this.#lowestBytes;
-    return this.#mayBeMarking || (!wasBeyondLimit && this.#growthBytes > GROWTH_BYTES_MAX - MARGIN_BYTES);
+    return this.#observer;
   }
 
   #record(collections: readonly PerformanceEntry[]): void {
@@ -52,5 +60,7 @@ export class MarkingMonitor {
       if (kind !== constants.NODE_PERFORMANCE_GC_WEAKCB)
         this.#mayBeMarking = kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL;
     }
+    if (!this.#mayBeMarking) this.#heapGrowth.markingEnded();
+    else if (collections.length > 0) this.#heapGrowth.markingStarted(this.#lowestBytes);
   }
 }

@@ -25,7 +25,10 @@ reportReady(address, {
     const { role, voters } = values.stats.group;
     return { isLeader: role === 'leader', voters: voters.length };
   },
-  pipelined: (writes, inFlight) => pipelined(writes, inFlight, (index) => values.set(keyOf(index), TEXT)),
+  pipelined(writes, inFlight, valueBytes) {
+    const text = Buffer.alloc(valueBytes, TEXT).toString();
+    return pipelined(writes, inFlight, (index) => values.set(keyOf(index), text));
+  },
   /** Reads the map `count` times. Returns the total time in seconds. */
   async reads(count) {
     const keys = Array.from({ length: count }, (_, index) => keyOf(index));

@@ -7,6 +7,7 @@ import { type GroupContender, keyOf } from '../groups/contender.ts';
 import { startEtcdContender } from '../groups/etcd.ts';
 import { type MosaikContender, startMosaikContender } from '../groups/mosaik.ts';
 import { largeMapNames, measureLargeMap } from './large-map.ts';
+import { largeValuesNames, measureLargeValues } from './large-values.ts';
 import { measureReaders, readersNames } from './readers.ts';
 import { TEXT } from './text.ts';
 
@@ -25,10 +26,11 @@ export const collectionsSuite: Suite = {
   name: 'collections',
   about:
     'durable writes to a map compared with etcd, reads compared with Redis, a map with a million entries, and one with many readers',
-  results: [WRITE_RESULT, READ_RESULT, ...largeMapNames, ...readersNames],
-  extras: [...largeMapNames, ...readersNames],
+  results: [WRITE_RESULT, READ_RESULT, ...largeValuesNames, ...largeMapNames, ...readersNames],
+  extras: [...largeValuesNames, ...largeMapNames, ...readersNames],
   async run(context) {
     if (context.wants(WRITE_RESULT, READ_RESULT)) await measureSmallMap(context);
+    await measureLargeValues(context);
     await context.measure(largeMapNames, () => measureLargeMap(context));
     await context.measure(readersNames, () => measureReaders(context));
   },

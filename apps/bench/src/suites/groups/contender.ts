@@ -20,7 +20,7 @@ export type Consistency = 'strong' | 'weak';
 /** A client of a group, connected to one of its members. */
 export interface GroupClient {
   /** Writes `count` commands, with at most `inFlight` pending. Returns acknowledged commands per second. */
-  pipelined(count: number, inFlight: number): Promise<number>;
+  pipelined(count: number, inFlight: number, valueBytes?: number): Promise<number>;
   /** Writes `count` commands sequentially. Returns the latency of each in ms. */
   oneAtATime(count: number): Promise<number[]>;
   /** Writes at a fixed rate. Returns the latency of each command in ms, from the time at which it was due. */
@@ -32,8 +32,8 @@ export interface GroupClient {
 /** Returns the client in a child process. */
 export function clientIn(child: Child): GroupClient {
   return {
-    pipelined: async (count, inFlight) =>
-      count / ((await child.request('pipelined', count, inFlight)) as number),
+    pipelined: async (count, inFlight, valueBytes = VALUE.length) =>
+      count / ((await child.request('pipelined', count, inFlight, valueBytes)) as number),
     oneAtATime: (count) => child.request('oneAtATime', count) as Promise<number[]>,
     async atRate(perSecond, seconds) {
       // Go programs report failed commands as null.

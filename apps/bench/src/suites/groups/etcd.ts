@@ -78,7 +78,10 @@ async function openClient(endpoint: string): Promise<Client> {
   const get = (index: number, serializable: boolean): Promise<IRangeResponse> =>
     connection.kv.range({ key: Buffer.from(keyOf(index)), serializable });
   return {
-    pipelined: async (count, inFlight) => count / (await pipelined(count, inFlight, put)),
+    async pipelined(count, inFlight, valueBytes = value.length) {
+      const sized = Buffer.alloc(valueBytes, value);
+      return count / (await pipelined(count, inFlight, (index) => connection.kv.put(putOf(index, sized))));
+    },
     oneAtATime: (count) => oneByOne(count, put),
     atRate: (perSecond, seconds) => atRate(perSecond, seconds, putInTurn),
     queries: (consistency, count) => oneByOne(count, (index) => get(index, consistency === 'weak')),
@@ -86,8 +89,8 @@ async function openClient(endpoint: string): Promise<Client> {
   };
 }
 
-function putOf(index: number): { key: Buffer; value: Buffer } {
-  return { key: Buffer.from(keyOf(index)), value };
+function putOf(index: number, written: Buffer = value): { key: Buffer; value: Buffer } {
+  return { key: Buffer.from(keyOf(index)), value: written };
 }
 
 /** Writes repeatedly through both survivors, as a command that was forwarded to the killed leader is answered only much later. */

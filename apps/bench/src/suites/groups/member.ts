@@ -24,7 +24,10 @@ const get = (index: number, consistency: Consistency) => group.query({ get: keyO
 reportReady(address, {
   /** Returns whether this member leads, and the number of voters. */
   role: async () => ({ isLeader: group.stats.role === 'leader', voters: group.stats.voters.length }),
-  pipelined: (count, inFlight) => pipelined(count, inFlight, put),
+  pipelined(count, inFlight, valueBytes) {
+    const value = Buffer.alloc(valueBytes, VALUE);
+    return pipelined(count, inFlight, (index) => group.execute({ put: keyOf(index), value }));
+  },
   /** Executes arrays of commands, one array after the other. Returns the time in seconds. */
   arrays: (count, length) =>
     pipelined(count, 1, () =>

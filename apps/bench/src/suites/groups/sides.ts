@@ -4,7 +4,7 @@ import type { SuiteContext } from '../../suite.ts';
 import { pairsWith } from '../../turns.ts';
 import type { GroupContender } from './contender.ts';
 import { startEtcdContender } from './etcd.ts';
-import { startMosaikContender } from './mosaik.ts';
+import { type MosaikOptions, startMosaikContender } from './mosaik.ts';
 
 /** Suffixes of the results for the JavaScript client and the Go client of etcd. */
 const SUFFIXES = ['', '-etcd-go'] as const;
@@ -37,11 +37,11 @@ export function sideResults(
  */
 export async function startSides(
   { peers: { etcd }, wants }: SuiteContext,
-  { storage, names }: { readonly storage: 'memory' | 'sqlite'; readonly names: readonly string[] },
+  { names, ...options }: MosaikOptions & { readonly names: readonly string[] },
   stack: AsyncDisposableStack,
 ): Promise<GroupSides> {
-  const where = storage === 'memory' ? 'memory' : 'disk';
-  const ours = stack.use(await startMosaikContender({ storage }));
+  const where = options.storage === 'memory' ? 'memory' : 'disk';
+  const ours = stack.use(await startMosaikContender(options));
   if (etcd === undefined || (where === 'memory' && !hasMemoryFolder)) return [ours];
   const wanted = names.filter((name) => wants(name));
   const isForGo = (name: string): boolean => name.endsWith(SUFFIXES[1]);

@@ -3,8 +3,8 @@ const MIB = 1024 * 1024;
 const BUFFER_GROWTH_BYTES_MIN = 4 * MIB;
 /** The growth that a small heap gets until its next full collection. V8 allows no more for buffers. */
 const GROWTH_BYTES = 64 * MIB;
-/** The range of that growth, relative to the heap. V8 itself chooses up to 300 %. A larger heap may need more than it would get here. */
-const PERCENT_MAX = 300;
+/** The range of that growth, relative to the heap. A larger heap keeps the choice of V8, which can be up to 300 %. */
+const PERCENT_MAX = 400;
 const PERCENT_MIN = 50;
 /** With a lower limit for its heap, a process has no memory to spare. */
 const HEAP_LIMIT_BYTES_MIN = 512 * MIB;

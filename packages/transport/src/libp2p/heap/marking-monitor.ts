@@ -25,8 +25,6 @@ export class MarkingMonitor {
   /** Records the current size of all buffers. */
   recordBuffers(bytes: number): void {
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
-    // Huge buffers cause full collections without a scavenge.
-    if (bytes - this.#lowestBytes >= MARGIN_BYTES) this.#observe();
   }
 
   /**
@@ -34,19 +32,15 @@ export class MarkingMonitor {
    * have reached V8's limit since the last call, because the report about that comes a turn later.
    */
   mayBeMarking(bufferBytes: number): boolean {
-    this.#record(this.#observe().takeRecords());
-    const wasBeyondLimit = this.#growthBytes > GROWTH_BYTES_MAX + MARGIN_BYTES;
-    this.#growthBytes = bufferBytes - this.#lowestBytes;
-    return this.#mayBeMarking || (!wasBeyondLimit && this.#growthBytes > GROWTH_BYTES_MAX - MARGIN_BYTES);
-  }
-
-  #observe(): PerformanceObserver {
     if (this.#observer === undefined) {
       const hooks = process.getBuiltinModule('node:perf_hooks');
       this.#observer = new hooks.PerformanceObserver((list) => this.#record(list.getEntries()));
       this.#observer.observe({ type: 'gc' });
     }
-    return this.#observer;
+    this.#record(this.#observer.takeRecords());
+    const wasBeyondLimit = this.#growthBytes > GROWTH_BYTES_MAX + MARGIN_BYTES;
+    this.#growthBytes = bufferBytes - this.#lowestBytes;
+    return this.#mayBeMarking || (!wasBeyondLimit && this.#growthBytes > GROWTH_BYTES_MAX - MARGIN_BYTES);
   }
 
   #record(collections: readonly PerformanceEntry[]): void {

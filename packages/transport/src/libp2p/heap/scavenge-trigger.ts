@@ -16,8 +16,6 @@ const HUGE_HEAP_BYTES = process.execArgv.some((flag) => /^--external.memory.acco
   : 640 * MIB;
 /** The growth in such a heap. A full collection takes about a second there, so most of the limit is left for backlogs and bursts. */
 const HUGE_HEAP_GROWTH_BYTES = 12 * MIB;
-/** A single buffer of this size starts a full collection anyway. */
-const HUGE_BUFFER_BYTES = 8 * MIB;
 /** Size of a heap from which a forced full collection is worse than a late scavenge. */
 const LARGE_HEAP_BYTES = 32 * MIB;
 
@@ -38,8 +36,6 @@ export interface Heap {
 export class ScavengeTrigger {
   readonly #heap: Heap;
   #bytesUntilCheck = GROWTH_BYTES_MIN;
-  /** Size of all buffers at the last check. */
-  #bufferBytes = 0;
   /** Size of all buffers from which their growth counts. */
   #baseBytes = Number.POSITIVE_INFINITY;
 
@@ -59,9 +55,7 @@ export class ScavengeTrigger {
       CHECK_BYTES_MIN,
       Math.min(CHECK_HEAP_SHARE * objectBytes, CHECK_BYTES_MAX),
     );
-    const hasHugeBuffer = bufferBytes - this.#bufferBytes >= HUGE_BUFFER_BYTES + this.#bytesUntilCheck;
-    this.#bufferBytes = bufferBytes;
-    if (hasHugeBuffer || bufferBytes < this.#baseBytes) this.#baseBytes = bufferBytes;
+    this.#baseBytes = Math.min(this.#baseBytes, bufferBytes);
     const growthBytes =
       objectBytes < HUGE_HEAP_BYTES ? GROWTH_HEAP_SHARE * objectBytes : HUGE_HEAP_GROWTH_BYTES;
     if (bufferBytes - this.#baseBytes < Math.max(GROWTH_BYTES_MIN, growthBytes)) return;

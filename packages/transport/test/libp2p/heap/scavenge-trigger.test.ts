@@ -60,11 +60,12 @@ describe('the trigger for scavenges', () => {
     expect(receive({ objectBytes: 4096 * MIB }).peakBytes).toBeLessThanOrEqual(20 * MIB);
   });
 
-  it.each([
-    ['the buffers are freed without it', { freedBy: 'program' }],
-    ['each message causes a full collection', { messageBytes: 10 * MIB }],
-  ])('runs no scavenge if %s', (_, options) => {
-    expect(receive(options).scavenges).toBe(0);
+  it('has the buffers of huge messages collected after at most two of them', () => {
+    expect(receive({ messageBytes: 10 * MIB }).peakBytes).toBeLessThanOrEqual(20 * MIB);
+  });
+
+  it('runs no scavenge if the buffers are freed without it', () => {
+    expect(receive({ freedBy: 'program' }).scavenges).toBe(0);
   });
 
   it.each([

@@ -98,6 +98,7 @@ export function stream<T>(name: string, options?: StreamDefinitionOptions<T>): S
 export function stream<Schema extends StandardSchemaV1>(
   name: string,
   schema: Schema,
+  options?: Omit<StreamDefinitionOptions<StandardSchemaV1.InferInput<Schema>>, 'schema'>,
 ): StreamDefinition<StandardSchemaV1.InferInput<Schema>, StandardSchemaV1.InferOutput<Schema>>;
 /** Defines a stream with a schema and further options. */
 export function stream<Schema extends StandardSchemaV1>(
@@ -110,10 +111,11 @@ export function stream<Schema extends StandardSchemaV1>(
 export function stream<In, Out>(
   name: string,
   given: StandardSchemaV1<In, Out> | StreamDefinitionOptions<In, Out> = {},
+  further?: StreamDefinitionOptions<In, Out>,
 ): StreamDefinition<In, Out> {
   if (typeof name !== 'string' || name === '')
     throw new InvalidArgumentError('name', 'must be a string that is not empty', name === '' ? '""' : name);
-  const options = isSchema(given) ? { schema: given } : given;
+  const options = isSchema(given) ? { ...further, schema: given } : given;
   const { codec = datumCodec as Codec<In>, id = streamId(name) } = options;
   const schema = checkedSchema('schema', options.schema);
   const consumersNeed = listTicketRules('consumersNeed', options.consumersNeed);

@@ -110,3 +110,10 @@ it('the type of criteria accepts an element of a list, and the fields of each me
   expectTypeOf<{ to: 'ann'; count: { $gt: 1 } }>().toExtend<Criteria<Message>>();
   expectTypeOf<{ to: 5 }>().not.toExtend<Criteria<Message>>();
 });
+
+it('applies and checks the options that follow a schema', () => {
+  const id = streamId('other');
+  expect(stream('prices', v.number(), { id }).id).toBe(id);
+  // @ts-expect-error: no such option.
+  expect(() => stream('prices', v.number(), { consumerNeeds: [] })).toThrow(InvalidArgumentError);
+});

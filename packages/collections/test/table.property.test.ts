@@ -237,29 +237,20 @@ function writeAll(table: Table, count: number, size: number): Set<Memory> {
   return new Set(keys.map((key) => (table.find(key) as StoredEntry).memory));
 }
 
-function bytesOf(memories: ReadonlySet<Memory>): number {
-  return memories.values().reduce((sum, { bytes }) => sum + bytes.length, 0);
-}
-
 it('allocates only the size of a large value that is overwritten again', () => {
   const table = Table.create();
-  for (let round = 0; round < 4; round++) writeAll(table, 100, 8_000);
+  for (let round = 0; round < 4; round++) writeAll(table, 100, 40_000);
   const neighbour = table.find(51) as StoredEntry;
-  const { after } = table.put(50, { value: new Uint8Array(8_000), at: 2, by: 'me' });
-  expect((after as StoredEntry).memory.bytes.length).toBeLessThan(8_100);
+  const { after } = table.put(50, { value: new Uint8Array(40_000), at: 2, by: 'me' });
+  expect((after as StoredEntry).memory.bytes.length).toBeLessThan(40_100);
   expect(table.find(51)?.memory).toBe(neighbour.memory);
 });
 
-it('limits the number of pages that large values get for themselves', () => {
+it('frees most memory of large values that are replaced by small ones', () => {
   const table = Table.create();
-  for (let round = 0; round < 2; round++) writeAll(table, 12_000, 3_100);
-  expect(writeAll(table, 12_000, 3_100).size).toBeLessThan(8_500);
-});
-
-it('frees the pages of large values that are replaced by small ones', () => {
-  const table = Table.create();
-  for (let round = 0; round < 4; round++) writeAll(table, 1_000, 8_000);
-  const memories = writeAll(table, 1_000, 10);
-  expect(bytesOf(memories)).toBeLessThan(100_000);
-  expect(memories.size).toBeLessThan(500);
+  for (let round = 0; round < 4; round++) writeAll(table, 100, 40_000);
+  const bytes = writeAll(table, 100, 10)
+    .values()
+    .reduce((sum, memory) => sum + memory.bytes.length, 0);
+  expect(bytes).toBeLessThan(100 * 4_500);
 });

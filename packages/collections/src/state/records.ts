@@ -13,8 +13,8 @@ const HEADER = 18;
 /** The encoder may need more room than it uses. */
 const SPARE = 16;
 
-/** Size from which a value is worth a page of its own. The objects of a page take about a fifth of it. */
-export const LARGE_VALUE_BYTES: number = 3 * 1024;
+/** Size from which a value is worth a page of its own. With smaller ones, the objects of these pages cost more than they save. */
+export const LARGE_VALUE_BYTES: number = 32 * 1024;
 
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER };
 /** Decodes a key that is only compared. Copying a large member of a set would take far longer than the comparison. */

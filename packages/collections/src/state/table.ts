@@ -21,8 +21,8 @@ export interface Range {
 /** Maximum size of replaced pages that recent entries may keep in memory. */
 const REPLACED_BYTES_MAX = 16 * 1024 ** 2;
 
-/** Number of pages from which large values stay in shared pages. With more objects, garbage collections would take too long. */
-const APART_PAGES_MAX = 8_192;
+/** If a value shrinks by more bytes, its page frees unused memory. After smaller changes, it does so when it is full. */
+const FREED_BYTES_MIN = 4_096;
 
 /** A page, and the key under which the tree has it. */
 type LocatedPage = [first: SortKey, page: Page];
@@ -174,9 +174,6 @@ export class Table {
         ? this.#add(own, ~found, { key, entry })
         : this.#overwrite(own, found, { key, entry });
     if (before !== undefined) this.#recent?.update(key, after);
-    // After smaller changes, a page keeps its spare memory for further ones.
-    const shrunk = -bytes > LARGE_VALUE_BYTES ? this.#placeOf(key) : undefined;
-    if (shrunk?.[1].isSparse) this.#shrink(shrunk);
     this.#size += entries;
     this.#bytes += bytes;
     return { before, after };
@@ -247,20 +244,19 @@ export class Table {
     return own;
   }
 
-  #overwrite(place: LocatedPage, index: number, written: WrittenRow): StoredEntry {
+  #overwrite([first, page]: LocatedPage, index: number, written: WrittenRow): StoredEntry {
     if (this.#places !== undefined && isSimpleKey(written.key)) this.#places.delete(hashOf(written.key));
-    return place[1].replace(index, written.key, written.entry) ?? this.#move(place, index, written);
-  }
-
-  /** Overwrites an entry whose page has no room. A large value gets its own page, so that later writes need not copy its neighbours. */
-  #move(place: LocatedPage, index: number, written: WrittenRow): StoredEntry {
-    const page = place[1];
+    const { dataBytes } = page;
+    const replaced = page.replace(index, written.key, written.entry);
+    // Small pages that are overwritten often have spare memory on purpose.
+    if (dataBytes - page.dataBytes > FREED_BYTES_MIN && page.isSparse) this.#shrink([first, page]);
+    if (replaced !== undefined) return replaced;
+    const staysLarge = Math.min(page.entryAt(index).size, written.entry.value.length) >= LARGE_VALUE_BYTES;
     page.remove(index);
-    const isLarge = written.entry.value.length >= LARGE_VALUE_BYTES;
-    if (!isLarge || (page.size > 0 && this.#pages.size >= APART_PAGES_MAX))
-      return this.#add(place, index, written);
+    if (!staysLarge) return this.#add([first, page], index, written);
+    // In a page of its own, the next write of the value copies no others.
     const [pages, added] = page.addApart(index, written.key, written.entry);
-    this.#replace(place, pages);
+    this.#replace([first, page], pages);
     return added;
   }
 

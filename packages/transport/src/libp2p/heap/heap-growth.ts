@@ -6,8 +6,8 @@ const GROWTH_BYTES = 64 * MIB;
 /** The range of that growth, relative to the heap. A larger heap keeps the choice of V8, which can be up to 300 %. */
 const PERCENT_MAX = 400;
 const PERCENT_MIN = 50;
-/** With a lower limit for its heap, a process has no memory to spare. */
-const HEAP_LIMIT_BYTES_MIN = 512 * MIB;
+/** With a lower limit, V8 lets heaps grow far less. The flag could then double the memory of other threads. */
+const HEAP_LIMIT_BYTES_MIN = 2048 * MIB;
 
 const FLAG = '--heap-growing-percent';
 

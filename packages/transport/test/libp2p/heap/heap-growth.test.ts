@@ -39,7 +39,7 @@ it('gives buffers more room between full collections, and resets the flag of V8'
   expect(hasSameFlags).toBe(true);
 });
 
-it.for(['--heap-growing-percent=10', '--max-old-space-size=128'])(
+it.for(['--heap-growing-percent=10', '--max-old-space-size=1024'])(
   'leaves the limit of the heap to V8 with %s',
   async (flag) => {
     const { mibPerCollection, hasSameFlags } = await receive(flag);

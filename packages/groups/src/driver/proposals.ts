@@ -17,6 +17,8 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 const ENTRIES_IN_FLIGHT = 2;
 /** If entries are usually applied within this time, in ms, a single one is in flight. A second one would cost more time than it saves. */
 const FAST_COMMIT_MS = 8;
+/** While many entries are in flight, further ones are collected for about this time, in ms. They then share messages and syncs. */
+const BATCH_MS = 8;
 /** Weight of the latest entry in the usual time until one is applied. */
 const SMOOTHING = 1 / 8;
 
@@ -36,6 +38,7 @@ export class Proposals {
   readonly #records = new IndexedQueue<Uint8Array>();
   #bytes = 0;
   #lastProposed = 0;
+  #lastEntryBytes = 0;
   /** The entry whose time is being measured. */
   #timed: { readonly index: number; readonly sinceMs: number } | undefined;
   /** Smoothed time from proposing an entry until it is applied. */
@@ -62,6 +65,7 @@ export class Proposals {
     this.#measure();
     // Faster members would otherwise add to the backlog of this leader without a limit, and all later commands would wait for it.
     if (this.#options.isBehind?.(ENTRIES_IN_FLIGHT) === true) return;
+    if (this.#bytes < this.#batchBytes()) return;
     while (this.#bytes > 0 && this.#isDue()) if (!this.#proposeOne()) return;
   }
 
@@ -79,6 +83,13 @@ export class Proposals {
     const tookMs = now() - this.#timed.sinceMs;
     this.#commitMs = tookMs * SMOOTHING + (this.#commitMs ?? tookMs) * (1 - SMOOTHING);
     this.#timed = undefined;
+  }
+
+  /** Returns how much usually arrives within {@link BATCH_MS} (Little's law), but no more than is in flight. */
+  #batchBytes(): number {
+    const inFlight = this.#lastProposed - this.#options.applied();
+    if (inFlight < ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
+    return inFlight * this.#lastEntryBytes * Math.min(1, BATCH_MS / this.#commitMs);
   }
 
   #isDue(): boolean {
@@ -101,6 +112,7 @@ export class Proposals {
     // leads.
     if (!result.ok) return false;
     this.#lastProposed = result.index + result.count - 1;
+    this.#lastEntryBytes = bytes;
     this.#timed ??= { index: this.#lastProposed, sinceMs: this.#options.now() };
     for (const _ of taken) this.#records.shift();
     this.#bytes -= bytes;

@@ -23,6 +23,13 @@ class Leader {
     return this.#proposed - this.#applied;
   }
 
+  /** Applies the oldest entries. Returns the number of those in flight. */
+  apply(count: number): number {
+    this.#applied += count;
+    this.#proposals.flush();
+    return this.#proposed - this.#applied;
+  }
+
   /** Applies some entries, each after this time, and then all that are left. */
   commitEach(count: number, durationMs: number): void {
     for (let left = count; left > 0 || this.#applied < this.#proposed; left--) {
@@ -52,10 +59,29 @@ describe('the small entries of a leader in flight', () => {
     leader.commitEach(5, 30);
     expect(leader.submit(5)).toBe(2);
   });
+});
 
-  it('do not delay full entries', () => {
+describe('the full entries of a leader', () => {
+  const FULL = 16 * 1024;
+
+  it('are proposed in batches that are as large as those in flight while commits are fast', () => {
     const leader = new Leader();
     leader.commitEach(5, 2);
-    expect(leader.submit(5, 16 * 1024)).toBe(5);
+    const inFlight = Array.from({ length: 8 }, () => leader.submit(1, FULL));
+    expect(inFlight).toEqual([1, 2, 2, 4, 4, 4, 4, 8]);
+  });
+
+  it('are proposed without further commands when enough earlier ones are applied', () => {
+    const leader = new Leader();
+    leader.commitEach(5, 2);
+    expect(leader.submit(11, FULL)).toBe(8);
+    expect(leader.apply(4)).toBe(4);
+    expect(leader.apply(1)).toBe(3 + 3);
+  });
+
+  it('are not delayed if they are rare compared with the time of a commit', () => {
+    const leader = new Leader();
+    leader.commitEach(5, 100);
+    expect(leader.submit(12, FULL)).toBe(12);
   });
 });

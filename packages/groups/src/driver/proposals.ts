@@ -89,7 +89,9 @@ export class Proposals {
   #batchBytes(): number {
     const inFlight = this.#lastProposed - this.#options.applied();
     if (inFlight < ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
-    return inFlight * this.#lastEntryBytes * Math.min(1, BATCH_MS / this.#commitMs);
+    // The smoothed time lags when commits become slow.
+    const waitedMs = this.#timed === undefined ? 0 : this.#options.now() - this.#timed.sinceMs;
+    return (inFlight * this.#lastEntryBytes * BATCH_MS) / Math.max(BATCH_MS, this.#commitMs, waitedMs);
   }
 
   #isDue(): boolean {

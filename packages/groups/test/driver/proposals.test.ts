@@ -23,8 +23,9 @@ class Leader {
     return this.#proposed - this.#applied;
   }
 
-  /** Applies the oldest entries. Returns the number of those in flight. */
-  apply(count: number): number {
+  /** Applies the oldest entries after some time. Returns the number of those in flight. */
+  apply(count: number, afterMs = 0): number {
+    this.#nowMs += afterMs;
     this.#applied += count;
     this.#proposals.flush();
     return this.#proposed - this.#applied;
@@ -77,6 +78,14 @@ describe('the full entries of a leader', () => {
     expect(leader.submit(11, FULL)).toBe(8);
     expect(leader.apply(4)).toBe(4);
     expect(leader.apply(1)).toBe(3 + 3);
+  });
+
+  it('are not delayed once an entry in flight is late', () => {
+    const leader = new Leader();
+    leader.commitEach(5, 2);
+    leader.submit(4, FULL);
+    leader.apply(0, 100);
+    expect(leader.submit(1, FULL)).toBe(5);
   });
 
   it('are not delayed if they are rare compared with the time of a commit', () => {

@@ -40,9 +40,11 @@ it.each([
       const nodes = await startGroup(world);
       const put = ({ group }: Node): Promise<number> =>
         durationOf(world, () => group.execute({ put: 'y', value: 1 }));
+      // The first command also opens a session, so it would pass the queue twice.
+      await put(nodes[2]);
       const load = overload(world, nodes[index], 20_000);
       await world.sleep(15_000);
-      expect(await put(nodes[2])).toBeLessThan(4_000);
+      expect(await put(nodes[2])).toBeLessThan(3_000);
       await load;
       expect(await put(nodes[index])).toBeLessThan(5_000);
     }),

@@ -38,7 +38,9 @@ export class Proposals {
   readonly #records = new IndexedQueue<Uint8Array>();
   #bytes = 0;
   #lastProposed = 0;
-  #lastEntryBytes = 0;
+  /** The proposed entries that were not applied at the last flush, and their size. */
+  readonly #inFlight = new IndexedQueue<{ readonly index: number; readonly bytes: number }>();
+  #inFlightBytes = 0;
   /** The entry whose time is being measured. */
   #timed: { readonly index: number; readonly sinceMs: number } | undefined;
   /** Smoothed time from proposing an entry until it is applied. */
@@ -74,24 +76,27 @@ export class Proposals {
     this.#records.drain();
     this.#bytes = 0;
     this.#lastProposed = 0;
+    this.#inFlight.drain();
+    this.#inFlightBytes = 0;
     this.#timed = undefined;
   }
 
   #measure(): void {
     const { applied, now } = this.#options;
+    while ((this.#inFlight.at(0)?.index ?? Number.POSITIVE_INFINITY) <= applied())
+      this.#inFlightBytes -= this.#inFlight.shift()?.bytes ?? 0;
     if (this.#timed === undefined || applied() < this.#timed.index) return;
     const tookMs = now() - this.#timed.sinceMs;
     this.#commitMs = tookMs * SMOOTHING + (this.#commitMs ?? tookMs) * (1 - SMOOTHING);
     this.#timed = undefined;
   }
 
-  /** Returns how much usually arrives within {@link BATCH_MS} (Little's law), but no more than is in flight. */
+  /** Returns how much usually arrives within {@link BATCH_MS} (Little's law), but at most half of what is in flight. */
   #batchBytes(): number {
-    const inFlight = this.#lastProposed - this.#options.applied();
-    if (inFlight < ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
+    if (this.#inFlight.length <= ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
     // The smoothed time lags when commits become slow.
     const waitedMs = this.#timed === undefined ? 0 : this.#options.now() - this.#timed.sinceMs;
-    return (inFlight * this.#lastEntryBytes * BATCH_MS) / Math.max(BATCH_MS, this.#commitMs, waitedMs);
+    return this.#inFlightBytes * Math.min(1 / 2, BATCH_MS / Math.max(this.#commitMs, waitedMs));
   }
 
   #isDue(): boolean {
@@ -114,7 +119,8 @@ export class Proposals {
     // leads.
     if (!result.ok) return false;
     this.#lastProposed = result.index + result.count - 1;
-    this.#lastEntryBytes = bytes;
+    this.#inFlight.push({ index: this.#lastProposed, bytes });
+    this.#inFlightBytes += bytes;
     this.#timed ??= { index: this.#lastProposed, sinceMs: this.#options.now() };
     for (const _ of taken) this.#records.shift();
     this.#bytes -= bytes;

@@ -65,27 +65,35 @@ describe('the small entries of a leader in flight', () => {
 describe('the full entries of a leader', () => {
   const FULL = 16 * 1024;
 
-  it('are proposed in batches that are as large as those in flight while commits are fast', () => {
+  it('are proposed in batches of half the size of those in flight while commits are fast', () => {
     const leader = new Leader();
     leader.commitEach(5, 2);
     const inFlight = Array.from({ length: 8 }, () => leader.submit(1, FULL));
-    expect(inFlight).toEqual([1, 2, 2, 4, 4, 4, 4, 8]);
+    expect(inFlight).toEqual([1, 2, 3, 3, 5, 5, 5, 8]);
   });
 
   it('are proposed without further commands when enough earlier ones are applied', () => {
     const leader = new Leader();
     leader.commitEach(5, 2);
     expect(leader.submit(11, FULL)).toBe(8);
-    expect(leader.apply(4)).toBe(4);
-    expect(leader.apply(1)).toBe(3 + 3);
+    expect(leader.apply(1)).toBe(7);
+    expect(leader.apply(1)).toBe(6 + 3);
   });
 
   it('are not delayed once an entry in flight is late', () => {
     const leader = new Leader();
     leader.commitEach(5, 2);
-    leader.submit(4, FULL);
+    leader.submit(5, FULL);
     leader.apply(0, 100);
-    expect(leader.submit(1, FULL)).toBe(5);
+    expect(leader.submit(1, FULL)).toBe(6);
+  });
+
+  it('are not delayed for long by a single large one', () => {
+    const leader = new Leader();
+    leader.commitEach(5, 100);
+    leader.submit(8, FULL);
+    leader.submit(1, 10 * FULL);
+    expect(leader.submit(2, FULL)).toBe(11);
   });
 
   it('are not delayed if they are rare compared with the time of a commit', () => {

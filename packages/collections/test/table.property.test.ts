@@ -2,7 +2,7 @@ import { encodeCbor } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
-import type { Memory, SnapshotRecords, StoredEntry } from '../src/state/records.ts';
+import type { SnapshotRecords, StoredEntry } from '../src/state/records.ts';
 import { compareKeys, type SortKey } from '../src/state/sort-key.ts';
 import { type Range, Table } from '../src/state/table.ts';
 
@@ -230,11 +230,10 @@ it.for([24, 64, 1_000])('stores a key that is a list with a string of %d charact
   expect([...table.entries()].map(([stored]) => stored)).toEqual([key]);
 });
 
-/** Writes values of one size to the keys below `count`, in a scattered order. Returns the memories that hold them afterwards. */
-function writeAll(table: Table, count: number, size: number): Set<Memory> {
+/** Writes values of one size to the keys below `count`, in a scattered order. */
+function writeAll(table: Table, count: number, size: number): void {
   const keys = Array.from({ length: count }, (_, place) => (place * 7_919) % count);
   for (const key of keys) table.put(key, { value: new Uint8Array(size), at: 1, by: 'me' });
-  return new Set(keys.map((key) => (table.find(key) as StoredEntry).memory));
 }
 
 it('allocates only the size of a large value that is overwritten again', () => {
@@ -246,11 +245,11 @@ it('allocates only the size of a large value that is overwritten again', () => {
   expect(table.find(51)?.memory).toBe(neighbour.memory);
 });
 
-it('frees most memory of large values that are replaced by small ones', () => {
+it('moves large values that become small into shared pages', () => {
   const table = Table.create();
-  for (let round = 0; round < 4; round++) writeAll(table, 100, 40_000);
-  const bytes = writeAll(table, 100, 10)
-    .values()
-    .reduce((sum, memory) => sum + memory.bytes.length, 0);
-  expect(bytes).toBeLessThan(100 * 4_500);
+  const keys = Array.from({ length: 300 }, (_, key) => key);
+  for (const key of keys)
+    for (const size of [40_000, 40_000, 40_000, 50])
+      table.put(key, { value: new Uint8Array(size), at: 1, by: 'me' });
+  expect(new Set(keys.map((key) => table.find(key)?.memory)).size).toBeLessThan(10);
 });

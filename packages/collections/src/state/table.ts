@@ -251,13 +251,23 @@ export class Table {
     // Small pages that are overwritten often have spare memory on purpose.
     if (dataBytes - page.dataBytes > FREED_BYTES_MIN && page.isSparse) this.#shrink([first, page]);
     if (replaced !== undefined) return replaced;
-    const staysLarge = Math.min(page.entryAt(index).size, written.entry.value.length) >= LARGE_VALUE_BYTES;
+    const wasLarge = page.entryAt(index).size >= LARGE_VALUE_BYTES;
     page.remove(index);
-    if (!staysLarge) return this.#add([first, page], index, written);
-    // In a page of its own, the next write of the value copies no others.
-    const [pages, added] = page.addApart(index, written.key, written.entry);
-    this.#replace([first, page], pages);
-    return added;
+    return wasLarge
+      ? this.#addAfterLarge([first, page], index, written)
+      : this.#add([first, page], index, written);
+  }
+
+  /** A value that stays large gets a page of its own, so that its next write copies no others. It loses that page when it becomes small. */
+  #addAfterLarge(place: LocatedPage, index: number, row: WrittenRow): StoredEntry {
+    if (row.entry.value.length >= LARGE_VALUE_BYTES) {
+      const [pages, added] = place[1].addApart(index, row.key, row.entry);
+      this.#replace(place, pages);
+      return added;
+    }
+    if (place[1].size === 0) this.#replace(place, []);
+    const shared = this.#placeOf(row.key);
+    return this.#add([shared[0], this.#owned(shared)], shared[1].indexFrom(row.key), row);
   }
 
   #add(place: LocatedPage, index: number, { key, entry }: WrittenRow): StoredEntry {

@@ -6,8 +6,9 @@ import { LARGE_VALUE_BYTES } from './records.ts';
 const EMPTY_VALUE = [{ before: new Uint8Array(0) }];
 
 /**
- * Returns a result that refers to its previous value, if that is large and its only content. Otherwise each member would copy the value,
- * although at most one reads it. Stored values never change.
+ * Defers the encoding of a result that contains only one large previous value. Returns undefined for other results.
+ *
+ * Encoding would copy the value on each member, although at most one reads it. The reference is safe because stored values never change.
  */
 export function deferResult(
   result: CommandResult,

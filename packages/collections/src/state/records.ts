@@ -13,7 +13,7 @@ const HEADER = 18;
 /** The encoder may need more room than it uses. */
 const SPARE = 16;
 
-/** Size from which a value is worth a page of its own. With smaller ones, the objects of these pages cost more than they save. */
+/** Minimum size of a value that gets its own page when it is overwritten. Pages for smaller values would add too many objects to the heap. */
 export const LARGE_VALUE_BYTES: number = 32 * 1024;
 
 const UNLIMITED = { maxBytes: Number.MAX_SAFE_INTEGER, maxItems: Number.MAX_SAFE_INTEGER };

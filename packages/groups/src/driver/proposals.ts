@@ -91,7 +91,7 @@ export class Proposals {
     this.#timed = undefined;
   }
 
-  /** Returns how much usually arrives within {@link BATCH_MS} (Little's law), but at most half of what is in flight. */
+  /** Returns the minimum size of the next batch: the bytes expected within {@link BATCH_MS} (Little's law), capped at half of the bytes in flight. */
   #batchBytes(): number {
     if (this.#inFlight.length <= ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
     // The smoothed time lags when commits become slow.

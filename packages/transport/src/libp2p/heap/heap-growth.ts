@@ -1,12 +1,13 @@
 const MIB = 1024 * 1024;
 /** Growth of all buffers from which a full collection is attributed to them. */
 const BUFFER_GROWTH_BYTES_MIN = 4 * MIB;
-/** The growth that a small heap gets until its next full collection. V8 allows no more for buffers. */
+/** Allowed growth of a small heap between full collections. It equals V8's own limit for buffers. */
 const GROWTH_BYTES = 64 * MIB;
-/** The range of that growth, relative to the heap. A larger heap keeps the choice of V8, which can be up to 300 %. */
+/** Maximum growth, relative to the size of the heap. */
 const PERCENT_MAX = 400;
+/** Below this relative growth, the flag is not set, because V8 may choose a higher value itself. */
 const PERCENT_MIN = 50;
-/** With a lower limit, V8 lets heaps grow far less. The flag could then double the memory of other threads. */
+/** Minimum heap limit for setting the flag. Below it, the flag could double the memory of other threads. */
 const HEAP_LIMIT_BYTES_MIN = 2048 * MIB;
 
 const FLAG = '--heap-growing-percent';

@@ -37,7 +37,6 @@ export class Proposals {
   readonly #options: ProposalsOptions;
   readonly #records = new IndexedQueue<Uint8Array>();
   #bytes = 0;
-  #lastProposed = 0;
   /** The proposed entries that were not applied at the last flush, and their size. */
   readonly #inFlight = new IndexedQueue<{ readonly index: number; readonly bytes: number }>();
   #inFlightBytes = 0;
@@ -75,7 +74,6 @@ export class Proposals {
   clear(): void {
     this.#records.drain();
     this.#bytes = 0;
-    this.#lastProposed = 0;
     this.#inFlight.drain();
     this.#inFlightBytes = 0;
     this.#timed = undefined;
@@ -102,7 +100,7 @@ export class Proposals {
   #isDue(): boolean {
     if (this.#bytes >= ENTRY_BYTES) return true;
     const isFast = this.#commitMs !== undefined && this.#commitMs < FAST_COMMIT_MS;
-    return this.#lastProposed - this.#options.applied() < (isFast ? 1 : ENTRIES_IN_FLIGHT);
+    return this.#inFlight.length < (isFast ? 1 : ENTRIES_IN_FLIGHT);
   }
 
   #proposeOne(): boolean {
@@ -118,10 +116,10 @@ export class Proposals {
     // The core is overloaded or leadership is being transferred. The records wait until that ends or another member
     // leads.
     if (!result.ok) return false;
-    this.#lastProposed = result.index + result.count - 1;
-    this.#inFlight.push({ index: this.#lastProposed, bytes });
+    const index = result.index + result.count - 1;
+    this.#inFlight.push({ index, bytes });
     this.#inFlightBytes += bytes;
-    this.#timed ??= { index: this.#lastProposed, sinceMs: this.#options.now() };
+    this.#timed ??= { index, sinceMs: this.#options.now() };
     for (const _ of taken) this.#records.shift();
     this.#bytes -= bytes;
     return true;

@@ -8,6 +8,10 @@ const ROWS = 9;
 /** Two rows of this size fill a step. */
 const ROW_BYTES = 150_000;
 
+function chunk(snapshot: number, position: number): LogWork {
+  return { kind: 'chunk', snapshot, position, bytes: new Uint8Array(ROW_BYTES) };
+}
+
 /** Repeats a removal until it has ended. Returns the number of its steps. */
 function stepsOf(database: LogDatabase, work: LogWork): number {
   for (let steps = 1; ; steps++) {
@@ -29,10 +33,8 @@ describe('a log in SQLite removes about 256 KiB in each step', { timeout: 30_000
 
   it('of a snapshot, and keeps the next one', () =>
     withDatabase((database) => {
-      const bytes = new Uint8Array(ROW_BYTES);
-      for (let position = 0; position < ROWS; position++)
-        database.run([{ kind: 'chunk', snapshot: 1, position, bytes }]);
-      database.run([{ kind: 'chunk', snapshot: 2, position: 0, bytes }]);
+      for (let position = 0; position < ROWS; position++) database.run([chunk(1, position)]);
+      database.run([chunk(2, 0)]);
       expect(stepsOf(database, { kind: 'drop', snapshot: 1 })).toBe(5);
       const last = { kind: 'readChunk', snapshot: 1, position: ROWS - 1 } as const;
       expect(database.readSome(last)).toHaveProperty('failure');
@@ -41,9 +43,8 @@ describe('a log in SQLite removes about 256 KiB in each step', { timeout: 30_000
 
   it('and more while more is written, so that its file does not grow', () =>
     withDatabase((database) => {
-      const bytes = new Uint8Array(ROW_BYTES);
       const chunks = (snapshot: number): LogWork[] =>
-        Array.from({ length: ROWS }, (_, position) => ({ kind: 'chunk', snapshot, position, bytes }));
+        Array.from({ length: ROWS }, (_, position) => chunk(snapshot, position));
       database.run(chunks(1));
       database.run([{ kind: 'drop', snapshot: 9 }]);
       const results = database.run([{ kind: 'drop', snapshot: 1 }, ...chunks(2)]);

@@ -1,6 +1,6 @@
 /** The database of a log, as the worker uses it: synchronous, with one transaction for all pending operations. */
 import type { StatementSync } from 'node:sqlite';
-import { systemRuntime } from '@mosaik/primitives';
+import { freeMemory, systemRuntime } from '@mosaik/primitives';
 import type { LogIndex, LogPosition } from '@mosaik/raft';
 import { diskSpaceAt, FailureError, killAtFailpoint, pauseAtFailpoint, rollBack } from '@mosaik/sqlite';
 import { CheckpointSize } from './checkpoint-size.ts';
@@ -99,7 +99,8 @@ export class LogDatabase {
 
   /**
    * Runs operations in order, with all writes in one transaction. Returns undefined if the disk is full: nothing has changed then, and the
-   * same operations can run again. After any other error, and if the log is being closed, all later operations fail.
+   * same operations can run again. After any other error, and if the log is being closed, all later operations fail. The memory of written
+   * entries and chunks is freed.
    */
   run(works: readonly LogWork[]): readonly Result[] | undefined {
     if (this.#failure !== undefined) return works.map(() => ({ failure: this.#failure as LogFailure }));
@@ -117,6 +118,7 @@ export class LogDatabase {
         return result;
       });
       if (hasWrites) this.#commit();
+      for (const work of works) freeData(work);
       return results;
     } catch (thrown) {
       const failure = failureOf(thrown);
@@ -143,7 +145,7 @@ export class LogDatabase {
   }
 
   #begin(works: readonly LogWork[]): void {
-    const addedBytes = works.reduce((sum, work) => sum + addedBytesOf(work), 0);
+    const addedBytes = works.reduce((sum, work) => sum + (dataOf(work)?.length ?? 0), 0);
     // A removal must keep up with the writes, and takes part in every second transaction or more.
     this.#removableBytes = REMOVED_BYTES + this.#addedBytes + addedBytes;
     this.#addedBytes = addedBytes;
@@ -327,9 +329,15 @@ function removeFirst(sizes: readonly object[], dropRow: StatementSync, maxBytes:
   return rows.length === REMOVED_ROWS_MAX ? 'more' : undefined;
 }
 
-function addedBytesOf(work: LogWork): number {
-  if (work.kind === 'chunk') return work.bytes.length;
-  return work.kind === 'append' ? (work.run?.bytes.length ?? 0) : 0;
+function dataOf(work: LogWork): Uint8Array | undefined {
+  if (work.kind === 'chunk') return work.bytes;
+  return work.kind === 'append' ? work.run?.bytes : undefined;
+}
+
+/** Otherwise written data causes full garbage collections of this thread, and each of them delays the writes. */
+function freeData(work: LogWork): void {
+  const data = dataOf(work);
+  if (data !== undefined) freeMemory(data);
 }
 
 function isWrite(work: LogWork): boolean {

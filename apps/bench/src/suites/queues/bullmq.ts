@@ -1,7 +1,7 @@
 /** A process with BullMQ: `bullmq.ts INDEX SOCKET`. The first one adds jobs, and the others process them. */
 import { Queue, QueueEvents, Worker } from 'bullmq';
 import { reportReady } from '../../child.ts';
-import { CONCURRENCY, reportProducer, sharedNow } from './producer.ts';
+import { ageOf, CONCURRENCY, type JobData, reportProducer } from './producer.ts';
 
 const [index, path = ''] = process.argv.slice(2);
 const connection = { path, maxRetriesPerRequest: null };
@@ -17,17 +17,17 @@ async function startProducer(): Promise<void> {
     waiting.delete(jobId);
   });
   let count = 0;
-  reportProducer('', async () => {
+  reportProducer('', async (data) => {
     const jobId = `job-${count++}`;
     const { promise, resolve } = Promise.withResolvers<number>();
     waiting.set(jobId, resolve);
-    await queue.add('job', sharedNow(), { jobId });
+    await queue.add('job', data, { jobId });
     return await promise;
   });
 }
 
 async function startWorker(): Promise<void> {
-  const work = async ({ data }: { readonly data: number }) => sharedNow() - data;
+  const work = async ({ data }: { readonly data: JobData }) => ageOf(data);
   await new Worker('jobs', work, { connection, concurrency: CONCURRENCY }).waitUntilReady();
   reportReady('');
 }

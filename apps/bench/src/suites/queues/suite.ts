@@ -9,6 +9,7 @@ import { takeTurns } from '../../turns.ts';
 const MOSAIK = new URL('./mosaik.ts', import.meta.url);
 const BULLMQ = new URL('./bullmq.ts', import.meta.url);
 const RATE = 'queues/jobs';
+const LARGE = 'queues/jobs-64KiB';
 const START = 'queues/start-p50';
 /** Suffix of the results beside a Redis that syncs only once a second. */
 const EVERYSEC = '-everysec';
@@ -19,6 +20,8 @@ const STARTS = 300;
 const WARM_UP = 40_000;
 /** The same for single jobs. Many jobs at a time share commands, which therefore run too rarely to be compiled. */
 const WARM_UP_STARTS = 3_000;
+/** A run replaces all completed jobs that the systems keep. */
+const LARGE_JOBS = { count: 1_000, inFlight: 32, bytes: 64 * 1024 };
 /** Processes of each system. The first one adds jobs, and the others process them. */
 const PROCESSES = 3;
 
@@ -28,7 +31,7 @@ type Producers = readonly [ours: Child, always: Child | undefined, everysec: Chi
 export const queuesSuite: Suite = {
   name: 'queues',
   about: 'jobs that two workers process, synced to disk, compared with BullMQ',
-  results: [RATE, `${RATE}${EVERYSEC}`, START, `${START}${EVERYSEC}`],
+  results: [RATE, START, LARGE].flatMap(namesOf),
   async run(context) {
     await using stack = new AsyncDisposableStack();
     const folder = stack.use(await createFolder());
@@ -36,10 +39,15 @@ export const queuesSuite: Suite = {
     const { redis } = context.peers;
     const peer = (appendfsync: string) => redis && startBullMq(stack, redis, appendfsync);
     const producers: Producers = [ours, await peer('always'), await peer('everysec')];
-    await context.measure([RATE, `${RATE}${EVERYSEC}`], () => measureRate(context, producers));
-    await context.measure([START, `${START}${EVERYSEC}`], () => measureStarts(context, producers));
+    await context.measure(namesOf(RATE), () => measureRate(context, producers));
+    await context.measure(namesOf(START), () => measureStarts(context, producers));
+    await context.measure(namesOf(LARGE), () => measureLargeJobs(context, producers));
   },
 };
+
+function namesOf(name: string): string[] {
+  return [name, `${name}${EVERYSEC}`];
+}
 
 async function startBullMq(
   stack: AsyncDisposableStack,
@@ -76,6 +84,18 @@ async function measureStarts(context: SuiteContext, producers: Producers): Promi
     warmUp: (producer) => producer.request('starts', WARM_UP_STARTS),
   });
   return resultsOf({ name: START, unit: 'ms', isTime: true }, rounds);
+}
+
+async function measureLargeJobs(context: SuiteContext, producers: Producers): Promise<Result[]> {
+  const { count, inFlight, bytes } = LARGE_JOBS;
+  context.progress(`${LARGE}: ${count} jobs, of which ${inFlight} are added at the same time`);
+  const rounds = await takeTurns(producers, {
+    runs: context.runs,
+    take: async (producer) =>
+      count / ((await producer.request('largeJobs', count, inFlight, bytes)) as number),
+    warmUp: (producer) => producer.request('largeJobs', 2 * count, inFlight, bytes),
+  });
+  return resultsOf({ name: LARGE, unit: 'jobs/s' }, rounds);
 }
 
 function resultsOf(about: Omit<ResultName, 'peerName'>, rounds: readonly (number | undefined)[][]): Result[] {

@@ -1,8 +1,8 @@
 import type { StoredEntry } from './records.ts';
 
 const CAPACITY = 16_384;
-/** V8 hashes longer strings only by their length, so a search would compare all keys of that length. */
-const KEY_LENGTH_MAX = 16_383;
+/** Maximum length of a cached key or string value. With longer ones, a full cache could take hundreds of MB of the heap. */
+export const CACHED_LENGTH_MAX = 512;
 /** Number of failed searches that take as long as one successful search saves. */
 const MISSES_PER_HIT = 8;
 /** Number of failed searches after which only one of eight reads searches here. */
@@ -55,7 +55,7 @@ export class RecentEntries {
     }
     // Not under the key that the program gave, which may be a part of a large string.
     const { key } = entry;
-    if (typeof key !== 'string' || key.length <= KEY_LENGTH_MAX) this.#entries.set(key, entry);
+    if (typeof key !== 'string' || key.length <= CACHED_LENGTH_MAX) this.#entries.set(key, entry);
   }
 
   /** Replaces an entry that was written, if it is here. */

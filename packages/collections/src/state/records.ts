@@ -30,7 +30,7 @@ export class StoredEntry implements EncodedEntry {
   readonly memory: Memory;
   /** Start of the record. */
   readonly start: number;
-  /** The value, if it was decoded from CBOR before and is immutable. */
+  /** The value, if it was decoded from CBOR before, and is small and immutable. */
   decoded: unknown = undefined;
 
   constructor(memory: Memory, start: number) {

@@ -64,9 +64,12 @@ function decodeDefault(bytes: Uint8Array, start: number, end: number, records?: 
     : decodeWithCopies(bytes, start, end, records);
 }
 
+/** Maximum size of an array that V8 stores without a buffer. */
+const TINY_BYTES = 64;
+
 function isMost(length: number, bytes: Uint8Array): boolean {
-  // Compares with the view first: asking for the size of the whole buffer takes a tenth of the time of decoding a small datum.
-  return 2 * length >= bytes.length && 2 * length >= bytes.buffer.byteLength;
+  // Asking for the buffer takes a tenth of the time of decoding a small datum. For a tiny array, it also makes V8 allocate one.
+  return length > TINY_BYTES && 2 * length >= bytes.length && 2 * length >= bytes.buffer.byteLength;
 }
 
 /** Options of a stream definition. */

@@ -203,7 +203,7 @@ export class CallerNode {
       for (let next = await responses.take(); next !== undefined; next = await responses.take()) {
         if (options.signal?.aborted) throw this.#unreadError(responses, options.signal);
         call.consumed(next);
-        yield await this.#decode(next);
+        yield this.#decode(next);
       }
     } catch (thrown) {
       error = thrown;

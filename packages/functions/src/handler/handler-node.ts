@@ -394,5 +394,5 @@ async function* requestsOf(
   decode: (bytes: Uint8Array) => unknown,
 ): AsyncGenerator<unknown, void, void> {
   for (let next = await incoming.takeRequest(); next !== undefined; next = await incoming.takeRequest())
-    yield await decode(next);
+    yield decode(next);
 }

@@ -1,4 +1,4 @@
-import { DecodeError, type FunctionId, freeMemory, invariant } from '@mosaik/primitives';
+import { DecodeError, type FunctionId, freeMemory, invariant, isThenable } from '@mosaik/primitives';
 import { freeWhenSent } from '@mosaik/transport';
 import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
@@ -82,7 +82,12 @@ export abstract class CallSide implements LinkCall {
     this.#source = source;
     const time = { ms: 0 };
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
-      if (!(await this.push(await encode(await next.value)))) return;
+      const encoded = encode(isThenable(next.value) ? await next.value : next.value);
+      const payload = encoded instanceof Promise ? await encoded : encoded;
+      if (!this.#canSend) await this.untilSent();
+      this.#credit -= payload.length + MESSAGE_COST_BYTES;
+      this.send(payload, false);
+      if (this.isFinished) return;
       const pause = this.multiplexer.budgets.messages.check(time);
       if (pause !== undefined) await pause;
       if (this.isFinished) return;
@@ -91,14 +96,6 @@ export abstract class CallSide implements LinkCall {
     this.finishWith(encodeFrame(Kind.Data | Flag.Last | Flag.Empty, this.id));
     // The call counts as running until its last message is sent.
     while (this.isSending && !this.#isOver) await this.untilSent();
-  }
-
-  /** Sends a message of a stream when the other side accepts it. Resolves with false if no further one can be sent. */
-  async push(payload: Uint8Array): Promise<boolean> {
-    if (!this.#canSend) await this.untilSent();
-    this.#credit -= payload.length + MESSAGE_COST_BYTES;
-    this.send(payload, false);
-    return !this.isFinished;
   }
 
   /** Reports that a message of a stream was read, so that the other side can send more. */

@@ -115,22 +115,31 @@ export interface CallFailure {
 /** Body of a frame without a message. */
 export const NOTHING: Uint8Array = new Uint8Array(0);
 
-/** Frames up to this size share memory in slabs. A separate allocation takes several times as long, and costs the garbage collector more. */
+/** Frames up to these sizes share memory in slabs. A separate allocation takes several times as long, and costs the garbage collector more. */
 const SMALL_BYTES = 512;
-const SLAB_BYTES = 4_096;
+const MEDIUM_BYTES = 4_096;
 
-let slab = new Uint8Array(0);
-let slabEnd = 0;
+/** Returns a function that allocates up to `maxBytes`. A frame that waits keeps eight times that size in memory. */
+function slabsFor(maxBytes: number): (length: number) => Uint8Array {
+  let slab = NOTHING;
+  let end = 0;
+  return (length) => {
+    if (slab.length - end < length) {
+      slab = new Uint8Array(8 * maxBytes);
+      end = 0;
+    }
+    end += length;
+    return slab.subarray(end - length, end);
+  };
+}
+
+const allocateSmall = slabsFor(SMALL_BYTES);
+const allocateMedium = slabsFor(MEDIUM_BYTES);
 
 /** Returns zeroed memory for a frame. */
 function allocate(length: number): Uint8Array {
-  if (length > SMALL_BYTES) return new Uint8Array(length);
-  if (slab.length - slabEnd < length) {
-    slab = new Uint8Array(SLAB_BYTES);
-    slabEnd = 0;
-  }
-  slabEnd += length;
-  return slab.subarray(slabEnd - length, slabEnd);
+  if (length <= SMALL_BYTES) return allocateSmall(length);
+  return length <= MEDIUM_BYTES ? allocateMedium(length) : new Uint8Array(length);
 }
 
 /** Encodes a frame. Copies the body. */

@@ -4,11 +4,25 @@ import { keptChunk } from '@mosaik/transport/link';
 /** A function creates the error only if it is read. Errors took most of the time of a refused call. */
 type StreamError = Error | Promise<Error> | (() => Error);
 
+let lastBuffer: ArrayBufferLike | undefined;
+let lastNumber = 0;
+
+/** Returns a number that changes with the buffer. A reference in each call would keep a buffer in memory for each of them. */
+function numberOf(buffer: ArrayBufferLike): number {
+  if (buffer !== lastBuffer) lastNumber++;
+  lastBuffer = buffer;
+  return lastNumber;
+}
+
 /** Holds the received messages of a stream until they are read. The other side sends no more than the window of the call allows. */
 export class ReceivedMessages {
   readonly #slices: TimeSlices;
   readonly #messages = new IndexedQueue<Uint8Array>();
   readonly #time = { ms: 0 };
+  /** Identifies the buffer of the last message that had to wait. */
+  #bufferNumber = 0;
+  /** Size of this call's messages in that buffer. */
+  #bytesInBuffer = 0;
   #isEnded = false;
   #error: StreamError | undefined;
   #wake: (() => void) | undefined;
@@ -24,11 +38,18 @@ export class ReceivedMessages {
 
   /** Adds a message, or only reports the end of the stream. */
   readonly add = (message: Uint8Array | undefined, isLast: boolean): void => {
-    // A waiting view would keep the messages of other calls in memory, too.
-    if (message !== undefined) this.#messages.push(this.#messages.length > 0 ? keptChunk(message) : message);
+    if (message !== undefined) this.#messages.push(this.#messages.length > 0 ? this.#kept(message) : message);
     this.#isEnded ||= isLast;
     this.#wake?.();
   };
+
+  /** A waiting view keeps the messages of other calls in memory, too. So messages are copied until this call has a large part of their buffer. */
+  #kept(message: Uint8Array): Uint8Array {
+    const number = numberOf(message.buffer);
+    this.#bytesInBuffer = (number === this.#bufferNumber ? this.#bytesInBuffer : 0) + message.length;
+    this.#bufferNumber = number;
+    return keptChunk(message, this.#bytesInBuffer);
+  }
 
   /** Ends the stream with an error, unless it is complete. */
   readonly fail = (error: StreamError): void => {

@@ -26,3 +26,17 @@ it('small messages that wait do not keep their received chunks in memory', async
   await messages.take();
   expect(new Uint8Array((await messages.take())?.buffer as ArrayBuffer)).toEqual(Uint8Array.of(2));
 });
+
+it('waiting messages are not copied once their stream has an eighth of a received chunk', async () => {
+  const messages = new ReceivedMessages(new TimeSlices(systemRuntime));
+  const chunks = [new Uint8Array(1_600), new Uint8Array(1_600)];
+  messages.add(new Uint8Array(1), false);
+  for (const chunk of chunks)
+    for (const start of [0, 100, 200]) messages.add(chunk.subarray(start, start + 100), false);
+
+  await messages.take();
+  const sizes: unknown[] = [];
+  while (sizes.length < 6) sizes.push((await messages.take())?.buffer.byteLength);
+
+  expect(sizes).toEqual([100, 1_600, 1_600, 100, 1_600, 1_600]);
+});

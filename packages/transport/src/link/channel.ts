@@ -58,9 +58,13 @@ export type ChannelFactory = (events: ChannelEvents) => Channel;
 /** A received chunk is copied if it is less than this part of its memory. */
 const COPIED_PART = 8;
 
-/** Prepares received bytes for a queue. A small chunk is copied, because a view would keep all of its memory. */
-export function keptChunk(chunk: Uint8Array): Uint8Array {
-  return chunk.length < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
+/**
+ * Prepares received bytes for a queue. A small chunk is copied, because a view would keep all of its memory.
+ *
+ * @param queuedBytes size of the chunks from this memory that the queue has received, including this one.
+ */
+export function keptChunk(chunk: Uint8Array, queuedBytes: number = chunk.length): Uint8Array {
+  return queuedBytes < chunk.buffer.byteLength / COPIED_PART ? new Uint8Array(chunk) : chunk;
 }
 
 /** Size from which it pays to move or free the memory of a message. */

@@ -76,18 +76,14 @@ export abstract class CallSide implements LinkCall {
     messages: AsyncIterable<unknown> | Iterable<unknown>,
     encode: (message: unknown) => Uint8Array | Promise<Uint8Array>,
   ): Promise<void> {
-    const source: AnyIterator =
-      Symbol.asyncIterator in messages ? messages[Symbol.asyncIterator]() : messages[Symbol.iterator]();
+    const source = iterate(messages);
     if (this.#isOver) return close(source);
     this.#source = source;
     const time = { ms: 0 };
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
-      const encoded = encode(isThenable(next.value) ? await next.value : next.value);
-      const payload = encoded instanceof Promise ? await encoded : encoded;
+      const payload = await encode(isThenable(next.value) ? await next.value : next.value);
       if (!this.#canSend) await this.untilSent();
-      this.#credit -= payload.length + MESSAGE_COST_BYTES;
-      this.send(payload, false);
-      if (this.isFinished) return;
+      if (!this.#push(payload)) return;
       const pause = this.multiplexer.budgets.messages.check(time);
       if (pause !== undefined) await pause;
       if (this.isFinished) return;
@@ -96,6 +92,13 @@ export abstract class CallSide implements LinkCall {
     this.finishWith(encodeFrame(Kind.Data | Flag.Last | Flag.Empty, this.id));
     // The call counts as running until its last message is sent.
     while (this.isSending && !this.#isOver) await this.untilSent();
+  }
+
+  /** Sends a message of a stream. Returns false if no further one can be sent. */
+  #push(payload: Uint8Array): boolean {
+    this.#credit -= payload.length + MESSAGE_COST_BYTES;
+    this.send(payload, false);
+    return !this.isFinished;
   }
 
   /** Reports that a message of a stream was read, so that the other side can send more. */
@@ -238,6 +241,10 @@ export abstract class CallSide implements LinkCall {
     this.#wake = undefined;
     wake();
   }
+}
+
+function iterate(messages: AsyncIterable<unknown> | Iterable<unknown>): AnyIterator {
+  return Symbol.asyncIterator in messages ? messages[Symbol.asyncIterator]() : messages[Symbol.iterator]();
 }
 
 /** Closes a source whose messages are not needed any more. Its errors have no effect on the call. */

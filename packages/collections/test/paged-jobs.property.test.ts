@@ -1,7 +1,7 @@
 import { DecodeError, SlabAllocator } from '@mosaik/primitives';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Job } from '../src/state/jobs/job.ts';
+import type { Job, JobListing } from '../src/state/jobs/job.ts';
 import { fieldsOf, STORED_STATES } from '../src/state/jobs/job-fields.ts';
 import { JobStore } from '../src/state/jobs/job-store.ts';
 import { Jobs } from '../src/state/jobs/jobs.ts';
@@ -84,6 +84,25 @@ describe('the jobs of a queue', () => {
         for (const [tested, model] of pairs) expect(contentsOf(tested)).toEqual(contentsOf(model));
       }),
       { numRuns: 40 },
+    );
+  });
+
+  it('are listed from any offset in both directions', () => {
+    fc.assert(
+      fc.property(fc.array(version, { maxLength: 200, size: 'max' }), fc.nat(5), (all, objectsMax) => {
+        const jobs = new Jobs(new SlabAllocator(), objectsMax);
+        for (const [order, fields] of all.entries())
+          jobs.replace(undefined, newJob({ ...fields, id: `${order}`, order }));
+        for (const state of STORED_STATES) {
+          const idsOf = (listing?: JobListing) => Array.from(jobs.jobsIn(state, listing), ({ id }) => id);
+          const ids = idsOf();
+          for (let offset = 0; offset <= ids.length + 1; offset++) {
+            expect(idsOf({ offset })).toEqual(ids.slice(offset));
+            expect(idsOf({ offset, reverse: true })).toEqual(ids.toReversed().slice(offset));
+          }
+        }
+      }),
+      { numRuns: 15 },
     );
   });
 

@@ -4,7 +4,8 @@ import { expect, it } from 'vitest';
 import type { EncodedEntry } from '../src/state/change.ts';
 import type { SnapshotRecords, StoredEntry } from '../src/state/records.ts';
 import { compareKeys, type SortKey } from '../src/state/sort-key.ts';
-import { type Range, Table } from '../src/state/table.ts';
+import { Table } from '../src/state/table.ts';
+import type { Range } from '../src/state/table-range.ts';
 
 /** Keys whose order is easy to get wrong, and enough others to fill many pages. */
 const key: fc.Arbitrary<SortKey> = fc.oneof(

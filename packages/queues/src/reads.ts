@@ -1,11 +1,22 @@
 import { JOB_STATES, type JobStore, type Source } from '@mosaik/collections/extension';
-import { InvalidArgumentError, type PeerId, requireKnownOptions } from '@mosaik/primitives';
+import {
+  InvalidArgumentError,
+  type PeerId,
+  requireAtLeast,
+  requireInteger,
+  requireKnownOptions,
+  requireSwitches,
+} from '@mosaik/primitives';
 import { type JobInfo, type JobState, type JobValues, jobInfo } from './job.ts';
 
 /** Selects jobs. */
 export interface JobFilter {
   /** Default: all states. */
   readonly state?: JobState | undefined;
+  /** Whether the jobs come in the opposite order. Default false. */
+  readonly reverse?: boolean | undefined;
+  /** Number of jobs to skip. Default 0. */
+  readonly offset?: number | undefined;
   /** Maximum number of jobs. Default: no limit. */
   readonly limit?: number | undefined;
 }
@@ -35,7 +46,13 @@ export interface JobReads<Data, Result> {
   readonly workers: readonly WorkerInfo[];
   readonly schedules: readonly ScheduleInfo<Data>[];
   get(id: string): JobInfo<Data, Result> | undefined;
-  /** Yields jobs, by default in the order of their states. Waiting jobs come in the order in which they start. */
+  /**
+   * Yields jobs, by default in the order of their states. Waiting jobs come in the order in which they start, and finished ones in the order
+   * in which they have ended.
+   *
+   * @example
+   * const newest = emails.jobs({ state: 'failed', reverse: true, limit: 20 }).toArray();
+   */
   jobs(filter?: JobFilter): IteratorObject<JobInfo<Data, Result>, undefined>;
 }
 
@@ -77,8 +94,10 @@ export function jobReads<Data, Result>(
       return job && jobInfo(job, values);
     },
     jobs(options = {}) {
-      const { state, limit = Number.POSITIVE_INFINITY } = options;
-      requireKnownOptions(options, { state, limit });
+      const { state, reverse, offset = 0, limit = Number.POSITIVE_INFINITY } = options;
+      requireKnownOptions(options, { state, reverse, offset, limit });
+      requireSwitches({ reverse });
+      let skipped = requireInteger('offset', 0, offset);
       if (state !== undefined && !Object.hasOwn(JOB_STATES, state))
         throw new InvalidArgumentError(
           'state',
@@ -87,10 +106,17 @@ export function jobReads<Data, Result>(
         );
       const { table } = store().clone();
       const states = state === undefined ? Object.values(JOB_STATES).flat() : JOB_STATES[state];
-      return Iterator.from(states)
-        .flatMap((stored) => table.jobsIn(stored))
+      return Iterator.from(reverse === true ? states.toReversed() : states)
+        .flatMap((stored) => {
+          const jobs = table.jobsIn(stored, { reverse, offset: skipped });
+          skipped = Math.max(0, skipped - table.count(stored));
+          return jobs;
+        })
         .map((job) => jobInfo(job, values))
-        .take(limit) as IteratorObject<JobInfo<Data, Result>, undefined>;
+        .take(Math.floor(requireAtLeast('limit', 0, limit))) as IteratorObject<
+        JobInfo<Data, Result>,
+        undefined
+      >;
     },
   };
 }

@@ -3,7 +3,7 @@ import type { Source } from '../definition.ts';
 import { ValueRefusedError } from '../errors.ts';
 import type { EncodedEntry } from '../state/change.ts';
 import { type CollectionKey, compareKeys, copyKey, requireKey, type SortKey } from '../state/sort-key.ts';
-import type { Range } from '../state/table.ts';
+import type { Range } from '../state/table-range.ts';
 import type { TableStore } from '../state/table-store.ts';
 import { fixedValues, type Keys, type Values } from '../values.ts';
 import { type Version, versionOf } from '../version.ts';

@@ -7,16 +7,8 @@ import { hashOf, isSimpleKey, PlaceCache, type SimpleKey } from './place-cache.t
 import { RecentEntries } from './recent-entries.ts';
 import { LARGE_VALUE_BYTES, type SnapshotRecords, type StoredEntry } from './records.ts';
 import { compareKeys, isSortKey, keyBytes, type SortKey } from './sort-key.ts';
+import { entriesIn, type Range } from './table-range.ts';
 import { createTree, type Tree } from './tree.ts';
-
-/** Selects entries and their order. */
-export interface Range {
-  /** First key. */
-  readonly from?: SortKey | undefined;
-  /** End of the range. This key is not included. */
-  readonly until?: SortKey | undefined;
-  readonly reverse?: boolean | undefined;
-}
 
 /** Maximum size of replaced pages that recent entries may keep in memory. */
 const REPLACED_BYTES_MAX = 16 * 1024 ** 2;
@@ -111,8 +103,7 @@ export class Table {
   /** Yields the current entries. Later changes do not affect the iteration. */
   entries(range: Range = {}): Generator<[SortKey, StoredEntry], void, void> {
     // The clone shares the current pages, so this table copies them before it changes them.
-    const pages = this.clone().#pages;
-    return range.reverse === true ? entriesReversed(pages, range) : entriesOf(pages, range);
+    return entriesIn(this.clone().#pages, range);
   }
 
   /** Like {@link Table.entries}, but may skip the entries that a clone has unchanged. Yields undefined for runs of them. */
@@ -192,7 +183,7 @@ export class Table {
   }
 
   /** Deletes the entries of a range. Reads only those of its first and last page. */
-  deleteRange({ from, until }: Omit<Range, 'reverse'>): void {
+  deleteRange({ from, until }: Pick<Range, 'from' | 'until'>): void {
     this.#places = undefined;
     this.#forgetRecent();
     const first = from === undefined ? undefined : this.#pages.getPairOrNextLower(from)?.[0];
@@ -362,35 +353,4 @@ export function fullError({
   const entries = maxEntries === Number.MAX_SAFE_INTEGER ? '' : `${maxEntries} entries (maxEntries) and `;
   const message = `no room: the collection can hold ${entries}${maxBytes} bytes (maxBytes)`;
   return new CommandRejectedError('full', message);
-}
-
-function* entriesOf(
-  pages: Tree<Page>,
-  { from, until }: Range,
-): Generator<[SortKey, StoredEntry], void, void> {
-  const first = from === undefined ? undefined : pages.getPairOrNextLower(from)?.[0];
-  for (const [start, page] of pages.entries(first)) {
-    let index = from !== undefined && start === first ? page.indexFrom(from) : 0;
-    for (; index < page.size; index++) {
-      const key = page.keyAt(index);
-      if (until !== undefined && compareKeys(key, until) >= 0) return;
-      yield [key, page.entryAt(index)];
-    }
-  }
-}
-
-function* entriesReversed(
-  pages: Tree<Page>,
-  { from, until }: Range,
-): Generator<[SortKey, StoredEntry], void, void> {
-  const last = until === undefined ? undefined : pages.getPairOrNextLower(until)?.[0];
-  if (until !== undefined && last === undefined) return;
-  for (const [start, page] of pages.entriesReversed(last)) {
-    let index = until !== undefined && start === last ? page.indexFrom(until) : page.size;
-    while (--index >= 0) {
-      const key = page.keyAt(index);
-      if (from !== undefined && compareKeys(key, from) < 0) return;
-      yield [key, page.entryAt(index)];
-    }
-  }
 }

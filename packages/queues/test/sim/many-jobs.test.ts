@@ -1,7 +1,7 @@
 import { space } from '@mosaik/collections';
 import { JobStore } from '@mosaik/collections/testing';
 import { expect, it, vi } from 'vitest';
-import { JobUnknownError, queue } from '../../src/index.ts';
+import { type JobFilter, JobUnknownError, queue } from '../../src/index.ts';
 import { inWorld, type Node, onNode, startNode } from '../support/cluster.ts';
 
 /** More jobs than two commands of `drain` or `retry` change. */
@@ -193,4 +193,20 @@ it('jobs of many queues in a space that are due together start in several comman
     await world.until(() => queues.every(({ counts }) => counts.waiting === 100), { withinMs: 5_500 });
     const commands = Map.groupBy(apply.mock.calls, ([, { at }]) => at);
     expect(Array.from(commands.values(), ({ length }) => length)).toEqual([3, 3, 3, 3]);
+  }));
+
+it('jobs are listed from an offset and in reverse, across their states', () =>
+  onNode(async ({ queues }) => {
+    const tasks = await queues.open(queue<number>('tasks'));
+    for (const data of [0, 1, 2]) await tasks.add(data);
+    for (const data of [3, 4]) await tasks.add(data, { delayMs: data * 60_000 });
+    const listed = (filter: JobFilter): number[] => Array.from(tasks.jobs(filter), ({ data }) => data);
+
+    expect(listed({ offset: 2, limit: 2 })).toEqual([2, 3]);
+    expect(listed({ offset: 4 })).toEqual([4]);
+    expect(listed({ offset: 5 })).toEqual([]);
+    expect(listed({ reverse: true, offset: 1 })).toEqual([3, 2, 1, 0]);
+    expect(listed({ state: 'waiting', reverse: true, limit: 2 })).toEqual([2, 1]);
+    for (const filter of [{ offset: -1 }, { offset: 0.5 }, { limit: -1 }, { reverse: 'false' as never }])
+      expect(() => tasks.jobs(filter)).toThrow(expect.objectContaining({ code: 'ERR_INVALID_ARGUMENT' }));
   }));

@@ -53,8 +53,8 @@ export class JobIndex {
     return job?.key === key ? job : undefined;
   }
 
-  jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
-    return this.#places[state].items();
+  jobsIn(state: StoredJobState, reverse = false): Generator<Job, undefined, void> {
+    return reverse ? this.#places[state].itemsReversed() : this.#places[state].items();
   }
 
   *activeOf(worker: string): Generator<Job, undefined, void> {

@@ -2,6 +2,7 @@ import { SlabAllocator } from '@mosaik/primitives';
 import {
   DRAINED_STATES,
   type Job,
+  type JobListing,
   type KeyUsage,
   type Schedule,
   type StoredJobState,
@@ -158,8 +159,8 @@ export class JobTable {
   }
 
   /** Yields the jobs in a state, in the order in which they leave it. */
-  jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
-    return this.#content.jobs.jobsIn(state);
+  jobsIn(state: StoredJobState, listing?: JobListing): Generator<Job, undefined, void> {
+    return this.#content.jobs.jobsIn(state, listing);
   }
 
   /** Yields the jobs that a worker has. */

@@ -119,3 +119,10 @@ export const jobRules: v.GenericSchema<unknown, JobRules> = v.strictObject({
 export function workerKey(id: string): CollectionKey {
   return ['worker', id];
 }
+
+/** Direction and start of an iteration over the jobs in a state. */
+export interface JobListing {
+  readonly reverse?: boolean | undefined;
+  /** Number of jobs to skip. */
+  readonly offset?: number | undefined;
+}

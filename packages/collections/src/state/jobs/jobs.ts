@@ -1,5 +1,5 @@
 import type { SlabAllocator } from '@mosaik/primitives';
-import type { Job, StoredJobState } from './job.ts';
+import type { Job, JobListing, StoredJobState } from './job.ts';
 import { clockTimeOf, STORED_STATES } from './job-fields.ts';
 import { compareJobs, JobIndex } from './job-index.ts';
 import { JobMap } from './job-map.ts';
@@ -85,12 +85,16 @@ export class Jobs {
   }
 
   /** Yields the current jobs in a state. Later changes do not affect the iteration. */
-  *jobsIn(state: StoredJobState): Generator<Job, undefined, void> {
-    const objects = this.#index.jobsIn(state);
-    const paged = this.#paged?.jobsIn(state);
+  *jobsIn(state: StoredJobState, { reverse, offset = 0 }: JobListing = {}): Generator<Job, undefined, void> {
+    // These jobs in pages precede the offset, even if all objects do.
+    const unread = Math.max(0, offset - this.#index.count(state));
+    const objects = this.#index.jobsIn(state, reverse);
+    const paged = this.#paged?.jobsIn(state, { reverse, offset: unread });
+    const next = reverse === true ? later : earlier;
     let [object, other] = [objects.next().value, paged?.next().value];
-    for (let job = earlier(object, other); job !== undefined; job = earlier(object, other)) {
-      yield job;
+    let position = unread;
+    for (let job = next(object, other); job !== undefined; job = next(object, other)) {
+      if (position++ >= offset) yield job;
       if (job === object) object = objects.next().value;
       else other = paged?.next().value;
     }
@@ -141,6 +145,10 @@ export class Jobs {
 function earlier(a: Job | undefined, b: Job | undefined): Job | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return compareJobs(a, b) < 0 ? a : b;
+}
+
+function later(a: Job | undefined, b: Job | undefined): Job | undefined {
+  return earlier(a, b) === a ? (b ?? a) : (a ?? b);
 }
 
 /** Whether a job comes before another one that is not active, in the order of {@link Jobs.all}. */

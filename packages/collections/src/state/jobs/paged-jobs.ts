@@ -2,7 +2,7 @@ import { cborCodec, inPlaceOf, type SlabAllocator } from '@mosaik/primitives';
 import type { EncodedEntry } from '../change.ts';
 import type { StoredEntry } from '../records.ts';
 import { Table } from '../table.ts';
-import type { Job, StoredJobState } from './job.ts';
+import type { Job, JobListing, StoredJobState } from './job.ts';
 import { clockTimeOf, fieldsOf, type JobFields, jobOf, STORED_STATES } from './job-fields.ts';
 import { placeOf, startOfKey, startOfState } from './job-place.ts';
 
@@ -67,9 +67,9 @@ export class PagedJobs {
   }
 
   /** Yields the current jobs in a state. Later changes do not affect the iteration. */
-  jobsIn(state: StoredJobState): Iterator<Job, undefined> {
+  jobsIn(state: StoredJobState, { reverse, offset }: JobListing): Iterator<Job, undefined> {
     const index = STORED_STATES.indexOf(state);
-    const range = { from: startOfState(index), until: startOfState(index + 1) };
+    const range = { from: startOfState(index), until: startOfState(index + 1), reverse, offset };
     return this.#jobs.entries(range).map(([, entry]) => this.#read(entry));
   }
 

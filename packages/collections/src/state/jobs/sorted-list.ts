@@ -108,6 +108,11 @@ export class SortedList<Item> {
     }
   }
 
+  /** Yields the current items from the last to the first. Later changes do not affect the iteration. */
+  *itemsReversed(): Generator<Item, undefined, void> {
+    for (const { items } of this.clone().#chunks.toReversed()) yield* items.toReversed();
+  }
+
   #insert(
     item: Item,
     { index, items, place }: { readonly index: number; readonly items: Item[]; readonly place: number },

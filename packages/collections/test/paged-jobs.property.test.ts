@@ -87,8 +87,8 @@ describe('the jobs of a queue', () => {
     );
   });
 
-  it('are listed from any offset in both directions', () => {
-    fc.assert(
+  it('are listed from any offset in both directions', async () => {
+    await fc.assert(
       fc.property(fc.array(version, { maxLength: 200, size: 'max' }), fc.nat(5), (all, objectsMax) => {
         const jobs = new Jobs(new SlabAllocator(), objectsMax);
         for (const [order, fields] of all.entries())

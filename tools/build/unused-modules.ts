@@ -288,7 +288,7 @@ export const UNUSED: readonly UnusedCode[] = [
     ],
     // A tab listens on no IP addresses, and tolerates no failure.
     pattern:
-      /^ {8}if \(this\.(ipv6Unsupported|faultTolerance).*?^ {8}\}|, you may need to remove.*?NO_FATAL/gms,
+      /^ {8}if \(this\.(ipv6Unsupported|faultTolerance).*?^ {8}\}|(else )?if \(IP[46]\.matches\(addr\)\) \{.*?\}|, you may need to remove.*?NO_FATAL/gms,
     onlyInBrowsers: true,
     reason: 'mosaik removes no transports and no listeners',
   },

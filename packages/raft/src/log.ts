@@ -11,6 +11,8 @@ export function sizeOf(entry: Entry): number {
  * the heap, where they cause several full garbage collections per second.
  */
 const RECENT_BYTES = 128 * 1024;
+/** Maximum size of the recent entries. A node may have hundreds of idle logs. */
+const RECENT_BYTES_MAX = 1024 * 1024;
 
 /**
  * The entries that are in memory: all after `base`.
@@ -141,7 +143,7 @@ class MemoryRaftLog implements RaftLog {
 
   #hasOnlyRecent(): boolean {
     const most = this.#retainedBytes > RECENT_BYTES ? this.#recentEntries / 8 : this.#recentEntries;
-    return this.#appliedIndex - this.base.index <= most;
+    return this.#appliedIndex - this.base.index <= most && this.#retainedBytes <= RECENT_BYTES_MAX;
   }
 
   #placeOf(index: LogIndex): number {

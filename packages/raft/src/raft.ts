@@ -99,7 +99,7 @@ export interface RaftOptions {
   readonly retainedBytesMax?: number;
   /**
    * Number of applied entries that stay in memory within that limit although no follower needs them, in case the leader changes. Beyond 128 KiB,
-   * an eighth of this number stays. Default 64.
+   * an eighth of this number stays, up to 1 MiB. Default 64.
    */
   readonly recentEntries?: number;
   /** Maximum number of pending reads. Each member may use an equal share. Further ones are rejected. Default 65,536. */

@@ -71,7 +71,7 @@ function describePlaced({ index, configuration, isCommitted }: ConfigurationInFo
 }
 
 function describeEntry({ index, term, kind, data }: Entry): string {
-  return `${index}/${term} ${kind === 'command' ? `"${String.fromCharCode(...data)}"` : kind}`;
+  return `${index}/${term} ${kind === 'command' ? `"${String.fromCharCode(...data.subarray(0, 100))}"` : kind}`;
 }
 
 function position({ index, term }: LogPosition): string {

@@ -315,6 +315,7 @@ describe('catching up', () => {
     { size: 1_000, kept: 64 },
     { size: 8_000, kept: 16 },
     { size: 20_000, kept: 8 },
+    { size: 300_000, kept: 3 },
   ])('members keep $kept recent entries of $size bytes', { tags: 'slow' }, ({ size, kept }) => {
     const cluster = founded('abc');
     cluster.elect('a');

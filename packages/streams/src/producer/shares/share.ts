@@ -180,7 +180,8 @@ export class Share {
     const stopListening = onAbort(closing, () => this.#end(0));
     try {
       for await (const batch of source.batches()) {
-        await this.#takeAll(batch);
+        // The variable of the loop would keep the messages in memory while the stream is idle.
+        await this.#takeAll(batch.splice(0));
         this.#distribute();
       }
       await this.#until(() => this.#waiting.length === 0);

@@ -113,6 +113,16 @@ describe('the jobs of a queue', () => {
     expect(added.filter((job) => jobs.get(job.id) === job)).toEqual(added.slice(0, 10));
   });
 
+  it('are stored in pages if they have a long error', () => {
+    const jobs = new Jobs(new SlabAllocator());
+    const added = [100, 4_000].map((length) =>
+      newJob({ id: `${length}`, order: length, error: 'e'.repeat(length) }),
+    );
+    for (const job of added) jobs.replace(undefined, job);
+    expect(added.map((job) => jobs.get(job.id))).toEqual(added);
+    expect(added.map((job) => jobs.get(job.id) === job)).toEqual([true, false]);
+  });
+
   it('are not restored from a row with a field of the wrong type', () => {
     const row = ['job', ...fieldsOf(newJob({}))];
     const restore = (given: readonly unknown[]) => () => new JobStore().restore(given as unknown as Row);

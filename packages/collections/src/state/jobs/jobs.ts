@@ -10,6 +10,8 @@ import { PagedJobs } from './paged-jobs.ts';
  * 100 ms.
  */
 const OBJECTS_MAX = 8_192;
+/** A job with a longer error is stored in a page. As objects, the failed jobs of one queue took up to 75 MiB of the heap. */
+const ERROR_LENGTH_MAX = 256;
 
 /**
  * The jobs of a queue, by id and in the order of each state. They are objects while their state has few jobs, because objects are faster.
@@ -133,7 +135,8 @@ export class Jobs {
 
   /** Returns whether the job belongs in a page. The workers limit the number of active jobs. */
   #addPaged(job: Job): boolean {
-    if (job.state === 'active' || this.#index.count(job.state) < this.#objectsMax) return false;
+    const isSmall = (job.error?.length ?? 0) <= ERROR_LENGTH_MAX;
+    if (job.state === 'active' || (isSmall && this.#index.count(job.state) < this.#objectsMax)) return false;
     const paged = this.#paged ?? new PagedJobs(this.#slab);
     if (!paged.add(job)) return false;
     this.#paged = paged;

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { priorityQueue } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
@@ -55,3 +56,22 @@ describe('a priority queue', () => {
       expect([...best].map(({ key }) => key)).toEqual(['b', 'c']);
     }));
 });
+
+it('a read of a priority queue decodes a large value only when it is used, and only once', () =>
+  onNode(async ({ collections }) => {
+    let checks = 0;
+    const value = v.custom<{ text: string }>(() => ++checks > 0);
+    const jobs = await collections.open(priorityQueue('large', { value }));
+    const text = 'x'.repeat(3_000);
+    for (const key of ['a', 'b', 'c']) await jobs.put(key, 1, { text });
+    checks = 0;
+
+    const found = jobs.entries().find(({ key }) => key === 'c');
+    expect(checks).toBe(0);
+    await jobs.setValue('c', { text: 'later' });
+    checks = 0;
+
+    expect(found).toEqual({ key: 'c', priority: 1, value: { text } });
+    expect(found?.value).toBe(found?.value);
+    expect(checks).toBe(1);
+  }));

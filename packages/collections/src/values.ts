@@ -16,7 +16,6 @@ import {
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { ValueRefusedError } from './errors.ts';
 import type { EncodedEntry } from './state/change.ts';
-import { CACHED_LENGTH_MAX } from './state/recent-entries.ts';
 import { StoredEntry } from './state/records.ts';
 import { sameValueAs } from './state/same-value.ts';
 import { type CollectionKey, requireKey } from './state/sort-key.ts';
@@ -104,7 +103,7 @@ export function valuesOf<Value>({
     if (isCbor && entry.decoded !== undefined) return entry.decoded as Value;
     const value = entry.within(inPlace.decodeWithin);
     // Programs may change objects.
-    if (isCbor && typeof value !== 'object' && entry.size <= CACHED_LENGTH_MAX) entry.decoded = value;
+    if (isCbor && typeof value !== 'object') entry.decoded = value;
     return value;
   };
   const read = (entry: EncodedEntry): Value => {

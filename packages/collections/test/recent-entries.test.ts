@@ -1,26 +1,59 @@
 import { expect, it } from 'vitest';
+import { CACHES_BYTES_MAX } from '../src/state/cache-account.ts';
 import { RecentEntries } from '../src/state/recent-entries.ts';
 import type { StoredEntry } from '../src/state/records.ts';
-import { Table } from '../src/state/table.ts';
-import { valuesOf } from '../src/values.ts';
 
-it('the cache of recent entries leaves out long keys', () => {
+const entryOf = (key: string | number, size = 0, isText = true) => ({ key, size, isText }) as StoredEntry;
+const keysOf = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
+
+function cacheWith(count: number, size: number, isText = true): RecentEntries {
   const cache = new RecentEntries();
-  const keys = [1, 'x'.repeat(512), 'x'.repeat(513)];
-  for (const key of keys) cache.add({ key } as StoredEntry, 0);
+  for (const key of keysOf(count)) cache.add(entryOf(key, size, isText), key);
+  return cache;
+}
+
+/** Reads each key several times, because a cache that is too small skips most searches. */
+function countIn(cache: RecentEntries, count: number): number {
+  return keysOf(count).filter((key) => keysOf(100).some(() => cache.get(key) !== undefined)).length;
+}
+
+it('the cache of recent entries leaves out keys that V8 hashes only by their length', () => {
+  const cache = new RecentEntries();
+  const keys = [1, 'x'.repeat(16_383), 'x'.repeat(16_384)];
+  for (const key of keys) cache.add(entryOf(key), 0);
   expect(keys.map((key) => cache.get(key) !== undefined)).toEqual([true, true, false]);
 });
 
-it.each([
-  { length: 500, isKept: true },
-  { length: 600, isKept: false },
-])('an entry keeps its decoded string of $length characters: $isKept', ({ length, isKept }) => {
-  const values = valuesOf<string>({});
-  const text = 'x'.repeat(length);
-  const table = Table.create();
-  table.put('key', { value: values.encode(text), at: 1, by: 'writer' });
+it('the caches of all tables share a limit for their strings, and a small one keeps its entries', () => {
+  const small = cacheWith(100, 1_000);
+  const large = keysOf(30).map(() => cacheWith(100, 50_000));
 
-  expect(values.read(table.get('key') as StoredEntry)).toBe(text);
+  const strings = large.reduce((sum, cache) => sum + countIn(cache, 100), 0);
+  expect(2 * 50_000 * strings).toBeLessThan(CACHES_BYTES_MAX);
+  expect(countIn(small, 100)).toBe(100);
+});
 
-  expect(table.get('key')).toHaveProperty('decoded', isKept ? text : undefined);
+it('large values that are not strings take no room in the cache of recent entries', () => {
+  expect(countIn(cacheWith(1_000, 1_000_000, false), 1_000)).toBe(1_000);
+});
+
+it('the cache of recent entries counts strings that grow when they are written', () => {
+  const cache = cacheWith(100, 10);
+  for (const key of keysOf(100)) cache.update(key, entryOf(key, 1_000_000));
+  expect(2 * 1_000_000 * countIn(cache, 100)).toBeLessThan(CACHES_BYTES_MAX);
+});
+
+it('the cache of recent entries is cleared after many pages were replaced, and accepts the same keys again', () => {
+  const cache = cacheWith(10, 10);
+  cache.onPageReplaced(CACHES_BYTES_MAX / 4);
+  expect([countIn(cache, 10), cache.isTooSmall]).toEqual([0, false]);
+});
+
+it('deleted entries take no room in the cache of recent entries', () => {
+  const cache = cacheWith(10, 10);
+  for (const count of keysOf(1_000)) {
+    cache.add(entryOf('large', 1_000_000), count);
+    cache.delete('large');
+  }
+  expect([countIn(cache, 10), cache.isTooSmall]).toEqual([10, false]);
 });

@@ -1,8 +1,13 @@
+import { CacheAccount } from './cache-account.ts';
 import type { StoredEntry } from './records.ts';
 
 const CAPACITY = 16_384;
-/** Maximum length of a cached key or string value. With longer ones, a full cache could take hundreds of MB of the heap. */
-export const CACHED_LENGTH_MAX = 512;
+/** V8 hashes longer strings only by their length, so a search would compare all keys of that length. */
+const KEY_LENGTH_MAX = 16_383;
+/** Approximate memory of an entry without its strings. */
+const ENTRY_BYTES = 120;
+/** Factor with which replaced pages count. Entries only keep them in memory by chance, so they get less room. */
+const REPLACED_FACTOR = 4;
 /** Number of failed searches that take as long as one successful search saves. */
 const MISSES_PER_HIT = 8;
 /** Number of failed searches after which only one of eight reads searches here. */
@@ -29,6 +34,9 @@ export class RecentEntries {
   /** Number of searches that may fail before only some reads search here. */
   #missesLeft = MISSES_MAX;
   #random = 1;
+  readonly #account = new CacheAccount(() => this.#clear());
+  /** The part of the account's bytes that is due to replaced pages. */
+  #replacedBytes = 0;
 
   /** Whether the program has read more keys than fit. */
   get isTooSmall(): boolean {
@@ -49,22 +57,43 @@ export class RecentEntries {
     if (this.#seen !== undefined && !isSeen(this.#seen, hash)) return;
     if (this.#entries.size >= CAPACITY) {
       if (this.isTooSmall && ++this.#rejected < REJECTED_MAX) return;
-      this.#seen ??= new Uint32Array(SEEN_GROUPS);
-      this.#rejected = 0;
-      this.#entries.clear();
+      this.#replacedBytes = 0;
+      this.#clear();
     }
     // Not under the key that the program gave, which may be a part of a large string.
     const { key } = entry;
-    if (typeof key !== 'string' || key.length <= CACHED_LENGTH_MAX) this.#entries.set(key, entry);
+    if (typeof key !== 'string' || key.length <= KEY_LENGTH_MAX) this.#set(key, entry);
   }
 
   /** Replaces an entry that was written, if it is here. */
   update(key: unknown, entry: StoredEntry): void {
-    if (this.#entries.has(key)) this.#entries.set(key, entry);
+    if (this.#entries.has(key)) this.#set(key, entry);
+  }
+
+  /** Counts the memory of a page that the table has replaced, because entries may still refer to it. */
+  onPageReplaced(bytes: number): void {
+    if (this.#entries.size === 0) return;
+    this.#replacedBytes += REPLACED_FACTOR * bytes;
+    this.#account.add(REPLACED_FACTOR * bytes);
   }
 
   delete(key: unknown): void {
+    this.#account.add(-bytesOf(key, this.#entries.get(key)));
     this.#entries.delete(key);
+  }
+
+  #set(key: unknown, entry: StoredEntry): void {
+    const before = this.#entries.get(key);
+    this.#entries.set(key, entry);
+    this.#account.add(bytesOf(key, entry) - bytesOf(key, before));
+  }
+
+  #clear(): void {
+    if (2 * this.#replacedBytes < this.#account.bytes) this.#seen ??= new Uint32Array(SEEN_GROUPS);
+    this.#rejected = 0;
+    this.#replacedBytes = 0;
+    this.#entries.clear();
+    this.#account.add(-this.#account.bytes);
   }
 
   /** Irregular, because a program that reads the same keys in turn could otherwise miss the same ones each time. */
@@ -72,6 +101,12 @@ export class RecentEntries {
     this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) | 0;
     return this.#random >>> 29 === 0;
   }
+}
+
+/** Estimates the memory of a cached entry, with its key and its decoded value. A character takes up to two bytes. */
+function bytesOf(key: unknown, entry: StoredEntry | undefined): number {
+  if (entry === undefined) return 0;
+  return ENTRY_BYTES + 2 * ((typeof key === 'string' ? key.length : 0) + (entry.isText ? entry.size : 0));
 }
 
 /** Returns whether a key was read recently, and remembers that it was read now. */

@@ -30,7 +30,7 @@ export class StoredEntry implements EncodedEntry {
   readonly memory: Memory;
   /** Start of the record. */
   readonly start: number;
-  /** The value, if it was decoded from CBOR before, and is small and immutable. */
+  /** The value, if it was decoded from CBOR before and is immutable. */
   decoded: unknown = undefined;
 
   constructor(memory: Memory, start: number) {
@@ -57,6 +57,12 @@ export class StoredEntry implements EncodedEntry {
   /** The key from which {@link encodeKey} has created the value. */
   get valueAsKey(): SortKey {
     return this.within(decodeWithin);
+  }
+
+  /** Whether the value is a string, if it is CBOR (RFC 8949 §3.1). */
+  get isText(): boolean {
+    const { bytes } = this.memory;
+    return (bytes[this.start + HEADER + wordAt(bytes, this.start + KEY_LENGTH)] as number) >> 5 === 3;
   }
 
   /** Size of the value. */

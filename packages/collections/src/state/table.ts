@@ -10,9 +10,6 @@ import { compareKeys, isSortKey, keyBytes, type SortKey } from './sort-key.ts';
 import { entriesIn, type Range } from './table-range.ts';
 import { createTree, type Tree } from './tree.ts';
 
-/** Maximum size of replaced pages that recent entries may keep in memory. */
-const REPLACED_BYTES_MAX = 16 * 1024 ** 2;
-
 /** If a value shrinks by more bytes, its page frees unused memory. After smaller changes, it does so when it is full. */
 const FREED_BYTES_MIN = 4_096;
 
@@ -45,8 +42,6 @@ export class Table {
   /** Owner of the pages that no other table has. */
   #owner = {};
   #recent: RecentEntries | undefined;
-  /** Size of the pages that were replaced since `#recent` was created. */
-  #replacedBytes = 0;
   /** Finds entries of large tables that are not in `#recent`. */
   #places: PlaceCache | undefined;
   #last: LastSearch | undefined;
@@ -185,7 +180,7 @@ export class Table {
   /** Deletes the entries of a range. Reads only those of its first and last page. */
   deleteRange({ from, until }: Pick<Range, 'from' | 'until'>): void {
     this.#places = undefined;
-    this.#forgetRecent();
+    this.#recent = undefined;
     const first = from === undefined ? undefined : this.#pages.getPairOrNextLower(from)?.[0];
     const places: LocatedPage[] = [];
     for (const [start, page] of this.#pages.entries(first)) {
@@ -315,8 +310,7 @@ export class Table {
     this.#last = undefined;
     if (pages.includes(page)) return;
     this.#places?.forget(page.memory);
-    this.#replacedBytes += page.memory.bytes.length;
-    if (this.#replacedBytes > REPLACED_BYTES_MAX) this.#forgetRecent();
+    this.#recent?.onPageReplaced(page.memory.bytes.length);
   }
 
   #remember(entry: StoredEntry, key: SimpleKey): void {
@@ -326,11 +320,6 @@ export class Table {
     if (!this.#recent.isTooSmall) return;
     if (this.#places?.fits(this.#size, this.#pages.size) !== true) this.#places = new PlaceCache(this.#size);
     this.#places.add(entry, hash);
-  }
-
-  #forgetRecent(): void {
-    this.#recent = undefined;
-    this.#replacedBytes = 0;
   }
 
   #hasRoom(entries: number, bytes: number, { maxEntries, maxBytes }: Limits): boolean {

@@ -204,6 +204,8 @@ export class CallerNode {
         if (options.signal?.aborted) throw this.#unreadError(responses, options.signal);
         call.consumed(next);
         yield this.#decode(next);
+        // The variable would keep the message in memory while the stream is idle.
+        next = undefined;
       }
     } catch (thrown) {
       error = thrown;

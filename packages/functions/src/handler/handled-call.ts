@@ -9,8 +9,8 @@ import type { CallContext } from './handler.ts';
 /** A call that can run, and its caller. */
 export interface ReceivedCall {
   readonly incoming: IncomingCall;
-  /** The complete request. Undefined if the caller sends a stream of requests. */
-  readonly request: Uint8Array | undefined;
+  /** The complete request. Undefined if the caller sends a stream of requests, or after it was decoded. */
+  request: Uint8Array | undefined;
   /** Which side sends a stream, according to the caller's definition. */
   readonly stream: StreamSide;
   /** Monotonic time of the deadline; `Infinity` without one. */

@@ -345,11 +345,13 @@ export class HandlerNode extends Closable implements Handler {
   }
 
   /** Returns the argument of the handler function. */
-  #requestOf({ received: { incoming, request } }: HandledCall): unknown {
+  #requestOf({ received }: HandledCall): unknown {
     const { decode } = this.#options.definition.request;
-    if (request !== undefined) return decode(request);
-    incoming.acceptStream();
-    return requestsOf(incoming, decode);
+    const { incoming, request } = received;
+    if (request === undefined) return incoming.acceptStream(decode);
+    // A long call would otherwise keep the whole buffer in which its request has arrived.
+    received.request = undefined;
+    return decode(request);
   }
 
   /** Reports an error to the caller: a declared error with its data, and any other only with a reference. */
@@ -387,12 +389,4 @@ export class HandlerNode extends Closable implements Handler {
     else
       safeCall(scope, 'onError', { call: () => onError(error, { caller, reference }), otherwise: undefined });
   }
-}
-
-async function* requestsOf(
-  incoming: IncomingCall,
-  decode: (bytes: Uint8Array) => unknown,
-): AsyncGenerator<unknown, void, void> {
-  for (let next = await incoming.takeRequest(); next !== undefined; next = await incoming.takeRequest())
-    yield decode(next);
 }

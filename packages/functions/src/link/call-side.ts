@@ -1,6 +1,15 @@
-import { DecodeError, type FunctionId, freeMemory, invariant, isThenable } from '@mosaik/primitives';
+import { DecodeError, DONE, type FunctionId, freeMemory, invariant, isThenable } from '@mosaik/primitives';
 import { freeWhenSent } from '@mosaik/transport';
-import { decodeCredit, encodeCredit, encodeFrame, Flag, type Frame, Kind, PART_BYTES_MAX } from './frame.ts';
+import {
+  decodeCredit,
+  encodeCredit,
+  encodeFrame,
+  Flag,
+  type Frame,
+  Kind,
+  NOTHING,
+  PART_BYTES_MAX,
+} from './frame.ts';
 import { IncomingParts } from './message-parts.ts';
 import type { LinkCall, Multiplexer } from './multiplexer.ts';
 import { CREDIT_BYTES_MIN, MESSAGE_COST_BYTES, WINDOW_BYTES } from './window.ts';
@@ -81,9 +90,12 @@ export abstract class CallSide implements LinkCall {
     this.#source = source;
     const time = { ms: 0 };
     for (let next = await source.next(); next.done !== true; next = await source.next()) {
-      const payload = await encode(isThenable(next.value) ? await next.value : next.value);
+      let payload = await encode(isThenable(next.value) ? await next.value : next.value);
       if (!this.#canSend) await this.untilSent();
       if (!this.#push(payload)) return;
+      // The variables would keep the message in memory while the source is idle.
+      next = DONE;
+      payload = NOTHING;
       const pause = this.multiplexer.budgets.messages.check(time);
       if (pause !== undefined) await pause;
       if (this.isFinished) return;

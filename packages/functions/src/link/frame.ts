@@ -115,31 +115,23 @@ export interface CallFailure {
 /** Body of a frame without a message. */
 export const NOTHING: Uint8Array = new Uint8Array(0);
 
-/** Frames up to these sizes share memory in slabs. A separate allocation takes several times as long, and costs the garbage collector more. */
-const SMALL_BYTES = 512;
-const MEDIUM_BYTES = 4_096;
+/** Frames up to this size share memory in slabs. A separate allocation takes several times as long, and costs the garbage collector more. */
+const SMALL_BYTES = 4_096;
+/** A slab has room for this number of frames like its first one, and at least {@link SMALL_BYTES}. */
+const SLAB_FRAMES = 8;
 
-/** Returns a function that allocates up to `maxBytes`. A frame that waits keeps eight times that size in memory. */
-function slabsFor(maxBytes: number): (length: number) => Uint8Array {
-  let slab = NOTHING;
-  let end = 0;
-  return (length) => {
-    if (slab.length - end < length) {
-      slab = new Uint8Array(8 * maxBytes);
-      end = 0;
-    }
-    end += length;
-    return slab.subarray(end - length, end);
-  };
-}
-
-const allocateSmall = slabsFor(SMALL_BYTES);
-const allocateMedium = slabsFor(MEDIUM_BYTES);
+let slab = new Uint8Array(0);
+let slabEnd = 0;
 
 /** Returns zeroed memory for a frame. */
 function allocate(length: number): Uint8Array {
-  if (length <= SMALL_BYTES) return allocateSmall(length);
-  return length <= MEDIUM_BYTES ? allocateMedium(length) : new Uint8Array(length);
+  if (length > SMALL_BYTES) return new Uint8Array(length);
+  if (slab.length - slabEnd < length) {
+    slab = new Uint8Array(Math.max(SMALL_BYTES, SLAB_FRAMES * length));
+    slabEnd = 0;
+  }
+  slabEnd += length;
+  return slab.subarray(slabEnd - length, slabEnd);
 }
 
 /** Encodes a frame. Copies the body. */

@@ -61,9 +61,18 @@ export class IncomingCall extends CallSide {
     this.multiplexer.enqueue(this);
   }
 
-  /** Lets the caller send its stream of requests, because the call runs now. */
-  acceptStream(): void {
+  /** Lets the caller send its stream of requests, because the call runs now. The result throws if the call ends before the stream. */
+  acceptStream(decode: (bytes: Uint8Array) => unknown): AsyncGenerator<unknown, void, void> {
     this.giveCredit(WINDOW_BYTES);
+    return this.#requests(decode);
+  }
+
+  async *#requests(decode: (bytes: Uint8Array) => unknown): AsyncGenerator<unknown, void, void> {
+    for (let next = await this.takeRequest(); next !== undefined; next = await this.takeRequest()) {
+      yield decode(next);
+      // The variable would keep the message in memory while the stream is idle.
+      next = undefined;
+    }
   }
 
   /** Returns the next request of a stream, or undefined at its end. Rejects if the call ends earlier. */

@@ -4,8 +4,8 @@ export const WINDOW_BYTES: number = 256 * 1024;
 /** Smallest credit that a reader sends. Up to this much of the window stays unused in each round trip, which lowers the rate of a distant call. */
 export const CREDIT_BYTES_MIN: number = WINDOW_BYTES / 8;
 
-/** Counts for each response in addition to its length, which limits the number of small ones. */
-export const MESSAGE_COST_BYTES = 16;
+/** Counts for each response in addition to its length, because a waiting one takes about this much of the heap. */
+export const MESSAGE_COST_BYTES = 128;
 
 /** Maximum total size of the requests on one link whose calls have not ended. Further calls are refused. */
 export const REQUEST_BYTES_MAX: number = 64 * 1024 * 1024;

@@ -145,7 +145,7 @@ describe('a peer that ignores the credit of a stream', () => {
     });
     call.begin(new Uint8Array(0), Flag.Empty);
     expect(() => call.receive(message)).toThrow('that were allowed');
-    call.acceptStream();
+    call.acceptStream((bytes) => bytes);
     exceed(call);
   });
 });

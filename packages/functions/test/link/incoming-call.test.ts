@@ -23,7 +23,7 @@ it('the handler of a stream is cancelled when its requests exceed that limit', (
   const listener = { onRequest: vi.fn(), onCancelled: vi.fn() };
   const call = new IncomingCall({ id: 1, functionId: fn('upload').id, multiplexer, listener });
   call.begin(new Uint8Array(0), Flag.Empty);
-  call.acceptStream();
+  call.acceptStream((bytes) => bytes);
   multiplexer.requestBytes = REQUEST_BYTES_MAX;
   call.receive({ kind: Kind.Data, id: 1, flags: 0, body: new Uint8Array(1_000_000) });
   expect(listener.onCancelled).toHaveBeenCalledOnce();

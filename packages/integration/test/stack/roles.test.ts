@@ -36,7 +36,7 @@ const REQUESTS: Readonly<
   'call a function': async (attacker, victim, entry) => {
     await using link = await attacker.open(victim.local.peerId, raw('function', 3));
     await link.send(Uint8Array.of(1, 0, 0, 0, 0, ...entry));
-    await link.send(FLOODS['function/3']?.(1) as Uint8Array);
+    await link.send(FLOODS['function/4']?.(1) as Uint8Array);
     const answer = await link.receive();
     return (decodeCbor((answer as Uint8Array).subarray(5)) as unknown[])[0];
   },

@@ -41,7 +41,7 @@ export const FLOODS: Readonly<Record<string, (n: number) => Uint8Array>> = {
   'discovery/revocations/1': () => encodeCbor([0, ID]),
   'discovery/sync/4': () => encodeCbor([0, ID.subarray(0, 8), [EMPTY, EMPTY, 9, ID.subarray(0, 16)]]),
   // The last byte is the request, the number 7.
-  'function/3': (n) =>
+  'function/4': (n) =>
     message(0x22, Uint8Array.of(0, 0, n >> 8, n, ...idToBytes(Double.id), 0, 0, 255, 255, 0, 7)),
   'groups/bond/6': (n) => message(Math.min(n, 1), new Uint8Array(64)),
   'groups/bulk/1': () => new Uint8Array(60_000),

@@ -34,7 +34,7 @@ const REQUESTS: Readonly<
   Record<string, (attacker: Transport, victim: Network, entry: Uint8Array) => Promise<unknown>>
 > = {
   'call a function': async (attacker, victim, entry) => {
-    await using link = await attacker.open(victim.local.peerId, raw('function', 3));
+    await using link = await attacker.open(victim.local.peerId, raw('function', 4));
     await link.send(Uint8Array.of(1, 0, 0, 0, 0, ...entry));
     await link.send(FLOODS['function/4']?.(1) as Uint8Array);
     const answer = await link.receive();

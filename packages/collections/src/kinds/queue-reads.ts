@@ -3,11 +3,7 @@ import type { Source } from '../definition.ts';
 import type { QueueEntry, QueueStore } from '../state/queue-store.ts';
 import { copyKey, type SortKey } from '../state/sort-key.ts';
 import { fixedValues, type Keys, type Values } from '../values.ts';
-import { withLazyField } from './lazy-field.ts';
 import { limitOf } from './map-reads.ts';
-
-/** Size from which the value of an entry is decoded only when it is read. A search by key or priority does not need it. */
-const LAZY_BYTES_MIN = 2_048;
 
 /** An entry of a priority queue. */
 export interface PriorityEntry<Value, Key, Priority> {
@@ -62,12 +58,11 @@ export function queueReads<Value, Key, Priority>(
   const copyOf = (
     { key, priority, value }: QueueEntry,
     stored: Values<Value>,
-  ): PriorityEntry<Value, Key, Priority> => {
-    const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
-    return value.length < LAZY_BYTES_MIN
-      ? { key: place.key, priority: place.priority, value: stored.decode(value) }
-      : withLazyField(place, 'value', decoderOf(value.slice(), stored));
-  };
+  ): PriorityEntry<Value, Key, Priority> => ({
+    key: copyKey(key) as SortKey & Key,
+    priority: copyKey(priority) as SortKey & Priority,
+    value: stored.decode(value),
+  });
   const get = (key: Key): QueueEntry | undefined => store().get(keys(key));
   const entries: PriorityQueueReads<Value, Key, Priority>['entries'] = (options = {}) => {
     const { from, until, reverse, limit } = options;
@@ -98,14 +93,5 @@ export function queueReads<Value, Key, Priority>(
     max: () => entries({ limit: 1, reverse: true }).next().value,
     entries,
     [Symbol.iterator]: () => entries(),
-  };
-}
-
-/** Returns a function that decodes the bytes at its first call, and then returns the same value. */
-function decoderOf<Value>(bytes: Uint8Array, values: Values<Value>): () => Value {
-  let decoded: { readonly value: Value } | undefined;
-  return () => {
-    decoded ??= { value: values.decode(bytes) };
-    return decoded.value;
   };
 }

@@ -63,7 +63,13 @@ export function queueWrites<Value, Key, Priority>(
     const stored = fixedValues(values, dataVersion);
     return (results[0]?.taken ?? []).map(([key, priority, value]) => {
       const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
-      return withLazyField(place, 'value', () => stored.decode(value));
+      try {
+        // A plain object, so that the program can store the entry in another collection.
+        return { key: place.key, priority: place.priority, value: stored.decode(value) };
+      } catch {
+        // The write is done and must not fail. Reading the value throws the error.
+        return withLazyField(place, 'value', () => stored.decode(value));
+      }
     });
   };
   const changed = (written: Written): EntryWritten<Value> =>

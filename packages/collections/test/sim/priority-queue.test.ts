@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { priorityQueue } from '../../src/index.ts';
+import { map, priorityQueue, ValueRefusedError } from '../../src/index.ts';
 import { onNode } from '../support/cluster.ts';
 
 describe('a priority queue', () => {
@@ -57,21 +57,33 @@ describe('a priority queue', () => {
     }));
 });
 
-it('a read of a priority queue decodes a large value only when it is used, and only once', () =>
+it.each([10, 3_000])(
+  'a map stores entries of %d characters that a priority queue returns from reads and writes',
+  (length) =>
+    onNode(async ({ collections }) => {
+      const jobs = await collections.open(priorityQueue<string>('jobs'));
+      const claims = await collections.open(map('claims'));
+      const entry = { key: 'a', priority: 1, value: 'x'.repeat(length) };
+      await jobs.put(entry.key, entry.priority, entry.value);
+
+      await claims.set('read', jobs.min());
+      await claims.set('taken', (await jobs.takeMin()).entries[0]);
+
+      expect([claims.get('read'), claims.get('taken')]).toEqual([entry, entry]);
+    }),
+);
+
+it('takeMin returns all entries if the schema rejects one, and reading that value throws', () =>
   onNode(async ({ collections }) => {
-    let checks = 0;
-    const value = v.custom<{ text: string }>(() => ++checks > 0);
-    const jobs = await collections.open(priorityQueue('large', { value }));
-    const text = 'x'.repeat(3_000);
-    for (const key of ['a', 'b', 'c']) await jobs.put(key, 1, { text });
-    checks = 0;
+    let rejected: string | undefined;
+    const value = v.custom<string>((text) => text !== rejected);
+    const jobs = await collections.open(priorityQueue('jobs', { value }));
+    await jobs.put('a', 1, 'A');
+    await jobs.put('b', 2, 'B');
+    rejected = 'A';
 
-    const found = jobs.entries().find(({ key }) => key === 'c');
-    expect(checks).toBe(0);
-    await jobs.setValue('c', { text: 'later' });
-    checks = 0;
+    const [first, second] = (await jobs.takeMin({ count: 2 })).entries;
 
-    expect(found).toEqual({ key: 'c', priority: 1, value: { text } });
-    expect(found?.value).toBe(found?.value);
-    expect(checks).toBe(1);
+    expect([first?.key, second?.value]).toEqual(['a', 'B']);
+    expect(() => first?.value).toThrow(ValueRefusedError);
   }));

@@ -57,3 +57,17 @@ it('deleted entries take no room in the cache of recent entries', () => {
   }
   expect([countIn(cache, 10), cache.isTooSmall]).toEqual([10, false]);
 });
+
+it('the cache of recent entries keeps finding keys if their strings need slightly more than its memory', () => {
+  const [size, rounds] = [10_000, 10];
+  const keys = keysOf(Math.round((1.06 * CACHES_BYTES_MAX) / (2 * size)));
+  const cache = new RecentEntries();
+  let misses = 0;
+  for (const _ of keysOf(rounds))
+    for (const key of keys) {
+      if (cache.get(key) !== undefined) continue;
+      misses++;
+      cache.add(entryOf(key, size), key);
+    }
+  expect(misses).toBeLessThan(0.6 * rounds * keys.length);
+});

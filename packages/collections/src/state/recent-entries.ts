@@ -8,6 +8,8 @@ const KEY_LENGTH_MAX = 16_383;
 const ENTRY_BYTES = 120;
 /** Factor with which replaced pages count. Entries only keep them in memory by chance, so they get less room. */
 const REPLACED_FACTOR = 4;
+/** Fraction of its entries that a cache accepts again after it was cleared to free memory. */
+const REFILL_FRACTION = 0.9;
 /** Number of failed searches that take as long as one successful search saves. */
 const MISSES_PER_HIT = 8;
 /** Number of failed searches after which only one of eight reads searches here. */
@@ -30,6 +32,8 @@ export class RecentEntries {
    * The record of recent reads. Each number contains a byte of the hashes of four keys. Undefined until the cache is full for the first time.
    */
   #seen: Uint32Array | undefined;
+  /** Maximum number of entries. It is lower after the cache has exceeded the limit for memory. Otherwise the cache would be cleared repeatedly. */
+  #capacity = CAPACITY;
   #rejected = 0;
   /** Number of searches that may fail before only some reads search here. */
   #missesLeft = MISSES_MAX;
@@ -55,10 +59,11 @@ export class RecentEntries {
   /** Adds an entry that was not found here, if there is room and it was read repeatedly. */
   add(entry: StoredEntry, hash: number): void {
     if (this.#seen !== undefined && !isSeen(this.#seen, hash)) return;
-    if (this.#entries.size >= CAPACITY) {
+    if (this.#entries.size >= this.#capacity) {
       if (this.isTooSmall && ++this.#rejected < REJECTED_MAX) return;
       this.#replacedBytes = 0;
       this.#clear();
+      this.#capacity = CAPACITY;
     }
     // Not under the key that the program gave, which may be a part of a large string.
     const { key } = entry;
@@ -89,7 +94,9 @@ export class RecentEntries {
   }
 
   #clear(): void {
-    if (2 * this.#replacedBytes < this.#account.bytes) this.#seen ??= new Uint32Array(SEEN_GROUPS);
+    const isFull = 2 * this.#replacedBytes < this.#account.bytes;
+    if (isFull) this.#seen ??= new Uint32Array(SEEN_GROUPS);
+    this.#capacity = isFull ? Math.ceil(REFILL_FRACTION * this.#entries.size) : CAPACITY;
     this.#rejected = 0;
     this.#replacedBytes = 0;
     this.#entries.clear();

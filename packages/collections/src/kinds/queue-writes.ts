@@ -17,6 +17,7 @@ import { writeIfEqual } from './write-if-equal.ts';
 
 /** Entries that were removed from a priority queue and returned to this caller only. */
 export interface EntriesTaken<Value, Key, Priority> extends WriteResult {
+  /** Each read of a `value` decodes it. To store a whole entry in a collection, copy it with `{ ...entry }`. */
   readonly entries: readonly PriorityEntry<Value, Key, Priority>[];
 }
 
@@ -63,13 +64,7 @@ export function queueWrites<Value, Key, Priority>(
     const stored = fixedValues(values, dataVersion);
     return (results[0]?.taken ?? []).map(([key, priority, value]) => {
       const place = { key: copyKey(key) as SortKey & Key, priority: copyKey(priority) as SortKey & Priority };
-      try {
-        // A plain object, so that the program can store the entry in another collection.
-        return { key: place.key, priority: place.priority, value: stored.decode(value) };
-      } catch {
-        // The write is done and must not fail. Reading the value throws the error.
-        return withLazyField(place, 'value', () => stored.decode(value));
-      }
+      return withLazyField(place, 'value', () => stored.decode(value));
     });
   };
   const changed = (written: Written): EntryWritten<Value> =>

@@ -58,7 +58,7 @@ describe('a priority queue', () => {
 });
 
 it.each([10, 3_000])(
-  'a map stores entries of %d characters that a priority queue returns from reads and writes',
+  'a map stores a read entry and a copy of a taken entry of a priority queue, with %d characters',
   (length) =>
     onNode(async ({ collections }) => {
       const jobs = await collections.open(priorityQueue<string>('jobs'));
@@ -67,7 +67,7 @@ it.each([10, 3_000])(
       await jobs.put(entry.key, entry.priority, entry.value);
 
       await claims.set('read', jobs.min());
-      await claims.set('taken', (await jobs.takeMin()).entries[0]);
+      await claims.set('taken', { ...(await jobs.takeMin()).entries[0] });
 
       expect([claims.get('read'), claims.get('taken')]).toEqual([entry, entry]);
     }),

@@ -71,3 +71,17 @@ it('the cache of recent entries keeps finding keys if their strings need slightl
     }
   expect(misses).toBeLessThan(0.6 * rounds * keys.length);
 });
+
+it('the cache of recent entries soon accepts other keys after large strings have filled it', () => {
+  const cache = new RecentEntries();
+  const read = (key: number): boolean => {
+    const isFound = cache.get(key) !== undefined;
+    if (!isFound) cache.add(entryOf(key, 500_000), key);
+    return isFound;
+  };
+  for (const _ of keysOf(3)) keysOf(80).forEach(read);
+
+  const misses = keysOf(10_000).filter((count) => !read(100 + (count % 20)));
+
+  expect(misses.length).toBeLessThan(2_000);
+});

@@ -16,6 +16,8 @@ const MISSES_PER_HIT = 8;
 const MISSES_MAX = 64;
 /** Number of entries that find no room before the cache starts again, because the program may read other keys than before. */
 const REJECTED_MAX = 4 * CAPACITY;
+/** Further limit for that number, for each entry that fits. If only a few large strings fit, each miss is expensive. */
+const REJECTED_PER_ENTRY = 16;
 /** Number of groups of four keys in the record of recent reads. A power of two. */
 const SEEN_GROUPS = 16_384;
 
@@ -60,7 +62,8 @@ export class RecentEntries {
   add(entry: StoredEntry, hash: number): void {
     if (this.#seen !== undefined && !isSeen(this.#seen, hash)) return;
     if (this.#entries.size >= this.#capacity) {
-      if (this.isTooSmall && ++this.#rejected < REJECTED_MAX) return;
+      if (this.isTooSmall && ++this.#rejected < Math.min(REJECTED_MAX, REJECTED_PER_ENTRY * this.#capacity))
+        return;
       this.#replacedBytes = 0;
       this.#clear();
       this.#capacity = CAPACITY;

@@ -3,7 +3,7 @@ export const CACHES_BYTES_MAX: number = 64 * 1024 ** 2;
 /** Size from which a cache counts. Smaller ones need no weak reference, so the copies of tables in transactions stay cheap. */
 const COUNTED_BYTES_MIN = 64 * 1024;
 
-/** The accounts that count. Caches have no end, so the references are weak. */
+/** The accounts that count. Caches are never closed, so the references are weak. */
 let counted: WeakRef<CacheAccount>[] = [];
 /** Upper limit for the sum of their bytes. It includes accounts that were collected. */
 let totalBytes = 0;

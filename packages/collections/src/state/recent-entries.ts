@@ -16,7 +16,7 @@ const MISSES_PER_HIT = 8;
 const MISSES_MAX = 64;
 /** Number of entries that find no room before the cache starts again, because the program may read other keys than before. */
 const REJECTED_MAX = 4 * CAPACITY;
-/** Further limit for that number, for each entry that fits. If only a few large strings fit, each miss is expensive. */
+/** Rejected entries for each entry of a lowered capacity before the cache starts again. A miss of a large string is expensive. */
 const REJECTED_PER_ENTRY = 16;
 /** Number of groups of four keys in the record of recent reads. A power of two. */
 const SEEN_GROUPS = 16_384;
@@ -40,7 +40,7 @@ export class RecentEntries {
   /** Number of searches that may fail before only some reads search here. */
   #missesLeft = MISSES_MAX;
   #random = 1;
-  readonly #account = new CacheAccount(() => this.#clear());
+  readonly #account = new CacheAccount(() => this.#freeMemory());
   /** The part of the account's bytes that is due to replaced pages. */
   #replacedBytes = 0;
 
@@ -64,9 +64,8 @@ export class RecentEntries {
     if (this.#entries.size >= this.#capacity) {
       if (this.isTooSmall && ++this.#rejected < Math.min(REJECTED_MAX, REJECTED_PER_ENTRY * this.#capacity))
         return;
-      this.#replacedBytes = 0;
-      this.#clear();
-      this.#capacity = CAPACITY;
+      this.#seen ??= new Uint32Array(SEEN_GROUPS);
+      this.#clear(CAPACITY);
     }
     // Not under the key that the program gave, which may be a part of a large string.
     const { key } = entry;
@@ -96,10 +95,15 @@ export class RecentEntries {
     this.#account.add(bytesOf(key, entry) - bytesOf(key, before));
   }
 
-  #clear(): void {
-    const isFull = 2 * this.#replacedBytes < this.#account.bytes;
-    if (isFull) this.#seen ??= new Uint32Array(SEEN_GROUPS);
-    this.#capacity = isFull ? Math.ceil(REFILL_FRACTION * this.#entries.size) : CAPACITY;
+  /** Clears the cache. If its entries took more memory than replaced pages, it then accepts fewer of them. */
+  #freeMemory(): void {
+    const hadTooMany = 2 * this.#replacedBytes < this.#account.bytes;
+    if (hadTooMany) this.#seen ??= new Uint32Array(SEEN_GROUPS);
+    this.#clear(hadTooMany ? Math.ceil(REFILL_FRACTION * this.#entries.size) : CAPACITY);
+  }
+
+  #clear(capacity: number): void {
+    this.#capacity = capacity;
     this.#rejected = 0;
     this.#replacedBytes = 0;
     this.#entries.clear();

@@ -1,22 +1,11 @@
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { cborCodec, type PeerId } from '@mosaik/primitives';
+import { collectGarbage } from '@mosaik/testing/memory';
 import { describe, expect, it } from 'vitest';
 import { ConsumerInbox, ProducerInbox } from '../src/consumer/inbox.ts';
 import type { Block } from '../src/wire/block.ts';
 import { BlockCursor, scanBlock } from '../src/wire/block-reader.ts';
 import { BlockWriter } from '../src/wire/block-writer.ts';
 import type { Epoch } from '../src/wire/messages.ts';
-
-setFlagsFromString('--expose-gc');
-const gc: () => void = runInNewContext('gc');
-
-/** Weak references keep their targets until the end of the turn. */
-async function collectGarbage(): Promise<void> {
-  await setImmediate();
-  gc();
-}
 
 function writeBlock(writer: BlockWriter, bytes: number): Block {
   writer.append(writer.next, new Uint8Array(bytes).fill(7));

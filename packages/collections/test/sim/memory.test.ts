@@ -1,6 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { bufferBytes, collectGarbage } from '@mosaik/testing/memory';
 import { isLongSimulation } from '@mosaik/testing/seeds';
 import { expect, it } from 'vitest';
 import { lock, map } from '../../src/index.ts';
@@ -9,19 +7,10 @@ import { inWorld, startNode } from '../support/cluster.ts';
 
 const COLLECTIONS = 30;
 
-/** Returns how many of the objects survive a garbage collection. Weak references keep their targets until the end of the turn. */
+/** Returns the number of objects that survive a garbage collection. */
 async function countLive(objects: readonly WeakRef<object>[]): Promise<number> {
-  await setImmediate();
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
+  await collectGarbage();
   return objects.filter((object) => object.deref() !== undefined).length;
-}
-
-/** Returns the size of all buffers in use. The second collection waits until the first has freed its buffers. */
-async function bufferBytes(): Promise<number> {
-  await countLive([]);
-  await countLive([]);
-  return process.memoryUsage().arrayBuffers;
 }
 
 it.each([

@@ -1,6 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { bufferBytes } from '@mosaik/testing/memory';
 import { expect, it } from 'vitest';
 import { fn } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
@@ -8,16 +6,6 @@ import { inWorld, startNodes } from '../support/cluster.ts';
 const CALLS = 40;
 const MESSAGE_BYTES = 200_000;
 const Both = fn<Uint8Array, Uint8Array, 'both'>('both', { stream: 'both' });
-
-/** Returns the size of all buffers in use. The second collection waits until the first has freed its buffers. */
-async function bufferBytes(): Promise<number> {
-  setFlagsFromString('--expose-gc');
-  for (let round = 0; round < 2; round++) {
-    await setImmediate();
-    (runInNewContext('gc') as () => void)();
-  }
-  return process.memoryUsage().arrayBuffers;
-}
 
 /** Yields one large message, and then stays idle. A generator would keep the message itself. */
 function oneMessage(): AsyncIterable<Uint8Array> {

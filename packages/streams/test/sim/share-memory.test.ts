@@ -1,22 +1,10 @@
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { bufferBytes } from '@mosaik/testing/memory';
 import { expect, it } from 'vitest';
 import { stream } from '../../src/index.ts';
 import { inWorld, startNodes } from '../support/cluster.ts';
 
 const SHARES = 40;
 const DATUM_BYTES = 500_000;
-
-/** Returns the size of all buffers in use. The second collection waits until the first has freed its buffers. */
-async function bufferBytes(): Promise<number> {
-  setFlagsFromString('--expose-gc');
-  for (let round = 0; round < 2; round++) {
-    await setImmediate();
-    (runInNewContext('gc') as () => void)();
-  }
-  return process.memoryUsage().arrayBuffers;
-}
 
 it('idle shares do not keep their last datums in memory', () =>
   inWorld({ seed: 1 }, async (world) => {

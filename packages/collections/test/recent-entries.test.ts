@@ -1,10 +1,14 @@
-import { expect, it } from 'vitest';
+import { collectGarbage } from '@mosaik/testing/memory';
+import { beforeEach, expect, it } from 'vitest';
 import { CACHES_BYTES_MAX } from '../src/state/cache-account.ts';
 import { RecentEntries } from '../src/state/recent-entries.ts';
 import type { StoredEntry } from '../src/state/records.ts';
 
 const entryOf = (key: string | number, size = 0, isText = true) => ({ key, size, isText }) as StoredEntry;
 const keysOf = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
+
+// The caches of earlier tests would count for the shared limit.
+beforeEach(collectGarbage);
 
 function cacheWith(count: number, size: number, isText = true): RecentEntries {
   const cache = new RecentEntries();
@@ -84,4 +88,11 @@ it('the cache of recent entries soon accepts other keys after large strings have
   const misses = keysOf(10_000).filter((count) => !read(100 + (count % 20)));
 
   expect(misses.length).toBeLessThan(2_000);
+});
+
+it('a collected cache does not cause another one to be cleared', async () => {
+  const size = (0.75 * CACHES_BYTES_MAX) / (2 * 100);
+  cacheWith(40, size);
+  await collectGarbage();
+  expect(countIn(cacheWith(100, size), 100)).toBe(100);
 });

@@ -34,7 +34,8 @@ export class CacheAccount {
   static #makeRoom(): void {
     const accounts = counted.flatMap((account) => account.deref() ?? []).sort((a, b) => b.bytes - a.bytes);
     totalBytes = accounts.reduce((sum, { bytes }) => sum + bytes, 0);
-    for (const account of accounts) if (totalBytes > CACHES_BYTES_MAX / 2) account.#clear();
     counted = counted.filter((account) => account.deref() !== undefined);
+    if (totalBytes <= CACHES_BYTES_MAX) return;
+    for (const account of accounts) if (totalBytes > CACHES_BYTES_MAX / 2) account.#clear();
   }
 }

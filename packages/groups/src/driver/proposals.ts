@@ -1,4 +1,4 @@
-import { IndexedQueue } from '@mosaik/primitives';
+import { IndexedQueue, type Runtime, type Timer } from '@mosaik/primitives';
 import type { ProposeResult } from '@mosaik/raft';
 import { encodeEntry } from '@mosaik/state-machine/applier';
 
@@ -17,17 +17,21 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 const ENTRIES_IN_FLIGHT = 2;
 /** If entries are usually applied within this time, in ms, a single one is in flight. A second one would cost more time than it saves. */
 const FAST_COMMIT_MS = 8;
-/** While many entries are in flight, further ones are collected for about this time, in ms. They then share messages and syncs. */
+/** While many entries are in flight, or the majority is distant, commands are collected for about this time, in ms. They then share messages and syncs. */
 const BATCH_MS = 8;
 /** Weight of the latest entry in the usual time until one is applied. */
 const SMOOTHING = 1 / 8;
 
 interface ProposalsOptions {
   readonly propose: (entries: readonly Uint8Array[]) => ProposeResult;
-  readonly now: () => number;
+  readonly runtime: Pick<Runtime, 'now' | 'setTimer'>;
   readonly wallNow: () => number;
   /** Returns the highest applied index. */
   readonly applied: () => number;
+  /** Returns the shortest round trip to a majority of the voters, in ms. */
+  readonly majorityRttMs: () => number;
+  /** Requests a call of `flush`. */
+  readonly onDue: () => void;
   /** Whether more than this number of committed entries wait for a slow state machine. */
   readonly isBehind?: (entries: number) => boolean;
 }
@@ -44,6 +48,8 @@ export class Proposals {
   #timed: { readonly index: number; readonly sinceMs: number } | undefined;
   /** Smoothed time from proposing an entry until it is applied. */
   #commitMs: number | undefined;
+  #proposedAtMs = 0;
+  #timer: Timer | undefined;
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
@@ -66,7 +72,7 @@ export class Proposals {
     this.#measure();
     // Faster members would otherwise add to the backlog of this leader without a limit, and all later commands would wait for it.
     if (this.#options.isBehind?.(ENTRIES_IN_FLIGHT) === true) return;
-    if (this.#bytes < this.#batchBytes()) return;
+    if (this.#bytes === 0 || (this.#bytes < this.#batchBytes() && !this.#isPaced())) return;
     while (this.#bytes > 0 && this.#isDue()) if (!this.#proposeOne()) return;
   }
 
@@ -77,14 +83,16 @@ export class Proposals {
     this.#inFlight.drain();
     this.#inFlightBytes = 0;
     this.#timed = undefined;
+    this.#timer?.cancel();
+    this.#timer = undefined;
   }
 
   #measure(): void {
-    const { applied, now } = this.#options;
+    const { applied, runtime } = this.#options;
     while ((this.#inFlight.at(0)?.index ?? Number.POSITIVE_INFINITY) <= applied())
       this.#inFlightBytes -= this.#inFlight.shift()?.bytes ?? 0;
     if (this.#timed === undefined || applied() < this.#timed.index) return;
-    const tookMs = now() - this.#timed.sinceMs;
+    const tookMs = runtime.now() - this.#timed.sinceMs;
     this.#commitMs = tookMs * SMOOTHING + (this.#commitMs ?? tookMs) * (1 - SMOOTHING);
     this.#timed = undefined;
   }
@@ -93,14 +101,34 @@ export class Proposals {
   #batchBytes(): number {
     if (this.#inFlight.length <= ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
     // The smoothed time lags when commits become slow.
-    const waitedMs = this.#timed === undefined ? 0 : this.#options.now() - this.#timed.sinceMs;
+    const waitedMs = this.#timed === undefined ? 0 : this.#options.runtime.now() - this.#timed.sinceMs;
     return this.#inFlightBytes * Math.min(1 / 2, BATCH_MS / Math.max(this.#commitMs, waitedMs));
   }
 
   #isDue(): boolean {
     if (this.#bytes >= ENTRY_BYTES) return true;
-    const isFast = this.#commitMs !== undefined && this.#commitMs < FAST_COMMIT_MS;
-    return this.#inFlight.length < (isFast ? 1 : ENTRIES_IN_FLIGHT);
+    return this.#inFlight.length < (this.#isFast ? 1 : ENTRIES_IN_FLIGHT) || this.#isPaced();
+  }
+
+  get #isFast(): boolean {
+    return this.#commitMs !== undefined && this.#commitMs < FAST_COMMIT_MS;
+  }
+
+  /**
+   * Whether a small entry may now follow those that are on their way to a distant majority. Sets a timer if it may do so later.
+   * Its commands would otherwise wait for up to a round trip. Slow disks and busy members make commits slow, too, but further entries would only add to their work.
+   */
+  #isPaced(): boolean {
+    const { runtime, majorityRttMs, onDue } = this.#options;
+    if (this.#isFast || this.#timer !== undefined) return false;
+    if ((this.#inFlight.length - 1) * BATCH_MS >= majorityRttMs()) return false;
+    const leftMs = this.#proposedAtMs + BATCH_MS - runtime.now();
+    if (leftMs <= 0) return true;
+    this.#timer = runtime.setTimer(Math.ceil(leftMs), () => {
+      this.#timer = undefined;
+      onDue();
+    });
+    return false;
   }
 
   #proposeOne(): boolean {
@@ -119,7 +147,8 @@ export class Proposals {
     const index = result.index + result.count - 1;
     this.#inFlight.push({ index, bytes });
     this.#inFlightBytes += bytes;
-    this.#timed ??= { index, sinceMs: this.#options.now() };
+    this.#proposedAtMs = this.#options.runtime.now();
+    this.#timed ??= { index, sinceMs: this.#proposedAtMs };
     for (const _ of taken) this.#records.shift();
     this.#bytes -= bytes;
     return true;

@@ -7,9 +7,19 @@ class Leader {
   #nowMs = 0;
   #proposed = 0;
   #applied = 0;
-  readonly #proposals = new Proposals({
+  #timer: { readonly atMs: number; readonly run: () => void } | undefined;
+  majorityRttMs = 0;
+  readonly #proposals: Proposals = new Proposals({
     propose: () => ({ ok: true, index: ++this.#proposed as LogIndex, count: 1 }) as ProposeResult,
-    now: () => this.#nowMs,
+    runtime: {
+      now: () => this.#nowMs,
+      setTimer: (delayMs, run) => {
+        this.#timer = { atMs: this.#nowMs + delayMs, run };
+        return { cancel: () => {} };
+      },
+    },
+    majorityRttMs: () => this.majorityRttMs,
+    onDue: () => this.#proposals.flush(),
     wallNow: () => 0,
     applied: () => this.#applied,
   });
@@ -19,6 +29,17 @@ class Leader {
     for (let left = count; left > 0; left--) {
       this.#proposals.add(new Uint8Array(bytes));
       this.#proposals.flush();
+    }
+    return this.#proposed - this.#applied;
+  }
+
+  /** Lets time pass without any other event. Returns the number of entries in flight. */
+  wait(durationMs: number): number {
+    this.#nowMs += durationMs;
+    const timer = this.#timer;
+    if (timer !== undefined && timer.atMs <= this.#nowMs) {
+      this.#timer = undefined;
+      timer.run();
     }
     return this.#proposed - this.#applied;
   }
@@ -59,6 +80,18 @@ describe('the small entries of a leader in flight', () => {
     leader.commitEach(5, 2);
     leader.commitEach(5, 30);
     expect(leader.submit(5)).toBe(2);
+    expect(leader.wait(20)).toBe(2);
+  });
+
+  it('follow each other every 8 ms if the majority is distant, but only for one round trip', () => {
+    const leader = new Leader();
+    leader.majorityRttMs = 40;
+    leader.commitEach(5, 40);
+    const inFlight = Array.from({ length: 10 }, () => {
+      leader.submit(5);
+      return leader.wait(4);
+    });
+    expect(inFlight).toEqual([2, 3, 3, 4, 4, 5, 5, 6, 6, 6]);
   });
 });
 

@@ -89,3 +89,16 @@ it('a strong query is answered although each of its requests takes longer than t
     await world.until(() => value !== undefined, { withinMs: 10_000 });
     expect(value).toBe(1);
   }));
+
+it('commands that arrive independently take one round trip to a distant majority', () =>
+  inWorld({ seed: 1, network: { latencyMs: 40, jitterMs: 0 } }, async (world) => {
+    const [{ group }] = await formed(world, await startCluster(world, 3));
+    await group.execute({ put: 'first', value: 0 });
+    const durations: Promise<number>[] = [];
+    for (let value = 0; value < 300; value++) {
+      const sinceMs = world.runtime.now();
+      durations.push(group.execute({ put: 'x', value }).then(() => world.runtime.now() - sinceMs));
+      await world.sleep(3);
+    }
+    expect(Math.max(...(await Promise.all(durations)))).toBeLessThan(100);
+  }));

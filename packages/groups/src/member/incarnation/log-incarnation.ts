@@ -19,8 +19,8 @@ import { Proposals } from '../../driver/proposals.ts';
 import { Replica } from '../../driver/replica.ts';
 import { defaultPlacementRules, LeaderPlacement } from '../../membership/leader-placement.ts';
 import { MembershipManager } from '../../membership/manager.ts';
-import type { MembershipRules } from '../../membership/reconfiguration.ts';
-import { type ConsensusSettings, ticksOf } from '../../options.ts';
+import { membershipRules } from '../../membership/rules.ts';
+import { ticksOf } from '../../options.ts';
 import { type Lineage, termAfterRestart } from '../../wire/lineage.ts';
 import { FollowerLag } from './follower-lag.ts';
 import type { IncarnationHost } from './incarnation-host.ts';
@@ -237,7 +237,10 @@ export class LogIncarnation {
     });
     const proposals = new Proposals({
       propose: (entries) => replica.propose(entries),
-      now: () => runtime.now(),
+      runtime,
+      majorityRttMs: () =>
+        this.#roundTrips.majorityMs(replica.status.configuration.configuration.voters, 'shortest'),
+      onDue: () => replica.poke(),
       // Corrected if most clocks agree that this one is wrong.
       wallNow: () => this.#host.options.discovery.wallNow(),
       // A leader with a blocked disk stops applying. It needs a new entry to see that another disk is faster.
@@ -385,18 +388,6 @@ export class LogIncarnation {
     this.#versions = [applier.version, upgrades.ready];
     return true;
   }
-}
-
-function membershipRules(settings: ConsensusSettings): MembershipRules {
-  return {
-    maxVoters: settings.maxVoters,
-    respondedWithinTicks: 2 * ticksOf(settings, settings.heartbeatMs) + 1,
-    demoteAfterTicks: ticksOf(settings, settings.demoteAfterMs),
-    forgetAfterTicks: ticksOf(settings, settings.forgetAfterMs),
-    // Half of the lag that costs a vote, so that a member does not repeatedly lose and regain it.
-    promoteWithin: Math.min(256, Math.floor(settings.demoteBehindEntries / 2)),
-    demoteBeyond: settings.demoteBehindEntries,
-  };
 }
 
 function preferenceOf(leadership: LeadershipPreference): Preference {

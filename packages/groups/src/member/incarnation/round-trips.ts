@@ -20,10 +20,14 @@ export class RoundTrips {
     this.#rttMs = rttMs;
   }
 
-  /** Returns the timeout for the current round trips, or for the shortest ones of all calls so far. */
   minElectionMs(voters: readonly MemberId[], kind: RoundTripKind): number {
+    return ELECTION_ROUND_TRIPS * this.majorityMs(voters, kind);
+  }
+
+  /** Returns the time in which a majority responds, with the current round trips or the shortest ones of all calls so far. */
+  majorityMs(voters: readonly MemberId[], kind: RoundTripKind): number {
     const all = voters.flatMap((id) => this.#peers.of(id) ?? []).map(({ bond }) => this.#measure(bond, kind));
-    return ELECTION_ROUND_TRIPS * (all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0);
+    return all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0;
   }
 
   #measure(bond: Bond, kind: RoundTripKind): number {

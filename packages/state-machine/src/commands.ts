@@ -80,6 +80,11 @@ export function encodeRecord(record: CommandRecord): Uint8Array {
   }
 }
 
+/** Whether an encoded record closes a session. */
+export function isClose(record: Uint8Array): boolean {
+  return record[0] === CLOSE;
+}
+
 function encodeOpen(nonce: Uint8Array): Uint8Array {
   const writer = new ByteWriter(1 + NONCE_BYTES);
   writer.byte(OPEN);

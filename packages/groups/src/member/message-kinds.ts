@@ -1,3 +1,4 @@
+import { isClose } from '@mosaik/state-machine/applier';
 import type { GroupMessage } from '../wire/messages.ts';
 
 /**
@@ -25,6 +26,8 @@ export function isBulk(message: GroupMessage): boolean {
     case 'raft':
       return message.message.type === 'append';
     case 'forward':
+      // The end of the bond could otherwise overtake it, and all members would keep the last results of the session.
+      return !isClose(message.records);
     case 'entries':
     case 'manifest':
     case 'chunk':

@@ -1,4 +1,5 @@
 import { simulated } from '@mosaik/raft-log/simulated';
+import { decodeEntry } from '@mosaik/state-machine/applier';
 import { createDisk } from '@mosaik/testing';
 import { expect, it } from 'vitest';
 import { inWorld } from '../support/world.ts';
@@ -34,3 +35,25 @@ it.each([0, 5, 60])(
       expect((await reader.group.query({ get: 'x' }, 'weak')).result.entries[0]?.value).toBe(2);
     }),
 );
+
+it('the session of an observer ends when it closes, although its bulk messages are late', () =>
+  inWorld({ seed: 1 }, async (world) => {
+    const proposed: string[] = [];
+    await startNode(world, 'n0', {
+      watchCore: (raft) => {
+        const propose = raft.propose.bind(raft);
+        raft.propose = (entries) => {
+          proposed.push(...entries.flatMap((data) => decodeEntry(data).records.map(({ kind }) => kind)));
+          return propose(entries);
+        };
+        return raft;
+      },
+    });
+    const observer = await startNode(world, 'observer', { bootstrap: ['sim://n0'], leadership: 'observer' });
+    await observer.group.execute({ put: 'x', value: 1 });
+    delayBulkMessages(observer, 60);
+    await observer.group.execute({ put: 'x', value: 2 });
+    await observer.group.close();
+    await world.sleep(1_000);
+    expect(proposed).toEqual(['open', 'run', 'run', 'close']);
+  }));

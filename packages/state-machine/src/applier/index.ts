@@ -14,6 +14,7 @@ export {
   encodeRecord,
   encodeSkip,
   encodeSwitch,
+  isClose,
   isSkip,
   isSwitch,
   NONCE_BYTES,

@@ -1,4 +1,5 @@
 import type { Plugin } from 'rolldown';
+import { UNUSED_CRYPTO } from './unused-crypto.ts';
 import { UNUSED } from './unused-modules.ts';
 
 /** The functions of a module, and the methods of its classes, as TypeScript formats them. */
@@ -11,7 +12,7 @@ const METHODS = /^( {4}(?:static )?(?:async )?\*?)(\w+)\(.*?^ {4}\}/gms;
  * @throws {Error} when an update of the library no longer contains a function to remove.
  */
 export function removeUnused(source: string, id: string, platform: 'node' | 'browser'): string | undefined {
-  const unused = UNUSED.find(
+  const unused = [...UNUSED_CRYPTO, ...UNUSED].find(
     ({ module, onlyInBrowsers }) =>
       id.endsWith(`/node_modules/${module}`) && !(onlyInBrowsers && platform === 'node'),
   );

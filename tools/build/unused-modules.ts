@@ -1,4 +1,4 @@
-interface UnusedCode {
+export interface UnusedCode {
   /** Path of the module in `node_modules`. */
   readonly module: string;
   /** Names of functions and methods. All exported functions if undefined. */
@@ -17,7 +17,6 @@ interface UnusedCode {
   readonly reason: string;
 }
 
-const ED25519_ONLY = 'mosaik supports only Ed25519 keys';
 const NO_ROUTERS = 'mosaik finds peers in its own catalog';
 const NO_DATASTORE = 'only the peer store of libp2p uses its datastore, and mosaik replaces that';
 const NO_METRICS = 'mosaik passes no metrics to libp2p';
@@ -42,34 +41,6 @@ const NO_NUMBERS = 'a browser tab only encodes keys and the handshake of Noise a
  * the code that a browser tab would load.
  */
 export const UNUSED: readonly UnusedCode[] = [
-  { module: '@libp2p/crypto/dist/src/keys/ecdsa/utils.js', reason: ED25519_ONLY },
-  { module: '@libp2p/crypto/dist/src/keys/rsa/der.js', isWholeModule: true, reason: ED25519_ONLY },
-  { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
-  { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
-  {
-    module: '@libp2p/crypto/dist/src/keys/index.js',
-    names: ['generateKeyPair'],
-    pattern: /^ {4}const message = decodeDer\(buf\);.*?(?=^ {4}throw )/gms,
-    reason: 'mosaik passes its own Ed25519 key',
-  },
-  {
-    module: '@libp2p/peer-id/dist/src/index.js',
-    pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
-    onlyInBrowsers: true,
-    reason: ED25519_ONLY,
-  },
-  {
-    module: '@libp2p/peer-id/dist/src/peer-id.js',
-    pattern: /(?<=^export class URLPeerId \{).*?(?=^\})/gms,
-    onlyInBrowsers: true,
-    reason: ED25519_ONLY,
-  },
-  {
-    module: '@noble/curves/abstract/modular.js',
-    names: ['FpSqrt', 'tonelliShanks'],
-    onlyInBrowsers: true,
-    reason: 'Ed25519 has its own function for square roots',
-  },
   {
     module: '@libp2p/peer-store/dist/src/index.js',
     isWholeModule: true,

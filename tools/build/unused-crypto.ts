@@ -1,0 +1,47 @@
+import type { UnusedCode } from './unused-modules.ts';
+
+const ED25519_ONLY = 'mosaik supports only Ed25519 keys';
+
+/** The unused code of the libraries for keys, curves and their encodings. */
+export const UNUSED_CRYPTO: readonly UnusedCode[] = [
+  { module: '@libp2p/crypto/dist/src/keys/ecdsa/utils.js', reason: ED25519_ONLY },
+  { module: '@libp2p/crypto/dist/src/keys/rsa/der.js', isWholeModule: true, reason: ED25519_ONLY },
+  { module: '@libp2p/crypto/dist/src/keys/rsa/utils.js', reason: ED25519_ONLY },
+  { module: '@libp2p/crypto/dist/src/keys/secp256k1/utils.js', reason: ED25519_ONLY },
+  {
+    module: '@libp2p/crypto/dist/src/keys/index.js',
+    names: ['generateKeyPair'],
+    pattern: /^ {4}const message = decodeDer\(buf\);.*?(?=^ {4}throw )/gms,
+    reason: 'mosaik passes its own Ed25519 key',
+  },
+  {
+    module: '@libp2p/peer-id/dist/src/index.js',
+    pattern: /^( +)else if \(publicKey\.type.*?^\1\}|const url = .*?URL\(url\)\);/gms,
+    onlyInBrowsers: true,
+    reason: ED25519_ONLY,
+  },
+  {
+    module: '@libp2p/peer-id/dist/src/peer-id.js',
+    pattern: /(?<=^export class URLPeerId \{).*?(?=^\})/gms,
+    onlyInBrowsers: true,
+    reason: ED25519_ONLY,
+  },
+  {
+    module: '@noble/curves/abstract/modular.js',
+    names: ['FpSqrt', 'tonelliShanks'],
+    onlyInBrowsers: true,
+    reason: 'Ed25519 has its own function for square roots',
+  },
+  {
+    module: '@noble/curves/abstract/edwards.js',
+    pattern: /^ {8}assertValidity\(\) \{.*?^ {8}\}/gms,
+    onlyInBrowsers: true,
+    reason: 'Ed25519 validates points while it decodes them, and never calls this method',
+  },
+  {
+    module: '@scure/base/index.js',
+    pattern: /^ {8}(encodeFromBytes|decodeToBytes|decodeUnsafe|fromWordsUnsafe),$/gm,
+    onlyInBrowsers: true,
+    reason: 'invitations use the other functions of Bech32',
+  },
+];

@@ -142,9 +142,10 @@ export class FlowControl {
     const shrinking = Math.max(usedBytes / 2, SHRINKING_BYTES_PER_MS * (nowMs - pace.sinceMs));
     const leastGrant = isCongested ? Math.min(usedBytes, shrinking) : usedBytes;
     measure(pace, usedBytes, nowMs, sampleMs);
-    const onPath = ROUND_TRIPS * tripMs * pace.bytesPerMs;
-    const queued = QUEUE_MS * Math.max(pace.bytesPerMs, pace.bytes / sampleMs);
-    const useful = Math.max(onPath + queued, unusedBytes + leastGrant);
+    // Without the unfinished sample, a window would grow a round trip later.
+    const bytesPerMs = Math.max(pace.bytesPerMs, pace.bytes / sampleMs);
+    const onPath = ROUND_TRIPS * tripMs * bytesPerMs;
+    const useful = Math.max(onPath + QUEUE_MS * bytesPerMs, unusedBytes + leastGrant);
     const wanted = Math.max(minWindowBytes, onPath, Math.min(share, useful));
     return Math.floor(Math.min(streamWindowBytes, wanted));
   }

@@ -58,13 +58,13 @@ async function transfer(
   }
 }
 
-/** Sends as much as the windows and a link of 100 Mbit/s allow, and returns the share of the link that is used after three seconds. */
-async function usedShare(rttMs: number): Promise<number> {
+/** Sends as much as the windows and a link allow. Returns the share of the link that is used in the second half of the time. */
+async function usedShare(rttMs: number, bytesPerMs = 12_500, durationMs = 6_000): Promise<number> {
   const runtime = manualRuntime();
   const stream = new FakeStream();
   new FlowControl({ runtime, rttMs: () => rttMs, streamWindowBytes: 4096 * KIB }).tune(stream);
   const frameBytes = 64 * KIB;
-  const frameMs = frameBytes / 12_500;
+  const frameMs = frameBytes / bytesPerMs;
   let creditBytes = INITIAL_BYTES;
   let frames = 0;
   let sentBytes = 0;
@@ -72,11 +72,11 @@ async function usedShare(rttMs: number): Promise<number> {
     stream.read(bytes);
     for (const delta of stream.deltas.splice(0)) runtime.setTimer(rttMs / 2, () => (creditBytes += delta));
   };
-  while (runtime.now() < 6_000) {
+  while (runtime.now() < durationMs) {
     const bytes = Math.min(frameBytes, creditBytes);
     creditBytes -= bytes;
     if (bytes > 0) runtime.setTimer(rttMs / 2, () => receive(bytes));
-    if (runtime.now() >= 3_000) {
+    if (runtime.now() >= durationMs / 2) {
       frames++;
       sentBytes += bytes;
     }
@@ -134,6 +134,10 @@ describe('windows', () => {
     await transfer(runtime, [near], { bytes: 100 * KIB, stepMs: 5, steps: 100 });
     expect(near.recvWindow / KIB).toBeGreaterThan(1_500);
     expect(near.recvWindow / KIB).toBeLessThan(1_700);
+  });
+
+  it('let one stream fill most of a link of 400 Mbit/s within ten round trips', async () => {
+    expect(await usedShare(80, 50_000, 800)).toBeGreaterThan(0.7);
   });
 
   it('let one stream fill a link of 100 Mbit/s at round trips of 80 to 250 ms', async () => {

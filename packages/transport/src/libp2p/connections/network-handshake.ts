@@ -63,9 +63,11 @@ export class NetworkHandshake {
       // `joined` reports the error to the caller that dialled. Here the connection only has to be dropped.
       this.#join(raw).catch(() => dropConnection(raw, 'there is no liveness link'));
     } else {
-      scope.after(timeoutMs, () => {
+      const timer = scope.after(timeoutMs, () => {
         if (!members.has(raw)) dropConnection(raw, 'there is no liveness link');
       });
+      // The timer would keep a closed connection and its buffers in memory.
+      raw.addEventListener('close', () => timer.cancel());
     }
   }
 

@@ -220,6 +220,7 @@ export class StreamsNode extends Closable implements Streams {
           seals: this.#seals,
           backlog: this.#backlog,
           shareSlices: this.#shareSlices,
+          rttMs: (peer) => transport.rtt(peer),
           loopback: () => this.#links.loopback(),
         }),
     );

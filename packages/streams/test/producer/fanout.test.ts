@@ -59,7 +59,7 @@ function subscribe(
     egress: undefined,
     deliveries: undefined,
     dispatched: fanout.dispatched,
-    account: new PeerAccounts(runtime).of(peer),
+    account: new PeerAccounts(runtime, () => 0).of(peer),
     epoch: '0123456789abcdef' as Epoch,
     next: fanout.next,
     onQueueChange: nothing,

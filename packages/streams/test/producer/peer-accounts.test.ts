@@ -42,7 +42,7 @@ describe('the time for which a producer waits for a consumer', () => {
 describe('the remaining time of a peer that returns', () => {
   it('is kept, with the part that was restored meanwhile, until very many other peers have subscribed', () => {
     let nowMs = 0;
-    const accounts = new PeerAccounts({ now: () => nowMs });
+    const accounts = new PeerAccounts({ now: () => nowMs }, () => 0);
     accounts.of(consumer).waiting.setWaiting(true, 0);
     accounts.of(consumer).waiting.setWaiting(false, 1_000);
     nowMs = 21_000;

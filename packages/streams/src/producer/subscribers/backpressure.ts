@@ -158,7 +158,7 @@ export class Backpressure {
     const waits = full.map((channel) => {
       const stalledMs = channel.isShare ? 0 : this.#stalledMs(channel, nowMs);
       const stallMs = STALL_MS - stalledMs - (stalledMs < STALL_MS - OBSERVED_MS ? OBSERVED_MS : 0);
-      const budgetMs = channel.account.waiting.leftMs(nowMs);
+      const budgetMs = budgetOf(channel, nowMs);
       return delaysOthers && budgetMs > 0 ? Math.min(stallMs, budgetMs) : stallMs;
     });
     this.#timer = this.#options.scope.after(Math.max(1, Math.min(...waits)), () => this.assess());
@@ -185,5 +185,14 @@ interface Assessment {
 }
 
 function mayCatchUp(channel: Subscriber, nowMs: number): boolean {
-  return channel.isHeldBack || channel.account.waiting.leftMs(nowMs) > 0;
+  return channel.isHeldBack || budgetOf(channel, nowMs) > 0;
+}
+
+/** Returns the time for which senders may still wait for a consumer, in ms. One that has stopped taking data cannot use the overdraft. */
+function budgetOf(channel: Subscriber, nowMs: number): number {
+  const { waiting } = channel.account;
+  const leftMs = waiting.leftMs(nowMs);
+  // A distant consumer takes data once in each round trip, which is a small part of its overdraft.
+  const untilStalledMs = Math.max(BURST_MS, waiting.overdraftMs / 4) - channel.stalledMs(nowMs);
+  return Math.max(leftMs, Math.min(leftMs + waiting.overdraftMs, untilStalledMs));
 }

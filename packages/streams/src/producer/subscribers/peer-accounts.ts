@@ -2,10 +2,13 @@ import { type PeerId, type Runtime, setNewest } from '@mosaik/primitives';
 import { describeStreamCode, StreamCode } from '../../codes.ts';
 import type { Selector } from '../../criteria/filter.ts';
 import type { SubscriptionRefusal } from './capacity.ts';
-import { TimeAccount } from './time-account.ts';
+import { BURST_MS, TimeAccount } from './time-account.ts';
 
 /** Share of its time for which a producer waits for one peer that holds up the others. */
 const WAITING_SHARE = 0.02;
+/** Number of round trips in which the windows of a connection and of TCP reach their size. A distant peer seems slow until then. */
+const RAMP_ROUND_TRIPS = 12;
+const RAMP_MS_MAX = 3_000;
 /** Share of its time that a producer spends on the criteria of one peer. */
 const CRITERIA_SHARE = 0.1;
 /** Maximum number of peers whose accounts are kept. Those of the peer that has subscribed least recently are removed first. */
@@ -35,17 +38,20 @@ export interface PeerAccount {
  */
 export class PeerAccounts {
   readonly #runtime: Pick<Runtime, 'now'>;
+  readonly #rttMs: (peer: PeerId) => number | undefined;
   readonly #accounts = new Map<PeerId, PeerAccount>();
 
-  constructor(runtime: Pick<Runtime, 'now'>) {
+  constructor(runtime: Pick<Runtime, 'now'>, rttMs: (peer: PeerId) => number | undefined) {
     this.#runtime = runtime;
+    this.#rttMs = rttMs;
   }
 
   /** Returns the account for a new subscription of a peer. */
   of(peer: PeerId): PeerAccount {
     const nowMs = this.#runtime.now();
+    const rampMs = Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (this.#rttMs(peer) ?? 0));
     const account = this.#accounts.get(peer) ?? {
-      waiting: new TimeAccount(WAITING_SHARE, nowMs),
+      waiting: new TimeAccount(WAITING_SHARE, nowMs, Math.max(0, rampMs - BURST_MS)),
       criteria: new TimeAccount(CRITERIA_SHARE, nowMs),
       copiedBytes: 0,
     };

@@ -225,6 +225,7 @@ export class ReplayNode<Out> extends Reader<Out, ReplayPlace, ReplayGap, CaughtU
     // The code of thousands of readers must not all continue in the turn that closes their replays.
     this.#merge.onArrival();
     await this.#options.scope.close();
+    for (const { queue } of this.#followed.values()) while (queue.take() !== undefined);
     this.#marks.close();
   }
 

@@ -85,15 +85,20 @@ export class SnapshotHistory {
 
   /**
    * Counts an interval, and returns whether to compare with other nodes. Without a new snapshot, the pause doubles after each comparison: a node
-   * that makes the same snapshot later compares it itself.
+   * that makes the same snapshot later compares it itself. Frees older snapshots once the newest one is no longer recent.
    *
    * @param peers Number of nodes with this view. The pauses start again if it grows, such as after a partition.
    */
   countInterval(peers: number): boolean {
     if (peers > this.#peers) this.#intervals = 0;
+    if (this.#runtime.now() >= this.#recentUntilMs) this.#served = this.#served.slice(0, 1);
     this.#peers = peers;
     this.#intervals++;
     return INTERVALS_MAX % this.#intervals === 0 || this.#intervals % INTERVALS_MAX === 0;
+  }
+
+  clear(): void {
+    this.#served = [];
   }
 
   /** Returns the snapshot with this hash if it is still served, and otherwise the newest one. */

@@ -208,6 +208,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
       await this.#makeSnapshot().catch((error) => this.#slot.reportUnsaved(error));
     await this.#slot.saving.catch(() => {});
     await this.#options.scope.close();
+    this.#history.clear();
+    this.#current = undefined;
     this.events.close();
     this.#changes.close();
   }
@@ -312,7 +314,8 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     for (const record of records) {
       while (this.#making !== undefined) await this.#making.catch(() => {});
       if (this.isClosing) break;
-      if (record === firstEnd) this.#dropEndedLogs();
+      if (record === firstEnd && this.#positions.dropEnded(this.#replay as Replay<Out>))
+        this.#current = undefined;
       if (record.type === 'datum') {
         this.#apply(record);
         if (this.#schedule.isDue(this.offset)) await this.#makeSnapshot();
@@ -339,10 +342,6 @@ export class ViewNode<State, Out> extends Closable implements View<State>, Serve
     while (this.#making !== undefined) await this.#making.catch(() => {});
     if (!this.isClosing) this.#skip(record);
     return true;
-  }
-
-  #dropEndedLogs(): void {
-    if (this.#positions.dropEnded(this.#replay as Replay<Out>)) this.#current = undefined;
   }
 
   #apply({ datum, producer, log, offset, timeMs }: ReplayedDatum<Out>): void {

@@ -19,5 +19,6 @@ it.each(['replay', 'store'])('a %s closes while the buffer of an unread replay i
       isClosed = true;
     });
     await world.until(() => isClosed && producerNode.store.stats.readers === 0, { withinMs: 10_000 });
+    expect(replay.stats.waitingBytes).toBe(0);
   });
 });

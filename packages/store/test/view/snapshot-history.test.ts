@@ -13,6 +13,7 @@ function viewWithSnapshot() {
   make();
   return {
     clock,
+    history,
     ask(peer: string): number {
       if (history.requestFresh(peer as PeerId)) make();
       return made;
@@ -36,4 +37,17 @@ it('an early snapshot of a view does not drop one that a slow peer may still dow
   expect(ask('slow')).toBe(1);
   for (clock.ms = 61_000; clock.ms < 110_000; clock.ms += 1_000) ask('other');
   expect([ask('other'), serves(1)]).toEqual([3, true]);
+});
+
+it('a quiet view frees its older snapshots when the newest one is no longer recent', () => {
+  const { ask, serves, clock, history } = viewWithSnapshot();
+  const servedAt = (ms: number): boolean[] => {
+    clock.ms = ms;
+    history.countInterval(1);
+    return [serves(1), serves(2)];
+  };
+  clock.ms = 60_000;
+  ask('new');
+  expect(servedAt(119_000)).toEqual([true, true]);
+  expect(servedAt(120_000)).toEqual([false, true]);
 });

@@ -118,6 +118,8 @@ export interface GroupStats {
   readonly leader: PeerId | undefined;
   readonly term: Term;
   readonly bonds: number;
+  /** Shortest round trip from this member to a majority of the voters, in ms. 0 if no other voter is connected. */
+  readonly roundTripMs: number;
   readonly voters: readonly MemberId[];
   readonly learners: readonly MemberId[];
   readonly log: LogView;

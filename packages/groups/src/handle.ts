@@ -202,6 +202,7 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
       leader: member.leader === undefined ? undefined : member.peers.peerOf(member.leader),
       term: this.#logView().term,
       bonds: member.peers.size,
+      roundTripMs: member.incarnation?.roundTripMs() ?? 0,
       voters,
       learners,
       log: this.#logView(),

@@ -17,8 +17,14 @@ const WAITING_BYTES_MAX = 64 * 1024 * 1024;
 const ENTRIES_IN_FLIGHT = 2;
 /** If entries are usually applied within this time, in ms, a single one is in flight. A second one would cost more time than it saves. */
 const FAST_COMMIT_MS = 8;
-/** While many entries are in flight, or the majority is distant, commands are collected for about this time, in ms. They then share messages and syncs. */
+/** While many entries are in flight, further ones are collected for about this time, in ms. They then share messages and syncs. */
 const BATCH_MS = 8;
+/** Number of small entries that a distant majority may get in each round trip, beyond {@link ENTRIES_IN_FLIGHT}. */
+const ENTRIES_PER_ROUND_TRIP = 8;
+/** Commits that take this number of round trips wait for disks, processors or bandwidth. Further entries would only add to that wait. */
+const CONGESTED_ROUND_TRIPS = 1.25;
+/** Number of round trips without further entries after such a commit. Hundreds of groups would otherwise keep a process overloaded. */
+const BACKOFF_ROUND_TRIPS = 16;
 /** Weight of the latest entry in the usual time until one is applied. */
 const SMOOTHING = 1 / 8;
 
@@ -48,7 +54,9 @@ export class Proposals {
   #timed: { readonly index: number; readonly sinceMs: number } | undefined;
   /** Smoothed time from proposing an entry until it is applied. */
   #commitMs: number | undefined;
+  #lastCommitMs = 0;
   #proposedAtMs = 0;
+  #backsOffUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
   constructor(options: ProposalsOptions) {
@@ -93,6 +101,7 @@ export class Proposals {
       this.#inFlightBytes -= this.#inFlight.shift()?.bytes ?? 0;
     if (this.#timed === undefined || applied() < this.#timed.index) return;
     const tookMs = runtime.now() - this.#timed.sinceMs;
+    this.#lastCommitMs = tookMs;
     this.#commitMs = tookMs * SMOOTHING + (this.#commitMs ?? tookMs) * (1 - SMOOTHING);
     this.#timed = undefined;
   }
@@ -101,8 +110,11 @@ export class Proposals {
   #batchBytes(): number {
     if (this.#inFlight.length <= ENTRIES_IN_FLIGHT || this.#commitMs === undefined) return 0;
     // The smoothed time lags when commits become slow.
-    const waitedMs = this.#timed === undefined ? 0 : this.#options.runtime.now() - this.#timed.sinceMs;
-    return this.#inFlightBytes * Math.min(1 / 2, BATCH_MS / Math.max(this.#commitMs, waitedMs));
+    return this.#inFlightBytes * Math.min(1 / 2, BATCH_MS / Math.max(this.#commitMs, this.#waitedMs()));
+  }
+
+  #waitedMs(): number {
+    return this.#timed === undefined ? 0 : this.#options.runtime.now() - this.#timed.sinceMs;
   }
 
   #isDue(): boolean {
@@ -116,13 +128,17 @@ export class Proposals {
 
   /**
    * Whether a small entry may now follow those that are on their way to a distant majority. Sets a timer if it may do so later.
-   * Its commands would otherwise wait for up to a round trip. Slow disks and busy members make commits slow, too, but further entries would only add to their work.
+   * Its commands would otherwise wait for up to a round trip.
    */
   #isPaced(): boolean {
-    const { runtime, majorityRttMs, onDue } = this.#options;
     if (this.#isFast || this.#timer !== undefined) return false;
-    if ((this.#inFlight.length - 1) * BATCH_MS >= majorityRttMs()) return false;
-    const leftMs = this.#proposedAtMs + BATCH_MS - runtime.now();
+    const { runtime, majorityRttMs, onDue } = this.#options;
+    const rttMs = majorityRttMs();
+    const isLate = Math.max(this.#lastCommitMs, this.#waitedMs()) >= CONGESTED_ROUND_TRIPS * rttMs;
+    if (isLate && this.#inFlight.length > ENTRIES_IN_FLIGHT)
+      this.#backsOffUntilMs = runtime.now() + BACKOFF_ROUND_TRIPS * rttMs;
+    if (isLate || runtime.now() < this.#backsOffUntilMs) return false;
+    const leftMs = this.#proposedAtMs + Math.max(BATCH_MS, rttMs / ENTRIES_PER_ROUND_TRIP) - runtime.now();
     if (leftMs <= 0) return true;
     this.#timer = runtime.setTimer(Math.ceil(leftMs), () => {
       this.#timer = undefined;

@@ -83,15 +83,40 @@ describe('the small entries of a leader in flight', () => {
     expect(leader.wait(20)).toBe(2);
   });
 
-  it('follow each other every 8 ms if the majority is distant, but only for one round trip', () => {
+  it('follow each other every 8 ms if the majority is distant, until a commit is late', () => {
     const leader = new Leader();
     leader.majorityRttMs = 40;
     leader.commitEach(5, 40);
-    const inFlight = Array.from({ length: 10 }, () => {
+    const inFlight = Array.from({ length: 18 }, () => {
       leader.submit(5);
       return leader.wait(4);
     });
-    expect(inFlight).toEqual([2, 3, 3, 4, 4, 5, 5, 6, 6, 6]);
+    expect(inFlight).toEqual([2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 8, 8, 8, 8, 8]);
+  });
+
+  it('are two for a while after further ones were late', () => {
+    const leader = new Leader();
+    const probe = (): number => {
+      leader.commitEach(1, 40);
+      leader.submit(3);
+      return leader.wait(8);
+    };
+    leader.majorityRttMs = 40;
+    expect(probe()).toBe(3);
+    leader.wait(50);
+    leader.submit(1);
+    leader.commitEach(2, 40);
+    expect(probe()).toBe(2);
+    leader.commitEach(16, 40);
+    expect(probe()).toBe(3);
+  });
+
+  it('are two if commits take much longer than the round trip to a distant majority', () => {
+    const leader = new Leader();
+    leader.majorityRttMs = 40;
+    leader.commitEach(5, 60);
+    leader.submit(5);
+    expect(leader.wait(20)).toBe(2);
   });
 });
 

@@ -25,7 +25,7 @@ import { type Lineage, termAfterRestart } from '../../wire/lineage.ts';
 import { FollowerLag } from './follower-lag.ts';
 import type { IncarnationHost } from './incarnation-host.ts';
 import { beginLineage, type OpenedLog, restoreFrom } from './log-recovery.ts';
-import { type RoundTripKind, RoundTrips } from './round-trips.ts';
+import { ELECTION_ROUND_TRIPS, type RoundTripKind, RoundTrips } from './round-trips.ts';
 import { Snapshots } from './snapshots.ts';
 import { Upgrades } from './upgrades.ts';
 
@@ -124,8 +124,13 @@ export class LogIncarnation {
 
   /** Returns the election timeout, which long round trips raise above the configured one. The one for the current round trips is in effect. */
   electionTimeoutMs(kind: RoundTripKind = 'current'): number {
+    return Math.max(this.#host.settings.electionTimeoutMs, ELECTION_ROUND_TRIPS * this.roundTripMs(kind));
+  }
+
+  /** Returns the time in which a majority of the voters responds. */
+  roundTripMs(kind: RoundTripKind = 'shortest'): number {
     const { voters = [] } = this.#works?.replica.status.configuration.configuration ?? {};
-    return Math.max(this.#host.settings.electionTimeoutMs, this.#roundTrips.minElectionMs(voters, kind));
+    return this.#roundTrips.majorityMs(voters, kind);
   }
 
   /** Restores the lineage and state in the log, if there are any. */
@@ -238,8 +243,7 @@ export class LogIncarnation {
     const proposals = new Proposals({
       propose: (entries) => replica.propose(entries),
       runtime,
-      majorityRttMs: () =>
-        this.#roundTrips.majorityMs(replica.status.configuration.configuration.voters, 'shortest'),
+      majorityRttMs: () => this.roundTripMs(),
       onDue: () => replica.poke(),
       // Corrected if most clocks agree that this one is wrong.
       wallNow: () => this.#host.options.discovery.wallNow(),

@@ -4,12 +4,12 @@ import type { Bond } from '../../bonds/bond.ts';
 import type { Peers } from '../peers.ts';
 
 /** Ratio of the election timeout to the round trip. Messages must arrive in a fraction of an election timeout (Raft §5.6). */
-const ELECTION_ROUND_TRIPS = 10;
+export const ELECTION_ROUND_TRIPS = 10;
 
 /** A stall or a bulk transfer inflates the current round trips until the next measurement, which is rare between followers. */
 export type RoundTripKind = 'current' | 'shortest';
 
-/** Derives minimum election timeouts from the time in which a majority of the voters responds. */
+/** Measures the time in which a majority of the voters responds. */
 export class RoundTrips {
   readonly #peers: Peers;
   readonly #rttMs: (peer: PeerId) => number | undefined;
@@ -20,11 +20,7 @@ export class RoundTrips {
     this.#rttMs = rttMs;
   }
 
-  minElectionMs(voters: readonly MemberId[], kind: RoundTripKind): number {
-    return ELECTION_ROUND_TRIPS * this.majorityMs(voters, kind);
-  }
-
-  /** Returns the time in which a majority responds, with the current round trips or the shortest ones of all calls so far. */
+  /** Returns that time for the current round trips, or for the shortest ones of all calls so far. */
   majorityMs(voters: readonly MemberId[], kind: RoundTripKind): number {
     const all = voters.flatMap((id) => this.#peers.of(id) ?? []).map(({ bond }) => this.#measure(bond, kind));
     return all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0;

@@ -51,3 +51,13 @@ describe('the remaining time of a peer that returns', () => {
     expect(accounts.of(consumer).waiting.leftMs(nowMs)).toBe(250);
   });
 });
+
+it('a peer that only seemed distant while it started loses its overdraft', () => {
+  let rttMs = 100;
+  const { waiting } = new PeerAccounts({ now: () => 0 }, () => rttMs).of(consumer);
+  const overdrafts = [100, 1, 100].map((measuredMs) => {
+    rttMs = measuredMs;
+    return waiting.overdraftMs();
+  });
+  expect(overdrafts).toEqual([950, 0, 0]);
+});

@@ -192,7 +192,8 @@ function mayCatchUp(channel: Subscriber, nowMs: number): boolean {
 function budgetOf(channel: Subscriber, nowMs: number): number {
   const { waiting } = channel.account;
   const leftMs = waiting.leftMs(nowMs);
+  const overdraftMs = waiting.overdraftMs();
   // A distant consumer takes data once in each round trip, which is a small part of its overdraft.
-  const untilStalledMs = Math.max(BURST_MS, waiting.overdraftMs / 4) - channel.stalledMs(nowMs);
-  return Math.max(leftMs, Math.min(leftMs + waiting.overdraftMs, untilStalledMs));
+  const untilStalledMs = Math.max(BURST_MS, overdraftMs / 4) - channel.stalledMs(nowMs);
+  return Math.max(leftMs, Math.min(leftMs + overdraftMs, untilStalledMs));
 }

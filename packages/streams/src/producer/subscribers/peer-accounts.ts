@@ -49,9 +49,8 @@ export class PeerAccounts {
   /** Returns the account for a new subscription of a peer. */
   of(peer: PeerId): PeerAccount {
     const nowMs = this.#runtime.now();
-    const rampMs = Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (this.#rttMs(peer) ?? 0));
     const account = this.#accounts.get(peer) ?? {
-      waiting: new TimeAccount(WAITING_SHARE, nowMs, Math.max(0, rampMs - BURST_MS)),
+      waiting: new TimeAccount(WAITING_SHARE, nowMs, this.#overdraftOf(peer)),
       criteria: new TimeAccount(CRITERIA_SHARE, nowMs),
       copiedBytes: 0,
     };
@@ -78,6 +77,16 @@ export class PeerAccounts {
       const nowMs = this.#runtime.now();
       criteria.spend(nowMs - startMs, nowMs);
     }
+  }
+
+  /** The shortest round trip so far counts. A near peer seems distant while its process starts, or while its connection is saturated. */
+  #overdraftOf(peer: PeerId): () => number {
+    let shortestMs: number | undefined;
+    return () => {
+      const rttMs = this.#rttMs(peer);
+      if (rttMs !== undefined) shortestMs = Math.min(rttMs, shortestMs ?? rttMs);
+      return Math.max(0, Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (shortestMs ?? 0)) - BURST_MS);
+    };
   }
 }
 

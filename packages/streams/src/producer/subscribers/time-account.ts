@@ -7,14 +7,14 @@ export const BURST_MS = 250;
  * slow one at most that share of their throughput.
  */
 export class TimeAccount {
-  /** Further time that the peer may take while it keeps receiving, in ms. */
-  readonly overdraftMs: number;
+  /** Returns the further time that the peer may take while it keeps receiving, in ms. */
+  readonly overdraftMs: () => number;
   readonly #share: number;
   #leftMs = BURST_MS;
   #isWaiting = false;
   #atMs: number;
 
-  constructor(share: number, nowMs: number, overdraftMs = 0) {
+  constructor(share: number, nowMs: number, overdraftMs = (): number => 0) {
     this.overdraftMs = overdraftMs;
     this.#share = share;
     this.#atMs = nowMs;
@@ -45,7 +45,7 @@ export class TimeAccount {
   #settle(nowMs: number): void {
     const elapsedMs = nowMs - this.#atMs;
     const changed = this.#leftMs + elapsedMs * (this.#isWaiting ? this.#share - 1 : this.#share);
-    this.#leftMs = Math.min(BURST_MS, Math.max(-BURST_MS - this.overdraftMs, changed));
+    this.#leftMs = Math.min(BURST_MS, Math.max(-BURST_MS - this.overdraftMs(), changed));
     this.#atMs = nowMs;
   }
 }

@@ -27,6 +27,8 @@ export class SnapshotHistory {
   #recentUntilMs = Number.NEGATIVE_INFINITY;
   /** End of the time in which the last snapshot that was replaced early may still be downloaded. */
   #replacedUntilMs = Number.NEGATIVE_INFINITY;
+  /** End of the time in which a slow peer may still download a snapshot that it has requested. */
+  #requestedUntilMs = Number.NEGATIVE_INFINITY;
   /** Whether the next snapshot is an early one. It must not drop one that a slow peer still downloads. */
   #isNextEarly = false;
   /** The peers that were offered the newest snapshot instead of the current state. */
@@ -74,7 +76,7 @@ export class SnapshotHistory {
 
   add(snapshot: ViewSnapshot): void {
     if (snapshot === this.#served[0]) return;
-    const recentMs = Math.min(RECENT_MS + snapshot.data.length / SLOW_BYTES_PER_MS, RECENT_MAX_MS);
+    const recentMs = Math.min(downloadMsOf(snapshot), RECENT_MAX_MS);
     this.#recentUntilMs = this.#runtime.now() + recentMs;
     this.#heads = [snapshot.head, ...this.#heads].slice(0, REMEMBERED);
     this.#served = [snapshot, ...this.#served].slice(0, this.#isNextEarly ? SERVED + 1 : SERVED);
@@ -85,13 +87,14 @@ export class SnapshotHistory {
 
   /**
    * Counts an interval, and returns whether to compare with other nodes. Without a new snapshot, the pause doubles after each comparison: a node
-   * that makes the same snapshot later compares it itself. Frees older snapshots once the newest one is no longer recent.
+   * that makes the same snapshot later compares it itself. Frees older snapshots that no peer may still download.
    *
    * @param peers Number of nodes with this view. The pauses start again if it grows, such as after a partition.
    */
   countInterval(peers: number): boolean {
     if (peers > this.#peers) this.#intervals = 0;
-    if (this.#runtime.now() >= this.#recentUntilMs) this.#served = this.#served.slice(0, 1);
+    if (this.#runtime.now() >= Math.max(this.#recentUntilMs, this.#requestedUntilMs))
+      this.#served = this.#served.slice(0, 1);
     this.#peers = peers;
     this.#intervals++;
     return INTERVALS_MAX % this.#intervals === 0 || this.#intervals % INTERVALS_MAX === 0;
@@ -103,8 +106,13 @@ export class SnapshotHistory {
 
   /** Returns the snapshot with this hash if it is still served, and otherwise the newest one. */
   served(hash: Uint8Array | undefined): ViewSnapshot | undefined {
-    return (
-      this.#served.find(({ head }) => hash !== undefined && equalBytes(head.hash, hash)) ?? this.#served[0]
-    );
+    const requested = this.#served.find(({ head }) => hash !== undefined && equalBytes(head.hash, hash));
+    if (requested === undefined) return this.#served[0];
+    this.#requestedUntilMs = Math.max(this.#requestedUntilMs, this.#runtime.now() + downloadMsOf(requested));
+    return requested;
   }
+}
+
+function downloadMsOf({ data }: ViewSnapshot): number {
+  return RECENT_MS + data.length / SLOW_BYTES_PER_MS;
 }

@@ -39,7 +39,7 @@ it('an early snapshot of a view does not drop one that a slow peer may still dow
   expect([ask('other'), serves(1)]).toEqual([3, true]);
 });
 
-it('a quiet view frees its older snapshots when the newest one is no longer recent', () => {
+it('a quiet view frees its older snapshots when no peer may still download them', () => {
   const { ask, serves, clock, history } = viewWithSnapshot();
   const servedAt = (ms: number): boolean[] => {
     clock.ms = ms;
@@ -49,5 +49,7 @@ it('a quiet view frees its older snapshots when the newest one is no longer rece
   clock.ms = 60_000;
   ask('new');
   expect(servedAt(119_000)).toEqual([true, true]);
-  expect(servedAt(120_000)).toEqual([false, true]);
+  // Each of these requests allows for a download of a minute.
+  expect(servedAt(178_000)).toEqual([true, true]);
+  expect(servedAt(238_000)).toEqual([false, true]);
 });

@@ -95,6 +95,8 @@ export interface Live {
   readonly closing: AbortSignal;
   /** Whether this node leads the group. */
   readonly isLeader: boolean;
+  /** Number of batches of a long operation that the group can apply in one round trip. At least 1. */
+  readonly batchesPerRoundTrip: number;
   /** Increases with each recovery of the group. */
   readonly epoch: number;
   /** The error with which this node's member has stopped. Subscribers are notified when it is set. */

@@ -1,7 +1,7 @@
 import type { JobStore, Writer } from '@mosaik/collections/extension';
 import type { Sender } from './ordered-sender.ts';
 
-/** Number of jobs that one command changes. */
+/** Number of jobs that one command changes in a near group. */
 const BATCH = 1_000;
 
 interface ChangeAllOptions {
@@ -50,5 +50,5 @@ export async function drainAll({ writer, sender, signal }: ChangeAllOptions): Pr
 
 /** A transaction is over before a second operation could follow. */
 function batchOf({ live }: Writer): number {
-  return live === undefined ? Number.MAX_SAFE_INTEGER : BATCH;
+  return live === undefined ? Number.MAX_SAFE_INTEGER : BATCH * live.batchesPerRoundTrip;
 }

@@ -16,6 +16,7 @@ import { type GroupState, lastWriteOf, type StoredCollection } from '../state/gr
 import type { CollectionKey } from '../state/sort-key.ts';
 import type { EntryStore } from '../state/store.ts';
 import { positionIn, positionOf, versionOf } from '../version.ts';
+import { batchesPerRoundTrip } from './batches.ts';
 import { userChanges } from './changes/user-changes.ts';
 import { areCurrent } from './check-reads.ts';
 import { rejectLater, withPacedErrors } from './end-later.ts';
@@ -211,6 +212,9 @@ class LiveSource implements Writer {
       ...signalsOf(this.#closed, replica),
       group: replica.group.id,
       label: metricLabelOf(replica.name, this.#name),
+      get batchesPerRoundTrip() {
+        return batchesPerRoundTrip(replica.group);
+      },
       get isLeader() {
         return replica.group.stats.role === 'leader';
       },

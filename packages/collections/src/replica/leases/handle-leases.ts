@@ -1,8 +1,10 @@
+import type { GroupStats } from '@mosaik/groups';
 import { GroupOverloadedError } from '@mosaik/groups/definitions';
 import { ClosedError, type Runtime, sleep, withTimeout, yieldNow } from '@mosaik/primitives';
 import type { Command, CommandOperation } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
 import type { Lease, LeaseHolder } from '../../state/lease.ts';
+import { batchesPerRoundTrip } from '../batches.ts';
 import { endingsOf } from './lease-endings.ts';
 
 /** Maximum time for which closing a handle waits for the end of its leases. */
@@ -17,6 +19,7 @@ interface LeaseReplica {
   readonly runtime: Runtime;
   readonly by: string;
   readonly state: GroupState;
+  readonly group: { readonly stats: GroupStats };
   readonly closed: AbortSignal;
   readonly isSuspended: boolean;
   execute(command: Pick<Command, 'if' | 'do'>): Promise<unknown>;
@@ -142,10 +145,20 @@ export class HandleLeases {
     let hasFound = false;
     const leases = replica.state.leases.clone();
     const tied = holders.values().flatMap((holder) => leases.tiedTo(holder));
+    const pending: Promise<void>[] = [];
     for (const operations of endingsOf(tied, (lease) => !this.isAlive(lease))) {
       hasFound ||= operations !== undefined;
-      await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
+      if (operations !== undefined) {
+        const sending = replica.executeEach(operations);
+        // It is never awaited if an earlier batch fails.
+        sending.catch(() => {});
+        pending.push(sending);
+      }
+      await (pending.length < batchesPerRoundTrip(replica.group)
+        ? yieldNow(replica.runtime)
+        : pending.shift());
     }
+    await Promise.all(pending);
     return hasFound;
   }
 }

@@ -7,6 +7,7 @@ import { ADVANCE_MAX } from '../../state/jobs/job-changes.ts';
 import { JobStore } from '../../state/jobs/job-store.ts';
 import type { JobTable } from '../../state/jobs/job-table.ts';
 import { jobRulesForTests } from '../../state/jobs/test-overrides.ts';
+import { BATCH_MS, batchesPerRoundTrip } from '../batches.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import type { LeaseAges } from './lease-ages.ts';
 
@@ -66,7 +67,7 @@ export class JobKeeper {
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
-  #isSending = false;
+  #pendingSends = 0;
   #isClosed = false;
 
   constructor(replica: CollectionsReplica, discovery: Pick<Discovery, 'wallNow'>, ages: LeaseAges) {
@@ -102,6 +103,11 @@ export class JobKeeper {
     return this.#replica.group.when().isLeader().isMet;
   }
 
+  get #maySend(): boolean {
+    const pending = this.#pendingSends;
+    return this.#isLeader && (pending === 0 || pending < batchesPerRoundTrip(this.#replica.group));
+  }
+
   /** Sets the timer for the next check, unless an earlier one is set. `leaseCheckMs` is its delay if a queue has active jobs. */
   #schedule(queues: Iterable<KeptQueue>, leaseCheckMs = CHECK_MS): void {
     if (this.#isClosed) return;
@@ -113,7 +119,7 @@ export class JobKeeper {
       if (queue.isActive) delayMs = leaseCheckMs;
     }
     if (dueMs < Number.POSITIVE_INFINITY) {
-      const minMs = this.#isLeader && !this.#isSending ? ADVANCE_MS : CHECK_MS;
+      const minMs = this.#maySend ? (this.#pendingSends === 0 ? ADVANCE_MS : BATCH_MS) : CHECK_MS;
       delayMs = Math.min(delayMs, CLOCK_CHECK_MS, Math.max(dueMs - wallNow, minMs));
     }
     const atMs = this.#runtime.now() + delayMs;
@@ -128,12 +134,17 @@ export class JobKeeper {
     });
   }
 
-  #send(operations: readonly CommandOperation[]): void {
-    if (operations.length === 0 || this.#isSending || !this.#isLeader) return;
-    this.#isSending = true;
+  #send(due: readonly CommandOperation[]): void {
+    if (!this.#maySend) return;
+    // The pending commands do all other work.
+    const hasBacklog = (each: CommandOperation): boolean =>
+      each.type === 'advanceJobs' && this.#itemsOf(each) > ADVANCE_MAX;
+    const operations = this.#pendingSends === 0 ? due : due.filter(hasBacklog);
+    if (operations.length === 0) return;
+    this.#pendingSends++;
     // If this fails, the next check tries again.
     const ended = (): void => {
-      this.#isSending = false;
+      this.#pendingSends--;
       this.#schedule(this.#queues.values());
     };
     this.#sendInSlices(operations).then(ended, ended);

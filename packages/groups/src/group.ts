@@ -118,8 +118,6 @@ export interface GroupStats {
   readonly leader: PeerId | undefined;
   readonly term: Term;
   readonly bonds: number;
-  /** Shortest round trip from this member to a majority of the voters, in ms. 0 if no other voter is connected. */
-  readonly roundTripMs: number;
   readonly voters: readonly MemberId[];
   readonly learners: readonly MemberId[];
   readonly log: LogView;
@@ -194,6 +192,8 @@ export interface Group<Command, Result, Query, Answer> extends AsyncDisposable {
   readonly durability: Durability;
   /** Current statistics. */
   readonly stats: GroupStats;
+  /** Shortest round trip from this member to a majority of the voters, in ms. 0 if no other voter is connected. */
+  readonly roundTripMs: number;
   /**
    * Runs a command. Resolves when a quorum has committed it and this member has applied it, exactly once. Commands of one member are
    * applied in the order of the calls.

@@ -191,6 +191,10 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
     return this.#member.reversions.read() as readonly Reverted<Command>[];
   }
 
+  get roundTripMs(): number {
+    return this.#member.incarnation?.roundTripMs() ?? 0;
+  }
+
   get stats(): GroupStats {
     const member = this.#member;
     const works = member.works;
@@ -202,7 +206,6 @@ export class GroupHandle<Command, Result, Query, Answer> implements Group<Comman
       leader: member.leader === undefined ? undefined : member.peers.peerOf(member.leader),
       term: this.#logView().term,
       bonds: member.peers.size,
-      roundTripMs: member.incarnation?.roundTripMs() ?? 0,
       voters,
       learners,
       log: this.#logView(),

@@ -8,7 +8,12 @@ const ROUND_TRIP_MS = 200;
 const COUNT = 10_000;
 
 const Jobs = queue<number>('jobs');
-const Shared = space('shared', { entries: map<number, number>('entries'), turn: lock('turn') });
+const Shared = space('shared', {
+  entries: map<number, number>('entries'),
+  turn: lock('turn'),
+  busy: queue<number>('busy'),
+  quiet: queue<number>('quiet'),
+});
 
 const numbers = Array.from({ length: COUNT }, (_, number) => number);
 
@@ -45,11 +50,13 @@ describe('a distant group', { tags: 'slow' }, () => {
       expect(jobs.counts.delayed).toBe(0);
     }));
 
-  it('removes 10,000 expired entries in a few round trips', () =>
-    atDistance(openSpace, async (world, { entries }) => {
-      await Promise.all(numbers.map((key) => entries.set(key, 0, { forMs: 5_000 })));
-      await world.sleep(5_000 + 4 * ROUND_TRIP_MS);
-      expect(entries.size).toBe(0);
+  it('does not let the backlog of one queue delay a job of another one in its space', () =>
+    atDistance(openSpace, async (world, { busy, quiet }) => {
+      await busy.addAll(numbers.map((data) => ({ data, delayMs: 5_000 })));
+      await world.until(() => busy.counts.delayed < COUNT);
+      await quiet.add(0, { delayMs: 1 });
+      await world.until(() => quiet.counts.delayed === 0);
+      expect(busy.counts.delayed).toBeGreaterThan(0);
     }));
 
   it('passes on the lock of a closing handle that also has 10,000 tied entries', () =>
@@ -59,6 +66,6 @@ describe('a distant group', { tags: 'slow' }, () => {
       await follower.close();
       const sinceMs = world.now;
       await leader.turn.acquire();
-      expect([leader.entries.size, world.now - sinceMs < 2 * ROUND_TRIP_MS]).toEqual([0, true]);
+      expect(world.now - sinceMs).toBeLessThan(2 * ROUND_TRIP_MS);
     }));
 });

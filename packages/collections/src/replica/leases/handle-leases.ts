@@ -1,11 +1,10 @@
-import type { GroupStats } from '@mosaik/groups';
 import { GroupOverloadedError } from '@mosaik/groups/definitions';
 import { ClosedError, type Runtime, sleep, withTimeout, yieldNow } from '@mosaik/primitives';
 import type { Command, CommandOperation } from '../../state/command.ts';
 import type { GroupState } from '../../state/group-state.ts';
 import type { Lease, LeaseHolder } from '../../state/lease.ts';
-import { batchesPerRoundTrip } from '../batches.ts';
 import { endingsOf } from './lease-endings.ts';
+import { lineOf } from './lock-lines.ts';
 
 /** Maximum time for which closing a handle waits for the end of its leases. */
 const END_LEASES_MS = 1_000;
@@ -19,7 +18,6 @@ interface LeaseReplica {
   readonly runtime: Runtime;
   readonly by: string;
   readonly state: GroupState;
-  readonly group: { readonly stats: GroupStats };
   readonly closed: AbortSignal;
   readonly isSuspended: boolean;
   execute(command: Pick<Command, 'if' | 'do'>): Promise<unknown>;
@@ -143,22 +141,17 @@ export class HandleLeases {
     // The commands of a member are applied in order, so the state shows all leases after an empty one.
     if (owners.some(({ unconfirmed }) => unconfirmed > 0)) await replica.execute({ if: [], do: [] });
     let hasFound = false;
-    const leases = replica.state.leases.clone();
-    const tied = holders.values().flatMap((holder) => leases.tiedTo(holder));
-    const pending: Promise<void>[] = [];
-    for (const operations of endingsOf(tied, (lease) => !this.isAlive(lease))) {
+    const { state } = replica;
+    const leases = state.leases.clone();
+    const endings = endingsOf({
+      leases: () => holders.values().flatMap((holder) => leases.tiedTo(holder)),
+      isWanted: (lease) => !this.isAlive(lease),
+      isLock: (name) => lineOf(state, name) !== undefined,
+    });
+    for (const operations of endings) {
       hasFound ||= operations !== undefined;
-      if (operations !== undefined) {
-        const sending = replica.executeEach(operations);
-        // It is never awaited if an earlier batch fails.
-        sending.catch(() => {});
-        pending.push(sending);
-      }
-      await (pending.length < batchesPerRoundTrip(replica.group)
-        ? yieldNow(replica.runtime)
-        : pending.shift());
+      await (operations === undefined ? yieldNow(replica.runtime) : replica.executeEach(operations));
     }
-    await Promise.all(pending);
     return hasFound;
   }
 }

@@ -65,9 +65,9 @@ export class JobKeeper {
   #known = new Map<string, { readonly leasedAt: number; readonly sinceMs: number }>();
   readonly #queues = new Map<string, KeptQueue>();
   readonly #unsubscribe: () => void;
+  readonly #pendingSends = new Set<readonly CommandOperation[]>();
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
-  #pendingSends = 0;
   #isClosed = false;
 
   constructor(replica: CollectionsReplica, discovery: Pick<Discovery, 'wallNow'>, ages: LeaseAges) {
@@ -104,7 +104,7 @@ export class JobKeeper {
   }
 
   get #maySend(): boolean {
-    const pending = this.#pendingSends;
+    const pending = this.#pendingSends.size;
     return this.#isLeader && (pending === 0 || pending < batchesPerRoundTrip(this.#replica.group));
   }
 
@@ -119,7 +119,7 @@ export class JobKeeper {
       if (queue.isActive) delayMs = leaseCheckMs;
     }
     if (dueMs < Number.POSITIVE_INFINITY) {
-      const minMs = this.#maySend ? (this.#pendingSends === 0 ? ADVANCE_MS : BATCH_MS) : CHECK_MS;
+      const minMs = this.#maySend ? (this.#pendingSends.size === 0 ? ADVANCE_MS : BATCH_MS) : CHECK_MS;
       delayMs = Math.min(delayMs, CLOCK_CHECK_MS, Math.max(dueMs - wallNow, minMs));
     }
     const atMs = this.#runtime.now() + delayMs;
@@ -135,16 +135,18 @@ export class JobKeeper {
   }
 
   #send(due: readonly CommandOperation[]): void {
-    if (!this.#maySend) return;
-    // The pending commands do all other work.
-    const hasBacklog = (each: CommandOperation): boolean =>
-      each.type === 'advanceJobs' && this.#itemsOf(each) > ADVANCE_MAX;
-    const operations = this.#pendingSends === 0 ? due : due.filter(hasBacklog);
+    if (due.length === 0 || !this.#maySend) return;
+    const pending = new Set(this.#pendingSends.values().flatMap((sent) => sent.map(subjectOf)));
+    // Only a backlog needs the same operation several times.
+    const operations = due.filter(
+      (each) =>
+        !pending.has(subjectOf(each)) || (each.type === 'advanceJobs' && this.#itemsOf(each) > ADVANCE_MAX),
+    );
     if (operations.length === 0) return;
-    this.#pendingSends++;
+    this.#pendingSends.add(operations);
     // If this fails, the next check tries again.
     const ended = (): void => {
-      this.#pendingSends--;
+      this.#pendingSends.delete(operations);
       this.#schedule(this.#queues.values());
     };
     this.#sendInSlices(operations).then(ended, ended);
@@ -195,4 +197,9 @@ export class JobKeeper {
     this.#known = known;
     return { operations: due, leftMs };
   }
+}
+
+/** Identifies the queue or the worker that an operation changes. */
+function subjectOf(operation: CommandOperation): string {
+  return operation.type === 'expireWorker' ? `worker ${operation.worker}` : `queue ${operation.in}`;
 }

@@ -5,7 +5,6 @@ import type { GroupState } from '../../state/group-state.ts';
 import { LEASES_AT_ONCE, type Lease, type LeaseRow } from '../../state/lease.ts';
 import { isRemoved } from '../../state/removed-leases.ts';
 import { compareKeys, type SortKey } from '../../state/sort-key.ts';
-import { batchesPerRoundTrip } from '../batches.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import { AppliedTimes } from './applied-times.ts';
 import { LeaseAges } from './lease-ages.ts';
@@ -56,9 +55,8 @@ export class LeaseKeeper {
   /** The remaining leases of these nodes. */
   #affected: Iterator<LeaseRow, void> | undefined;
   #hasCatalogChanged = false;
-  /** Until this time, leases that have ended are postponed. Infinite while no further command may be sent. */
+  /** Until this time, leases that have ended are postponed. Infinite while a command is pending. */
   #postponesUntilMs = Number.NEGATIVE_INFINITY;
-  #pendingCommands = 0;
   #hasReported = false;
   #isClosed = false;
 
@@ -171,13 +169,10 @@ export class LeaseKeeper {
       this.#postponesUntilMs = replica.runtime.now() + CHECK_MS;
       return;
     }
-    // Only a backlog needs several commands at once.
-    const pendingMax = own.length < LEASES_AT_ONCE / 4 ? 1 : batchesPerRoundTrip(replica.group);
-    if (++this.#pendingCommands >= pendingMax) this.#postponesUntilMs = Number.POSITIVE_INFINITY;
+    this.#postponesUntilMs = Number.POSITIVE_INFINITY;
     // Without a leader, the leases are postponed instead of being checked again and again.
     const ending = own.length === 0 ? when.online().wait() : replica.executeEach(own.map(endingOf));
     await ending.catch((error: MosaikError) => this.#report(error));
-    this.#pendingCommands--;
     this.#postponesUntilMs = Number.NEGATIVE_INFINITY;
     this.#setTimer();
   }

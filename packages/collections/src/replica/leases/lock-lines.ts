@@ -54,7 +54,8 @@ function leaseOf({ leases }: GroupState, name: string, key: SortKey): LeaseRow[]
   return lease === undefined ? [] : [[place, lease]];
 }
 
-function lineOf({ collections }: GroupState, name: string): QueueStore | undefined {
+/** Returns the holder and the waiters of a lock, or undefined for another kind of collection. */
+export function lineOf({ collections }: GroupState, name: string): QueueStore | undefined {
   const collection = collections.get(name);
   const isLock = collection?.kind === 'lock' || collection?.kind === 'leader';
   return isLock ? (collection.store as QueueStore) : undefined;

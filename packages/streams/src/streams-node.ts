@@ -220,7 +220,7 @@ export class StreamsNode extends Closable implements Streams {
           seals: this.#seals,
           backlog: this.#backlog,
           shareSlices: this.#shareSlices,
-          rttMs: (peer) => transport.rtt(peer),
+          shortestRttMs: (peer) => transport.rtt(peer, 'shortest'),
           loopback: () => this.#links.loopback(),
         }),
     );

@@ -175,8 +175,8 @@ export interface Transport extends AsyncDisposable {
   accept<M>(protocol: Protocol<M>, handler: LinkHandler<M>, limits?: AcceptLimits): Disposable;
   /** Whether `signature` is a valid signature of `peer` over `data`. */
   verify(peer: PeerId, data: Uint8Array, signature: Uint8Array): Promise<boolean>;
-  /** Smoothed round-trip time to a connected peer, in ms. Undefined before the first measurement. */
-  rtt(peer: PeerId): number | undefined;
+  /** Smoothed round-trip time to a connected peer, or the shortest one of its connection, in ms. Undefined before the first measurement. */
+  rtt(peer: PeerId, kind?: 'shortest'): number | undefined;
   /** Closes all links with code 503, and then all connections. */
   close(): Promise<void>;
 }

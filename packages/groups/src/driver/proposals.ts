@@ -23,7 +23,7 @@ const BATCH_MS = 8;
 const ENTRIES_PER_ROUND_TRIP = 8;
 /** Commits that take this number of round trips wait for disks, processors or bandwidth. Further entries would only add to that wait. */
 const CONGESTED_ROUND_TRIPS = 1.25;
-/** Number of round trips without further entries after such a commit. Hundreds of groups would otherwise keep a process overloaded. */
+/** Number of round trips without further small entries after a congested commit. Hundreds of groups would otherwise keep a process overloaded. */
 const BACKOFF_ROUND_TRIPS = 16;
 /** Weight of the latest entry in the usual time until one is applied. */
 const SMOOTHING = 1 / 8;
@@ -80,7 +80,7 @@ export class Proposals {
     this.#measure();
     // Faster members would otherwise add to the backlog of this leader without a limit, and all later commands would wait for it.
     if (this.#options.isBehind?.(ENTRIES_IN_FLIGHT) === true) return;
-    if (this.#bytes === 0 || (this.#bytes < this.#batchBytes() && !this.#isPaced())) return;
+    if (this.#bytes === 0 || (this.#bytes < this.#batchBytes() && !this.#mayPipeline())) return;
     while (this.#bytes > 0 && this.#isDue()) if (!this.#proposeOne()) return;
   }
 
@@ -113,13 +113,14 @@ export class Proposals {
     return this.#inFlightBytes * Math.min(1 / 2, BATCH_MS / Math.max(this.#commitMs, this.#waitedMs()));
   }
 
+  /** Returns for how long the timed entry has been in flight, or 0 if there is none. */
   #waitedMs(): number {
     return this.#timed === undefined ? 0 : this.#options.runtime.now() - this.#timed.sinceMs;
   }
 
   #isDue(): boolean {
     if (this.#bytes >= ENTRY_BYTES) return true;
-    return this.#inFlight.length < (this.#isFast ? 1 : ENTRIES_IN_FLIGHT) || this.#isPaced();
+    return this.#inFlight.length < (this.#isFast ? 1 : ENTRIES_IN_FLIGHT) || this.#mayPipeline();
   }
 
   get #isFast(): boolean {
@@ -130,7 +131,7 @@ export class Proposals {
    * Whether a small entry may now follow those that are on their way to a distant majority. Sets a timer if it may do so later.
    * Its commands would otherwise wait for up to a round trip.
    */
-  #isPaced(): boolean {
+  #mayPipeline(): boolean {
     if (this.#isFast || this.#timer !== undefined) return false;
     const { runtime, majorityRttMs, onDue } = this.#options;
     const rttMs = majorityRttMs();

@@ -55,7 +55,7 @@ interface ProducerNodeOptions<In> {
   readonly seals: SealScheduler;
   readonly backlog: Backlog;
   readonly shareSlices: TimeSlices;
-  readonly rttMs: (peer: PeerId) => number | undefined;
+  readonly shortestRttMs: (peer: PeerId) => number | undefined;
   /** Creates a link within this node. */
   readonly loopback: () => Loopback;
 }
@@ -104,7 +104,7 @@ export class ProducerNode<In> {
     this.#tickets = discovery.checkTickets(this.ticketRules, () => this.#reviewConsumers('all'));
     scope.onClose(() => this.#tickets[Symbol.dispose]());
     this.#epoch = freshEpoch(scope.runtime);
-    this.#accounts = new PeerAccounts(scope.runtime, options.rttMs);
+    this.#accounts = new PeerAccounts(scope.runtime, options.shortestRttMs);
     this.#capacity = new Capacity(settings.maxConsumers, (count) => metrics.consumers(count));
     const { maxEgressBytesPerSecond: egress } = settings;
     this.#egress = Number.isFinite(egress) ? new RateLimiter(scope, egress) : undefined;

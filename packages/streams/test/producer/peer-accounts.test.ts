@@ -53,11 +53,11 @@ describe('the remaining time of a peer that returns', () => {
 });
 
 it('a peer that only seemed distant while it started loses its overdraft', () => {
-  let rttMs = 100;
+  let rttMs = 1_000;
   const { waiting } = new PeerAccounts({ now: () => 0 }, () => rttMs).of(consumer);
-  const overdrafts = [100, 1, 100].map((measuredMs) => {
+  const overdrafts = [1_000, 100, 1].map((measuredMs) => {
     rttMs = measuredMs;
     return waiting.overdraftMs();
   });
-  expect(overdrafts).toEqual([950, 0, 0]);
+  expect(overdrafts).toEqual([2_750, 950, 0]);
 });

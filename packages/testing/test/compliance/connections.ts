@@ -119,6 +119,7 @@ function lifeTests({ test, setup }: Suite): void {
     const { a, b } = await twoPeers(environment);
     await until(environment, 'measured', () => a.rtt(b.local.peerId) !== undefined);
     expect(a.rtt(b.local.peerId)).toBeGreaterThanOrEqual(0);
+    expect(a.rtt(b.local.peerId, 'shortest')).toBeLessThanOrEqual(a.rtt(b.local.peerId) as number);
     expect(a.rtt(a.local.peerId)).toBeUndefined();
   });
 

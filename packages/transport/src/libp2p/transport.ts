@@ -312,8 +312,8 @@ class Libp2pTransport extends Closable implements Transport {
     return verifySignature(peer, data, signature);
   }
 
-  rtt(peer: PeerId): number | undefined {
-    return this.#members.rtt(peer);
+  rtt(peer: PeerId, kind?: 'shortest'): number | undefined {
+    return this.#members.rtt(peer, kind);
   }
 
   protected override async onClose(): Promise<void> {

@@ -6,7 +6,7 @@ import type { SortKey } from '../../state/sort-key.ts';
 const SEARCHED_PER_TURN = 4 * LEASES_AT_ONCE;
 
 interface EndingsOptions {
-  /** Called twice. */
+  /** Returns the leases to search. Called once for locks, and once for the other collections. */
   readonly leases: () => Iterable<LeaseRow>;
   readonly isWanted: (lease: Lease) => boolean;
   /** Whether a collection is a lock. Locks come first, because a closing node may not have time for all leases. */

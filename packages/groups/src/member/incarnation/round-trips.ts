@@ -20,7 +20,7 @@ export class RoundTrips {
     this.#rttMs = rttMs;
   }
 
-  /** Returns that time for the current round trips, or for the shortest ones of all calls so far. */
+  /** Returns the round trip to a majority, from the current measurements or from the shortest ones of all calls so far. */
   majorityMs(voters: readonly MemberId[], kind: RoundTripKind): number {
     const all = voters.flatMap((id) => this.#peers.of(id) ?? []).map(({ bond }) => this.#measure(bond, kind));
     return all.sort((a, b) => a - b)[Math.ceil(all.length / 2) - 1] ?? 0;

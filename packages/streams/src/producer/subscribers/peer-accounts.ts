@@ -38,19 +38,19 @@ export interface PeerAccount {
  */
 export class PeerAccounts {
   readonly #runtime: Pick<Runtime, 'now'>;
-  readonly #rttMs: (peer: PeerId) => number | undefined;
+  readonly #shortestRttMs: (peer: PeerId) => number | undefined;
   readonly #accounts = new Map<PeerId, PeerAccount>();
 
-  constructor(runtime: Pick<Runtime, 'now'>, rttMs: (peer: PeerId) => number | undefined) {
+  constructor(runtime: Pick<Runtime, 'now'>, shortestRttMs: (peer: PeerId) => number | undefined) {
     this.#runtime = runtime;
-    this.#rttMs = rttMs;
+    this.#shortestRttMs = shortestRttMs;
   }
 
   /** Returns the account for a new subscription of a peer. */
   of(peer: PeerId): PeerAccount {
     const nowMs = this.#runtime.now();
     const account = this.#accounts.get(peer) ?? {
-      waiting: new TimeAccount(WAITING_SHARE, nowMs, this.#overdraftOf(peer)),
+      waiting: new TimeAccount(WAITING_SHARE, nowMs, () => this.#overdraftMs(peer)),
       criteria: new TimeAccount(CRITERIA_SHARE, nowMs),
       copiedBytes: 0,
     };
@@ -79,14 +79,10 @@ export class PeerAccounts {
     }
   }
 
-  /** The shortest round trip so far counts. A near peer seems distant while its process starts, or while its connection is saturated. */
-  #overdraftOf(peer: PeerId): () => number {
-    let shortestMs: number | undefined;
-    return () => {
-      const rttMs = this.#rttMs(peer);
-      if (rttMs !== undefined) shortestMs = Math.min(rttMs, shortestMs ?? rttMs);
-      return Math.max(0, Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (shortestMs ?? 0)) - BURST_MS);
-    };
+  /** The shortest round trip counts, because a near peer seems distant while its process starts or its connection is saturated. */
+  #overdraftMs(peer: PeerId): number {
+    const rampMs = Math.min(RAMP_MS_MAX, RAMP_ROUND_TRIPS * (this.#shortestRttMs(peer) ?? 0));
+    return Math.max(0, rampMs - BURST_MS);
   }
 }
 

@@ -105,8 +105,9 @@ export class Connections {
     return member?.connection.relay === undefined ? member?.raw : undefined;
   }
 
-  rtt(peer: PeerId): number | undefined {
-    return this.#preferred(peer)?.rttMs;
+  rtt(peer: PeerId, kind?: 'shortest'): number | undefined {
+    const member = this.#preferred(peer);
+    return kind === 'shortest' ? member?.shortestRttMs : member?.rttMs;
   }
 
   /** Returns the state of a connection that its streams need. */

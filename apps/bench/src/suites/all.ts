@@ -2,6 +2,7 @@ import type { Suite } from '../suite.ts';
 import { collectionsSuite } from './collections/suite.ts';
 import { dashboardSuite } from './dashboard/suite.ts';
 import { discoverySuite } from './discovery/suite.ts';
+import { distanceSuite } from './distance/suite.ts';
 import { functionsSuite } from './functions/suite.ts';
 import { groupsSuite } from './groups/suite.ts';
 import { inOrderSuite } from './in-order/suite.ts';
@@ -31,6 +32,7 @@ export const suites: readonly Suite[] = [
   pausesSuite,
   inOrderSuite,
   saturationSuite,
+  distanceSuite,
   nodeSuite,
   tracingSuite,
 ];

@@ -1,5 +1,5 @@
+import type { PathOptions } from '../../slow-path.ts';
 import type { FlowName } from './flows.ts';
-import type { PathOptions } from './slow-path.ts';
 
 type FlowCounts = Partial<Record<FlowName, number>>;
 

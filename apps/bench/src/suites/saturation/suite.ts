@@ -1,9 +1,9 @@
 import { startChild } from '../../child.ts';
 import { freePorts } from '../../peers/free-ports.ts';
 import { type Result, resultOf } from '../../result.ts';
+import { type PathOptions, SlowPath } from '../../slow-path.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
 import { loads } from './loads.ts';
-import { type PathOptions, SlowPath } from './slow-path.ts';
 
 const MEMBER = new URL('./member.ts', import.meta.url);
 const SECONDS = 40;

@@ -1,0 +1,48 @@
+import { type Child, startChild } from '../../child.ts';
+import { freePorts } from '../../peers/free-ports.ts';
+import { type Result, resultOf } from '../../result.ts';
+import { SlowPath } from '../../slow-path.ts';
+import type { Suite, SuiteContext } from '../../suite.ts';
+import { type DistantLoad, loads, NODES, RTT_MS } from './loads.ts';
+
+const MEMBER = new URL('./member.ts', import.meta.url);
+const PATH = { rttMs: RTT_MS, bytesPerSecond: Number.POSITIVE_INFINITY };
+
+export const distanceSuite: Suite = {
+  name: 'distance',
+  about: `writes, jobs, new streams and joins of three nodes with a round trip of ${RTT_MS} ms`,
+  results: Object.keys(loads),
+  extras: Object.keys(loads),
+  async run(context) {
+    for (const [name, load] of Object.entries(loads))
+      await context.measure([name], async () => [await measure(context, name, load)]);
+  },
+};
+
+async function measure(context: SuiteContext, name: string, { unit, best }: DistantLoad): Promise<Result> {
+  const runs: { ours: number | undefined; peer: number | undefined }[] = [];
+  while (runs.length < context.runs) {
+    const ours = await runOnce(name);
+    context.progress(`${name}: ${ours?.toFixed(0)} ${unit}`);
+    runs.push({ ours, peer: best });
+  }
+  const peerName = best === undefined ? '–' : 'one round trip';
+  return resultOf({ name, unit, peerName, isTime: unit === 'ms' }, runs);
+}
+
+async function runOnce(name: string): Promise<number | undefined> {
+  await using started = new AsyncDisposableStack();
+  const members: Child[] = [];
+  while (members.length < NODES) {
+    const path = started.use(new SlowPath(PATH));
+    const proxy = await path.listen();
+    [path.targetPort = 0] = await freePorts(1);
+    const args = [name, String(path.targetPort), proxy, members[0]?.ready ?? ''];
+    members.push(started.use(await startChild(MEMBER, args)));
+  }
+  await Promise.all(members.map((member) => member.request('meet', NODES - 1)));
+  const [first, ...others] = members;
+  await first?.request('prepare');
+  await Promise.all(others.map((member) => member.request('prepareOther')));
+  return (await first?.request('measure')) as number | undefined;
+}

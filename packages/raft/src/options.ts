@@ -18,7 +18,6 @@ const defaults = {
   heartbeatTicks: 1,
   electionTicks: 10,
   minElectionTicks: () => 0,
-  diskStallTicks: 0,
   minTerm: () => 0,
   reluctantFactor: 3,
   appendBytesMax: mebibyte,

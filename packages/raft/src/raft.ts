@@ -64,11 +64,6 @@ export interface RaftOptions {
    * which the timeout is drawn. Default 0.
    */
   readonly minElectionTicks?: () => number;
-  /**
-   * Ticks for which a leader with a stalled disk keeps leading, while at most half of `unwrittenBytesMax` wait for that disk. It serves its
-   * clients meanwhile. After a transfer it cannot, because it must store the new term first. It always waits for `electionTicks`. Default 0.
-   */
-  readonly diskStallTicks?: number;
   /** A lower bound for the term of the next election that this member starts. Skipping terms is always safe. Default 0. */
   readonly minTerm?: (current: Term) => number;
   /**

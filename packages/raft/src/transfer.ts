@@ -53,10 +53,5 @@ export function tickStall(s: State, lead: Lead): void {
   if (successor === undefined || successor.match <= s.lastIndexAtSync) return;
   const neededTicks = Math.min(s.stalledTicks / 2, AHEAD_TIMEOUTS_MAX * s.options.electionTicks);
   const isFaster = ++lead.aheadTicks >= neededTicks;
-  if (isFaster && isDiskStalled(s) && !canWaitForDisk(s) && !lead.transfer)
-    transferLeadership(s, successor.id);
-}
-
-function canWaitForDisk({ stalledTicks, writes, options }: State): boolean {
-  return stalledTicks < options.diskStallTicks && writes.bytesUnderWay <= options.unwrittenBytesMax / 2;
+  if (isFaster && isDiskStalled(s) && !lead.transfer) transferLeadership(s, successor.id);
 }

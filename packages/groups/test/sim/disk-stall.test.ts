@@ -5,7 +5,6 @@ import { createDisk, type Disk, type World } from '@mosaik/testing';
 import { eachSeed } from '@mosaik/testing/seeds';
 import { describe, expect, it } from 'vitest';
 import type { ConsensusOptions } from '../../src/index.ts';
-import { DISK_STALL_MS } from '../../src/member/integrity/stalled-disk.ts';
 import { inWorld } from '../support/world.ts';
 import { isFormed, leaderOf, type Node, startNode } from './cluster.ts';
 
@@ -65,54 +64,24 @@ async function slowestOf(world: World, { group }: Node, untilMs: number): Promis
 }
 
 describe('a blocked disk', () => {
-  it.each([{}, { snapshotEvery: 20 }])(
-    'of a leader delays no commands if it only pauses, with %o',
-    (consensus) =>
-      eachSeed({ count: 3, long: 100 }, (seed) =>
-        inWorld({ seed }, async (world) => {
-          const { leader, diskOf } = await threeOnDisks(world, { consensus });
-          const { term } = leader.group.stats;
-          diskOf(leader).stall(STALL_MS);
-          expect(await slowestOf(world, leader, world.now + STALL_MS + 2_000)).toBeLessThan(100);
-          expect(leader.group.stats.term).toBe(term);
-        }),
-      ),
-  );
-
-  it('of a leader makes it transfer leadership before too many entries wait for it', () =>
-    inWorld({ seed: 1 }, async (world) => {
-      const { leader, others, diskOf } = await threeOnDisks(world);
-      const [witness] = others as [Node];
-      diskOf(leader).stall(60_000);
-      for (const untilMs = world.now + STALL_MS; world.now < untilMs; await world.sleep(50)) {
-        const sinceMs = world.now;
-        await witness.group.executeMany(
-          Array.from({ length: 25 }, () => ({ put: 'x'.repeat(4_000), value: 1 })),
-        );
-        expect(world.now - sinceMs).toBeLessThan(200);
-      }
-      expect(others.some(isLeading)).toBe(true);
-    }));
-
-  it('of a leader makes it transfer leadership after 5 s, in one election', () =>
+  it('of a leader does not delay its commands, and makes it transfer leadership in one election', () =>
     inWorld({ seed: 1 }, async (world) => {
       const { nodes, leader, others, diskOf } = await threeOnDisks(world);
       const [witness] = others as [Node];
       const { term } = witness.group.stats;
       const bonds = nodes.map(({ group }) => group.bonds().value.map(({ bondedAtMs }) => bondedAtMs));
-      const stallMs = DISK_STALL_MS + STALL_MS;
-      diskOf(leader).stall(stallMs);
+      diskOf(leader).stall(STALL_MS);
       const stalledAtMs = world.now;
       // The disks of the other members are a majority.
       expect((await leader.group.execute({ put: 'x', value: 1 })).result).toEqual({ done: true });
       expect(world.now - stalledAtMs).toBeLessThan(20);
-      await world.until(() => others.some(isLeading), { withinMs: stallMs });
+      await world.until(() => others.some(isLeading), { withinMs: 2 * ELECTION_TIMEOUT_MS });
       // It has requested an election from the other member, which did not have to notice its absence first.
-      expect(world.now - stalledAtMs).toBeLessThan(DISK_STALL_MS + 200);
+      expect(world.now - stalledAtMs).toBeLessThan(ELECTION_TIMEOUT_MS + 200);
       expect(witness.group.stats.term).toBe(term + 1);
-      const slowestMs = await slowestOf(world, witness, stalledAtMs + stallMs - 500);
+      const slowestMs = await slowestOf(world, witness, stalledAtMs + STALL_MS - 500);
       expect(slowestMs).toBeLessThan(200);
-      await world.until(() => world.now > stalledAtMs + stallMs, { withinMs: STALL_MS });
+      await world.until(() => world.now > stalledAtMs + STALL_MS, { withinMs: STALL_MS });
       // No member was considered dead meanwhile.
       expect(nodes.map(({ group }) => group.bonds().value.map(({ bondedAtMs }) => bondedAtMs))).toEqual(
         bonds,

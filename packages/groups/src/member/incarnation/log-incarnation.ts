@@ -25,7 +25,6 @@ import { type Lineage, termAfterRestart } from '../../wire/lineage.ts';
 import { FollowerLag } from './follower-lag.ts';
 import type { IncarnationHost } from './incarnation-host.ts';
 import { beginLineage, type OpenedLog, restoreFrom } from './log-recovery.ts';
-import { raftTimeoutsOf } from './raft-timeouts.ts';
 import { ELECTION_ROUND_TRIPS, type RoundTripKind, RoundTrips } from './round-trips.ts';
 import { Snapshots } from './snapshots.ts';
 import { Upgrades } from './upgrades.ts';
@@ -306,6 +305,7 @@ export class LogIncarnation {
     const { settings, runtime, startup } = this.#host;
     const { discovery } = this.#host.options;
     const isRestarted = this.opened.lineage !== undefined && this.opened.log.recovered.last.index > 0;
+    const heartbeatTicks = ticksOf(settings, settings.heartbeatMs);
     const raft = createRaft({
       rules: this.#host.options.rules?.raft ?? {},
       id: this.member,
@@ -314,8 +314,9 @@ export class LogIncarnation {
       preference: this.preference,
       reluctantFactor: this.#reluctantFactor,
       recordsFirstVoters: true,
-      ...raftTimeoutsOf(settings),
+      heartbeatTicks,
       retainedBytesMax: settings.retainBytes,
+      electionTicks: Math.max(heartbeatTicks + 1, ticksOf(settings, settings.electionTimeoutMs)),
       minElectionTicks: () => ticksOf(settings, this.electionTimeoutMs()),
       minTerm: (term) =>
         isRestarted && !startup.isCaughtUp ? termAfterRestart(lineage, term, discovery.wallNow()) : 0,

@@ -42,3 +42,20 @@ it('a step grows only with the blocks that were appended while old ones waited',
   sweeper.step(() => found);
   expect(counts).toEqual([32, 1_000]);
 });
+
+it('replaced snapshots and logs are both removed while more of each keep arriving', () => {
+  const snapshots: number[] = [];
+  const sweep = (number: number): boolean => {
+    snapshots.push(number);
+    return false;
+  };
+  const sweeper = new Sweeper({ sweep } as ChunkTable);
+  const logs: number[] = [];
+  for (const number of [1, 2, 3, 4]) {
+    sweeper.addLog(number);
+    sweeper.addSnapshot(number, 100);
+    logs.push(...step(sweeper));
+    sweeper.endStep();
+  }
+  expect({ logs, snapshots }).toEqual({ logs: [1, 2, 3, 4], snapshots: [1, 2, 3] });
+});

@@ -20,6 +20,7 @@ export class Sweeper {
   /** Snapshots that are not current, with their sizes. */
   readonly #snapshots = new Map<number, number>();
   #appendedSinceStep = 0;
+  #wasSnapshotsTurn = false;
   #lastLogs: number[] = [];
   /** The snapshots of which the last step has left nothing. */
   #sweptSnapshots: number[] = [];
@@ -75,7 +76,9 @@ export class Sweeper {
   step(find: (log: number) => { readonly table: LogTable; readonly record: LogRecord }): number | undefined {
     this.#lastLogs = [];
     this.#sweptSnapshots = [];
-    if (this.#logs.size === 0) {
+    // Logs and snapshots take turns. Busy logs always have something to remove, so the snapshots would otherwise fill the file.
+    this.#wasSnapshotsTurn = this.#logs.size === 0 || (this.#snapshots.size > 0 && !this.#wasSnapshotsTurn);
+    if (this.#wasSnapshotsTurn) {
       this.#sweepSnapshots();
       return undefined;
     }

@@ -7,11 +7,12 @@ import { Sweeper } from '../../src/sqlite/writing/sweeper.ts';
 /** Runs a step over logs with one old block each, and returns the logs that it has swept. */
 function step(sweeper: Sweeper, failing?: number): number[] {
   const swept: number[] = [];
-  sweeper.step((log) => {
+  const find = (log: number) => {
     if (log === failing) throw new Error('the disk has failed');
     swept.push(log);
     return { table: { sweep: () => 1 } as unknown as LogTable, record: { kept: { offset: 1 } } as LogRecord };
-  });
+  };
+  sweeper.step({ find, drop: expect.unreachable as () => void });
   return swept.sort();
 }
 
@@ -37,9 +38,9 @@ it('a step grows only with the blocks that were appended while old ones waited',
   const sweeper = new Sweeper({} as ChunkTable);
   sweeper.noteAppended(700_000);
   sweeper.addLog(1);
-  sweeper.step(() => found);
+  sweeper.step({ find: () => found, drop: () => {} });
   sweeper.noteAppended(500);
-  sweeper.step(() => found);
+  sweeper.step({ find: () => found, drop: () => {} });
   expect(counts).toEqual([32, 1_000]);
 });
 
@@ -58,4 +59,25 @@ it('replaced snapshots and logs are both removed while more of each keep arrivin
     sweeper.endStep();
   }
   expect({ logs, snapshots }).toEqual({ logs: [1, 2, 3, 4], snapshots: [1, 2, 3] });
+});
+
+it('a step covers as many logs as blocks were appended since the last one', () => {
+  const sweeper = new Sweeper({} as ChunkTable);
+  for (let log = 0; log < 200; log++) sweeper.addLog(log);
+  expect(step(sweeper)).toHaveLength(16);
+  sweeper.noteAppended(100);
+  expect(step(sweeper)).toHaveLength(100);
+});
+
+it('a step drops up to 16 removed logs', () => {
+  const sweeper = new Sweeper({} as ChunkTable);
+  for (let log = 0; log < 200; log++) sweeper.addLog(log);
+  sweeper.noteAppended(100);
+  const found = {
+    table: { sweep: () => 0 } as unknown as LogTable,
+    record: { isRemoved: true } as LogRecord,
+  };
+  const dropped: number[] = [];
+  sweeper.step({ find: () => found, drop: (log) => dropped.push(log) });
+  expect(dropped).toHaveLength(16);
 });

@@ -18,7 +18,7 @@ import { ChunkTable } from '../snapshot-table.ts';
 import { DiskRoom } from './disk-room.ts';
 import { LogTable } from './log-table.ts';
 import { type OpenDatabase, openDatabase } from './opening.ts';
-import { Sweeper } from './sweeper.ts';
+import { Sweeper, type SweptLogs } from './sweeper.ts';
 
 export class StoreDatabase {
   readonly room: DiskRoom;
@@ -157,13 +157,15 @@ export class StoreDatabase {
   sweep(): boolean {
     if (this.#sweeper.isIdle) return false;
     const removed: number[] = [];
-    this.#transaction(() => {
-      const log = this.#sweeper.step((id) => ({ table: this.#table(id), record: this.#record(id) }));
-      if (log === undefined) return;
-      LogTable.drop(this.#open.database, log);
-      this.#open.records.deleteLog(log);
-      removed.push(log);
-    });
+    const logs: SweptLogs = {
+      find: (log) => ({ table: this.#table(log), record: this.#record(log) }),
+      drop: (log) => {
+        LogTable.drop(this.#open.database, log);
+        this.#open.records.deleteLog(log);
+        removed.push(log);
+      },
+    };
+    this.#transaction(() => this.#sweeper.step(logs));
     this.#changedLogs += this.#sweeper.endStep();
     this.#reach('swept');
     for (const log of removed) {

@@ -6,12 +6,19 @@ import type { LogTable } from './log-table.ts';
 
 /** Minimum number of blocks to remove in one step. */
 const STEP_BLOCKS_MIN = 32;
-/** Maximum number of logs in one step. Each changes at least one page. */
+/** Maximum number of logs in one step, unless more blocks were appended since the last one. Each log changes at least one page. */
 const STEP_LOGS_MAX = 16;
 /** Size of the snapshots after which a step begins no further one. */
 const STEP_SNAPSHOT_BYTES = 2 * 1024 * 1024;
 /** Maximum number of snapshots in one step. */
 const STEP_SNAPSHOTS_MAX = 256;
+
+/** The logs of a database, by their numbers. */
+export interface SweptLogs {
+  find(log: number): { readonly table: LogTable; readonly record: LogRecord };
+  /** Deletes a log that was removed and has no more blocks. */
+  drop(log: number): void;
+}
 
 export class Sweeper {
   readonly #chunks: ChunkTable;
@@ -72,27 +79,31 @@ export class Sweeper {
     else this.#logs.delete(cause);
   }
 
-  /** Executes one step. Returns a log if it was removed and has no more blocks. */
-  step(find: (log: number) => { readonly table: LogTable; readonly record: LogRecord }): number | undefined {
+  /** Executes one step. */
+  step(logs: SweptLogs): void {
     this.#lastLogs = [];
     this.#sweptSnapshots = [];
     // Logs and snapshots take turns. Busy logs always have something to remove, so the snapshots would otherwise fill the file.
     this.#wasSnapshotsTurn = this.#logs.size === 0 || (this.#snapshots.size > 0 && !this.#wasSnapshotsTurn);
-    if (this.#wasSnapshotsTurn) {
-      this.#sweepSnapshots();
-      return undefined;
-    }
-    let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
+    if (this.#wasSnapshotsTurn) this.#sweepSnapshots();
+    else this.#sweepLogs(logs);
+  }
+
+  #sweepLogs({ find, drop }: SweptLogs): void {
+    const appended = this.#appendedSinceStep;
     this.#appendedSinceStep = 0;
-    for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
+    let left = Math.max(STEP_BLOCKS_MIN, 2 * appended);
+    let dropsLeft = STEP_LOGS_MAX;
+    for (const log of this.#logs.values().take(Math.max(STEP_LOGS_MAX, appended))) {
       this.#lastLogs.push(log);
       const { table, record } = find(log);
       left -= table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left);
-      if (left === 0) break;
+      if (left === 0) return;
       this.#logs.delete(log);
-      if (record.isRemoved) return log;
+      if (!record.isRemoved) continue;
+      drop(log);
+      if (--dropsLeft === 0) return;
     }
-    return undefined;
   }
 
   #sweepSnapshots(): void {

@@ -118,7 +118,7 @@ function join(megabytes: number): DistantLoad {
     unit: 'ms',
     async prepareOther(node) {
       const values = await node.collections.open(Values, { consensus: { founders: 2 } });
-      await pipelined(megabytes * 500, 2_000, (index) => values.set(`${node.peerId} ${index}`, TEXT));
+      await pipelined(megabytes * 500, 2_000, (index) => values.set(`${node.local.peerId} ${index}`, TEXT));
     },
     prepare: async (node) => () =>
       durationOf(async () => (await node.collections.open(Values, { consensus: { founders: 2 } })).fresh()),

@@ -59,24 +59,6 @@ describe('a distant group', { tags: 'slow' }, () => {
       expect(busy.counts.delayed).toBeGreaterThan(0);
     }));
 
-  it('removes expired entries as fast as they are written', () =>
-    atDistance(openSpace, async (world, { entries }) => {
-      const writes: Promise<unknown>[] = [];
-      // 10,000 per second, which is twice what one command in each round trip removes.
-      for (let key = 0; key < 5 * COUNT; await world.sleep(50))
-        for (const end = key + 500; key < end; key++) writes.push(entries.set(key, 0, { forMs: 100 }));
-      await Promise.all(writes);
-      expect(entries.size).toBeLessThan(COUNT);
-    }));
-
-  it('ends one batch of entries in each round trip if none are written meanwhile', () =>
-    atDistance(openSpace, async (world, { entries }) => {
-      await Promise.all(numbers.map((key) => entries.set(key, 0, { forMs: 5_000 })));
-      await world.until(() => entries.size < COUNT);
-      await world.sleep(1.5 * ROUND_TRIP_MS);
-      expect(entries.size).toBeGreaterThanOrEqual(COUNT - 2_000);
-    }));
-
   it('passes on the lock of a closing handle that also has 10,000 tied entries', () =>
     atDistance(openSpace, async (world, leader, follower) => {
       await Promise.all(numbers.map((key) => follower.entries.set(key, 0, { whileAlive: true })));

@@ -7,7 +7,6 @@ import { isRemoved } from '../../state/removed-leases.ts';
 import { compareKeys, type SortKey } from '../../state/sort-key.ts';
 import type { CollectionsReplica } from '../replica.ts';
 import { AppliedTimes } from './applied-times.ts';
-import { EndingWindow } from './ending-window.ts';
 import { LeaseAges } from './lease-ages.ts';
 import { LeaseDeadlines } from './lease-deadlines.ts';
 import { CHECK_MS, LeaseSchedule, type ScheduledLease } from './lease-schedule.ts';
@@ -56,9 +55,8 @@ export class LeaseKeeper {
   /** The remaining leases of these nodes. */
   #affected: Iterator<LeaseRow, void> | undefined;
   #hasCatalogChanged = false;
-  readonly #window = new EndingWindow();
-  /** Until this time, a follower leaves the leases that have ended to the leader. */
-  #restsUntilMs = Number.NEGATIVE_INFINITY;
+  /** Until this time, leases that have ended are postponed. Infinite while a command is pending. */
+  #postponesUntilMs = Number.NEGATIVE_INFINITY;
   #hasReported = false;
   #isClosed = false;
 
@@ -102,11 +100,6 @@ export class LeaseKeeper {
     return this.#needsScan || this.#next !== undefined;
   }
 
-  /** Until this time, leases that have ended are postponed. */
-  get #postponesUntilMs(): number {
-    return this.#window.hasRoom ? this.#restsUntilMs : Number.POSITIVE_INFINITY;
-  }
-
   /** Schedules the leases that were granted or renewed since the last call. */
   #scheduleNew(touched?: Iterable<string>): void {
     if (this.#isClosed) return;
@@ -121,10 +114,6 @@ export class LeaseKeeper {
     for (const row of this.#locks.takePromoted(state, touched)) state.newLeases.push(row);
     if (state.newLeases.length > 0) {
       const now = runtime.now();
-      this.#window.noteGranted(
-        state.newLeases.length,
-        this.#postponed.size > 0 || this.#schedule.nextMs < now - CHECK_MS,
-      );
       for (const row of state.newLeases.splice(0)) this.#schedule.add(row, this.#deadlineOf(row, now));
     }
     this.#setTimer();
@@ -177,12 +166,14 @@ export class LeaseKeeper {
     const own = when.isLeader().isMet ? ended : ended.filter(([, lease]) => this.#isAbandoned(lease));
     if (own.length === 0 && when.online().isMet) {
       // The leader may need long for a backlog. A follower would otherwise check all of it in each interval.
-      this.#restsUntilMs = replica.runtime.now() + CHECK_MS;
+      this.#postponesUntilMs = replica.runtime.now() + CHECK_MS;
       return;
     }
+    this.#postponesUntilMs = Number.POSITIVE_INFINITY;
     // Without a leader, the leases are postponed instead of being checked again and again.
     const ending = own.length === 0 ? when.online().wait() : replica.executeEach(own.map(endingOf));
-    await this.#window.during(ending).catch((error: MosaikError) => this.#report(error));
+    await ending.catch((error: MosaikError) => this.#report(error));
+    this.#postponesUntilMs = Number.NEGATIVE_INFINITY;
     this.#setTimer();
   }
 

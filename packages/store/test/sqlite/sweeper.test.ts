@@ -61,12 +61,11 @@ it('replaced snapshots and logs are both removed while more of each keep arrivin
   expect({ logs, snapshots }).toEqual({ logs: [1, 2, 3, 4], snapshots: [1, 2, 3] });
 });
 
-it('a step covers as many logs as blocks were appended since the last one', () => {
+it('a step covers 16 logs, however many blocks were appended', () => {
   const sweeper = new Sweeper({} as ChunkTable);
   for (let log = 0; log < 200; log++) sweeper.addLog(log);
+  sweeper.noteAppended(2_000);
   expect(step(sweeper)).toHaveLength(16);
-  sweeper.noteAppended(100);
-  expect(step(sweeper)).toHaveLength(100);
 });
 
 it('a step drops up to 16 removed logs', () => {

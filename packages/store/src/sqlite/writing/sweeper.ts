@@ -6,7 +6,7 @@ import type { LogTable } from './log-table.ts';
 
 /** Minimum number of blocks to remove in one step. */
 const STEP_BLOCKS_MIN = 32;
-/** Maximum number of logs in one step, unless more blocks were appended since the last one. Each log changes at least one page. */
+/** Maximum number of logs in one step. Each changes at least one page. */
 const STEP_LOGS_MAX = 16;
 /** Size of the snapshots after which a step begins no further one. */
 const STEP_SNAPSHOT_BYTES = 2 * 1024 * 1024;
@@ -90,19 +90,15 @@ export class Sweeper {
   }
 
   #sweepLogs({ find, drop }: SweptLogs): void {
-    const appended = this.#appendedSinceStep;
+    let left = Math.max(STEP_BLOCKS_MIN, 2 * this.#appendedSinceStep);
     this.#appendedSinceStep = 0;
-    let left = Math.max(STEP_BLOCKS_MIN, 2 * appended);
-    let dropsLeft = STEP_LOGS_MAX;
-    for (const log of this.#logs.values().take(Math.max(STEP_LOGS_MAX, appended))) {
+    for (const log of this.#logs.values().take(STEP_LOGS_MAX)) {
       this.#lastLogs.push(log);
       const { table, record } = find(log);
       left -= table.sweep(record.isRemoved ? Number.MAX_SAFE_INTEGER : record.kept.offset, left);
       if (left === 0) return;
       this.#logs.delete(log);
-      if (!record.isRemoved) continue;
-      drop(log);
-      if (--dropsLeft === 0) return;
+      if (record.isRemoved) drop(log);
     }
   }
 

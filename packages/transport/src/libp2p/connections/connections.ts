@@ -9,6 +9,7 @@ import {
   type Scope,
   type WatchSource,
 } from '@mosaik/primitives';
+import { limitMessages } from '#platform/encryption';
 import { tcpKeepaliveOf } from '#platform/network';
 import { FlowControl } from '../../adapter/flow-control.ts';
 import { CloseCode } from '../../codes.ts';
@@ -133,7 +134,10 @@ export class Connections {
     const rttMs = (): number | undefined => this.#members.get(raw.id)?.shortestRttMs;
     const recentRttMs = (): number | undefined => this.#members.get(raw.id)?.rttMs;
     const windows = new FlowControl({ runtime: scope.runtime, streamWindowBytes, rttMs, recentRttMs });
-    const ping = (): void => sendPing(raw, (atMs) => sendWindow.answered(atMs));
+    const ping = (): void => {
+      limitMessages(raw, sendWindow.pieceBytes);
+      sendPing(raw, (atMs) => sendWindow.answered(atMs));
+    };
     const turnMs = (): number => this.#options.scheduler.othersMs;
     const sendWindow = new SendWindow({ runtime: scope.runtime, rttMs, turnMs, ping, minBytes });
     const shared: Shared = { windows, sendWindow, traffic: createTraffic() };

@@ -20,8 +20,6 @@ const LINKS_PER_PEER = 256;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Time by which forwarding may be ahead of its rate, so that short bursts are not delayed. */
 const BURST_MS = 100;
-/** Bytes for which a connection waits in one turn at the rate limit. Connections with large pieces would otherwise get larger shares. */
-const TURN_BYTES = 4 * 1_024;
 /** Maximum size of a piece that is forwarded at once, so that heartbeats do not wait behind bulk data. */
 const URGENT_BYTES = 1_024;
 /** Number of bytes that each peer can send in such pieces without a delay. */
@@ -194,12 +192,10 @@ export class Relay {
 
   async #pace(bytes: number, { maxBytesPerSecond }: RelayLimits): Promise<void> {
     const { runtime } = this.#options.transport;
-    for (let left = bytes; left > 0; left -= TURN_BYTES) {
-      const nowMs = runtime.now();
-      const startMs = Math.max(this.#busyUntilMs, nowMs - BURST_MS);
-      this.#busyUntilMs = startMs + (Math.min(left, TURN_BYTES) * 1_000) / maxBytesPerSecond;
-      if (startMs > nowMs) await sleep(runtime, startMs - nowMs);
-    }
+    const nowMs = runtime.now();
+    const startMs = Math.max(this.#busyUntilMs, nowMs - BURST_MS);
+    this.#busyUntilMs = startMs + (bytes * 1_000) / maxBytesPerSecond;
+    if (startMs > nowMs) await sleep(runtime, startMs - nowMs);
   }
 }
 

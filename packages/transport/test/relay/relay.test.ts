@@ -162,20 +162,6 @@ describe('a relay', () => {
     expect(farBulk.stats.unreadBytes).toBeGreaterThan(30 * KIB);
   });
 
-  it('shares its rate equally between connections with large and with small pieces', async () => {
-    const { request, forwarded, runtime } = startRelay({ maxBytesPerSecond: 100 * KIB });
-    const [large, small] = [
-      await request({ kind: 'connect', peer, localPort: 0 }),
-      await request({ kind: 'connect', peer, localPort: 0 }),
-    ];
-    for (let piece = 0; piece < 4; piece++) await large.send(new Uint8Array(40 * KIB));
-    for (let piece = 0; piece < 40; piece++) await small.send(new Uint8Array(4 * KIB));
-    await runtime.advance(1_600);
-    const [largeKib, smallKib] = forwarded.map(({ stats }) => Math.round(stats.unreadBytes / KIB));
-    expect(largeKib).toBe(80);
-    expect(smallKib).toBeGreaterThan(70);
-  });
-
   it('delays small data as well if a peer sends much of it', async () => {
     const { request, forwarded, runtime } = startRelay({ maxBytesPerSecond: 10 * KIB });
     const near = await request({ kind: 'connect', peer, localPort: 0 });

@@ -3,8 +3,17 @@ import { addressOf, startNode } from '../support/nodes.ts';
 import { Hold } from '../support/protocols.ts';
 
 const KIB = 1024;
+/** The content type and the authentication tag. */
+const RECORD_OVERHEAD_BYTES = 17;
 
-it('TLS over a WebSocket sends small messages until the path has proved to be fast', async () => {
+/** Returns the lengths in the headers of consecutive TLS records (RFC 8446 §5.2). */
+function recordSizes(bytes: Buffer): number[] {
+  if (bytes.length === 0) return [];
+  const size = bytes.readUInt16BE(3);
+  return [size, ...recordSizes(bytes.subarray(5 + size))];
+}
+
+it('TLS over a WebSocket sends short records, and small messages until the path has proved to be fast', async () => {
   await using reader = await startNode({ secretKey: 'reader', listen: ['/ip4/127.0.0.1/tcp/0/ws'] });
   await using writer = await startNode({ secretKey: 'writer', listen: [], encryption: ['tls'] });
   using _ = reader.accept(Hold, async (link) => {
@@ -20,6 +29,8 @@ it('TLS over a WebSocket sends small messages until the path has proved to be fa
   await link.send(new Uint8Array(30 * KIB));
   await link.close();
   expect(largestBytes()).toBe(4 * KIB);
+  const records = recordSizes(Buffer.concat(send.mock.calls.map(([data]) => data as Uint8Array)));
+  expect(Math.max(...records)).toBe(4 * KIB + RECORD_OVERHEAD_BYTES);
 
   const bulk = await writer.open(reader.local.peerId, Hold);
   for (let count = 0; count < 1_000 && largestBytes() < 32 * KIB; count++)

@@ -1,6 +1,8 @@
+import type { TLSSocket } from 'node:tls';
 import type { Connection, MessageStream } from '@libp2p/interface';
 
 const MESSAGES_PER_PIECE = 4;
+/** Also the size of TLS records. A record is delivered with the message or the turn of a relay that completes it, so their sizes add up. */
 const MESSAGE_BYTES_MIN = 4 * 1024;
 
 /** A stream that splits its data into messages, such as a WebSocket or a relayed connection. */
@@ -9,10 +11,12 @@ type Messages = MessageStream & { maxMessageSize?: number };
 /** The streams below TLS that send messages, by the streams above it. */
 const below = new WeakMap<MessageStream, { readonly messages: Messages; readonly maxBytes: number }>();
 
-/** Registers the streams above and below TLS for {@link limitMessages}. */
-export function noteSecured(secured: MessageStream, messages: Messages): void {
+/** If the stream below TLS sends messages, shortens the records and enables {@link limitMessages}. */
+export function prepareMessages(secured: MessageStream, socket: TLSSocket, messages: Messages): void {
   const maxBytes = messages.maxMessageSize;
-  if (maxBytes !== undefined) below.set(secured, { messages, maxBytes });
+  if (maxBytes === undefined) return;
+  socket.setMaxSendFragment(MESSAGE_BYTES_MIN);
+  below.set(secured, { messages, maxBytes });
 }
 
 /**

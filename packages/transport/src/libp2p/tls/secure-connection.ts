@@ -8,7 +8,7 @@ import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { destroyAtEnd } from '../destroy-at-end.ts';
 import { scavenges } from '../heap/scavenge-trigger.ts';
 import type { DirectSource } from '../yamux/muxer.ts';
-import { noteSecured } from './message-size.ts';
+import { prepareMessages } from './message-size.ts';
 import { readSocket } from './read-socket.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
@@ -28,7 +28,7 @@ export class SecureConnection extends AbstractMessageStream implements DirectSou
     super({ log, inactivityTimeout, maxReadBufferLength, direction });
     this.#connection = connection;
     this.#socket = socket;
-    noteSecured(this, connection);
+    prepareMessages(this, socket, connection);
     readSocket(socket, (bytes) => this.#onRead(bytes));
     // Both directions end together. Otherwise the socket would try to write its remaining data, which a peer that has reset it never
     // accepts.

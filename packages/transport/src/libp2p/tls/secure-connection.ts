@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { TLSSocket } from 'node:tls';
-import type { AbortOptions, MessageStream } from '@libp2p/interface';
+import type { AbortOptions, Connection, MessageStream } from '@libp2p/interface';
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { isLeased, releaseBuffer } from '../../link/buffer-lease.ts';
@@ -8,11 +8,16 @@ import { FRAME_BYTES, SPARE_BYTES } from '../../link/outbox.ts';
 import { destroyAtEnd } from '../destroy-at-end.ts';
 import { scavenges } from '../heap/scavenge-trigger.ts';
 import type { DirectSource } from '../yamux/muxer.ts';
-import { prepareMessages } from './message-size.ts';
 import { readSocket } from './read-socket.ts';
 
 /** Maximum size of data that is joined before encryption. For larger data, copying costs more than separate records and writes. */
 const JOINED_BYTES_MAX = 4_096;
+/** Size of TLS records in messages, and of the shortest full message. A record arrives with the message that completes it, so their sizes add up. */
+const SHORT_RECORD_BYTES = 4_096;
+const MESSAGES_PER_PIECE = 4;
+
+/** A WebSocket or a relayed connection splits its data into messages. TCP has no maximum size. */
+type RawConnection = MessageStream & { maxMessageSize?: number };
 
 /**
  * The data of a connection whose socket has been taken over by TLS. The original connection only provides its address and reports its end:
@@ -20,15 +25,17 @@ const JOINED_BYTES_MAX = 4_096;
  */
 export class SecureConnection extends AbstractMessageStream implements DirectSource {
   onBytes: DirectSource['onBytes'];
-  readonly #connection: MessageStream;
+  readonly #connection: RawConnection;
+  readonly #maxMessageBytes: number | undefined;
   readonly #socket: TLSSocket;
 
-  constructor(connection: MessageStream, socket: TLSSocket) {
+  constructor(connection: RawConnection, socket: TLSSocket) {
     const { log, inactivityTimeout, maxReadBufferLength, direction } = connection;
     super({ log, inactivityTimeout, maxReadBufferLength, direction });
     this.#connection = connection;
     this.#socket = socket;
-    prepareMessages(this, socket, connection);
+    this.#maxMessageBytes = connection.maxMessageSize;
+    if (this.#maxMessageBytes !== undefined) socket.setMaxSendFragment(SHORT_RECORD_BYTES);
     readSocket(socket, (bytes) => this.#onRead(bytes));
     // Both directions end together. Otherwise the socket would try to write its remaining data, which a peer that has reset it never
     // accepts.
@@ -41,6 +48,16 @@ export class SecureConnection extends AbstractMessageStream implements DirectSou
       else if (local === true) this.abort(error);
       else this.onRemoteReset();
     });
+  }
+
+  /**
+   * Keeps the messages below TLS shorter than a piece of the send window, which a ping follows. TLS joins all writes of a turn, and a message
+   * is delivered only when it is complete. Several pings would then arrive together, and a slow path would seem fast.
+   */
+  limitMessages(pieceBytes: number): void {
+    if (this.#maxMessageBytes === undefined) return;
+    const bytes = Math.max(SHORT_RECORD_BYTES, Math.ceil(pieceBytes / MESSAGES_PER_PIECE));
+    this.#connection.maxMessageSize = Math.min(bytes, this.#maxMessageBytes);
   }
 
   /** Bypasses the write buffer while it is empty. libp2p would copy the list of pieces three times, and dispatch an event that nothing waits for. */
@@ -101,6 +118,12 @@ export class SecureConnection extends AbstractMessageStream implements DirectSou
     this.#socket.destroy();
     this.#connection.abort(error);
   }
+}
+
+/** Calls {@link SecureConnection.limitMessages} if the connection uses TLS. */
+export function limitMessages(connection: Connection, pieceBytes: number): void {
+  const { maConn } = (connection as unknown as { readonly muxer: { readonly maConn: MessageStream } }).muxer;
+  if (maConn instanceof SecureConnection) maConn.limitMessages(pieceBytes);
 }
 
 /** Returns a callback that releases leased memory after it has been written, or undefined if none of the pieces is leased. */

@@ -3,7 +3,7 @@ import type { Encryption } from '../../options.ts';
 
 export { freeNoiseBuffers } from '../../heap/noise-buffers.ts';
 export { tlsWithCredentials } from '../../tls/encrypter.ts';
-export { limitMessages } from '../../tls/message-size.ts';
+export { limitMessages } from '../../tls/secure-connection.ts';
 
 /** Supported encryptions, the preferred one first. */
 export const DEFAULT_ENCRYPTION: readonly Encryption[] = canSecureUsedSockets(process.versions['bun'])

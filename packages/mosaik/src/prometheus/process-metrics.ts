@@ -1,26 +1,32 @@
-import { monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import type { Metric } from '@mosaik/primitives';
 
 const SAMPLE_MS = 100;
-const NS_PER_S = 1e9;
+/** Number of samples that are kept for the percentile: those of ten minutes. */
+const SAMPLES_MAX = 6_000;
 
 /** Metrics of this process, with the names that Prometheus clients for Node use. Measures until it is disposed. */
 export class ProcessMetrics implements Disposable {
-  readonly #delay = monitorEventLoopDelay({ resolution: SAMPLE_MS });
+  /** Node's `monitorEventLoopDelay` ignores the first delay after each reset, and therefore all delays if each turn answers a request. */
+  readonly #timer = setInterval(() => this.#sample(), SAMPLE_MS).unref();
+  #sampledAtMs = performance.now();
+  readonly #delaysMs: number[] = [];
+  #longestMs = 0;
 
-  constructor() {
-    this.#delay.enable();
+  #sample(): void {
+    const nowMs = performance.now();
+    const delayMs = Math.max(0, nowMs - this.#sampledAtMs - SAMPLE_MS);
+    this.#sampledAtMs = nowMs;
+    this.#longestMs = Math.max(this.#longestMs, delayMs);
+    if (this.#delaysMs.push(delayMs) > SAMPLES_MAX) this.#delaysMs.shift();
   }
 
   /** Returns the current values. Those of the event loop cover the time since the last call. */
   read(): readonly Metric[] {
     const { user, system } = process.cpuUsage();
-    // The delay includes the time between two samples.
-    const delayOf = (ns: number): number =>
-      Math.max(0, (Number.isFinite(ns) ? ns : 0) / NS_PER_S - SAMPLE_MS / 1000);
-    const max = delayOf(this.#delay.max);
-    const p99 = delayOf(this.#delay.percentile(99));
-    this.#delay.reset();
+    const delaysMs = this.#delaysMs.splice(0).sort((a, b) => a - b);
+    const p99 = (delaysMs[Math.ceil(0.99 * delaysMs.length) - 1] ?? 0) / 1000;
+    const max = this.#longestMs / 1000;
+    this.#longestMs = 0;
     return [
       metric('process_cpu_seconds', 'counter', 'CPU time of the process', (user + system) / 1e6),
       ...residentMemory(),
@@ -46,7 +52,7 @@ export class ProcessMetrics implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#delay.disable();
+    clearInterval(this.#timer);
   }
 }
 

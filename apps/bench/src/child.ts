@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { takeLongestPause, takeLongestWork, watchPauses } from './pauses.ts';
+import { longerOf, NO_PAUSES, type Pauses, takePauses, watchPauses } from './pauses.ts';
 
 /** A child process of the benchmark. It ends when this process ends, even after a crash. */
 export interface Child extends AsyncDisposable {
@@ -27,7 +27,7 @@ export type Requests = Readonly<Record<string, (...numbers: number[]) => Promise
 interface Reply {
   /** Longest pause of the child's event loop since its last reply, in ms. */
   readonly pauseMs: number;
-  /** See {@link takeLongestWork}. Go programs omit it. */
+  /** See {@link Pauses.workMs}. Go programs omit it. */
   readonly workMs?: number;
   readonly result?: unknown;
   readonly error?: string;
@@ -43,26 +43,32 @@ const common: Requests = {
 };
 
 /** The highest values that any child has reported since {@link takeLongestPauseOfAll}. */
-let longest = { pauseMs: 0, workMs: 0 };
+let longest = NO_PAUSES;
 
 function recordPause({ pauseMs, workMs = 0 }: Reply): void {
-  longest = { pauseMs: Math.max(longest.pauseMs, pauseMs), workMs: Math.max(longest.workMs, workMs) };
+  longest = longerOf(longest, { pauseMs, workMs });
 }
 
 /** Counts the pauses of this process during `work` like those of a child. */
 export async function withOwnPauses<T>(work: () => Promise<T>): Promise<T> {
   watchPauses();
-  takeLongestPause();
-  takeLongestWork();
+  takePauses();
   const result = await work();
-  recordPause({ pauseMs: takeLongestPause(), workMs: takeLongestWork() });
+  recordPause(takePauses());
   return result;
 }
 
+/** Ignores the pauses that children report during `work`, such as the preparation of a load. */
+export async function withoutPauses(work: () => Promise<unknown>): Promise<void> {
+  const before = longest;
+  await work();
+  longest = before;
+}
+
 /** Returns the longest pause and the longest work that any child with a mosaik node has reported since the last call, in ms. */
-export function takeLongestPauseOfAll(): { readonly pauseMs: number; readonly workMs: number } {
+export function takeLongestPauseOfAll(): Pauses {
   const taken = longest;
-  longest = { pauseMs: 0, workMs: 0 };
+  longest = NO_PAUSES;
   return taken;
 }
 
@@ -126,8 +132,7 @@ export function reportReady(text: string, requests: Requests = {}): void {
   process.on('disconnect', () => process.exit(0));
   process.on('message', ({ what, numbers }: { what: string; numbers: number[] }) => {
     const answer = (reply: Omit<Reply, 'pauseMs'>): unknown =>
-      process.connected &&
-      process.send?.({ ...reply, pauseMs: takeLongestPause(), workMs: takeLongestWork() } satisfies Reply);
+      process.connected && process.send?.({ ...reply, ...takePauses() } satisfies Reply);
     const work =
       (requests[what] ?? common[what])?.(...numbers) ?? Promise.reject(new Error(`no child does "${what}"`));
     work.then(
@@ -136,8 +141,7 @@ export function reportReady(text: string, requests: Requests = {}): void {
     );
   });
   // Pauses while the program was loaded do not count.
-  takeLongestPause();
-  takeLongestWork();
+  takePauses();
   // The parent may have ended before this process was ready.
   process.send?.(text, undefined, undefined, (error) => {
     if (error !== null) process.exit(0);

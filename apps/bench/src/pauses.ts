@@ -1,47 +1,49 @@
-import { monitorEventLoopDelay } from 'node:perf_hooks';
-
 /** Interval of the timer that detects pauses, in ms. */
 const RESOLUTION_MS = 5;
 
-const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+export interface Pauses {
+  /** The longest pause of the event loop, in ms. */
+  readonly pauseMs: number;
+  /** The most CPU time that the main thread has used without running a timer, in ms. It excludes waits for a core, a disk or other threads. */
+  readonly workMs: number;
+}
 
-let longestWorkMs = 0;
-/** CPU time of this thread at the last sample. Undefined unless pauses are measured. */
-let sampledAtMs: number | undefined;
+export const NO_PAUSES: Pauses = { pauseMs: 0, workMs: 0 };
 
-/** Starts to measure the pauses of this process's event loop. */
+let longest = NO_PAUSES;
+/** Undefined unless pauses are measured. */
+let lastSample: ReturnType<typeof readClocks> | undefined;
+
+/** Starts to measure the pauses of this process's event loop. Node's `monitorEventLoopDelay` would miss a pause right after each reset. */
 export function watchPauses(): void {
-  if (!delay.enable()) return;
-  sampledAtMs = threadMs();
-  setInterval(sampleWork, RESOLUTION_MS).unref();
+  if (lastSample !== undefined) return;
+  lastSample = readClocks();
+  setInterval(sample, RESOLUTION_MS).unref();
 }
 
-/**
- * Returns the most CPU time that the main thread has used without running a timer since the last call, in ms. Unlike a pause, it excludes
- * the time in which the thread waits for a core, a disk or other threads.
- */
-export function takeLongestWork(): number {
-  sampleWork();
-  const longestMs = longestWorkMs;
-  longestWorkMs = 0;
-  return longestMs;
+/** Returns the longest pauses since the last call, including the current turn. Zeros unless pauses are measured. */
+export function takePauses(): Pauses {
+  sample();
+  const taken = longest;
+  longest = NO_PAUSES;
+  return taken;
 }
 
-function sampleWork(): void {
-  if (sampledAtMs === undefined) return;
-  const nowMs = threadMs();
-  longestWorkMs = Math.max(longestWorkMs, nowMs - sampledAtMs);
-  sampledAtMs = nowMs;
+export function longerOf(one: Pauses, other: Pauses): Pauses {
+  return { pauseMs: Math.max(one.pauseMs, other.pauseMs), workMs: Math.max(one.workMs, other.workMs) };
 }
 
-function threadMs(): number {
+function sample(): void {
+  if (lastSample === undefined) return;
+  const { realMs, threadMs } = lastSample;
+  lastSample = readClocks();
+  longest = longerOf(longest, {
+    pauseMs: lastSample.realMs - realMs - RESOLUTION_MS,
+    workMs: lastSample.threadMs - threadMs,
+  });
+}
+
+function readClocks(): { readonly realMs: number; readonly threadMs: number } {
   const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}
-
-/** Returns the longest pause of this process's event loop since the last call, in ms. 0 unless pauses are measured. */
-export function takeLongestPause(): number {
-  const longestMs = Math.max(0, delay.max / 1_000_000 - RESOLUTION_MS);
-  delay.reset();
-  return longestMs;
+  return { realMs: performance.now(), threadMs: (user + system) / 1_000 };
 }

@@ -22,10 +22,10 @@ export class SlowPath implements Disposable {
     this.#back = new Line(options);
   }
 
-  /** Returns the address of the proxy. */
-  async listen(): Promise<string> {
+  /** Returns the port of the proxy on loopback. */
+  async listen(): Promise<number> {
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
-    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return (this.#server.address() as AddressInfo).port;
   }
 
   #forward(client: Socket): void {

@@ -7,7 +7,7 @@ import { createGroups } from '@mosaik/groups';
 import { sqlite } from '@mosaik/groups/sqlite';
 import { reportReady } from '../../child.ts';
 import { startMosaikNode } from '../../mosaik-node.ts';
-import { takeLongestPause } from '../../pauses.ts';
+import { takePauses } from '../../pauses.ts';
 import type { LargeMapFigures } from './large-map.ts';
 import { TEXT } from './text.ts';
 
@@ -36,13 +36,13 @@ reportReady('', {
   },
   async measure(entries): Promise<LargeMapFigures> {
     const memoryBefore = memoryInUse();
-    takeLongestPause();
+    takePauses();
     const before = cpuSeconds();
     const large = await open();
     const opening = cpuSeconds() - before;
-    // A pause is recorded by the next timer.
+    // Includes the turns that follow the opening.
     await setTimeout(20);
-    const pause = takeLongestPause();
+    const pause = takePauses().pauseMs;
     if (large.size !== entries) throw new Error(`the map has ${large.size} of ${entries} entries`);
     const memory = (memoryInUse() - memoryBefore) / large.stats.bytes;
     const plain = new Map(Array.from({ length: entries }, (_, index) => [keyOf(index), { index }] as const));

@@ -1,4 +1,4 @@
-import { type Child, startChild } from '../../child.ts';
+import { type Child, startChild, withoutPauses } from '../../child.ts';
 import { freePorts } from '../../peers/free-ports.ts';
 import { type Result, resultOf } from '../../result.ts';
 import { SlowPath } from '../../slow-path.ts';
@@ -35,14 +35,20 @@ async function runOnce(name: string): Promise<number | undefined> {
   const members: Child[] = [];
   while (members.length < NODES) {
     const path = started.use(new SlowPath(PATH));
-    const proxy = await path.listen();
+    const proxy = `127.0.0.1:${await path.listen()}`;
     [path.targetPort = 0] = await freePorts(1);
     const args = [name, String(path.targetPort), proxy, members[0]?.ready ?? ''];
     members.push(started.use(await startChild(MEMBER, args)));
   }
-  await Promise.all(members.map((member) => member.request('meet', NODES - 1)));
   const [first, ...others] = members;
-  await first?.request('prepare');
-  await Promise.all(others.map((member) => member.request('prepareOther')));
-  return (await first?.request('measure')) as number | undefined;
+  await withoutPauses(async () => {
+    await Promise.all(members.map((member) => member.request('meet', NODES - 1)));
+    await first?.request('prepare');
+    await Promise.all(others.map((member) => member.request('prepareOther')));
+    await Promise.all(members.map((member) => member.cpuSeconds()));
+  });
+  const result = (await first?.request('measure')) as number | undefined;
+  // A child reports its pauses only with a reply.
+  await Promise.all(others.map((member) => member.cpuSeconds()));
+  return result;
 }

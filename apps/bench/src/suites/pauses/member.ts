@@ -2,11 +2,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { Network } from 'mosaik';
 import { reportReady } from '../../child.ts';
-import { takeLongestPause, watchPauses } from '../../pauses.ts';
+import { takePauses, watchPauses } from '../../pauses.ts';
 import type { Load } from './load.ts';
 import { loads } from './loads.ts';
 
-/** A timer measures the time since the one before. So one has to fire before the work, and one after it. */
+/** Separates the work from its preparation, and includes the turns that follow it. */
 const TIMER_MS = 20;
 
 const [name = '', file = '', bootstrap = ''] = process.argv.slice(2);
@@ -23,10 +23,10 @@ reportReady(node.local.addresses.value[0] ?? '', {
   /** Returns the longest pause during the work, in ms. */
   async measure() {
     const work = await load.prepare(node, file);
-    watchPauses();
     await setTimeout(TIMER_MS);
+    watchPauses();
     await work();
     await setTimeout(TIMER_MS);
-    return takeLongestPause();
+    return takePauses().pauseMs;
   },
 });

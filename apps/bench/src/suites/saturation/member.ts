@@ -1,11 +1,12 @@
-/** One of two nodes on a slow path: `member.ts LOAD ROLE PROXY PORT`. The server is reachable only through the proxy, and the client does not listen. */
-import { fn, lock, map, Network, stream } from 'mosaik';
+/** The server or client of a slow path: `member.ts LOAD ROLE ADDRESS [PROXY]`. With a proxy, it listens at the address. Otherwise it connects to it. */
+import { fn, lock, map, stream } from 'mosaik';
 import { reportReady } from '../../child.ts';
 import { atRate } from '../../in-flight.ts';
 import { watchPauses } from '../../pauses.ts';
 import { percentile } from '../../result.ts';
 import { type FlowName, flows, type Tally } from './flows.ts';
 import { loads } from './loads.ts';
+import { createNode } from './node.ts';
 import type { Figures } from './suite.ts';
 
 const CALLS_PER_SECOND = 10;
@@ -14,14 +15,9 @@ const Echo = fn<number, number>('echo');
 const Requests = stream<number>('requests');
 const Ticks = stream<number>('ticks');
 
-const [load = '', role = '', proxy = '', port = ''] = process.argv.slice(2);
+const [load = '', role = '', address = '', proxy] = process.argv.slice(2);
 const isServer = role === 'server';
-const node = await Network.create('bench', {
-  secretKey: role,
-  ...(isServer
-    ? { listen: [`127.0.0.1:${port}`], transport: { announce: [proxy] } }
-    : { listen: [], bootstrap: [proxy] }),
-});
+const node = await createNode(role, address, proxy);
 if (isServer) {
   const ticks = node.streams.producer(Ticks);
   node.functions.handler(Echo, (value) => value);

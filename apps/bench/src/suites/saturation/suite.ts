@@ -1,11 +1,12 @@
 import { startChild } from '../../child.ts';
 import { freePorts } from '../../peers/free-ports.ts';
 import { type Result, resultOf } from '../../result.ts';
-import { type PathOptions, SlowPath } from '../../slow-path.ts';
+import { SlowPath } from '../../slow-path.ts';
 import type { Suite, SuiteContext } from '../../suite.ts';
-import { loads } from './loads.ts';
+import { loads, type SaturatingLoad } from './loads.ts';
 
 const MEMBER = new URL('./member.ts', import.meta.url);
+const RELAY = new URL('./relay.ts', import.meta.url);
 const SECONDS = 40;
 
 const FIGURES = ['rate', 'call-p99', 'write-p99', 'datum-p99', 'failures'] as const;
@@ -26,7 +27,7 @@ export const saturationSuite: Suite = {
   },
 };
 
-async function measure(context: SuiteContext, name: string, load: PathOptions): Promise<Result[]> {
+async function measure(context: SuiteContext, name: string, load: SaturatingLoad): Promise<Result[]> {
   const runs: Figures[] = [];
   while (runs.length < context.runs) runs.push(await runOnce(name, load));
   const latency = { unit: 'ms', peerName: 'the idle path', peer: load.rttMs, isTime: true };
@@ -45,11 +46,15 @@ async function measure(context: SuiteContext, name: string, load: PathOptions): 
   );
 }
 
-async function runOnce(load: string, options: PathOptions): Promise<Figures> {
+async function runOnce(load: string, options: SaturatingLoad): Promise<Figures> {
   using path = new SlowPath(options);
-  const proxy = await path.listen();
+  const addressOf = (port: number): string =>
+    `/ip4/127.0.0.1/tcp/${port}${options.hasWebSockets ? '/ws' : ''}`;
+  const proxy = addressOf(await path.listen());
   [path.targetPort = 0] = await freePorts(1);
-  await using server = await startChild(MEMBER, [load, 'server', proxy, String(path.targetPort)]);
+  const target = addressOf(path.targetPort);
+  await using relay = options.hasRelay ? await startChild(RELAY, [target, proxy]) : undefined;
+  await using server = await startChild(MEMBER, [load, 'server', target, ...(relay ? [] : [proxy])]);
   await using client = await startChild(MEMBER, [load, 'client', proxy]);
   await Promise.all([server.request('prepare'), client.request('prepare')]);
   await client.request('prepareProbes');

@@ -3,7 +3,7 @@ import { isBuiltin } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { InFlightMap, UnsupportedRuntimeError } from '@mosaik/primitives';
 import { describe, type SqliteFailure } from './failure.ts';
-import type { Reply, WorkerRequest } from './worker-server.ts';
+import type { Reply, RequestMessage, WorkerRequest } from './worker-server.ts';
 
 interface PendingRequest<V, F> {
   resolve(value: V): void;
@@ -80,7 +80,7 @@ export class WorkerClient<W, V, F extends { readonly kind: string } = SqliteFail
     const [requests, transfers] = [this.#outbox, this.#transfers];
     this.#outbox = [];
     this.#transfers = [];
-    this.#worker.postMessage(requests, transfers);
+    this.#worker.postMessage(new Set(requests) satisfies RequestMessage<W>, transfers);
   }
 
   #settle(replies: readonly Reply<V, F>[]): void {

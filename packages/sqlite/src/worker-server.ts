@@ -11,6 +11,12 @@ export interface WorkerRequest<W> {
   readonly work: W;
 }
 
+/**
+ * The requests of one turn of the event loop. Deno searches each message to a worker for ports, and visits every byte of its arrays, which
+ * limits a thread to 12 MB/s. It does not search a `Set`.
+ */
+export type RequestMessage<W> = ReadonlySet<WorkerRequest<W>>;
+
 /** The result of an operation. */
 export type Reply<V, F extends object> =
   | { readonly id: number; readonly value: V; readonly failure?: undefined }
@@ -28,10 +34,10 @@ export function serve<W>(answer: (requests: readonly WorkerRequest<W>[]) => void
   const port = parentPort;
   // In Deno, the port of a worker cannot be polled. There, each batch contains one message.
   const canPoll = port instanceof MessagePort;
-  port.on('message', (first: readonly WorkerRequest<W>[]) => {
+  port.on('message', (first: RequestMessage<W>) => {
     const requests = [...first];
     while (canPoll && requests.length < REQUESTS_MAX) {
-      const next = receiveMessageOnPort(port) as { message: readonly WorkerRequest<W>[] } | undefined;
+      const next = receiveMessageOnPort(port) as { message: RequestMessage<W> } | undefined;
       if (next === undefined) break;
       requests.push(...next.message);
     }

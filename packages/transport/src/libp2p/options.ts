@@ -120,7 +120,7 @@ export interface Libp2pTransportOptions {
   /**
    * Supported encryptions, the preferred one first. The dialling side chooses the first of its list that the other side supports. Nodes
    * without a common encryption cannot connect. TLS 1.3 uses Node's OpenSSL, and takes half the CPU time of Noise or less for large
-   * messages. Default `['tls', 'noise']`, and in Bun `['noise']`.
+   * messages. Default `['tls', 'noise']`, and in Bun before 1.5 `['noise']`.
    */
   readonly encryption?: readonly Encryption[];
   /**

@@ -22,7 +22,7 @@ export interface AdmissionOptions {
   readonly network: NetworkId | string;
   /** Accepted network secrets, the preferred one first. Without any, the network is open. */
   readonly secrets?: readonly NetworkSecretLike[] | undefined;
-  /** Supported encryptions, the preferred one first. Default `['tls', 'noise']`, and in Bun `['noise']`. */
+  /** Supported encryptions, the preferred one first. Default `['tls', 'noise']`, and in Bun before 1.5 `['noise']`. */
   readonly encryption?: readonly Encryption[] | undefined;
   readonly runtime?: Runtime | undefined;
   /** Checks the passes of peers and provides the pass of this node. Without it, the secret is sufficient. */

@@ -3,8 +3,8 @@ import { AbstractMessageStream, type SendResult } from '@libp2p/utils';
 import type { Uint8ArrayList } from 'uint8arraylist';
 import { binaryHeader, FrameReader, pongFrame } from './frames.ts';
 
-/** Maximum size of a message. A browser delivers no part of a message until it is complete. */
-const MESSAGE_BYTES = 64 * 1024;
+/** Maximum size of a message: a full frame of Noise with its length. A browser delivers no part of a message until it is complete. */
+const MESSAGE_BYTES = 65_535 + 2;
 
 /** The data of a connection on which a client has opened a WebSocket. */
 export class WebSocketStream extends AbstractMessageStream {

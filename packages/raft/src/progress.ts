@@ -62,6 +62,10 @@ export class Progress {
     return this.match + 1 < this.next;
   }
 
+  get appendsInFlight(): number {
+    return this.#inflight.length;
+  }
+
   get hasRoom(): boolean {
     const messagesMax = this.#window.messagesMax * (this.mayExceedWindow ? EXCESS_FACTOR : 1);
     return this.#inflight.length < messagesMax && this.#inflightBytes < this.#window.bytesMax;

@@ -243,9 +243,9 @@ export interface OutputOptions {
   readonly withholdsCommit?: boolean | undefined;
   /**
    * If set, learners receive entries only with a new commit index, and only if this function returns false for them. It does not delay a
-   * learner that lags, reads, or is due for a heartbeat.
+   * learner that lags, reads, or is due for a heartbeat. `appendsInFlight` is the number of appends with entries that the learner has not acknowledged.
    */
-  readonly defersLearner?: ((learner: MemberId) => boolean) | undefined;
+  readonly defersLearner?: ((learner: MemberId, appendsInFlight: number) => boolean) | undefined;
 }
 
 /** Why a request was rejected. `leader` is the member to ask instead, if known. */

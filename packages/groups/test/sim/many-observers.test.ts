@@ -9,8 +9,8 @@ import { isFormed, leaderOf, type Node, type NodeOptions, startCluster, startNod
 const OBSERVERS = 16;
 const OBSERVER: NodeOptions = { bootstrap: ['sim://n0'], consensus: { mayVote: false } };
 
-/** Starts three voters and many observers, and waits until they rest. */
-async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}) {
+/** Starts three voters and observers, and waits until they rest. */
+async function observedGroup(world: World, count: number, consensus: NodeOptions['consensus'] = {}) {
   const sent: Message[] = [];
   const watchCore: NodeOptions['watchCore'] = (raft) => {
     const { takeOutput } = raft;
@@ -23,8 +23,7 @@ async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}
   };
   const voters = await startCluster(world, 3, { consensus: { ...consensus, founders: 3 }, watchCore });
   const observers: Node[] = [];
-  for (let index = 0; index < OBSERVERS; index++)
-    observers.push(await startNode(world, `o${index}`, OBSERVER));
+  for (let index = 0; index < count; index++) observers.push(await startNode(world, `o${index}`, OBSERVER));
   const all = [...voters, ...observers];
   const untilResting = () =>
     world.until(() => isFormed(all, 3) && all.every(({ group }) => group.stats.isResting), {
@@ -40,11 +39,15 @@ async function largeGroup(world: World, consensus: NodeOptions['consensus'] = {}
   return { leader, voters, observers, last: observers.at(-1) as Node, countOf, untilResting };
 }
 
-function inLargeGroup(test: (world: World, group: Awaited<ReturnType<typeof largeGroup>>) => Promise<void>) {
+type GroupTest = (world: World, group: Awaited<ReturnType<typeof observedGroup>>) => Promise<void>;
+
+function withObservers(count: number, test: GroupTest) {
   return inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) =>
-    test(world, await largeGroup(world)),
+    test(world, await observedGroup(world, count)),
   );
 }
+
+const inLargeGroup = (test: GroupTest) => withObservers(OBSERVERS, test);
 
 function haveApplied(nodes: readonly Node[], { group: leader }: Node): boolean {
   return nodes.every(({ group }) => group.stats.log.applied === leader.stats.log.applied);
@@ -65,25 +68,37 @@ it('a strong query sends no heartbeat to other observers', () =>
     expect(countOf('heartbeat', observers[0] as Node)).toBeLessThanOrEqual(1);
   }));
 
-it('observers of a large group receive a single command at once, in one message', { tags: 'slow' }, () =>
-  inLargeGroup(async (world, { leader, observers, last, countOf }) => {
-    await leader.group.execute({ put: 'colour', value: 1 });
-    await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
-    expect(countOf('append', last)).toBe(1);
-  }),
+it.for([1, OBSERVERS])(
+  '%i observers receive a single command at once, in one message',
+  { tags: 'slow' },
+  (count) =>
+    withObservers(count, async (world, { leader, observers, last, countOf }) => {
+      await leader.group.execute({ put: 'colour', value: 1 });
+      await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
+      expect(countOf('append', last)).toBe(1);
+    }),
 );
 
-it(
-  'observers of a large group receive frequent commands in batches, and rest afterwards',
+it.for([1, OBSERVERS])(
+  '%i observers receive frequent commands in batches, and rest afterwards',
   { tags: 'slow' },
-  () =>
-    inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
+  (count) =>
+    withObservers(count, async (world, { leader, observers, last, countOf, untilResting }) => {
       for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
       await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
       expect(countOf('append', last)).toBeLessThan(20);
       await untilResting();
     }),
 );
+
+it('an observer that sends commands receives batches while it does not answer', () =>
+  withObservers(1, async (world, { leader, last, countOf }) => {
+    await last.group.execute({ put: 'colour', value: 0 });
+    last.host.stall(200);
+    for (let value = 0; value < 400; value++) await leader.group.execute({ put: 'colour', value });
+    expect(countOf('append', last)).toBeLessThan(100);
+    await world.until(() => haveApplied([last], leader), { withinMs: 200 });
+  }));
 
 it('the commands and strong queries of observers do not wait for batches', { tags: 'slow' }, () =>
   inLargeGroup(async (world, { observers, last }) => {
@@ -103,7 +118,7 @@ it.for([{ snapshotEvery: 50, retainEntries: 0 }, { retainBytes: 1 }])(
   { tags: 'slow' },
   (consensus) =>
     inWorld({ seed: 1, network: { latencyMs: 0.2, jitterMs: 0 } }, async (world) => {
-      const { leader, last, countOf, untilResting } = await largeGroup(world, consensus);
+      const { leader, last, countOf, untilResting } = await observedGroup(world, OBSERVERS, consensus);
       for (let value = 0; value < 120; value++) await leader.group.execute({ put: 'colour', value });
       await untilResting();
       expect(countOf('catchUp', last)).toBe(0);

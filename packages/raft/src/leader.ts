@@ -85,7 +85,7 @@ export function replicate(
       defersLearner !== undefined &&
       !isHeartbeatDue &&
       isUpToDateLearner(s, follower) &&
-      (follower.reportedCommit >= s.commit || defersLearner(follower.id, follower.appendsInFlight));
+      defersLearner(follower, follower.reportedCommit >= s.commit);
     if (!isDeferred) sendEntries(s, follower, withholdsCommit);
   }
   lead.isHeartbeatDue = false;

@@ -242,10 +242,17 @@ export interface OutputOptions {
    */
   readonly withholdsCommit?: boolean | undefined;
   /**
-   * If set, learners receive entries only with a new commit index, and only if this function returns false for them. It does not delay a
-   * learner that lags, reads, or is due for a heartbeat. `appendsInFlight` is the number of appends with entries that the learner has not acknowledged.
+   * Returns whether a learner receives no append in this output. `knowsCommit` is true if it was already sent the current commit index. The
+   * function is not asked about a learner that lacks entries it knows to be committed, reads, or is due for a heartbeat.
    */
-  readonly defersLearner?: ((learner: MemberId, appendsInFlight: number) => boolean) | undefined;
+  readonly defersLearner?: ((learner: LearnerProgress, knowsCommit: boolean) => boolean) | undefined;
+}
+
+/** What a leader knows of a learner. */
+export interface LearnerProgress {
+  readonly id: MemberId;
+  /** Number of appends with entries that it has not acknowledged. */
+  readonly appendsInFlight: number;
 }
 
 /** Why a request was rejected. `leader` is the member to ask instead, if known. */

@@ -1,18 +1,22 @@
 import { type Runtime, setNewest, type Timer } from '@mosaik/primitives';
-import type { MemberId, Output, Raft } from '@mosaik/raft';
+import type { LearnerProgress, MemberId, Output, Raft } from '@mosaik/raft';
 
+/** Number of other members from which messages to learners are combined. */
+const PEERS_MIN = 6;
 /** Pause after a batch for each learner that has received it, in ms. */
 const PAUSE_PER_LEARNER_MS = 0.5;
-const PAUSE_MIN_MS = 4;
+/**
+ * Number of unacknowledged appends from which a learner of a small group is behind. It may be unable to process the messages for each entry, as a slow browser
+ * tab is. With 128, such a tab still lagged by seconds.
+ */
+const BEHIND_APPENDS = 32;
+/** Pause after a batch in a small group, in ms. */
+const BEHIND_PAUSE_MS = 4;
 const PAUSE_MAX_MS = 50;
 /** Number of pauses that are skipped after an idle time, so that a few writes in a row arrive at once. */
 const BURST = 4;
 /** Time after its last command in which a learner waits for no batch, in ms. It may expect a result, a lock or a job. */
 const ACTIVE_MS = 10_000;
-/** Precision of that time, in ms. Updating the map for each command would fill the old generation of the heap. */
-const ACTIVE_STEP_MS = 100;
-/** Number of unacknowledged appends from which an active learner receives batches, too. It may be unable to process a message for each entry. */
-const BEHIND_APPENDS = 32;
 /** Maximum number of members whose last command is remembered. */
 const ACTIVE_MAX = 2_048;
 /** Limits of a batch. A larger one would save little, and its learners would seem to lag. */
@@ -23,6 +27,8 @@ const LARGE_ENTRY_BYTES = 8 * 1024;
 export interface SendPacerOptions {
   readonly runtime: Runtime;
   readonly raft: Pick<Raft, 'takeOutput'>;
+  /** Number of connected members. */
+  readonly peerCount: () => number;
   /** Size of the applied entries that the core keeps. A batch must fit into it. */
   readonly retainBytes: number;
 }
@@ -32,7 +38,8 @@ export interface SendPacerOptions {
  *
  * - A client that waits for a committed command often has the next one ready. So the commit index is sent with that command, or alone if
  *   none has arrived after other events were processed.
- * - Learners receive entries together with their commit. Those that send no commands, or fall behind, receive them in batches.
+ * - In a large group, learners receive entries together with their commit. Those that send no commands receive them in batches.
+ * - In a small group, a learner receives batches only while it is behind.
  */
 export class SendPacer {
   readonly #options: SendPacerOptions;
@@ -56,9 +63,8 @@ export class SendPacer {
 
   /** Records that a member has sent commands. */
   forwarded(member: MemberId): void {
-    const nowMs = this.#options.runtime.now();
-    if (this.#idleMsOf(member, nowMs) >= ACTIVE_STEP_MS)
-      setNewest(this.#activeAtMs, member, nowMs, ACTIVE_MAX);
+    const { runtime, peerCount } = this.#options;
+    if (peerCount() >= PEERS_MIN) setNewest(this.#activeAtMs, member, runtime.now(), ACTIVE_MAX);
   }
 
   proposed(entries: readonly Uint8Array[]): void {
@@ -92,30 +98,30 @@ export class SendPacer {
   }
 
   #takeBatched(withholdsCommit: boolean): Output {
-    const { raft, runtime } = this.#options;
+    const { raft, runtime, peerCount } = this.#options;
     const nowMs = runtime.now();
     const isPaused = nowMs < this.#pausedUntilMs;
-    let passive = 0;
-    const defersLearner = (learner: MemberId, appendsInFlight: number): boolean => {
-      if (appendsInFlight < BEHIND_APPENDS && this.#idleMsOf(learner, nowMs) < ACTIVE_MS) return false;
-      passive++;
+    const isSmall = peerCount() < PEERS_MIN;
+    let batched = 0;
+    const defersLearner = ({ id, appendsInFlight }: LearnerProgress, knowsCommit: boolean): boolean => {
+      if (isSmall && appendsInFlight < BEHIND_APPENDS) return false;
+      if (knowsCommit) return true;
+      if (!isSmall && nowMs - (this.#activeAtMs.get(id) ?? Number.NEGATIVE_INFINITY) < ACTIVE_MS)
+        return false;
+      batched++;
       return withholdsCommit || isPaused;
     };
     const output = raft.takeOutput({ withholdsCommit, defersLearner });
     // A needless output would wake a resting group.
-    if (passive === 0) this.cancelTimer();
+    if (batched === 0) this.cancelTimer();
     else if (isPaused)
       this.#timer ??= runtime.setTimer(Math.ceil(this.#pausedUntilMs - nowMs), () => this.#onPauseOver());
     else if (!withholdsCommit) {
-      const pauseMs = Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, passive * PAUSE_PER_LEARNER_MS));
+      const pauseMs = isSmall ? BEHIND_PAUSE_MS : Math.min(PAUSE_MAX_MS, batched * PAUSE_PER_LEARNER_MS);
       this.#pausedUntilMs = Math.max(this.#pausedUntilMs, nowMs - BURST * pauseMs) + pauseMs;
       this.#beginBatch();
     }
     return output;
-  }
-
-  #idleMsOf(member: MemberId, nowMs: number): number {
-    return nowMs - (this.#activeAtMs.get(member) ?? Number.NEGATIVE_INFINITY);
   }
 
   #beginBatch(): void {

@@ -66,6 +66,7 @@ function replicaWith(log: LogStorage, entries: readonly Entry[]): Replica {
     },
     pauseEvery: 1_000,
     bytesUntilPause: () => 0,
+    peerCount: () => 0,
     runtime: { now: () => 0, yieldTo: setImmediate },
     applying: new TurnBudget(systemRuntime),
   } as unknown as ReplicaOptions);

@@ -7,10 +7,11 @@ import { OUTPUTS_PER_YIELD, Replica, type ReplicaOptions } from '../../src/drive
 const TERM = 1 as Term;
 const stage = { meta: {} } as SnapshotStage;
 
-function timed(runtime: Partial<Runtime>): Pick<ReplicaOptions, 'runtime' | 'applying'> {
+function timed(runtime: Partial<Runtime>): Pick<ReplicaOptions, 'runtime' | 'applying' | 'peerCount'> {
   return {
     runtime: runtime as Runtime,
     applying: new TurnBudget(runtime as Runtime, OUTPUTS_PER_YIELD),
+    peerCount: () => 0,
   };
 }
 

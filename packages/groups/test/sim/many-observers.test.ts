@@ -68,22 +68,19 @@ it('a strong query sends no heartbeat to other observers', () =>
     expect(countOf('heartbeat', observers[0] as Node)).toBeLessThanOrEqual(1);
   }));
 
-it.for([1, OBSERVERS])(
-  '%i observers receive a single command at once, in one message',
-  { tags: 'slow' },
-  (count) =>
-    withObservers(count, async (world, { leader, observers, last, countOf }) => {
-      await leader.group.execute({ put: 'colour', value: 1 });
-      await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
-      expect(countOf('append', last)).toBe(1);
-    }),
+it('observers of a large group receive a single command at once, in one message', { tags: 'slow' }, () =>
+  inLargeGroup(async (world, { leader, observers, last, countOf }) => {
+    await leader.group.execute({ put: 'colour', value: 1 });
+    await world.until(() => haveApplied(observers, leader), { withinMs: 1 });
+    expect(countOf('append', last)).toBe(1);
+  }),
 );
 
-it.for([1, OBSERVERS])(
-  '%i observers receive frequent commands in batches, and rest afterwards',
+it(
+  'observers of a large group receive frequent commands in batches, and rest afterwards',
   { tags: 'slow' },
-  (count) =>
-    withObservers(count, async (world, { leader, observers, last, countOf, untilResting }) => {
+  () =>
+    inLargeGroup(async (world, { leader, observers, last, countOf, untilResting }) => {
       for (let value = 0; value < 100; value++) await leader.group.execute({ put: 'colour', value });
       await world.until(() => haveApplied(observers, leader), { withinMs: 10 });
       expect(countOf('append', last)).toBeLessThan(20);
@@ -91,13 +88,27 @@ it.for([1, OBSERVERS])(
     }),
 );
 
-it('an observer that sends commands receives batches while it does not answer', () =>
-  withObservers(1, async (world, { leader, last, countOf }) => {
+it('an observer of a small group receives each of many commands at once', () =>
+  withObservers(1, async (world, { leader, last }) => {
+    for (let value = 0; value < 200; value++) {
+      await leader.group.execute({ put: 'colour', value });
+      await world.until(() => haveApplied([last], leader), { withinMs: 1 });
+    }
+  }));
+
+it('an observer of a small group receives batches while it is behind, and rests afterwards', () =>
+  withObservers(1, async (world, { leader, last, countOf, untilResting }) => {
+    const write = async (count: number): Promise<void> => {
+      for (let value = 0; value < count; value++) await leader.group.execute({ put: 'colour', value });
+    };
     await last.group.execute({ put: 'colour', value: 0 });
     last.host.stall(200);
-    for (let value = 0; value < 400; value++) await leader.group.execute({ put: 'colour', value });
-    expect(countOf('append', last)).toBeLessThan(100);
+    await write(40);
+    const before = countOf('append', last);
+    await write(300);
+    expect(countOf('append', last) - before).toBeLessThan(60);
     await world.until(() => haveApplied([last], leader), { withinMs: 200 });
+    await untilResting();
   }));
 
 it('the commands and strong queries of observers do not wait for batches', { tags: 'slow' }, () =>

@@ -150,7 +150,10 @@ export class SimMember {
     act(this.raft);
     const withholdsCommit = this.#options.random.chance(0.3);
     // Leaders defer learners in about half of their outputs. No random number is drawn, so that recorded seeds change little.
-    const defersLearner = this.#commit % 16 < 8 ? undefined : () => withholdsCommit;
+    const defersLearner =
+      this.#commit % 16 < 8
+        ? undefined
+        : (_: unknown, knowsCommit: boolean) => knowsCommit || withholdsCommit;
     const output = this.raft.takeOutput({ withholdsCommit, defersLearner });
     if (output.isCommitWithheld) this.later(this.#options.random.int(0, 3), () => this.input(() => {}));
     const known = this.#commit;

@@ -328,6 +328,7 @@ export class LogIncarnation {
       applier,
       pauseEvery: settings.snapshotEvery,
       runtime,
+      peerCount: () => host.peers.size,
       retainBytes: settings.retainBytes,
       applying: host.options.applying,
       sliceMs: host.options.rules?.sliceMs,

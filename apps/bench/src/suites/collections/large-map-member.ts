@@ -64,6 +64,8 @@ reportReady('', {
       hotReads: read(large, HOT_KEYS),
       plainHotReads: read(plain, HOT_KEYS),
     };
+    // The loops above are pauses of the benchmark. That of the opening is a result of its own.
+    takePauses();
     await collections.close();
     return figures;
   },

@@ -1,13 +1,13 @@
 import { type Runtime, setNewest, type Timer } from '@mosaik/primitives';
 import type { LearnerProgress, MemberId, Output, Raft } from '@mosaik/raft';
 
-/** Number of other members from which messages to learners are combined. */
-const PEERS_MIN = 6;
+/** Number of other members from which a group is large. */
+const LARGE_GROUP_PEERS = 6;
 /** Pause after a batch for each learner that has received it, in ms. */
 const PAUSE_PER_LEARNER_MS = 0.5;
 /**
- * Number of unacknowledged appends from which a learner of a small group is behind. It may be unable to process the messages for each entry, as a slow browser
- * tab is. With 128, such a tab still lagged by seconds.
+ * Number of unacknowledged appends from which a learner of a small group is behind. A slow browser tab cannot process the messages
+ * for each entry. With 128, such a tab still lagged by seconds.
  */
 const BEHIND_APPENDS = 32;
 /** Pause after a batch in a small group, in ms. */
@@ -64,7 +64,7 @@ export class SendPacer {
   /** Records that a member has sent commands. */
   forwarded(member: MemberId): void {
     const { runtime, peerCount } = this.#options;
-    if (peerCount() >= PEERS_MIN) setNewest(this.#activeAtMs, member, runtime.now(), ACTIVE_MAX);
+    if (peerCount() >= LARGE_GROUP_PEERS) setNewest(this.#activeAtMs, member, runtime.now(), ACTIVE_MAX);
   }
 
   proposed(entries: readonly Uint8Array[]): void {
@@ -101,13 +101,13 @@ export class SendPacer {
     const { raft, runtime, peerCount } = this.#options;
     const nowMs = runtime.now();
     const isPaused = nowMs < this.#pausedUntilMs;
-    const isSmall = peerCount() < PEERS_MIN;
+    const isLarge = peerCount() >= LARGE_GROUP_PEERS;
     let batched = 0;
     const defersLearner = ({ id, appendsInFlight }: LearnerProgress, knowsCommit: boolean): boolean => {
-      if (isSmall && appendsInFlight < BEHIND_APPENDS) return false;
+      if (isLarge && knowsCommit) return true;
+      const receivesBatches = isLarge ? this.#isPassive(id, nowMs) : appendsInFlight >= BEHIND_APPENDS;
+      if (!receivesBatches) return false;
       if (knowsCommit) return true;
-      if (!isSmall && nowMs - (this.#activeAtMs.get(id) ?? Number.NEGATIVE_INFINITY) < ACTIVE_MS)
-        return false;
       batched++;
       return withholdsCommit || isPaused;
     };
@@ -117,11 +117,15 @@ export class SendPacer {
     else if (isPaused)
       this.#timer ??= runtime.setTimer(Math.ceil(this.#pausedUntilMs - nowMs), () => this.#onPauseOver());
     else if (!withholdsCommit) {
-      const pauseMs = isSmall ? BEHIND_PAUSE_MS : Math.min(PAUSE_MAX_MS, batched * PAUSE_PER_LEARNER_MS);
+      const pauseMs = isLarge ? Math.min(PAUSE_MAX_MS, batched * PAUSE_PER_LEARNER_MS) : BEHIND_PAUSE_MS;
       this.#pausedUntilMs = Math.max(this.#pausedUntilMs, nowMs - BURST * pauseMs) + pauseMs;
       this.#beginBatch();
     }
     return output;
+  }
+
+  #isPassive(learner: MemberId, nowMs: number): boolean {
+    return nowMs - (this.#activeAtMs.get(learner) ?? Number.NEGATIVE_INFINITY) >= ACTIVE_MS;
   }
 
   #beginBatch(): void {

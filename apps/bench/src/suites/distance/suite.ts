@@ -45,10 +45,14 @@ async function runOnce(name: string): Promise<number | undefined> {
     await Promise.all(members.map((member) => member.request('meet', NODES - 1)));
     await first?.request('prepare');
     await Promise.all(others.map((member) => member.request('prepareOther')));
-    await Promise.all(members.map((member) => member.cpuSeconds()));
+    await collectPauses(members);
   });
   const result = (await first?.request('measure')) as number | undefined;
-  // A child reports its pauses only with a reply.
-  await Promise.all(others.map((member) => member.cpuSeconds()));
+  await collectPauses(others);
   return result;
+}
+
+/** A child reports its pauses only with a reply, so this sends a request that has no effect. */
+function collectPauses(members: readonly Child[]): Promise<unknown> {
+  return Promise.all(members.map((member) => member.cpuSeconds()));
 }

@@ -37,3 +37,22 @@ it('TLS over a WebSocket sends short records, and small messages until the path 
     await bulk.send(new Uint8Array(256 * KIB));
   expect(largestBytes()).toBeGreaterThanOrEqual(32 * KIB);
 });
+
+it('a listener sends a full frame of Noise in one message of a WebSocket', async () => {
+  using send = vi.spyOn(WebSocket.prototype, 'send');
+  await using writer = await startNode({ secretKey: 'writer', listen: ['/ip4/127.0.0.1/tcp/0/ws'] });
+  await using reader = await startNode({ secretKey: 'reader', listen: [], encryption: ['noise'] });
+  using _ = reader.accept(Hold, async (link) => {
+    for await (const _ of link);
+  });
+  await reader.connect(addressOf(writer));
+  let largestBytes = 0;
+  (send.mock.contexts[0] as WebSocket).addEventListener('message', ({ data }) => {
+    largestBytes = Math.max(largestBytes, (data as ArrayBuffer).byteLength);
+  });
+
+  const link = await writer.open(reader.local.peerId, Hold);
+  for (let count = 0; count < 1_000 && largestBytes < 64 * KIB; count++)
+    await link.send(new Uint8Array(256 * KIB));
+  expect(largestBytes).toBe(65_537);
+});
